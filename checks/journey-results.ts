@@ -11,6 +11,10 @@ export type MismatchCause =
   | { readonly kind: 'stand-in'; readonly names: readonly string[] }
   | { readonly kind: 'unauthorized' | 'not found' | 'rate limit' | 'server error' | 'now accepted' | 'other' }
 
+/** What a test may have given a request, and a replay cannot. */
+export const TEST_AIDS = ['mocks', 'open transaction', 'embedded database'] as const
+export type TestAid = (typeof TEST_AIDS)[number]
+
 /** A journey that no longer replays, with the first request that differs. */
 export interface BrokenJourney {
   readonly journey: string
@@ -24,6 +28,7 @@ export interface BrokenJourney {
   readonly cause: MismatchCause
   /** The columns of its fixture that have stand-ins, which may be the cause too. */
   readonly maskedColumns?: readonly string[] | undefined
+  readonly recordedWith?: TestAid | undefined
 }
 
 /** Why a route that may write was not checked. */

@@ -35,7 +35,10 @@ export async function initCommand(
   const install = missingPackages(project, scaffold.packages)
   const manager = packageManagerOf(root)
   const inside = relative(process.cwd(), root)
-  const setUp = [...(inside === '' ? [] : [`cd ${inside}`]), ...(install.length === 0 ? [] : [`${manager.add} ${install.join(' ')}`])]
+  const setUp = [
+    ...(inside === '' ? [] : [`cd ${inside}`]),
+    ...(install.length === 0 ? [] : [`${manager.add} ${install.join(' ')}`]),
+  ]
   const commands = scaffold.commands.map((command) => command.replace(/^npx\b/, manager.exec))
   const { trial, notes } = scaffold
   const tests = testCommandOf(project, manager)

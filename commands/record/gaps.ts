@@ -47,7 +47,7 @@ export function remoteText(host: string): string {
 export function problemTexts(problems: readonly Problem[]): string[] {
   const all = <Kind extends Problem['kind']>(kind: Kind): ProblemOf<Kind>[] =>
     problems.filter((problem): problem is ProblemOf<Kind> => problem.kind === kind)
-  const [transactions, mocks] = [all('open transaction'), all('mock')]
+  const [transactions, mocks] = [all('open transaction'), all('mocks')]
   const embedded = groupBy(all('embedded database'), ({ packageName }) => packageName)
   return unique([
     ...all('remote database').map(({ host }) => remoteText(host)),
@@ -69,8 +69,8 @@ function transactionText(count: number): string {
   return `${plural(count, 'request')} ran inside a transaction that a test had opened. No other connection sees its rows, so those that need them will not replay. While you record, let the tests commit and delete their rows instead of rolling back, or create the rows in "setup".`
 }
 
-function mockText(mocks: readonly ProblemOf<'mock'>[]): string {
-  const nameOf = ({ name, caller }: ProblemOf<'mock'>): string =>
+function mockText(mocks: readonly ProblemOf<'mocks'>[]): string {
+  const nameOf = ({ name, caller }: ProblemOf<'mocks'>): string =>
     `${name || 'a mock'}${caller === undefined ? '' : ` at ${relative('.', caller.file)}:${caller.line}`}`
   const groups = [...groupBy(mocks, nameOf)].sort(([, a], [, b]) => b.length - a.length)
   const listed = groups.slice(0, MAX_LISTED_MOCKS).map(([name, { length }]) => `${name} (${plural(length, 'request')})`)

@@ -76,7 +76,12 @@ async function recordProcesses(command: readonly string[], options: RecordOption
 }
 
 /** Returns the capture without what has been left out. */
-async function save(seen: Capture, name: string, files: readonly Variables[], options: RecordOptions): Promise<Capture> {
+async function save(
+  seen: Capture,
+  name: string,
+  files: readonly Variables[],
+  options: RecordOptions,
+): Promise<Capture> {
   const capture = { ...seen, ...withTrpcPath(seen, options.trpcPath) }
   const { exitCode, wasInterrupted, streams, initialRows, omissions, problems } = capture
   const exchanges = streams.flat()
@@ -86,7 +91,7 @@ async function save(seen: Capture, name: string, files: readonly Variables[], op
     return capture
   }
   const hasDatabase = exchanges.some(({ rowsBefore }) => rowsBefore !== undefined)
-  if (options.fixtures && !hasDatabase && problems.every(({ kind }) => kind === 'mock')) say(NO_DATABASE)
+  if (options.fixtures && !hasDatabase && problems.every(({ kind }) => kind === 'mocks')) say(NO_DATABASE)
   const served = unique(exchanges.map(({ program }) => program)).map(({ variables }) => variables)
   const environments = [...served, process.env, ...files]
   // Ctrl+C is how the recording of a server ends. A suite that failed or was interrupted may not have reached all tests.

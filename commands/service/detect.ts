@@ -69,7 +69,9 @@ export function detect(top: string, given: string | true, choices: Choices = LIK
   const own = ownContainer(containers, root)
   // Compose and the start script describe production, whose rate limits and costly hashes the tests turn off.
   const isForTests = observed !== undefined || envFiles.some((path) => basename(path).includes('test'))
-  const production = Object.entries({ ...own?.env, ...command.env }).filter(([key]) => !(isForTests && key in fromFiles))
+  const production = Object.entries({ ...own?.env, ...command.env }).filter(
+    ([key]) => !(isForTests && key in fromFiles),
+  )
   const port = Number(fromFiles['PORT']) > 0 ? {} : { PORT: '3000' }
   const settings: Variables = { ...port, ...Object.fromEntries(production), ...observed?.env }
   const wiring = wireServers({
@@ -111,7 +113,9 @@ export function detect(top: string, given: string | true, choices: Choices = LIK
     ],
     advice: [
       ...copiesToMake(root),
-      ...generatingScripts(root).map((name) => `If a generated file is missing, run: ${packageManagerOf(root).name} run ${name}`),
+      ...generatingScripts(root).map(
+        (name) => `If a generated file is missing, run: ${packageManagerOf(root).name} run ${name}`,
+      ),
       ...wiring.advice,
     ],
     candidates: { entry: commands.length, envFile: envCandidates.length, migration: schemas.length },
@@ -216,12 +220,17 @@ function composeNotes(
   })
 }
 
-function entryOf(root: string, given: string | true, observed: readonly Command[]): readonly [root: string, commands: readonly Command[]] {
+function entryOf(
+  root: string,
+  given: string | true,
+  observed: readonly Command[],
+): readonly [root: string, commands: readonly Command[]] {
   const file = given === true ? undefined : resolveFile(resolve(root, given))
   const scripted = given === true || file ? startCommands(root, file) : []
   // A start script knows what to preload.
   const seen = observed.map((entry) => scripted.find((one) => one.file === entry.file) ?? entry)
-  const commands = given === true ? withStandaloneBuild(root, workspaceOf(root), distinct([...seen, ...scripted])) : scripted
+  const commands =
+    given === true ? withStandaloneBuild(root, workspaceOf(root), distinct([...seen, ...scripted])) : scripted
   if (commands.length > 0) return [root, commands]
   const packages = given === true ? startablePackages(root).filter((folder) => folder !== root) : []
   if (packages.length === 1) return entryOf(packages[0]!, true, observed)

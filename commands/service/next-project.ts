@@ -16,7 +16,8 @@ export function withStandaloneBuild(root: string, workspace: string, commands: r
   const standalone = ['', relative(workspace, root)]
     .map((folder) => join(root, '.next/standalone', folder, 'server.js'))
     .find((file) => existsSync(file))
-  const canStart = existsSync(join(root, '.next/BUILD_ID')) && !TYPED_CONFIGS.some((name) => existsSync(join(root, name)))
+  const canStart =
+    existsSync(join(root, '.next/BUILD_ID')) && !TYPED_CONFIGS.some((name) => existsSync(join(root, name)))
   const others = commands.filter((command) => !isNext(command) || (canStart && command.arguments?.[0] === 'start'))
   if (standalone !== undefined) return [{ file: standalone, folder: join(standalone, '..') }, ...others]
   if (others.some(isNext) || !isNext(commands[0]!)) return others

@@ -38,8 +38,15 @@ export function withObservedSchema(server: Server, { schemas }: Observed): Serve
   const schema = schemas.find(({ kind }) => kind === server.factory)
   if (schema === undefined) return undefined
   if ('commands' in schema)
-    return schema.commands.length === 0 ? server : { ...server, options: { ...server.options, schema: schema.commands } }
+    return schema.commands.length === 0
+      ? server
+      : { ...server, options: { ...server.options, schema: schema.commands } }
   const { file, searchPath = 'public' } = schema
   const settings = searchPath !== 'public' && { search_path: `${JSON.stringify(searchPath)}, public` }
-  return { ...server, options: { ...server.options, ...(settings && { settings }) }, preamble: undefined, schemaFiles: [file] }
+  return {
+    ...server,
+    options: { ...server.options, ...(settings && { settings }) },
+    preamble: undefined,
+    schemaFiles: [file],
+  }
 }

@@ -39,7 +39,11 @@ const NODE_ENVS = ['development', 'production', 'test']
 const HOST_NAME = /^[a-z\d][a-z\d.-]*$/i
 
 /** Searches for a configuration with which the service comes up. If there is none, returns the likeliest. */
-export async function bringUp(root: string, given: string | true, observed?: Observed): Promise<{ detected: Detected; trial: Trial }> {
+export async function bringUp(
+  root: string,
+  given: string | true,
+  observed?: Observed,
+): Promise<{ detected: Detected; trial: Trial }> {
   const search = new Search(root, given, observed, mkdtempSync(join(tmpdir(), 'petrel-init-')))
   try {
     const first = await search.repaired(LIKELIEST)
@@ -107,7 +111,10 @@ function progressOf({ start: { failure, port } }: Attempt): number {
 }
 
 /** The repairs that a failure suggests, the most specific first. */
-function repairsFor({ detected, placeholders, refused, start: { failure, unknownHosts, port } }: Attempt, spare: Readonly<Variables> = {}): Repair[] {
+function repairsFor(
+  { detected, placeholders, refused, start: { failure, unknownHosts, port } }: Attempt,
+  spare: Readonly<Variables> = {},
+): Repair[] {
   if (failure === undefined || failure.of === 'host') return []
   const unsupported = /modules: \{ '([^']+)'/.exec(failure.text)?.[1]
   if (unsupported !== undefined && unsupported !== 'name' && !refused.has(unsupported))
@@ -136,7 +143,10 @@ function repairsFor({ detected, placeholders, refused, start: { failure, unknown
 }
 
 /** The other variants, those closest to the likeliest first. */
-function variantsOf({ detected: { candidates, env, fromFiles }, start }: Attempt, observed: Observed | undefined): readonly Variant[] {
+function variantsOf(
+  { detected: { candidates, env, fromFiles }, start }: Attempt,
+  observed: Observed | undefined,
+): readonly Variant[] {
   const upTo = (count: number): number[] => Array.from({ length: Math.max(1, count) }, (_, index) => index)
   const nodeEnvs = [undefined, ...NODE_ENVS.filter((name) => name !== (env['NODE_ENV'] ?? fromFiles['NODE_ENV']))]
   // Only a migration that has failed is replaced. One past the last candidate is none at all.
@@ -181,14 +191,19 @@ function repairNotes(
       `The test has no "migrate", so its database may lack tables. The project's migration failed:\n${first.start.failure.text}`,
     )
   const schemaFiles = ({ servers: all }: Detected): string[] => all.flatMap((server) => server.schemaFiles)
-  const [unused] = schemaFiles(first.detected).filter((file) => !schemaFiles(detected).includes(file))
+  const unused = schemaFiles(first.detected).find((file) => !schemaFiles(detected).includes(file))
   if (unused !== undefined)
-    notes.push(`The test does not use ${relative(root, unused)}, with which the service did not come up:\n${first.start.failure?.text}`)
+    notes.push(
+      `The test does not use ${relative(root, unused)}, with which the service did not come up:\n${first.start.failure?.text}`,
+    )
   if (Object.keys(placeholders).length > 0)
     notes.push(
       `These variables were blank, missing or rejected, and have placeholders in "env": ${Object.keys(placeholders).join(', ')}.`,
     )
-  if (fakes.length > 0) notes.push(`httpFake() answers {} to every request for ${fakes.join(', ')}. Give it the responses that the service expects.`)
+  if (fakes.length > 0)
+    notes.push(
+      `httpFake() answers {} to every request for ${fakes.join(', ')}. Give it the responses that the service expects.`,
+    )
   if (start.failure === undefined) return notes
   const blank = Object.keys(fromFiles).filter(
     (name) => fromFiles[name] === '' && !(name in env) && !(name in placeholders),

@@ -37,10 +37,7 @@ function importsText(runner: Runner, isCommonJs: boolean, detected: Detected): s
       jest: [],
       node: [from('assert', 'node:assert/strict'), from('{ test }', 'node:test')],
     }[runner],
-    from(
-      `{ ${['checkOperations', ...factoriesOf(detected), 'simulation'].join(', ')} }`,
-      'petrel/testing',
-    ),
+    from(`{ ${['checkOperations', ...factoriesOf(detected), 'simulation'].join(', ')} }`, 'petrel/testing'),
   ].join('\n')
 }
 

@@ -170,7 +170,9 @@ class Redirection {
     const initFiles = container?.initFiles ?? []
     const skipped = initFiles.filter((path) => !path.endsWith('.sql')).map((path) => basename(path))
     if (skipped.length > 0)
-      wiring.schemaNotes.push(`The test does not run these initialization files of "${this.host}": ${skipped.join(', ')}.`)
+      wiring.schemaNotes.push(
+        `The test does not run these initialization files of "${this.host}": ${skipped.join(', ')}.`,
+      )
     if (clues.prisma?.migrations.length === 0)
       wiring.schemaNotes.push(
         'Prisma has no migrations. For "schema", print the SQL with: npx prisma migrate diff --from-empty --script …',

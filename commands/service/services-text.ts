@@ -35,7 +35,10 @@ export function servicesText(
   readFile: (path: string) => string,
 ): string {
   const fields = (options: object): string[] =>
-    Object.entries(options).map(([name, value]) => `${name}: ${literal(value, name === 'schema' ? LINE_LENGTH : Infinity).replaceAll('\n', '\n  ')}`)
+    Object.entries(options).map(
+      ([name, value]) =>
+        `${name}: ${literal(value, name === 'schema' ? LINE_LENGTH : Infinity).replaceAll('\n', '\n  ')}`,
+    )
   const program = ({ run, ...others }: DetectedProgram): string =>
     `{ ${[`run: ${pathLiteral(testFolder, run)}`, ...fields(others), 'env'].join(', ')} }`
   const lines = servers.map(({ host, factory, options, preamble, schemaFiles, migrate }) => {

@@ -87,11 +87,13 @@ function servicesOf(
   { api, env, servers, fakes }: Detected,
   stubbed: readonly string[],
   scratch: string,
-): Record<string, testing.ServiceOptions | testing.ServiceProvider> {
+): Record<string, testing.ServiceOptions | testing.ServiceProvider | testing.FakeService> {
   const stub = join(scratch, 'anything.cjs')
   writeFileSync(stub, ANYTHING)
   const common = { env, modules: Object.fromEntries(stubbed.map((name) => [name, stub])) }
-  const services: Record<string, testing.ServiceOptions | testing.ServiceProvider> = { api: { ...api, ...common } }
+  const services: Record<string, testing.ServiceOptions | testing.ServiceProvider | testing.FakeService> = {
+    api: { ...api, ...common },
+  }
   for (const { host, factory, options, preamble, schemaFiles, migrate } of servers) {
     const schema = [preamble ?? [], schemaFiles.map((path) => readText(path))].flat()
     services[host] = (Reflect.get(testing, factory) as typeof testing.postgres)({

@@ -24,7 +24,8 @@ export function resolveModule(from: string, specifier: string, isImport: boolean
       result = search(from, specifier, isImport)
     } catch (error) {
       const unbuilt = unbuiltPackageText(from, specifier)
-      if (unbuilt !== undefined) throw Object.assign(new Error(unbuilt), { code: 'MODULE_NOT_FOUND', requireStack: [from] })
+      if (unbuilt !== undefined)
+        throw Object.assign(new Error(unbuilt), { code: 'MODULE_NOT_FOUND', requireStack: [from] })
       if (!isInPackage(from) || (error as NodeJS.ErrnoException).code !== 'MODULE_NOT_FOUND') throw error
       result = error as Error
     }

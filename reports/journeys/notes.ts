@@ -4,6 +4,7 @@ import { plural } from '../text/words.ts'
 
 /** The typed result lists all of them. */
 const MAX_LISTED_JOURNEYS = 10
+const REAL_LOGIN = 'Send a real session or token in the tests, or use petrel test, which keeps their mocks.'
 
 export function journeyNotes(result: JourneysResult): string[] {
   const { journeys, requests, replayed, unreached = [] } = result
@@ -33,7 +34,23 @@ function brokenText(broken: BrokenJourney): string {
     maskedColumns === undefined || response === undefined
       ? ''
       : ` Its fixture has stand-ins in ${maskedColumns.join(', ')}. If the service needs the real values, record with --keep.`
-  return `${journey} does not replay: request ${position}, ${route}, ${outcome}. ${causeText(cause)}${masked}`
+  return `${journey} does not replay: request ${position}, ${route}, ${outcome}. ${testAidText(broken) ?? causeText(cause)}${masked}`
+}
+
+/** Undefined unless what the test gave the request explains its response better than its status alone does. */
+function testAidText({ recordedWith, cause: { kind } }: BrokenJourney): string | undefined {
+  if (recordedWith === 'mocks')
+    return kind === 'unauthorized'
+      ? `It called a mock when it was recorded, probably of the login. ${REAL_LOGIN}`
+      : undefined
+  if (
+    recordedWith === undefined ||
+    !['unauthorized', 'not found', 'server error', 'now accepted', 'other'].includes(kind)
+  )
+    return undefined
+  return recordedWith === 'open transaction'
+    ? 'It was recorded inside a transaction of the test, whose rows are in no fixture. Let the tests commit while you record, or create the rows in "setup".'
+    : 'It was recorded on an embedded database, whose rows are in no fixture. Record against a database server, or create the rows in "setup".'
 }
 
 function causeText(cause: MismatchCause): string {
@@ -51,7 +68,7 @@ function causeText(cause: MismatchCause): string {
     case 'stand-in':
       return `It sends a stand-in for ${cause.names.join(' and ')}. If the service needs the real value, set it in "secrets".`
     case 'unauthorized':
-      return 'Check that the service has the keys and the database of the tests, and that they do not mock its login.'
+      return `The service may lack the keys or the database of the tests. Otherwise they bypass its login. ${REAL_LOGIN}`
     case 'not found':
       return 'The route may have changed, or the row may come from somewhere other than the fixture and earlier requests.'
     case 'rate limit':

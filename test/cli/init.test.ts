@@ -68,12 +68,18 @@ test('in a pnpm workspace, init prints the commands of pnpm', () => {
   const folder = temporaryFolder({
     'pnpm-workspace.yaml': 'packages: [api]',
     'api/package.json': '{ "scripts": { "start": "node server.js", "test": "mocha" } }',
-    'api/server.js': "fetch('https://keys.example.com').then(() => require('http').createServer((_, r) => r.end()).listen(3000))",
+    'api/server.js':
+      "fetch('https://keys.example.com').then(() => require('http').createServer((_, r) => r.end()).listen(3000))",
   })
   const { next, record, written } = petrelJson(folder, ['init', 'api', '--service'])
-  expect([next[1], record]).toEqual([expect.stringMatching(/^pnpm add --save-dev \//), 'pnpm exec petrel record -- pnpm test'])
+  expect([next[1], record]).toEqual([
+    expect.stringMatching(/^pnpm add --save-dev \//),
+    'pnpm exec petrel record -- pnpm test',
+  ])
   expect(written).toEqual(['test/simulation.test.mjs'])
-  expect(readFileSync(join(folder, 'api', written[0]), 'utf8')).toMatch(/\{ checkOperations, httpFake,[^]*'keys.example.com': httpFake\(\)/)
+  expect(readFileSync(join(folder, 'api', written[0]), 'utf8')).toMatch(
+    /\{ checkOperations, httpFake,[^]*'keys.example.com': httpFake\(\)/,
+  )
 })
 
 test('init names the page for coding agents, which is in the manual', () => {

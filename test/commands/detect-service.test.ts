@@ -201,7 +201,9 @@ test('a workspace package that has not been built is named with its missing file
   const folder = project({
     'package.json': manifest({}, { type: 'module' }),
     'server.js': "import 'store'",
-    'packages/store/package.json': JSON.stringify({ exports: { '.': { types: './a.d.ts', import: './dist/index.js' } } }),
+    'packages/store/package.json': JSON.stringify({
+      exports: { '.': { types: './a.d.ts', import: './dist/index.js' } },
+    }),
     'node_modules/.keep': '',
   })
   symlinkSync(join(folder, 'packages/store'), join(folder, 'node_modules/store'))
@@ -218,5 +220,8 @@ test('a Next.js project with a configuration in TypeScript runs its standalone b
   }
   expect(() => detect(project(files), true)).toThrow("Set output: 'standalone'")
   const folder = project({ ...files, '.next/standalone/server.js': '', '.next/standalone/package.json': '{}' })
-  expect(detect(folder, true)).toMatchObject({ api: { run: join(folder, '.next/standalone/server.js') }, candidates: { entry: 1 } })
+  expect(detect(folder, true)).toMatchObject({
+    api: { run: join(folder, '.next/standalone/server.js') },
+    candidates: { entry: 1 },
+  })
 })

@@ -68,10 +68,13 @@ export type Problem =
       readonly cause: DumpFailure
       readonly reason: string
     }
-  /** The remaining kinds are reported once for each request. */
+  | RequestProblem
+
+/** It is reported for each request that has it. */
+export type RequestProblem =
   | { readonly kind: 'embedded database'; readonly packageName: string }
   | { readonly kind: 'open transaction' }
-  | { readonly kind: 'mock'; readonly name: string; readonly caller: Frame | undefined }
+  | { readonly kind: 'mocks'; readonly name: string; readonly caller: Frame | undefined }
 
 /** A process that has served requests. */
 export interface Program {

@@ -6,7 +6,14 @@ import { ownFramesOf, stackHolder } from '../../../suite/agent/frames.ts'
 import { origins, state } from '../../../suite/agent/state.ts'
 import type { ConnectionListener, Transaction } from './connections.ts'
 import { FixtureSource, hasSameRows, idsOf, type Snapshot } from './fixture-source.ts'
-import { type CaptureEvent, hasFixtures, type Problem, type Settings, SUFFIXES, type UsedStore } from './protocol.ts'
+import {
+  type CaptureEvent,
+  hasFixtures,
+  type RequestProblem,
+  type Settings,
+  SUFFIXES,
+  type UsedStore,
+} from './protocol.ts'
 import { SharedFolder } from './shared-folder.ts'
 import { wireFormOf } from './wire-form.ts'
 
@@ -27,7 +34,7 @@ interface OpenRequest {
   readonly before: Snapshot
   readonly usedKinds: Set<DatabaseKind>
   readonly transactions: Set<Transaction>
-  readonly mocks: Map<object, Problem>
+  readonly mocks: Map<object, RequestProblem>
 }
 
 /** Tests may replace the global clock later. */
@@ -123,7 +130,7 @@ export class Recorder implements Observer, ConnectionListener {
     }
     original.onMockCall = (mock, name) => {
       if (!request.mocks.has(mock))
-        request.mocks.set(mock, { kind: 'mock', name, caller: ownFramesOf(stackHolder())[0] })
+        request.mocks.set(mock, { kind: 'mocks', name, caller: ownFramesOf(stackHolder())[0] })
     }
     this.requests.set(original, request)
     this.pending.add(request)
@@ -166,6 +173,7 @@ export class Recorder implements Observer, ConnectionListener {
       isFromSuite: sender !== undefined,
       isFromOtherProcess: sender?.pid !== process.pid,
       isProcedure: original.entry.kind === 'procedure',
+      recordedWith: problems[0]?.kind,
       rowsBefore: idsOf(before),
       hasNewRows: !hasSameRows(request.previous, before),
       changedRows: wasAlone && before.size > 0 && after.size > 0 && !hasSameRows(after, before),
@@ -174,12 +182,14 @@ export class Recorder implements Observer, ConnectionListener {
     this.emit({ type: 'exchange', exchange }, ...problems.map((problem) => ({ type: 'problem', problem }) as const))
   }
 
-  private problemsOf({ mocks, transactions }: OpenRequest): Problem[] {
-    const packageName = this.embeddedDatabase()
+  /** The worst comes first. */
+  private problemsOf({ mocks, transactions, before }: OpenRequest): RequestProblem[] {
+    // A framework may load the drivers of all the databases that it supports.
+    const packageName = before.size === 0 && this.latest.size === 0 ? this.embeddedDatabase() : undefined
     return [
-      ...mocks.values(),
       ...([...transactions].some(({ isOpen }) => isOpen) ? [{ kind: 'open transaction' } as const] : []),
       ...(packageName === undefined ? [] : [{ kind: 'embedded database', packageName } as const]),
+      ...mocks.values(),
     ]
   }
 

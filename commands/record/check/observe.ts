@@ -47,7 +47,9 @@ export function observe(
   const rest = Object.fromEntries(Object.entries(all).filter(([name, value]) => fromFiles[name] !== value))
   const { values, replaced, standIns } = concealed(rest, { rules, publishedAmong: publisherOf(root, output) })
   const [used, unused] = [true, false].map((isUsed) =>
-    Object.fromEntries(Object.entries(values).filter(([name]) => isForService(name, rest[name]!, process.env, names) === isUsed)),
+    Object.fromEntries(
+      Object.entries(values).filter(([name]) => isForService(name, rest[name]!, process.env, names) === isUsed),
+    ),
   ) as [Values, Values]
   const servers = unique(own.filter(({ isFromOtherProcess }) => isFromOtherProcess).map(({ program }) => program))
   return {

@@ -46,7 +46,12 @@ export function commonestValues(environments: readonly Variables[]): Values {
 }
 
 /** What the shell has passed on is mostly not meant for the service, unless the project names it. */
-export function isForService(name: string, value: string, shell: Variables, namesInProject: ReadonlySet<string>): boolean {
+export function isForService(
+  name: string,
+  value: string,
+  shell: Variables,
+  namesInProject: ReadonlySet<string>,
+): boolean {
   return shell[name] !== value || namesInProject.has(name) || IMPLICIT.test(name)
 }
 

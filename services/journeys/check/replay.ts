@@ -80,9 +80,19 @@ async function replayOne(
   const player = new Player(subject, run, journey)
   let broken: BrokenJourney | undefined
   const breakAt = ({ index, route, request }: Entry, cause: MismatchCause, response?: string): void => {
-    const { status: recordedStatus, redirect: recordedRedirect } = request
+    const { status: recordedStatus, redirect: recordedRedirect, recordedWith } = request
     const { maskedColumns } = subject.catalogue.journey(journey)
-    broken ??= { journey, position: index + 1, route, recordedStatus, recordedRedirect, response, cause, maskedColumns }
+    broken ??= {
+      journey,
+      position: index + 1,
+      route,
+      recordedStatus,
+      recordedRedirect,
+      response,
+      cause,
+      maskedColumns,
+      ...(recordedWith && { recordedWith }),
+    }
   }
   run.extendTimeLimit((entries.length + 1) * HANG_MS)
   try {

@@ -120,8 +120,11 @@ function staleRoutes(catalogue: Catalogue, survey: Survey): string[] {
   const stale = catalogue.entries.filter(({ journey, index, request, route }) => {
     const mayWrite = !isDeclaredRead(request) || survey.writers.has(route)
     const hasFailed = survey.played.get(journey)?.[index]?.isOk !== true
+    // The recorder could not see these rows, so a request that finds none of them must not pass for one that writes nothing.
+    const hadHiddenRows = request.recordedWith === 'open transaction' || request.recordedWith === 'embedded database'
     const hasStoppedWriting =
-      request.changedRows === true && survey.writers.get(route)?.every(({ shape }) => shape === undefined) === true
+      (request.changedRows === true || (hadHiddenRows && !isDeclaredRead(request))) &&
+      survey.writers.get(route)?.every(({ shape }) => shape === undefined) === true
     return mayWrite && succeeded(request) && (hasFailed || hasStoppedWriting)
   })
   return unique(stale.map(({ route }) => route))

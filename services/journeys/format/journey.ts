@@ -1,4 +1,5 @@
 /** The contents of a journey file. docs/reference/journey-files.md describes them for users. */
+import type { TestAid } from '../../../checks/journey-results.ts'
 import { type Fixture, MAX_FIXTURE_ROWS } from '../../script/service-provider.ts'
 
 /** Format 2 added shared tables, common headers, signatures, and references in the names of fields. */
@@ -90,6 +91,7 @@ export interface JourneyRequest extends Message {
   readonly hasErrors?: boolean | undefined
   /** True if the recorder saw rows change during the request. */
   readonly changedRows?: boolean | undefined
+  readonly recordedWith?: TestAid | undefined
 }
 
 /** A JSON Web Token that is signed again for each run. */

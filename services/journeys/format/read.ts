@@ -1,6 +1,7 @@
 /** Reads and validates journey files, which users may have edited. */
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { TEST_AIDS } from '../../../checks/journey-results.ts'
 import {
   aFlag,
   aNumber,
@@ -112,6 +113,7 @@ const REQUEST = record({
     redirect: aText,
     hasErrors: aFlag,
     changedRows: aFlag,
+    recordedWith: oneOf(TEST_AIDS),
   },
 })
 

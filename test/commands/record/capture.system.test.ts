@@ -21,16 +21,32 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel record', { timeout: 300_000 
     vi.stubEnv('ENCODED_ADDRESS', Buffer.from((await project(server())).url).toString('hex'))
     onTestFinished(() => void vi.unstubAllEnvs())
     const order = { databases: undefined, allowsRemote: false, environments: [], needsSchema: true }
-    const result = await captureCommand([process.execPath, '--no-warnings', HABITS, ...habits], order, async (seen) => seen)
+    const result = await captureCommand(
+      [process.execPath, '--no-warnings', HABITS, ...habits],
+      order,
+      async (seen) => seen,
+    )
     expect(result.capture.exitCode).toBe(0)
     return result.capture
   }
 
   test("captures what was sent, and counts the requests that are not the tests' or have no end", async () => {
-    const habits = ['app-per-test', 'late-fake', 'ack-first', 'raw-request', 'mail', 'events', 'own-transaction', 'commit-last', 'proxy']
+    const habits = [
+      'app-per-test',
+      'late-fake',
+      'ack-first',
+      'raw-request',
+      'mail',
+      'events',
+      'own-transaction',
+      'commit-last',
+      'proxy',
+    ]
     const { streams, omissions, problems, initialRows } = await capture(...habits)
     const byPath = Object.fromEntries(streams.flat().map((exchange) => [exchange.target, exchange]))
-    expect(Object.keys(byPath).sort().join(' ')).toBe('/a /b /c /committed /hook /invitations /locking /orders /proxied /raw')
+    expect(Object.keys(byPath).sort().join(' ')).toBe(
+      '/a /b /c /committed /hook /invitations /locking /orders /proxied /raw',
+    )
     expect([omissions, problems]).toEqual([['sent by the service', 'no complete response'], []])
     expect(String(byPath['/hook']!.body)).toBe('first second')
     expect(byPath['/raw']).toMatchObject({ fakedMs: 5000, isFromSuite: true, changedRows: true })
@@ -42,18 +58,23 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel record', { timeout: 300_000 
   })
 
   test('names an open transaction, a lock and a mocked login, each with the way out', async () => {
-    const texts = problemTexts((await capture('rollback', 'held-lock', 'mocked-login')).problems)
-    expect(texts).toEqual([
+    const { streams, problems } = await capture('rollback', 'held-lock', 'mocked-login')
+    expect(streams.flat().map(({ recordedWith }) => recordedWith)).toEqual(['open transaction', undefined, 'mocks'])
+    expect(problemTexts(problems)).toEqual([
       expect.stringMatching(/lock timeout\. A test keeps a table locked/),
       expect.stringMatching(/^1 request ran inside a transaction that a test had opened.*let the tests commit/),
-      expect.stringMatching(/^requests called mocks: userOf at \S+habits\.cjs:\d+ \(1 request\).*replaces the login.*petrel test/),
+      expect.stringMatching(
+        /^requests called mocks: userOf at \S+habits\.cjs:\d+ \(1 request\).*replaces the login.*petrel test/,
+      ),
     ])
   })
 
   test("leaves out the schemas of the suite's other workers", async () => {
     const { streams, schemas } = await capture('own-schema')
     expect(Object.keys(streams[0]![0]!.fixtures!.postgres!.tables)).toEqual(['stock', 'worker_1.sales'])
-    expect(schemas).toMatchObject([{ schema: 'worker_1', text: expect.stringMatching(/^(?![^]*worker_2)[^]*TABLE worker_1\.sales/) }])
+    expect(schemas).toMatchObject([
+      { schema: 'worker_1', text: expect.stringMatching(/^(?![^]*worker_2)[^]*TABLE worker_1\.sales/) },
+    ])
   })
 
   test('writes a check without secrets, which finds the race, and keeps its schema up to date', async () => {
@@ -66,27 +87,42 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel record', { timeout: 300_000 
     installInto(folder)
     symlinkSync(join(ROOT, 'node_modules/pg'), join(folder, 'node_modules/pg'))
     const variables = { DATABASE_URL: url, API_TOKEN: 'planted-7c1f9a2e4b', UNRELATED: 'planted-other' }
-    const record = async (): Promise<string> => (await startPetrel(folder, ['record', '--', 'node', 'suite.mjs'], variables).ended).stderr
+    const record = async (): Promise<string> =>
+      (await startPetrel(folder, ['record', '--', 'node', 'suite.mjs'], variables).ended).stderr
     const read = (name: string): string => readFileSync(join(folder, 'journeys', name), 'utf8')
-    expect(await record()).toMatch(/wrote journeys.check\.mjs\. The service starts[^]*stand-ins in "env": API_TOKEN\.[^]*run: node journeys.check\.mjs/)
+    expect(await record()).toMatch(
+      /wrote journeys.check\.mjs\. The service starts[^]*stand-ins in "env": API_TOKEN\.[^]*run: node journeys.check\.mjs/,
+    )
     expect(read('check.mjs') + read('schema.postgres.sql')).not.toMatch(new RegExp(`planted|UNRELATED|${PASSWORD}`))
     expect(read('check.mjs')).toMatch(/STEP: '2'[^]*failOn: 'error'/)
-    const { status, stdout } = spawnSync(process.execPath, ['journeys/check.mjs'], { cwd: folder, encoding: 'utf8', timeout: 240_000 })
+    const { status, stdout } = spawnSync(process.execPath, ['journeys/check.mjs'], {
+      cwd: folder,
+      encoding: 'utf8',
+      timeout: 240_000,
+    })
     expect([status, stdout]).toEqual([1, expect.stringContaining('race: POST /take || POST /take')])
 
     writeFileSync(join(folder, 'journeys/check.mjs'), '// mine')
     await sql(url, 'ALTER TABLE stock ADD colour text')
     await record()
-    expect([read('check.mjs'), read('schema.postgres.sql')]).toEqual(['// mine', expect.stringContaining('colour text')])
+    expect([read('check.mjs'), read('schema.postgres.sql')]).toEqual([
+      '// mine',
+      expect.stringContaining('colour text'),
+    ])
   })
 
   const jest = ['node', 'node_modules/jest/bin/jest.js', '--config={"testRegex":"entries.spec","transform":{}}']
-  test.skipIf(PACKAGES === undefined).each([
-    ...['inject-promise', 'inject-callback', 'hono-request', 'next', 'trpc', 'postgres-js'].map((entry) => [entry, ['node', 'entries.mjs']] as const),
-    ...['hono-request', 'next'].map((entry) => [entry, jest] as const),
-  ])('records %s with its rows, under %j', async (HAZARD, command) => {
+  test
+    .skipIf(PACKAGES === undefined)
+    .each([
+      ...['inject-promise', 'inject-callback', 'hono-request', 'next', 'trpc', 'postgres-js'].map(
+        (entry) => [entry, ['node', 'entries.mjs']] as const,
+      ),
+      ...['hono-request', 'next'].map((entry) => [entry, jest] as const),
+    ])('records %s with its rows, under %j', async (HAZARD, command) => {
     const { folder, start } = await project(server(), PACKAGES)
-    const { code, stderr } = await start(['record', '--no-check', '--trpc-path', '/', '--', ...command], { HAZARD }).ended
+    const { code, stderr } = await start(['record', '--no-check', '--trpc-path', '/', '--', ...command], { HAZARD })
+      .ended
     expect([code, stderr]).toEqual([0, expect.stringMatching(/recorded [12] requests? to 1 route/)])
     const file = readdirSync(join(folder, 'journeys')).find((name) => name.startsWith('post-take'))!
     const { requests, fixtures } = JSON.parse(readFileSync(join(folder, 'journeys', file), 'utf8'))

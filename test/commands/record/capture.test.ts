@@ -43,21 +43,36 @@ describe('a request that used no socket', () => {
   const formOf = (entry: Entry, pattern: string, path: string, method = 'POST') =>
     wireFormOf(
       { entry, pattern, routerPattern: undefined },
-      { request: { method, path, headers: [], body: '' }, response: { status: 200, headers: [], body: btoa('{"id":7}') }, clientPort: undefined, obstacle: undefined },
+      {
+        request: { method, path, headers: [], body: '' },
+        response: { status: 200, headers: [], body: btoa('{"id":7}') },
+        clientPort: undefined,
+        obstacle: undefined,
+      },
     )
-  const handler = (params: unknown): Entry => ({ kind: 'handler', host: 'shop', isImitation: false, context: { params } })
+  const handler = (params: unknown): Entry => ({
+    kind: 'handler',
+    host: 'shop',
+    isImitation: false,
+    context: { params },
+  })
 
   test.each([
     ['/api/items/[id]', '/?a=1', Promise.resolve({ id: 'a b' }), '/api/items/a%20b?a=1', '/api/items/:id'],
     ['/api/items/[id]', '/api/items/3', undefined, '/api/items/3', '/api/items/:id'],
     ['/api/auth/[...all]', '/api/auth/sign/in', undefined, '/api/auth/sign/in', undefined],
     ['/files/[[...path]]', '/', { path: ['a', 'b'] }, '/files/a/b', undefined],
-  ])('to the route file %s, with the URL %s, gets the path that leads there', async (file, url, params, target, pattern) => {
-    expect(await formOf(handler(params), file, url)).toMatchObject({ target, pattern, headers: [['host', 'shop']] })
-  })
+  ])(
+    'to the route file %s, with the URL %s, gets the path that leads there',
+    async (file, url, params, target, pattern) => {
+      expect(await formOf(handler(params), file, url)).toMatchObject({ target, pattern, headers: [['host', 'shop']] })
+    },
+  )
 
   test('is left out if the handler got an imitation of a Request', async () => {
-    expect(await formOf({ kind: 'handler', host: '', isImitation: true, context: {} }, '/a', '/')).toBe('imitated request')
+    expect(await formOf({ kind: 'handler', host: '', isImitation: true, context: {} }, '/a', '/')).toBe(
+      'imitated request',
+    )
   })
 
   test("to a tRPC procedure has the format of its router's transformer", async () => {
@@ -107,13 +122,18 @@ describe('the variables of a written check', () => {
     concealed(variables, { rules: new FieldRules(choices), publishedAmong: () => new Set(published) })
 
   test("are those that most requests had, without the tools' own", () => {
-    const [usual, rare] = [{ LIMIT: '5', npm_command: 'test', BASE_URL: '/', NODE_ENV: 'test' }, { LIMIT: '1', FLAG: 'on' }]
+    const [usual, rare] = [
+      { LIMIT: '5', npm_command: 'test', BASE_URL: '/', NODE_ENV: 'test' },
+      { LIMIT: '1', FLAG: 'on' },
+    ]
     expect(commonestValues([rare, usual, usual])).toEqual({ FLAG: 'on', LIMIT: '5', NODE_ENV: 'test' })
   })
 
   test("include the shell's only if the project names them", () => {
     const shell = { REGION: 'eu', DESKTOP: 'x', LIMIT: '1' }
-    const used = Object.entries({ ...shell, LIMIT: '2' }).filter(([name, value]) => isForService(name, value, shell, new Set(['REGION'])))
+    const used = Object.entries({ ...shell, LIMIT: '2' }).filter(([name, value]) =>
+      isForService(name, value, shell, new Set(['REGION'])),
+    )
     expect(used.map(([name]) => name)).toEqual(['REGION', 'LIMIT'])
   })
 

@@ -89,7 +89,9 @@ describe('petrel record', () => {
     const end = `require('node:child_process').spawn('sh', ['-c', ${watcher}], { stdio: 'ignore' }); process.exit(0)`
     const folder = temporaryFolder({ 'a.cjs': program("for (let n = 0; n < 100; n++) await post('/notes')", end) })
     const temporary = temporaryFolder()
-    expect(petrel(folder, ['record', '--', NODE, 'a.cjs'], { TMPDIR: temporary }).stderr).toContain('recorded 100 requests')
+    expect(petrel(folder, ['record', '--', NODE, 'a.cjs'], { TMPDIR: temporary }).stderr).toContain(
+      'recorded 100 requests',
+    )
     expect(readdirSync(temporary).filter((name) => name.startsWith('petrel-record'))).toEqual([])
   })
 
