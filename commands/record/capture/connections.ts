@@ -6,7 +6,7 @@ import { isSmtpHello, smtpDecoder } from '../../../sim/protocols/smtp.ts'
 import { bytesOf, intercept } from '../../../suite/agent/native.ts'
 import { isStoreGreeting } from '../../../suite/agent/peers.ts'
 import { origins } from '../../../suite/agent/state.ts'
-import { awaitScramPassword, passwordHashedBy, watchKeyDerivations } from './passwords.ts'
+import { passwordHashedBy, scramPasswordAfter, watchKeyDerivations } from './passwords.ts'
 
 /** A transaction that has begun outside any request. It is the same object until it ends. */
 export interface Transaction {
@@ -46,6 +46,7 @@ export function watchConnections(listener: ConnectionListener): void {
     const [options] = parameters.flat() as (string | { path?: string | null } | undefined)[]
     const path = typeof options === 'string' ? options : options?.path
     connections.set(socket, new Connection(socket, listener, path?.startsWith('/') === true ? path : undefined))
+    watchOnread(socket, (bytes, pass) => connectionOf(socket).read(bytes, pass))
     return proceed()
   })
   intercept(prototype, '_write', (proceed, [chunk, encoding], socket) =>
@@ -56,6 +57,16 @@ export function watchConnections(listener: ConnectionListener): void {
     Buffer.isBuffer(chunk) && connections.has(socket) ? connectionOf(socket).read(chunk, () => proceed()) : proceed(),
   )
   watchKeyDerivations()
+}
+
+/** With the option `onread`, which Postgres.js uses, a socket passes its bytes to a callback instead of its stream. */
+function watchOnread(socket: Socket, read: (bytes: Buffer, proceed: () => unknown) => unknown): void {
+  const key = Object.getOwnPropertySymbols(socket).find(({ description }) => description === 'kBufferCb')
+  const callback: unknown = key && Reflect.get(socket, key)
+  if (typeof callback !== 'function') return
+  Reflect.set(socket, key!, (length: number, buffer: Uint8Array) =>
+    read(Buffer.from(buffer.subarray(0, length)), () => callback.call(socket, length, buffer)),
+  )
 }
 
 class Connection {
@@ -158,7 +169,7 @@ class StoreConversation implements Conversation {
   private readonly session: SessionReader | undefined
   private readonly addressOf: (bytes: Buffer) => DatabaseAddress | undefined
   private isLoggedIn = false
-  private scramPassword: string | undefined
+  private scramPassword: (() => string | undefined) | undefined
   private schema: string | undefined
   /** Whether the latest write was made outside any request. */
   private wasIdle = true
@@ -184,12 +195,12 @@ class StoreConversation implements Conversation {
     // A schema that a request chooses may be that of one tenant among many.
     if (this.wasIdle || !this.isLoggedIn) this.schema = session?.schemaChosenBy?.(bytes) ?? this.schema
     if (address === undefined || !isStatement) return undefined
-    const password = this.scramPassword ?? address.password
+    const password = this.scramPassword?.() ?? address.password
     return listener.beforeStatement({ ...address, password, schema: this.schema }, this.transaction)
   }
 
   received(bytes: Buffer): void {
-    if (!this.isLoggedIn) return awaitScramPassword(bytes, (password) => (this.scramPassword = password))
+    if (!this.isLoggedIn) return void (this.scramPassword ??= scramPasswordAfter(bytes))
     const isInTransaction = this.session?.isInTransaction(bytes) ?? this.isInTransaction
     if (isInTransaction === this.isInTransaction) return
     this.isInTransaction = isInTransaction

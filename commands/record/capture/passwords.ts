@@ -7,18 +7,17 @@ type Bytes = string | ArrayBuffer | Uint8Array
 
 const SCRAM_SALT = /,s=([\w+/=]+),i=\d/
 
-/** By the salt that a server has sent, in base64. */
-const waiting = new Map<string, (password: string) => void>()
+/** By the salt that a server has sent, in base64. A user keeps its salt, so a driver may derive its key only once. */
+const scramPasswords = new Map<string, string | undefined>()
 
 function bufferOf(bytes: Bytes): Buffer {
   return Buffer.from(bytes as Uint8Array)
 }
 
 function noteDerivation(password: Bytes | undefined, salt: Bytes | undefined): void {
-  if (waiting.size === 0 || password === undefined || salt === undefined) return
+  if (scramPasswords.size === 0 || password === undefined || salt === undefined) return
   const key = bufferOf(salt).toString('base64')
-  waiting.get(key)?.(bufferOf(password).toString())
-  waiting.delete(key)
+  if (scramPasswords.has(key)) scramPasswords.set(key, bufferOf(password).toString())
 }
 
 /** In SCRAM, a driver derives a key from the password and the server's salt. Any other salt is the application's own. */
@@ -32,7 +31,7 @@ export function watchKeyDerivations(): void {
   const subtle: object = Object.getPrototypeOf(crypto.webcrypto.subtle)
   const passwords = new WeakMap<object, Bytes>()
   intercept(subtle, 'importKey', (proceed, [, data, algorithm]) => {
-    if (waiting.size === 0 || (algorithm?.name ?? algorithm) !== 'PBKDF2') return proceed()
+    if (scramPasswords.size === 0 || (algorithm?.name ?? algorithm) !== 'PBKDF2') return proceed()
     return (proceed() as Promise<object>).then((key) => {
       passwords.set(key, data)
       return key
@@ -44,10 +43,12 @@ export function watchKeyDerivations(): void {
   })
 }
 
-/** Call this with what a server sends during a login. */
-export function awaitScramPassword(challenge: Buffer, onPassword: (password: string) => void): void {
-  const salt = SCRAM_SALT.exec(challenge.toString('latin1'))?.[1]
-  if (salt !== undefined) waiting.set(salt, onPassword)
+/** Call this with what a server sends during a login. If it is a challenge, the result gives the password afterwards. */
+export function scramPasswordAfter(bytes: Buffer): (() => string | undefined) | undefined {
+  const salt = SCRAM_SALT.exec(bytes.toString('latin1'))?.[1]
+  if (salt === undefined) return undefined
+  scramPasswords.set(salt, scramPasswords.get(salt))
+  return () => scramPasswords.get(salt)
 }
 
 /** Every answer to MySQL's greeting begins with a hash of the password alone. An empty password is not hashed. */

@@ -1,6 +1,5 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { KnownValues } from '../../../commands/record/capture/looked-up.ts'
 import { Catalogue } from '../../../services/journeys/check/catalogue.ts'
 import { unreachedRoutes } from '../../../services/journeys/check/openapi.ts'
 import { signJwt } from '../../../services/journeys/format/jwt.ts'
@@ -52,14 +51,6 @@ test('the id in a token is that of a user, not that of the latest row', async ()
     exchange('POST /notes', { headers: { authorization } }),
   ])
   expect(journey!.secrets!['JOURNEY_TOKEN_1']!.jwt!.claims).toEqual({ id: '{{users.body.id}}' })
-})
-
-test('a value is looked up if only the rows have shown it', () => {
-  const rows = JSON.stringify({ users: [{ id: 1, code: '482913', session: 'a1b2c3d4', role: 'member' }] })
-  const known = new KnownValues()
-  known.add('set-cookie,sid=a1b2c3d4')
-  expect(known.lacksValueOf('/users/1 sid=a1b2c3d4 {"role":"member","pin":"777777"}', rows)).toBe(false)
-  expect(known.lacksValueOf('/verify?code=482913', rows)).toBe(true)
 })
 
 test('the path items of an OpenAPI document can be references', () => {

@@ -193,6 +193,12 @@ describe.runIf(POSTGRES_BINS.length > 0)('checkJourneys', { timeout: 600_000 }, 
   const stale = [
     ['was renamed', 'POST /members', 'not checked', post('/members')],
     ['succeeds without writing', 'POST /settings', 'not checked', post('/settings', {}, { changedRows: true })],
+    [
+      'had rows that no fixture has',
+      'POST /settings',
+      'not checked',
+      post('/settings', {}, { recordedWith: 'open transaction' }),
+    ],
     ['needs a new field', 'POST /users', 'not checked', post('/users', { email: 'ann' })],
     ['lacks its id', 'POST /events/:id/invoice', 'not checked', post('/events/{{event.body.data.id}}/invoice')],
     ['gets a 500 in one test', 'POST /events', 'partly checked', post('/events', { seats: 'many' })],
