@@ -2,9 +2,12 @@
 
 export type StoreKind = 'postgres' | 'mysql' | 'mongodb' | 'redis'
 
+/** Only `petrel test` sees the statements of SQLite. */
+export type StatementStore = StoreKind | 'sqlite'
+
 /** What the text of a request to a database says. Whatever is not one plain statement on one table is `other`. */
 export interface Statement {
-  readonly store: StoreKind
+  readonly store: StatementStore
   readonly verb: 'read' | 'insert' | 'update' | 'delete' | 'commit' | 'rollback' | 'other'
   /** For SQL: the statement with its parameters filled in, and without the lists of columns that it reads or inserts. */
   readonly text?: string | undefined
@@ -125,7 +128,7 @@ export const DAMAGES = ['data', 'availability', 'response', 'side effect'] as co
 export type Damage = (typeof DAMAGES)[number]
 
 interface RemedyOnRow {
-  readonly store: StoreKind
+  readonly store: StatementStore
   readonly table: string
   readonly key: readonly string[]
   /** The other operation, if it needs the same change. */
@@ -152,7 +155,7 @@ export type Remedy =
   /** Without `columns`, the constraint exists, and only its error is not handled. */
   | {
       readonly kind: 'unique-constraint'
-      readonly store: StoreKind
+      readonly store: StatementStore
       readonly table: string
       readonly columns: readonly string[] | undefined
       readonly where?: UniqueIndex['where']

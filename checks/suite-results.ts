@@ -25,6 +25,7 @@ export interface Obstacle {
     | 'not repeatable'
     | 'memory'
     | 'late write'
+    | 'callback'
     | 'timer'
     | 'lease'
     | 'hang'

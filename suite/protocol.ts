@@ -1,7 +1,12 @@
 /** What `petrel test` (the hub) and the agent in each process of a suite send each other, as lines of JSON. */
 import type { StoreKind } from '../checks/finding-cause.ts'
 import type { Obstacle } from '../checks/suite-results.ts'
+import type { SqliteDump } from '../servers/databases/sqlite/dump.ts'
 import type { HttpHeaders } from '../sim/protocols/http.ts'
+import type { StepRequest } from '../sim/protocols/steps.ts'
+
+/** The name of the application in reports. */
+export const API = 'api'
 
 export type Base64 = string
 
@@ -59,7 +64,7 @@ export interface Peer {
   readonly port: number
   /** The address that the host has resolved to. */
   readonly address: string
-  readonly protocol: StoreKind | 'http' | 'smtp' | 'other'
+  readonly protocol: StoreKind | 'sqlite' | 'http' | 'smtp' | 'other'
   /** True for a store whose connections all go through the hub. */
   readonly isRelayed: boolean
   /** What a store has sent before the client's first bytes. */
@@ -92,6 +97,33 @@ export interface CopyOrder {
   readonly clientAddress: string | undefined
 }
 
+export type SqliteReading = { readonly dump: SqliteDump } | { readonly obstacle: Obstacle }
+
+/** A statement of a synchronous SQLite driver, without its parameters. */
+export interface ExecutedStatement {
+  readonly sql: string
+  readonly step: StepRequest
+  /** The rows before it, if it is the first write since a request of the tests has begun. */
+  readonly before: SqliteReading | undefined
+  /** Afterwards. */
+  readonly isInTransaction: boolean
+  /** True if the trial's `Aim` has failed it, or holds its request after it. */
+  readonly isHit: boolean
+  readonly error?: { readonly message: string; readonly code: string | undefined }
+  readonly rows?: number
+  readonly changedRows?: number
+}
+
+/** What a trial does to a step, if that is an `ExecutedStatement`. */
+export interface Aim {
+  readonly action: 'hold' | 'fail'
+  /** The id of the step. Undefined for the first. */
+  readonly step: string | undefined
+  readonly occurrence: number
+  /** The names that step ids have for the SQLite databases, by their number. */
+  readonly services: Readonly<Record<number, string>>
+}
+
 /** What the hub can ask an agent to do. */
 export interface AgentMethods {
   /** Answers once the process has handled everything that it has received. */
@@ -110,6 +142,12 @@ export interface AgentMethods {
   runNextTimer(): void
   /** Runs each interval of the application's own code once. Returns where the first was set. */
   runIntervals(origin: { readonly id: number }): Frame | undefined
+  readSqlite(source: { readonly database: number; readonly isCopy: boolean }): SqliteReading
+  /** Creates an empty copy if there is none. */
+  writeSqliteCopy(order: { readonly database: number; readonly script: string }): Obstacle | undefined
+  dropSqliteCopy(database: number): void
+  /** Rolls back what the connection has open on the copy. Returns whether it still has a transaction. */
+  leaveSqliteCopy(connection: number): boolean
 }
 
 export type HubMessage =
@@ -117,7 +155,8 @@ export type HubMessage =
   | { readonly type: 'data'; readonly socket: number; readonly bytes: Base64 }
   | { readonly type: 'end' | 'reset'; readonly socket: number }
   | { readonly type: 'release'; readonly request: number }
-  | { readonly type: 'pause' | 'resume' | 'goodbye' }
+  | { readonly type: 'aim'; readonly aim: Aim | undefined }
+  | { readonly type: 'pause' | 'resume' | 'goodbye' | 'end hold' }
 
 export interface Written {
   readonly socket: number
@@ -139,9 +178,15 @@ export type AgentMessage =
   | ({ readonly type: 'diverted' } & Written)
   /** A copy of bytes that a request of the tests has really exchanged. */
   | ({ readonly type: 'observed'; readonly side: 'client' | 'server' } & Written)
+  /** Its bytes are an `ExecutedStatement`, and its `socket` is the negated number of the connection. */
+  | ({ readonly type: 'executed'; readonly database: number } & Written)
   | { readonly type: 'close'; readonly socket: number }
   | { readonly type: 'obstacle'; readonly obstacle: Obstacle; readonly origin: OriginId | undefined }
   | { readonly type: 'crash'; readonly message: string; readonly frame: Frame | undefined }
+
+export function stepIdOf(kind: 'request' | 'response', service: string, key: string): string {
+  return `${API}${kind === 'request' ? '>' : '<'}${service} ${key}`
+}
 
 export function toBase64(bytes: Uint8Array | string): Base64 {
   return Buffer.from(bytes).toString('base64')

@@ -18,6 +18,11 @@ sqlite() { # sqlite NODE_VERSION NPM_ARGUMENT…
   step 'SQLite repeats in parallel workers' 300 npx --no -- petrel run random --runs 16 --jobs 2 --verify || true
 }
 
+sqlite_suites() { # sqlite_suites NODE_VERSION: petrel test with the drivers of the project that `sqlite` has just installed
+  PATH=$work/node-$1/bin:$PATH PETREL_TEST_SUITE_PACKAGES=$PWD/node_modules \
+    tests "petrel test on SQLite with Node $1" test/suite/stores.system.test.ts -t 'on SQLite'
+}
+
 aws_examples() {
   local PATH=$PATH
   project examples/aws 24 --ignore-scripts || return 0

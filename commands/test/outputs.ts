@@ -27,15 +27,7 @@ export interface FinishedCheck {
 }
 
 /** Packages that keep a database within the process, where it has no connections to race. */
-const EMBEDDED_DATABASES = [
-  '@electric-sql/pglite',
-  'pg-mem',
-  'better-sqlite3',
-  'sqlite3',
-  '@libsql/client',
-  'sql.js',
-  'ioredis-mock',
-]
+const EMBEDDED_DATABASES = ['@electric-sql/pglite', 'pg-mem', 'sqlite3', '@libsql/client', 'sql.js', 'ioredis-mock']
 
 export function publishReport(check: FinishedCheck): VerdictName {
   const { options, definedIn, outcome } = check

@@ -31,6 +31,8 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
     `it gets ${response} when it is repeated on the same rows. It depends on memory, such as a rate limit or a used-up mock. ${SIMULATE}`,
   memory: (path) => `it keeps state in memory${path ? ` (${path})` : ''}, which cannot be restored. ${SIMULATE}`,
   'late write': (step) => `it writes late, on a timer or thread that Petrel cannot follow (${step}). ${SIMULATE}`,
+  callback: (step) =>
+    `it continues in a callback after a synchronous statement (${step}), and only a promise can be held there. ${SIMULATE}`,
   timer: (line) => `a timer${line ? ` (${line})` : ''} may repair the damage of a fault later. ${SIMULATE}`,
   lease: (response) => `its retry after a fault gets ${response}, perhaps only until a lease expires. ${SIMULATE}`,
   hang: () => `a repeated request gets no response. ${SIMULATE}`,

@@ -1,11 +1,16 @@
 /** Gives a finding the common name of its bug, if its steps show that bug. */
-import type { Cause, CauseRole, CauseStep, StoreKind } from '../../checks/finding-cause.ts'
+import type { Cause, CauseRole, CauseStep, StatementStore } from '../../checks/finding-cause.ts'
 import type { BugPattern, OperationFinding } from '../../checks/operation-results.ts'
 
-type ErrorCodes = Readonly<Partial<Record<StoreKind, string>>>
+type ErrorCodes = Readonly<Partial<Record<StatementStore, string>>>
 
-/** PostgreSQL's SQLSTATE, and the numbers of MySQL and MongoDB. */
-const DUPLICATE_KEY: ErrorCodes = { postgres: '23505', mysql: '1062', mongodb: '11000' }
+/** PostgreSQL's SQLSTATE, the numbers of MySQL and MongoDB, and SQLite's name. */
+const DUPLICATE_KEY: ErrorCodes = {
+  postgres: '23505',
+  mysql: '1062',
+  mongodb: '11000',
+  sqlite: 'SQLITE_CONSTRAINT_UNIQUE',
+}
 const DEADLOCK: ErrorCodes = { postgres: '40P01', mysql: '1213' }
 
 function failsWith(codes: ErrorCodes, { statement, reply }: CauseStep): boolean {

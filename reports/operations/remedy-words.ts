@@ -1,5 +1,5 @@
 /** Words the fixes of a finding, with the names of the application's tables and columns. */
-import type { ColumnValue, Remedy, StoreKind } from '../../checks/finding-cause.ts'
+import type { ColumnValue, Remedy, StatementStore } from '../../checks/finding-cause.ts'
 
 /** One fix: what to do, a sketch of the statement, and what else it takes. */
 export interface Fix {
@@ -30,11 +30,12 @@ const RESERVED = new Set([
   'index',
   'rank',
 ])
-const DUPLICATE_ERRORS: Readonly<Record<StoreKind, string>> = {
+const DUPLICATE_ERRORS: Readonly<Record<StatementStore, string>> = {
   postgres: 'unique_violation (23505)',
   mysql: 'ER_DUP_ENTRY (1062)',
   mongodb: 'the duplicate key error (11000)',
   redis: 'the error',
+  sqlite: 'SQLITE_CONSTRAINT_UNIQUE',
 }
 
 export function fixOf(remedy: Remedy): Fix {
@@ -74,7 +75,7 @@ function listed(names: readonly string[]): string {
   return names.length < 2 ? names.join() : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
 }
 
-function sqlName(name: string, store: StoreKind): string {
+function sqlName(name: string, store: StatementStore): string {
   const isPlain = (part: string): boolean =>
     (store === 'mysql' ? /^[a-z_]\w*$/i : /^[a-z_][a-z\d_]*$/).test(part) && !RESERVED.has(part.toLowerCase())
   const quote = store === 'mysql' ? '`' : '"'
@@ -84,7 +85,7 @@ function sqlName(name: string, store: StoreKind): string {
     .join('.')
 }
 
-function keyCondition(key: readonly string[], store: StoreKind): string {
+function keyCondition(key: readonly string[], store: StatementStore): string {
   return key.map((column) => `${sqlName(column, store)} = ?`).join(' AND ') || '...'
 }
 
@@ -171,7 +172,7 @@ function conditionalUpdate({
   }
 }
 
-function sqlCondition({ column, value }: ColumnValue, store: StoreKind): string {
+function sqlCondition({ column, value }: ColumnValue, store: StatementStore): string {
   const constant = typeof value === 'string' ? `'${value.replaceAll("'", "''")}'` : value
   return `${sqlName(column, store)} ${value === null ? 'IS NULL' : `= ${constant}`}`
 }
@@ -193,7 +194,7 @@ function indexStatement({ store, table, columns = [], where = [] }: Of<'unique-c
 function uniqueConstraint(remedy: Of<'unique-constraint'>): Wording {
   const { store, table, columns, where = [] } = remedy
   const reaction = `catch ${DUPLICATE_ERRORS[store]} and do what the code does when the row exists`
-  const afterRollback = store === 'mysql' ? [] : ['Inside a transaction, roll back first.']
+  const afterRollback = store === 'mysql' || store === 'sqlite' ? [] : ['Inside a transaction, roll back first.']
   if (columns === undefined)
     return {
       sentence: `A unique constraint of ${table} rejects the second insert. At that insert, ${reaction}.`,

@@ -12,6 +12,8 @@ import { raiseFences } from './fences.ts'
 import { HUB_OBSERVER, release } from './held-requests.ts'
 import { type AnyFunction, nextTick } from './native.ts'
 import { deliver, watchSockets } from './sockets.ts'
+import { releaseHold } from './sqlite/holds.ts'
+import { aimAt } from './sqlite/statements.ts'
 import { state } from './state.ts'
 import { pausedMs, setPaused, watchTimers } from './timers.ts'
 
@@ -27,7 +29,7 @@ export function start(settings: AgentSettings): void {
   watchSockets(settings)
   watchTimers()
   raiseFences()
-  watchEmbeddedDatabases()
+  watchEmbeddedDatabases({ followsSqlite: true })
   syncBuiltinESMExports()
 }
 
@@ -48,6 +50,10 @@ function receive(message: HubMessage): void {
     case 'pause':
     case 'resume':
       return setPaused(message.type === 'pause')
+    case 'aim':
+      return aimAt(message.aim)
+    case 'end hold':
+      return releaseHold()
     case 'goodbye':
       hasHubFinished = true
   }

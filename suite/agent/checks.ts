@@ -8,6 +8,8 @@ import { forgetTrialCalls, takeMockCalls } from './mocks/calls.ts'
 import { setImmediate, wallMs } from './native.ts'
 import { stayInThisSecond } from './one-second.ts'
 import { endPretendedConnections, isConnecting } from './sockets.ts'
+import { databaseOf, dropCopies, leaveCopy } from './sqlite/databases.ts'
+import { aimAt } from './sqlite/statements.ts'
 import { type Origin, origins, state } from './state.ts'
 import { bypassFakeTimers, cancelTrialTimers, nextTimerMs, runIntervals, runNextTimer, waitingJob } from './timers.ts'
 
@@ -58,6 +60,7 @@ export const METHODS: Implementation = {
     endPretendedConnections()
     await untilIdle()
     forgetTrialCalls()
+    dropCopies()
     for (const undo of undoings.splice(0)) undo()
     state.isChecking = false
     // The hub must learn of the end before it gets their statements.
@@ -72,6 +75,7 @@ export const METHODS: Implementation = {
     traceLines(false)
     releaseDate?.()
     releaseDate = undefined
+    aimAt(undefined)
     cancelTrialTimers()
     for (const copy of copies.splice(0)) copy.isOver = true
   },
@@ -83,4 +87,8 @@ export const METHODS: Implementation = {
   mockCalls: takeMockCalls,
   runNextTimer,
   runIntervals: ({ id }) => inTrial(id, undefined, runIntervals),
+  readSqlite: ({ database, isCopy }) => databaseOf(database).read(isCopy),
+  writeSqliteCopy: ({ database, script }) => databaseOf(database).writeCopy(script),
+  dropSqliteCopy: (database) => databaseOf(database).dropCopy(),
+  leaveSqliteCopy: leaveCopy,
 }

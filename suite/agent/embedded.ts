@@ -1,8 +1,10 @@
-/** Notices the databases that a process reaches without a socket. No trial runs in such a process. */
+/** Notices the databases that a process reaches without a socket. No trial runs in one whose driver Petrel cannot follow. */
 import { isBuiltin } from 'node:module'
 import { guard } from './fences.ts'
 import { nearFrames } from './frames.ts'
-import { intercept } from './native.ts'
+import { type Arguments, intercept } from './native.ts'
+import { betterSqlite, type Native, nodeSqlite } from './sqlite/drivers.ts'
+import { watchDriver } from './sqlite/watch.ts'
 import { state } from './state.ts'
 
 /** Addons that reach a database or a broker without Node's sockets. */
@@ -13,15 +15,22 @@ const PACKAGE_NAME = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/
 /** Every statement begins with one of these. */
 const SQLITE_METHODS = ['exec', 'prepare', 'createTagStore', 'applyChangeset']
 
-export function watchEmbeddedDatabases(): void {
-  intercept(process, 'dlopen', (proceed, [, given]) => {
+type NativeClass = (new (...parameters: Arguments) => Native) & { readonly prototype: object }
+
+/** `followsSqlite`: node:sqlite and better-sqlite3 report their statements to the hub, instead of being only noticed. */
+export function watchEmbeddedDatabases({ followsSqlite } = { followsSqlite: false }): void {
+  intercept(process, 'dlopen', (proceed, [module, given]) => {
     const path = String(given)
+    if (followsSqlite && packageOf(path) === 'better-sqlite3') {
+      proceed()
+      return watchBetterSqlite(module.exports)
+    }
     const client = NATIVE_CLIENT.exec(path.split('node_modules').at(-1)!)?.[0]
     if (client !== undefined) noteUse(packageOf(path) ?? client)
     return proceed()
   })
   watchWebAssembly(globalThis)
-  if (isBuiltin('node:sqlite')) watchNodeSqlite()
+  if (isBuiltin('node:sqlite')) watchNodeSqlite(followsSqlite)
 }
 
 /** Each sandbox has its own. */
@@ -40,15 +49,41 @@ export function watchWebAssembly(realm: object): void {
 }
 
 /** It is loaded now, since a trial may be the first to use it. Its warning would appear in every process. */
-function watchNodeSqlite(): void {
+function watchNodeSqlite(isFollowed: boolean): void {
   const allowWarnings = intercept(process, 'emitWarning', () => {})
-  const sqlite = process.getBuiltinModule('node:sqlite') as { DatabaseSync: { prototype: object } } | undefined
+  const sqlite = process.getBuiltinModule('node:sqlite') as
+    | Record<'DatabaseSync' | 'StatementSync', NativeClass>
+    | undefined
   allowWarnings()
+  if (sqlite === undefined) return
+  const { DatabaseSync: connection, StatementSync: statement } = sqlite
+  // `isTransaction`, without which Petrel cannot follow a connection, came in the same versions.
+  if (isFollowed && 'location' in connection.prototype) {
+    sqlite.DatabaseSync = watchDriver(nodeSqlite(connection), { connection, statement }, noteUse)
+    return
+  }
   for (const name of SQLITE_METHODS)
-    intercept(sqlite?.DatabaseSync.prototype ?? {}, name, (proceed) => {
-      noteUse('node:sqlite')
+    intercept(connection.prototype, name, (proceed) => {
+      noteUse(isFollowed ? 'node:sqlite before Node.js 22.16' : 'node:sqlite')
       return proceed()
     })
+}
+
+function watchBetterSqlite(addon: Partial<Record<'Database' | 'Statement', NativeClass>>): void {
+  const { Database: connection, Statement: statement } = addon
+  if (connection === undefined || statement === undefined) return noteUse('an unknown version of better-sqlite3')
+  let errorClass: new (...texts: string[]) => Error = Error
+  // Version 13 has renamed the function.
+  for (const name of ['setErrorConstructor', 'initialize'])
+    intercept(addon, name, (proceed, [given]) => {
+      errorClass = given
+      return proceed()
+    })
+  addon.Database = watchDriver(
+    betterSqlite(connection, () => errorClass),
+    { connection, statement },
+    noteUse,
+  )
 }
 
 function packageOf(path: string): string | undefined {

@@ -22,6 +22,7 @@ function began(original: Original): Promise<void> | undefined {
   if (state.isChecking) return new Promise<void>((resolve) => waiting.push(resolve)).then(() => began(original))
   originals.set(original.id, original)
   originals.delete(original.id - MAX_KEPT)
+  state.begunRequests++
   send({ type: 'began', request: original.id })
   return undefined
 }

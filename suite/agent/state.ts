@@ -27,6 +27,8 @@ interface AgentState {
   /** True once something other than a current request has called a server outside this process, as a heartbeat does. */
   callsInBackground: boolean
   readonly listeningPorts: Set<number>
+  /** Counts the requests of the tests. */
+  begunRequests: number
 }
 
 export const state: AgentState = {
@@ -35,6 +37,7 @@ export const state: AgentState = {
   obstacle: undefined,
   callsInBackground: false,
   listeningPorts: new Set(),
+  begunRequests: 0,
 }
 
 /** Whether the running code works for a trial, even one that has ended. */

@@ -6,10 +6,17 @@ import type { ServiceRequest } from '../../services/script/types.ts'
 import { isLoopback } from '../../servers/databases/addresses.ts'
 import type { Envelope } from '../../sim/protocols/smtp.ts'
 import { STEP_EFFECTS, type StepRequest } from '../../sim/protocols/steps.ts'
-import { fromBase64, type HubMessage, type Peer, toBase64, type Written } from '../protocol.ts'
+import {
+  API,
+  type ExecutedStatement,
+  fromBase64,
+  type HubMessage,
+  type Peer,
+  toBase64,
+  type Written,
+} from '../protocol.ts'
 
-/** The name of the application in reports. */
-export const API = 'api'
+export { API }
 
 /** A request to a store, or to a provider whose replies are replayed. */
 export interface LinkRequest extends RelayedRequest {
@@ -18,6 +25,8 @@ export interface LinkRequest extends RelayedRequest {
   mail?: Envelope | undefined
   /** Set for HTTP: the bytes of a response with this status. */
   readonly errorResponse?: (status: number) => Buffer
+  /** Set if it has already run in the process. `execute` then only notes that. */
+  readonly executed?: ExecutedStatement
 }
 
 export interface Exchange extends Pick<Written, 'origin' | 'frames'> {
@@ -34,6 +43,7 @@ export interface LinkOwner {
 
 /** It has no port, because that of a local fake changes from run to run. */
 export function serviceNameOf({ protocol, host }: Peer): string {
+  if (protocol === 'sqlite') return protocol
   if (protocol in STORES) return STORES[protocol as keyof typeof STORES].project.host
   return isLoopback(host) ? 'localhost' : host
 }

@@ -12,6 +12,7 @@ import {
 } from '../protocol.ts'
 import { type Exchange, Link, type LinkOwner } from './link.ts'
 import { type FindResponse, standInFor } from './providers.ts'
+import { SqliteDatabase, SqliteRelay } from './sqlite.ts'
 
 /** Whoever decides what happens to the traffic of a process. */
 export interface Controller {
@@ -26,6 +27,8 @@ interface PendingCall {
   readonly resolve: (value: never) => void
   readonly reject: (error: Error) => void
 }
+
+const SQLITE: Peer = { host: '', port: 0, address: '', protocol: 'sqlite', isRelayed: true }
 
 /** Anything else that fails on the way to a database is reported in the words of its server. */
 export function obstacleOf(error: unknown): Obstacle {
@@ -50,6 +53,7 @@ export class SuiteProcess implements LinkOwner {
   private readonly socket: Socket
   private readonly relayFor: (link: Link) => Promise<Relay>
   private readonly calls = new Map<number, PendingCall>()
+  private readonly sqliteDatabases = new Map<number, SqliteDatabase>()
   private lastCall = 0
 
   constructor(socket: Socket, relayFor: (link: Link) => Promise<Relay>) {
@@ -108,7 +112,7 @@ export class SuiteProcess implements LinkOwner {
 
   /** A process that is still running, such as a daemon, goes on without Petrel unless it needs a relay. */
   async dismiss(): Promise<void> {
-    const links = [...this.links.values()]
+    const links = [...this.links.values()].filter(({ peer }) => peer !== SQLITE)
     if (links.length === 0) this.send({ type: 'goodbye' })
     this.socket.destroySoon()
     await Promise.all(links.map(({ relay }) => relay?.close()))
@@ -133,11 +137,20 @@ export class SuiteProcess implements LinkOwner {
     }
     if (message.type === 'hashed') this.links.get(message.socket)?.hashedInputs.push(...message.inputs.map(fromBase64))
     const controller = this.trial ?? this.watcher
-    if (message.type === 'diverted')
+    if (message.type === 'executed') this.openSqlite(message.socket, message.database)
+    if (message.type === 'diverted' || message.type === 'executed')
       this.linkOf(message.socket, false).written(message, (exchange) => this.handle(controller, exchange))
     this.watcher.receive(message)
     this.trial?.receive(message)
     if (message.type === 'close') this.closeLink(message.socket)
+  }
+
+  private openSqlite(socket: number, id: number): void {
+    if (this.links.has(socket)) return
+    if (!this.sqliteDatabases.has(id)) this.sqliteDatabases.set(id, new SqliteDatabase(this, id))
+    const relay = new SqliteRelay(this, -socket, this.sqliteDatabases.get(id)!)
+    this.peers.set(socket, SQLITE)
+    this.links.set(socket, new Link(this, socket, SQLITE, async () => relay))
   }
 
   private linkOf(socket: number, isNew: boolean): Link {

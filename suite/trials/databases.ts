@@ -7,6 +7,8 @@ import type { TableChanges } from '../../services/operations/data/trial.ts'
 import { valuesIn } from '../../services/operations/data/values.ts'
 import type { ChangeTracker } from '../../services/script/service-provider.ts'
 import type { SavedDatabase, SavedState } from '../hub/requests.ts'
+import { SqliteDatabase } from '../hub/sqlite.ts'
+import type { Aim } from '../protocol.ts'
 
 interface Copy extends SavedDatabase {
   readonly copy: DatabaseCopy
@@ -30,6 +32,13 @@ export class TrialDatabases {
 
   get services(): readonly string[] {
     return Array.from(this.copies.values(), ({ service }) => service)
+  }
+
+  get sqliteServices(): Aim['services'] {
+    const named = [...this.copies].flatMap(([one, { service }]) =>
+      one instanceof SqliteDatabase ? [[one.id, service]] : [],
+    )
+    return Object.fromEntries(named)
   }
 
   async add(state: SavedState): Promise<void> {

@@ -11,7 +11,7 @@ import type { StoreRequest } from '../../services/script/data-access.ts'
 import { readMail } from '../../services/script/mail.ts'
 import type { StepRequest } from '../../sim/protocols/steps.ts'
 import { accessOf, API, type Exchange } from '../hub/link.ts'
-import type { Frame } from '../protocol.ts'
+import { type Frame, stepIdOf } from '../protocol.ts'
 
 export interface LoggedExchange extends Exchange {
   readonly step: StepRequest
@@ -38,7 +38,7 @@ export class TrialLog {
   readonly entries: LogEntry[] = []
 
   add(exchange: LoggedExchange, kind: LogEntry['kind'], atMs: number): LogEntry {
-    const id = `${API}${kind === 'request' ? '>' : '<'}${exchange.service} ${exchange.step.key}`
+    const id = stepIdOf(kind, exchange.service, exchange.step.key)
     this.entries.push({ id, kind, exchange, atMs })
     return this.entries.at(-1)!
   }
@@ -55,7 +55,18 @@ export class TrialLog {
       const { step, service: to, link, request } = exchange
       const { key, form, expiresMs } = step
       const isHttp = request.errorResponse !== undefined
-      const facts = { id, kind, from: API, to, key, form, expiresMs, atMs, isHttp }
+      const facts = {
+        id,
+        kind,
+        from: API,
+        to,
+        key,
+        form,
+        expiresMs,
+        atMs,
+        isHttp,
+        isSynchronous: request.executed !== undefined,
+      }
       // Sizes only tell polls from work, and nothing polls while the suite's timers wait.
       return { ...facts, connection: links.indexOf(link), sizeBytes: 0, ...accessOf(exchange), ...autocommitOf(step) }
     })

@@ -59,6 +59,7 @@ export class TrialTraffic implements Controller {
   private countdown: number
   /** A fault that aims at the start of a transaction hits its first statement. */
   private sparedLink: Link | undefined
+  private aimsInProcess = false
   private lastTurn: Promise<unknown> = Promise.resolve()
 
   constructor(stage: Stage, trial: Trial) {
@@ -77,14 +78,29 @@ export class TrialTraffic implements Controller {
     return lastOriginId
   }
 
+  /** Call this before the first request. */
+  arm(): void {
+    const { kind, target } = this.trial
+    const action = HOLDING_KINDS.has(kind) ? 'hold' : 'fail'
+    const services = this.stage.databases.sqliteServices
+    this.aimsInProcess = this.countdown >= 0 && Object.keys(services).length > 0
+    if (this.aimsInProcess)
+      this.stage.process.send({
+        type: 'aim',
+        aim: { action, step: target?.step, occurrence: this.countdown, services },
+      })
+  }
+
   /** No later step is hit. */
   disarm(): void {
     this.countdown = -1
+    if (this.aimsInProcess) this.stage.process.send({ type: 'aim', aim: undefined })
   }
 
   release(): void {
     this.heldLink = undefined
     this.released.fire()
+    if (this.aimsInProcess) this.stage.process.send({ type: 'end hold' })
   }
 
   receive(message: AgentMessage): void {
@@ -114,6 +130,7 @@ export class TrialTraffic implements Controller {
     if (call === undefined && origin?.isTrial === true && isWrite(accessOf(given)))
       this.obstructed({ kind: 'late write', subject: step.key })
     const exchange: LoggedExchange = { ...given, step, service, call, isFollowUp: this.isFollowUp }
+    if (request.executed !== undefined) return this.noteExecuted(exchange, request.executed.isHit)
     const { kind, holdsCommit, status } = this.trial
     const isHit = this.reaches(exchange, 'request')
     if (isHit && !HOLDING_KINDS.has(kind)) {
@@ -129,6 +146,20 @@ export class TrialTraffic implements Controller {
     const complete = (): Promise<void> => this.complete(exchange, { usesCopy: true })
     const isOverlapping = kind === 'race' && this.calls.size === 2 && this.heldLink === undefined
     await (isOverlapping ? this.inTurn(link, complete) : complete())
+  }
+
+  /** The agent has applied the aim. A held request is past this step, and its connection serves others. */
+  private noteExecuted(exchange: LoggedExchange, isHit: boolean): void {
+    const holds = HOLDING_KINDS.has(this.trial.kind)
+    const request = this.log.add(exchange, 'request', this.elapsedMs)
+    const response = isHit && !holds ? undefined : this.log.add(exchange, 'response', this.elapsedMs)
+    exchange.reply = Buffer.alloc(0)
+    this.stage.databases.touch()
+    if (exchange.call === 1) this.rivalBegan.fire()
+    if (!isHit) return
+    this.hit = response ?? request
+    this.countdown = -1
+    if (holds) void this.hold(exchange.link)
   }
 
   private callOf({ origin }: Exchange): TrialCall | undefined {

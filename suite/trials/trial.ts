@@ -168,6 +168,7 @@ export class SuiteTrial implements Caller {
     // The clock of a database cannot be stopped, so the calls get as much of a second as possible.
     if (staysInOneSecond) await untilNextSecond()
     await process.call('beginTrial', { tracesLines, staysInOneSecond })
+    this.traffic.arm()
     try {
       const result = await work()
       // The remaining timers may clean up memory. What else they do comes too late to matter.

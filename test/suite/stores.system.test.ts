@@ -1,6 +1,6 @@
 /** Each fixture asserts that its own data, subscribers and workers have seen only its two requests. */
-import { cpSync, symlinkSync } from 'node:fs'
-import { isBuiltin } from 'node:module'
+import { cpSync, readdirSync, symlinkSync } from 'node:fs'
+import { createRequire, isBuiltin } from 'node:module'
 import { join } from 'node:path'
 import { describe, expect, test, vi } from 'vitest'
 import { dropCopiesOfKilledRuns as dropMysqlCopies } from '../../servers/databases/mysql/relay/copy.ts'
@@ -104,18 +104,12 @@ describe.skipIf(REDIS_BIN === '')('petrel test on Redis', () => {
     expect(await other.query('DBSIZE').finally(other.close)).toBe(0)
   })
 
-  const sqliteDrivers = [
-    ...(isBuiltin('node:sqlite') ? ['node:sqlite'] : []),
-    'node-sqlite3-wasm',
-    ...(PACKAGES === undefined ? [] : ['libsql', 'sql.js']),
-    // Its versions with prebuilt binaries need a recent Node.js too.
-    ...(PACKAGES !== undefined && isBuiltin('node:sqlite') ? ['better-sqlite3'] : []),
-  ]
+  const sqliteDrivers = ['node-sqlite3-wasm', ...(PACKAGES === undefined ? [] : ['libsql', 'sql.js'])]
   const uses = EXTENDED || PACKAGES !== undefined ? ['alone', 'with-redis', 'first-in-trial'] : ['with-redis']
   test.each(sqliteDrivers.flatMap((driver) => uses.map((use) => [driver, use] as const)))(
     'names the SQLite driver %s, and no trial writes to it (%s)',
     async (driver, use) => {
-      const result = summaryOf(await runSuite('sqlite:', driver, use, { REDIS_URL: url() }))
+      const result = summaryOf(await runSuite('embedded:', driver, use, { REDIS_URL: url() }))
       expect(result, `${result.stderr}`).toMatchObject(skips('embedded database'))
       expect(result.record.routes![0]!.gaps[0]!.obstacle!.subject).toContain(driver)
     },
@@ -222,4 +216,44 @@ describe.runIf(EXTENDED && MONGODB_BIN !== '')('petrel test on a MongoDB replica
     ],
     [['mongoose', 'transaction', PASSES]],
   )
+})
+
+// better-sqlite3 has prebuilt binaries only for the versions of Node.js that have node:sqlite. `.ci/run` uses one of them.
+describe.runIf(isBuiltin('node:sqlite'))('petrel test on SQLite', () => {
+  const drivers = ['node:sqlite', ...(PACKAGES === undefined ? [] : ['better-sqlite3'])]
+  const copiesIn = (folder: string) => readdirSync(folder).filter((name) => name.startsWith('petrel_copy_')).length
+  const cases: [service: string, path: string, expected: object][] = [
+    ['racy', 'shop.db', finds(RACE)],
+    ['racy', ':memory:', finds(RACE)],
+    ['no-wait', 'shop.db', PASSES],
+    ['own-connection', 'shop.db', finds(RACE)],
+    ['callback', ':memory:', skips('callback')],
+    ['two-writes', ':memory:', finds(HALF_DONE)],
+    ['transaction', 'shop.db', PASSES],
+    ['trigger', ':memory:', PASSES],
+    ['attach', 'shop.db', skips('embedded database')],
+  ]
+  // Everyday runs alternate between the drivers.
+  const driversFor = (at: number) => (EXTENDED ? drivers : [drivers[at % drivers.length]!])
+  test.each(cases.flatMap((one, at) => driversFor(at).map((driver) => [driver, ...one] as const)))(
+    'judges %s with the service %s in %s',
+    async (driver, service, SQLITE_PATH, expected) => {
+      const TMPDIR = temporaryFolder({})
+      const result = summaryOf(await runSuite('sqlite:', driver, service, { SQLITE_PATH, TMPDIR }))
+      expect(result, `${result.stderr}${JSON.stringify(result.record.routes)}`).toMatchObject(expected)
+      expect(copiesIn(TMPDIR)).toBe(0)
+    },
+  )
+
+  test('a killed run leaves the data alone, and the next run removes its copy', async () => {
+    const TMPDIR = temporaryFolder({})
+    const SQLITE_PATH = join(TMPDIR, 'shop.db')
+    await runSuite('sqlite:', 'node:sqlite', 'racy', { KILLS_PETREL: '1', SQLITE_PATH, TMPDIR })
+    const { DatabaseSync } = createRequire(import.meta.url)('node:sqlite')
+    const left = new DatabaseSync(SQLITE_PATH)
+    expect([left.prepare('SELECT n FROM stock').get().n, copiesIn(TMPDIR)]).toEqual([49, 1])
+    left.close()
+    await runSuite('sqlite:', 'node:sqlite', 'racy', { TMPDIR })
+    expect(copiesIn(TMPDIR)).toBe(0)
+  })
 })

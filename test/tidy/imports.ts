@@ -80,6 +80,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'bson',
       'mongodb',
       'mysql2/promise',
+      'node-sqlite3-wasm',
       'pg',
       'sql-escaper',
       'pg/lib/crypto/sasl.js',

@@ -176,6 +176,8 @@ export interface SeenStep
   readonly isOnReplica?: boolean
   /** True if it begins an HTTP/1 message. */
   readonly isHttp?: boolean
+  /** True if the process waits for it. Its response cannot be lost, and a hold begins after it. */
+  readonly isSynchronous?: boolean
   /** Set for an autocommit statement whose commit can be held. See `StoreRequest`. */
   readonly autocommit?: { readonly usesSnapshot: boolean }
   /** Equal for the steps on one connection. */

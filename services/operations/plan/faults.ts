@@ -44,7 +44,7 @@ export function faultTrials(profile: Profile, label: string, isSpread: boolean, 
     ...trialsAt('lose', [...lost, ...calls]),
     ...trialsAt(
       'lose',
-      commits.filter(({ kind }) => kind === 'response'),
+      commits.filter(({ kind, isSynchronous }) => kind === 'response' && isSynchronous !== true),
     ),
     ...ERROR_STATUSES.flatMap((status) => trialsAt('lose', toProviders).map((trial) => ({ ...trial, status }))),
     ...trialsAt('stall', calls.filter(isWrite)),

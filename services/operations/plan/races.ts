@@ -68,6 +68,16 @@ function commitHoldsOf(
   )
 }
 
+/** A synchronous step cannot wait, so its operation pauses after the previous conflict, wherever it next waits. */
+function pauseBefore(
+  step: ProfiledStep,
+  previous: ProfiledStep | undefined,
+  steps: readonly ProfiledStep[],
+): ProfiledStep {
+  if (step.isSynchronous !== true || previous === undefined) return step
+  return steps.slice(steps.indexOf(previous)).find(({ kind, to }) => kind === 'response' && to === previous.to) ?? step
+}
+
 function isSql({ form }: ProfiledStep): boolean {
   return form === 'sql' || form === 'begin'
 }
@@ -90,16 +100,18 @@ function holdsOf(
   let hasConflicted = sharesMemory
   let hasCommitted = false
   let previousResponse: ProfiledStep | undefined
+  let previousConflict: ProfiledStep | undefined
   for (const step of steps) {
     const isConflict = sharesMemory || conflicts.atStep(step, first, second)
     if (step.kind === 'response') previousResponse = step
     else if (step.kind === 'request' && isConflict) {
       if (hasConflicted && (isWrite(step) || hasCommitted || holdsReads)) {
-        holds.push(step)
+        holds.push(pauseBefore(step, previousConflict, steps))
         // Outside SQL pools, both operations often share a connection, and a held request would hold them both.
         if (previousResponse !== undefined && isWrite(step) && !isSql(step)) holds.push(previousResponse)
       }
       hasCommitted = step.effect === 'commit'
+      previousConflict = step
     }
     hasConflicted ||= isConflict
   }

@@ -1,6 +1,7 @@
 import type { SimulatedNode } from '../../../sim/node/node.ts'
 import type { StoredRow, StoredTable, StoreSnapshot, StoreState } from '../../script/service-provider.ts'
 import { copyOf } from '../../../programs/builtins/addons/sqlite/copy.ts'
+import { jsonOf, quoted } from '../../../programs/builtins/addons/sqlite/expressions.ts'
 import { databasesOn, writersOn } from '../../../programs/builtins/addons/sqlite/files.ts'
 
 /** Of the tables behind a full-text index, only the one with the text is independent of the order of writes. */
@@ -28,16 +29,6 @@ interface Table {
   readonly rows: readonly StoredRow[]
 }
 
-function quoted(name: string): string {
-  return `"${name.replaceAll('"', '""')}"`
-}
-
-function jsonOf({ name }: Column): string {
-  const value = quoted(name)
-  return `json_quote(CASE WHEN typeof(${value}) = 'blob' THEN lower(hex(${value}))
-    WHEN typeof(${value}) = 'integer' AND length(${value}) > 15 THEN '' || ${value} ELSE ${value} END)`
-}
-
 function tablesOf(node: SimulatedNode, path: string): readonly (readonly [string, Table])[] {
   const query = copyOf(path, (file) => node.readBytes(file))
   const all = query<Column>(COLUMNS)
@@ -46,7 +37,7 @@ function tablesOf(node: SimulatedNode, path: string): readonly (readonly [string
   const rows = names.map((): StoredRow[] => [])
   const selects = tables.map(
     ({ name, columns }, at) =>
-      `SELECT '[${at},' || ${columns.map(jsonOf).join(" || ',' || ")} || ']' FROM ${quoted(name)};`,
+      `SELECT '[${at},' || ${columns.map((column) => jsonOf(column.name)).join(" || ',' || ")} || ']' FROM ${quoted(name)};`,
   )
   for (const [at, ...values] of query<[number, ...unknown[]]>(selects.join('')))
     rows[at]!.push(Object.fromEntries(tables[at]!.columns.map(({ name }, index) => [name, values[index]])))
