@@ -8,6 +8,7 @@ import { countSteps } from './count-steps.ts'
 import { decodeText } from './decode-text.ts'
 import { awaitImport, LINKER, transformEsm } from './esm-transform.ts'
 import { withMimeTables } from './mime-tables.ts'
+import { withRememberedHashes } from './password-hashes.ts'
 import { isEsModule } from './module-format.ts'
 import type { Place } from './place.ts'
 import { withPrismaEngine } from './prisma-runtime.ts'
@@ -99,7 +100,7 @@ function translationOf(file: string, place: Place): Translation {
 
 function translateFile(file: string, place: Place, mustBeEsm: boolean, given?: string): Translation {
   const text = (given ?? decodeText(readFileSync(file))).replace(/^#!.*/, '')
-  const source = withPrismaEngine(place.seen(file), withMimeTables(file, text))
+  const source = withPrismaEngine(place.seen(file), withRememberedHashes(file, withMimeTables(file, text)))
   const isEsm = mustBeEsm || isEsModule(file, source)
   const options = tsconfigOf(file)?.options ?? {}
   return cached<Translation>(

@@ -14,6 +14,7 @@ import { isInPackage } from './resolve-file.ts'
 import { callers } from './fallbacks.ts'
 import { posixUrlOf } from './file-urls.ts'
 import { ModuleFinder, type ModuleSources, OMITTED } from './module-finder.ts'
+import { withHashFunctions } from './password-hashes.ts'
 import { type Refusals, UnsupportedAddons } from './unsupported-addons.ts'
 
 /** What the loader needs of the program whose modules it loads. */
@@ -420,7 +421,7 @@ export class Loader {
       module.path,
       (specifier: unknown) => this.import(path, String(specifier)),
       namespace && new EsmLinker(namespace, this.importerOf(path, module)),
-      (weight: number) => host.step(weight),
+      withHashFunctions(path, (weight) => host.step(weight)),
     ]) as Promise<void> | undefined
     if (isAsync) {
       this.pending.set(path, this.finish(path, module, ended!))

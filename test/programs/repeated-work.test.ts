@@ -1,7 +1,7 @@
 import crypto from 'node:crypto'
 import { Script } from 'node:vm'
 import { afterEach, expect, test, vi } from 'vitest'
-import { DERIVED_KEYS } from '../../programs/builtins/crypto/derived-keys.ts'
+import { DERIVED_KEYS } from '../../programs/modules/derived-keys.ts'
 import { withinTime } from '../../programs/host/searches.ts'
 
 afterEach(() => void vi.restoreAllMocks())

@@ -1,6 +1,6 @@
 /** Password hashes are slow on purpose, and all runs of a test derive the same few, because their salts are seeded. */
 import real from 'node:crypto'
-import { Recent } from '../../modules/recent.ts'
+import { Recent } from './recent.ts'
 
 type Derive = (...items: unknown[]) => Buffer
 
