@@ -272,7 +272,7 @@ export class Traffic {
   }
 
   private callOf(given: StepRequest, { client, from, to }: Link, { bytes, cause }: Segment): Call {
-    const { former } = given
+    const { formerKey, former = formerKey === undefined ? undefined : { ...given, key: formerKey } } = given
     const isRenamed =
       former === undefined ||
       (this.hasNamedSteps && !this.expected.has(`${from} ${to} ${this.world.secrets.mask(former.key)}`))

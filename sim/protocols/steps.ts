@@ -35,6 +35,8 @@ export interface StepRequest {
   readonly form?: 'begin' | 'sql' | 'blocking' | 'script' | 'storage' | undefined
   /** The step that earlier versions made of it, which saved tokens and selectors may name. */
   readonly former?: StepRequest | undefined
+  /** Stands for `former` if only the key has changed. */
+  readonly formerKey?: string | undefined
 }
 
 /** The response to a request. `status` is an HTTP status, or its equivalent. */

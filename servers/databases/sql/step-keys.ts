@@ -1,6 +1,6 @@
 /**
  * Names SQL statements. Saved tokens contain these keys, and the guessed effect picks the statement that names a message
- * and its commit, so neither may change. What a statement really does is decided in requests.ts.
+ * and its commit, so neither may change without a `formerKey`. What a statement really does is decided in requests.ts.
  */
 import { shortKey, type StepRequest } from '../../../sim/protocols/steps.ts'
 
@@ -13,6 +13,10 @@ const CALL =
   /^(?:call|do|execute)\b|^select (?:\* from )?(?!(?:count|sum|max|min|avg|now|exists|coalesce|distinct|version|current_\w+|\w*json\w*)\()[\w.]+\(/i
 const TABLE = /\b(?:from|join|into|(?<!for |key |do )update|table|truncate) (?:only )?(?:\w+\.)?(\w+)/gi
 const LIST_OF_TABLES = /\b(?:from|update) [\w.]+(?: (?:as )?\w+)? ?,|\busing \w/i
+/** The alias of a table or of a subquery. */
+const ALIAS = /(?:\b(?:from|join|update) (?:only )?([\w.]+)|\))(?= (?:as )?(\w+))/gi
+const HEXADECIMAL = /(?=[a-f]{0,5}\d)[\da-f]{6}/i
+const MIN_GENERATED_LENGTH = 5
 const MAX_EXAMINED_LENGTH = 65_536
 const MAX_CACHED = 2000
 
@@ -30,16 +34,11 @@ function parse(sql: string): ParsedSql {
     .replaceAll(/\s+/g, ' ')
     .replace(/ ?; ?$/, '')
     .trim()
-  const key = text
-    .replace(/^(select) (?:(?! from ).){30,}(?= from )/i, '$1 …')
-    .replace(/^(insert into [\w.]+) ?(?:\([^)]*\) ?)?values\b.*/i, '$1')
-    .replace(/(savepoint) \S+/i, '$1')
-    .replaceAll(/\?(?:, ?\?)+/g, '?')
   const isCall = CALL.test(text)
   const boundary = boundaryOf(text)
   return {
     label: sql.replaceAll(/\s+/g, ' ').trim(),
-    key: shortKey(key),
+    ...keysOf(keyOf(withoutGeneratedAliases(text)), keyOf(text)),
     tables:
       isCall || LIST_OF_TABLES.test(text)
         ? undefined
@@ -48,6 +47,39 @@ function parse(sql: string): ParsedSql {
     boundary,
     form: boundary === 'begin' ? 'begin' : 'sql',
   }
+}
+
+function keyOf(text: string): string {
+  return shortKey(
+    text
+      .replace(/^(select) (?:(?! from ).){30,}(?= from )/i, '$1 …')
+      .replace(/^(insert into [\w.]+) ?(?:\([^)]*\) ?)?values\b.*/i, '$1')
+      .replace(/(savepoint) \S+/i, '$1')
+      .replaceAll(/\?(?:, ?\?)+/g, '?'),
+  )
+}
+
+/** Reports, `known` entries and older tokens have the statement with its own aliases. */
+function keysOf(key: string, withAliases: string): Pick<StepRequest, 'key' | 'name' | 'formerKey'> {
+  return key === withAliases ? { key } : { key, name: withAliases, formerKey: withAliases }
+}
+
+/** Some query builders make up a new alias each time, which would make each call of a statement another step. */
+function withoutGeneratedAliases(text: string): string {
+  const aliases = Array.from(text.matchAll(ALIAS))
+    .filter(([, table = '', alias]) => text.includes(`${alias}.`) && mayBeGenerated(alias!, table))
+    .map(([, , alias]) => alias!)
+  if (aliases.length === 0) return text
+  return text.replaceAll(/(?<![\w.])\w+/g, (word) =>
+    aliases.includes(word) ? `alias${aliases.indexOf(word) + 1}` : word,
+  )
+}
+
+/** People and most ORMs choose a short alias, or one that follows the name of its table. */
+function mayBeGenerated(alias: string, table: string): boolean {
+  const stemsOf = (name: string): string[] => Array.from(name.toLowerCase().matchAll(/(?<![a-z])[a-z]{3}/g), String)
+  const followsTable = stemsOf(alias).some((stem) => stemsOf(table).includes(stem))
+  return HEXADECIMAL.test(alias) || (alias.length >= MIN_GENERATED_LENGTH && !followsTable)
 }
 
 function boundaryOf(text: string): ParsedSql['boundary'] {
@@ -72,10 +104,11 @@ export function sqlSteps(): (sql: string) => StepRequest {
     if (writes) return { ...step, effect: open === undefined ? 'commit' : 'write' }
     if (boundary !== 'commit' || written.length === 0) return { ...step, effect: 'read' }
     // Include the first write in the key, to distinguish this commit from those of other transactions.
-    const key = `COMMIT (${written[0]!.key.split(/ (?:set|where|select) |\(/i)[0]!.trim()})`
+    const { key, formerKey = key } = written[0]!
+    const commitOf = (write: string): string => `COMMIT (${write.split(/ (?:set|where|select) |\(/i)[0]!.trim()})`
     return {
       label: 'COMMIT',
-      key,
+      ...keysOf(commitOf(key), commitOf(formerKey)),
       effect: 'commit',
       form: 'sql',
       tables: written.every(({ tables }) => tables)

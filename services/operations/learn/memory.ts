@@ -2,10 +2,11 @@
 import type { ResetCost } from '../../../checks/operation-results.ts'
 import { groupBy } from '../data/lists.ts'
 import { isProgram } from '../data/spec.ts'
-import type { Preparation, TrialResult } from '../data/trial.ts'
+import type { Preparation, SeenStep, TrialResult } from '../data/trial.ts'
 import type { Reset, ResetCheck } from '../run/scheduler.ts'
 import type { Planning, Worlds } from '../run/worlds.ts'
 import type { Profile } from './profile.ts'
+import { AFTER_RESPONSE_MS } from './reset-check.ts'
 
 export type Memory =
   | { readonly kind: 'none' }
@@ -21,13 +22,27 @@ export type Memory =
 /** Keeps a world of probes within the lifetime of a short login. */
 const PROBED_PER_WORLD = 12
 
-export function obstacleToReset(worlds: Worlds, { spec, singles, observations }: Profile): ResetCost | undefined {
+export function obstacleToReset(worlds: Worlds, profile: Profile): ResetCost | undefined {
+  const { spec, singles, observations } = profile
   if (!worlds.start.canReset) return { kind: 'no reset' }
-  // The files of a store, such as RabbitMQ's log, are reset with its data.
-  if (singles.some(({ steps }) => steps.some(({ kind, from }) => kind === 'file' && isProgram(spec, from))))
-    return { kind: 'files' }
+  for (const single of singles) {
+    const write = ownFileWriteOf(profile, single)
+    const operation = spec.operations[single.trial.operations[0]!]!.name
+    if (write !== undefined) return { kind: 'files', operation, step: write.key }
+  }
   // A reset brings back the row of a pending job, but not the moment at which its worker picks it up.
   return observations.hasPendingWork ? { kind: 'pending work' } : undefined
+}
+
+/** A file that an idle system writes too, such as a timer's, counts only if the call itself adds a write. */
+function ownFileWriteOf({ spec, idle }: Profile, { steps, calls }: TrialResult): SeenStep | undefined {
+  const endMs = calls[0]!.durationMs + AFTER_RESPONSE_MS
+  const countDuringCall = (all: readonly SeenStep[], step: SeenStep): number =>
+    all.filter(({ id, atMs }) => id === step.id && atMs <= endMs).length
+  const isIdle = (step: SeenStep): boolean =>
+    idle.steps.some(({ id }) => id === step.id) && countDuringCall(steps, step) <= countDuringCall(idle.steps, step)
+  // The files of a store, such as RabbitMQ's log, are reset with its data.
+  return steps.find((step) => step.kind === 'file' && isProgram(spec, step.from) && !isIdle(step))
 }
 
 export function resetFor(memory: Memory, operations: readonly string[]): Reset {

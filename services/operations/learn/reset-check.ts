@@ -7,7 +7,7 @@ import { overlaps, type Profile } from './profile.ts'
 import { quickSingle } from './serial-trials.ts'
 
 /** Steps that follow the response this closely still belong to the call. */
-const AFTER_RESPONSE_MS = 100
+export const AFTER_RESPONSE_MS = 100
 
 /** After a reset, an operation must have the same effect, response and steps as after a fresh start. */
 export function resetCheckOf(profile: Profile, masks: Masks): ResetCheck {
