@@ -48,6 +48,8 @@ export interface JourneysResult {
   readonly replayed: number
   /** The states from which races and faults were tried. */
   readonly states: number
+  /** The routes that the option `routes` has chosen. The others count as excluded. */
+  readonly selected?: readonly string[] | undefined
   readonly checked: readonly string[]
   readonly unchecked: readonly { readonly route: string; readonly reason: UncheckedReason }[]
   /** The conflicting pairs that were not raced, and the kinds of write of a checked route that were not tried. */

@@ -14,6 +14,7 @@ export interface RunOptions {
   readonly timeLimit?: number
   readonly shard?: Shard
   readonly jobs?: number
+  readonly routes?: readonly string[]
   readonly bail?: boolean
   readonly verify?: boolean
   readonly nemesis?: readonly FaultKind[]
@@ -65,6 +66,11 @@ export function addRun(program: Command): Command {
     '--shard <part>',
     'Run only part of the seeds, e.g. 2/16 for the second of 16 parts (see petrel merge)',
     parseShard,
+  )
+  run.option(
+    '--routes <patterns>',
+    "Check only these routes of a check of journeys, e.g. 'POST /orders,PATCH /orders/*'",
+    parseNames('--routes'),
   )
   addCoverageOptions(run)
   addExhaustiveOptions(run)

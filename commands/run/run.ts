@@ -34,7 +34,11 @@ export async function runChosen(
     return (await import('../learn/watch.ts')).watchRun(catalogue, scenario!, plan)
   }
   if (options.strategy === 'guided' && options.shard !== undefined) throw learnsInOrder()
-  const range = options.shard === undefined ? whole : { ...shardOf(whole, options.shard), shard: options.shard }
+  const part = options.shard === undefined ? whole : { ...shardOf(whole, options.shard), shard: options.shard }
+  const range = { ...part, routes: options.routes }
+  const routeless = scenarios.find(({ search }) => search?.hasRoutes !== true)
+  if (options.routes !== undefined && routeless !== undefined)
+    throw new UsageError('bad-option', `--routes applies only to checks of journeys, and ${routeless.name} is not one.`)
   checkOutputFile(options.outputFile)
   checkOutputFile(options.html, '--html')
   const { signal } = listenForInterruption()

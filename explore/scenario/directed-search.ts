@@ -15,6 +15,8 @@ export interface ScriptPlan {
   readonly cached?: unknown
   /** How far the search is, for display. */
   readonly progress?: string
+  /** The real time after which a run that does many things may leave out the rest. Tokens leave it out. */
+  readonly timeLeftMs?: number
 }
 
 /** A run that a search asks for. */
@@ -27,6 +29,20 @@ export interface DirectedRun {
   readonly isOptional?: boolean
   /** True if the search can do without this run when it is asked to stop. Its lesson is then {@link SKIPPED}. */
   readonly isSkippable?: boolean
+  /** True if it confirms a finding. It is skipped only if that would overrun the time budget. */
+  readonly isConfirming?: boolean
+}
+
+/** A part of a finite search that needs nothing from the others in its batch. Its lesson is what it returns. */
+export interface Branch {
+  readonly branch: Branching<unknown>
+}
+
+/** Yields batches, and receives a lesson for each of their items. */
+export type Branching<Result> = Generator<readonly (DirectedRun | Branch)[], Result, readonly unknown[]>
+
+export function isBranch(item: DirectedRun | Branch): item is Branch {
+  return 'branch' in item
 }
 
 export const SKIPPED = 'skipped'
@@ -35,11 +51,13 @@ export const SKIPPED = 'skipped'
 export interface SearchControl {
   /** The part of the work to do. `index` counts from 1. */
   readonly shard?: { readonly index: number; readonly of: number } | undefined
+  /** Patterns that replace the option `routes` of a check of journeys. */
+  readonly routes?: readonly string[] | undefined
   /** The real time since the search began. */
   readonly elapsedMs: () => number
   /** True once the search should wind down and report what it has. */
   readonly isStopping: () => boolean
-  /** Tells the user of a finding before the search has ended. */
+  /** Tells the user of a finding before the search has ended. It may be called again with the same text. */
   readonly announce: (text: string) => void
   /** Receives the result at the end. It is not called if a run has failed before there was one. */
   readonly finish?: (result: CheckResult) => void
@@ -53,9 +71,11 @@ export type DirectedRuns = Generator<readonly DirectedRun[], Facts, readonly unk
 
 /** A search in which later runs depend on earlier ones. */
 export interface DirectedSearch {
-  readonly start: (firstSeed: number, control?: SearchControl) => DirectedRuns
+  readonly start: (firstSeed: number, control?: SearchControl) => Branching<Facts>
   /** True if it ends by itself, and has no verdict before then. */
   readonly isFinite?: boolean
+  /** True if it follows `SearchControl.routes`. */
+  readonly hasRoutes?: boolean
   /** Words the result of a finite search. */
   readonly describe?: (result: CheckResult) => CheckText
   /** For a check of operations: the absolute path of the file that defines it. */

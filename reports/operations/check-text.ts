@@ -43,6 +43,9 @@ export function describeCheck(result: CheckResult): CheckText {
       ...(operations.trials.length === 0 ? [] : trialNotes(operations)),
     ],
     warnings: [
+      ...(!journeys?.selected?.length
+        ? []
+        : [`This result holds only for ${journeys.selected.join(', ')}. The other routes were not checked.`]),
       ...unusedKnownOf(result).map(
         (entry) =>
           `The known failure "${entry}" did not occur. If it is fixed, remove it from "known", or from the baseline with petrel accept.`,
@@ -75,7 +78,11 @@ function routeNotes(result: CheckResult): string[] {
       return { title: `${status === 'not checked' ? 'Not' : 'Partly'} checked, because ${gapText(gap)}`, name }
     }),
   )
-  const excluded = routes.filter(({ status }) => status === 'excluded').map(({ name }) => ({ title: 'Excluded', name }))
+  // The note on the chosen routes stands for all others.
+  const isListed = journeys?.selected === undefined
+  const excluded = routes
+    .filter(({ status }) => isListed && status === 'excluded')
+    .map(({ name }) => ({ title: 'Excluded', name }))
   const items = [...checked.map((name) => ({ title: total, name })), ...gaps, ...excluded]
   return byTitle(items).map(([title, names]) => `${title}: ${names.join(', ')}.`)
 }
@@ -100,6 +107,7 @@ function problemText({ routes, journeys }: CheckResult, problem: Exclude<Problem
     case 'too few routes':
       if (problem.total > 0)
         return `only ${problem.checked} of ${plural(problem.total, 'writing route')} could be checked.`
+      if (journeys?.selected !== undefined) return 'none of the chosen routes changes data that Petrel can see.'
       if (routes.some(({ status }) => status === 'excluded')) return 'every writing route is excluded.'
       return journeys === undefined
         ? 'no request changes data that Petrel can see.'

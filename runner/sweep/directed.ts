@@ -1,8 +1,7 @@
-import { performance } from 'node:perf_hooks'
 import { type Recipe, recipeOf } from '../../explore/guided/recipe.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import type { RunPlan } from '../../explore/result.ts'
-import { type DirectedRun, type Facts, type SearchControl, SKIPPED } from '../../explore/scenario/directed-search.ts'
+import type { DirectedRun, DirectedRuns, Facts, SearchControl } from '../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { type FactKind, factKey } from '../../explore/coverage.ts'
 import { withoutKnown } from '../../explore/sweep/known.ts'
@@ -22,6 +21,8 @@ export interface SweepRange {
   readonly isExhaustive?: boolean | undefined
   /** For a shard of a finite search, which divides its own work instead of the seeds. */
   readonly shard?: SearchControl['shard']
+  /** For a check of journeys: the routes to check. */
+  readonly routes?: SearchControl['routes']
 }
 
 export interface DirectedJob {
@@ -35,17 +36,11 @@ export interface DirectedJob {
   readonly continues: (part: SweepPart | undefined) => boolean
 }
 
-/** A finite search is never cut off: it is asked to stop, and then reports what it has. */
-export interface FiniteJob extends Omit<DirectedJob, 'continues'> {
-  readonly isInterrupted: () => boolean
-  readonly announce: SearchControl['announce']
-}
-
 /**
  * A planned run is not determined by a seed of its own. It is reported as `(index + 1) * 2^32 + first seed`, from which
  * the search can plan it again. Smaller seeds are random runs.
  */
-const SEEDS = 2 ** 32
+export const SEEDS = 2 ** 32
 const MAX_INDEX = 2 ** 21 - 2
 
 /** Runs a scenario's own search, with the same result however many runs are in progress at once. */
@@ -60,7 +55,8 @@ export async function directedSweep(job: DirectedJob, merge: SweepMerge): Promis
     const position = index < from ? index : range.firstSeed + index - from
     return job.run({ ...job.request, recipes: { [position]: recipeFor(job, run, origin % SEEDS, index) } }, position)
   }
-  const batches = search.start(origin % SEEDS)
+  // Only a finite search has branches.
+  const batches = search.start(origin % SEEDS) as DirectedRuns
   let batch =
     isSingle && origin < SEEDS
       ? { done: false as const, value: [{ seed: origin, script: { random: true } }] }
@@ -94,47 +90,6 @@ export async function directedSweep(job: DirectedJob, merge: SweepMerge): Promis
   merge.addFacts(factsOf(await execute({ seed: origin % SEEDS, script: { role: 'locate' } }, from + 1), 'source'))
 }
 
-/** Runs a search that ends by itself, with the same result however many runs are in progress at once. */
-export async function finiteSweep(job: FiniteJob, merge: SweepMerge): Promise<void> {
-  const { scenario, range, request } = job
-  const search = scenario.search!
-  const seed = (range.wholeFirstSeed ?? range.firstSeed) % SEEDS
-  const startedMs = performance.now()
-  const budgetMs = Math.min(range.timeLimitMs ?? Infinity, search.timeBudgetMs ?? Infinity)
-  let hasFinding = false
-  const control: SearchControl = {
-    shard: range.shard,
-    elapsedMs: () => performance.now() - startedMs,
-    isStopping: () => job.isInterrupted() || control.elapsedMs() >= budgetMs || (hasFinding && request.bail === true),
-    announce: (text) => {
-      hasFinding = true
-      job.announce(text)
-    },
-    finish: (result) => merge.addCheck(result),
-  }
-  const batches = search.start(seed, control)
-  let count = 0
-  let batch = batches.next([])
-  while (batch.done !== true) {
-    const tasks = batch.value.map((run) => {
-      const index = count++
-      const recipes = { [seed + index]: recipeFor(job, run, seed, index) }
-      return async (): Promise<SweepPart | undefined> =>
-        run.isSkippable === true && control.isStopping()
-          ? undefined
-          : await job.run({ ...request, recipes }, seed + index)
-    })
-    const lessons: unknown[] = []
-    await inOrder(tasks, job.parallel, (part) => {
-      lessons.push(part === undefined ? SKIPPED : part.lesson)
-      if (part !== undefined) merge.add(part)
-      return true
-    })
-    batch = batches.next(lessons)
-  }
-  merge.addFacts(batch.value)
-}
-
 function factsOf(part: SweepPart | undefined, kind: FactKind): Facts {
   return Object.fromEntries(Object.entries(part?.facts ?? {}).filter(([key]) => key.startsWith(factKey(kind, ''))))
 }
@@ -151,7 +106,7 @@ export async function planOfSeed(scenario: Scenario, seed: number, request: Swee
   return planRun(scenario, seed, request.settings, last)
 }
 
-function recipeFor(
+export function recipeFor(
   { scenario, request }: Pick<DirectedJob, 'scenario' | 'request'>,
   run: DirectedRun,
   firstSeed: number,
@@ -169,7 +124,7 @@ function recipeFor(
 }
 
 /** Runs tasks in parallel and passes on their results in order. Returns false if `accept` has stopped it. */
-async function inOrder<Result>(
+export async function inOrder<Result>(
   tasks: readonly (() => Promise<Result>)[],
   parallel: number,
   accept: (result: Result) => boolean,

@@ -5,7 +5,8 @@ import { firstDifference } from '../../explore/sweep/verify.ts'
 import type { DivergedSeed } from '../../explore/result.ts'
 import { aborted } from '../terminal/interruption.ts'
 import type { OpenRunner, Runner, TaskResults, Tasks } from './task.ts'
-import { directedSweep, finiteSweep, type SweepRange } from './directed.ts'
+import { directedSweep, type SweepRange } from './directed.ts'
+import { finiteSweep } from './finite.ts'
 import { secondPassOf } from '../../explore/sweep/second-pass.ts'
 
 export type { SweepRange }

@@ -29,7 +29,7 @@ import { SerialRuns } from './judge/serial-runs.ts'
 import { type Knowledge, masksOf } from './learn/learn.ts'
 import { lateSingle, pairsBySecond, serialPairs } from './learn/serial-trials.ts'
 import { aroundJob } from './plan/jobs.ts'
-import type { Planning, Worlds } from './run/worlds.ts'
+import { type Planning, unlessStopped, type Worlds } from './run/worlds.ts'
 
 /** All trials, judged with the masks that are known at one time. */
 interface Verdicts {
@@ -59,6 +59,8 @@ export class Confirmer {
   private readonly announced = new Set<string>()
   /** By trial and id of an anomaly: the id of its finding, or undefined if it has vanished. */
   private readonly settled = new Map<TrialResult, Map<string, string | undefined>>()
+  /** The anomalies that there was no time to confirm. */
+  private readonly abandoned: Anomaly[] = []
   private readonly announce: (anomaly: Anomaly) => void
   private verdicts: Verdicts
 
@@ -90,10 +92,22 @@ export class Confirmer {
       yield* this.repeat(groups)
   }
 
-  *reportAll(): Planning<Pick<Outcome, 'masks' | 'serial' | 'judgements' | 'findingOf'>> {
+  /** `unjudged` are the trials with an anomaly that there was no time to confirm. */
+  *reportAll(): Planning<Pick<Outcome, 'masks' | 'serial' | 'judgements' | 'findingOf'> & { unjudged: Trial[] }> {
     for (let groups = this.openGroups(); groups.length > 0; groups = this.openGroups())
       yield* this.report(mergedByCause(yield* this.repeat(groups)))
-    return { ...this.verdicts, findingOf: (anomaly) => this.settled.get(anomaly.result)?.get(this.idOf(anomaly)) }
+    const settledAs = (anomaly: Anomaly): string | undefined =>
+      this.settled.get(anomaly.result)?.get(this.idOf(anomaly))
+    const isAbandoned = (anomaly: Anomaly): boolean =>
+      this.abandoned.some((one) => one.result === anomaly.result && this.idOf(one) === this.idOf(anomaly))
+    const judgements = new Map(
+      Array.from(this.verdicts.judgements, ([result, judgement]) => {
+        const anomalies = judgement.anomalies.filter((anomaly) => !isAbandoned(anomaly))
+        return [result, { ...judgement, anomalies }] as const
+      }),
+    )
+    const unjudged = unique(this.abandoned.map(({ result }) => result.trial))
+    return { ...this.verdicts, judgements, findingOf: settledAs, unjudged }
   }
 
   private idOf(anomaly: Anomaly): string {
@@ -140,20 +154,32 @@ export class Confirmer {
     this.settled.set(anomaly.result, (this.settled.get(anomaly.result) ?? new Map()).set(this.idOf(anomaly), finding))
   }
 
+  private abandon(anomalies: readonly Anomaly[]): void {
+    for (const anomaly of anomalies) {
+      this.settle(anomaly, undefined)
+      this.abandoned.push(anomaly)
+    }
+  }
+
   /**
    * Repeats the first trial of each group in a new world, and returns those that show their anomaly again. If that has
    * taught more about the values, it returns none, and all trials are judged again.
    */
-  private *repeat(groups: readonly Group[]): Planning<readonly Repeat[]> {
-    if (yield* this.addClockReferences(groups)) return []
+  private *repeat(wanted: readonly Group[]): Planning<readonly Repeat[]> {
+    if (yield* this.addClockReferences(wanted)) return []
     const { preparation, learner } = this.knowledge
     const { spec } = this.knowledge.profile
-    const trialsOf = ([first]: Group): readonly Trial[] => [
+    const trialsOf = ([first]: readonly [Anomaly, ...Anomaly[]]): readonly Trial[] => [
       withFullWait(first.result.trial),
       ...this.referencesOf(first),
     ]
     // Ask for all worlds in one batch, so that they can run in parallel.
-    yield* this.worlds.separately(groups.flatMap(trialsOf), preparation)
+    yield* unlessStopped(this.worlds.separately(wanted.flatMap(trialsOf), preparation))
+    const hasRun = (anomaly: Anomaly): boolean =>
+      trialsOf([anomaly]).every((trial) => this.worlds.hasRun(trial, preparation))
+    const groups = wanted.filter(([first]) => hasRun(first))
+    // Out of time, a member that was repeated earlier takes over its group.
+    this.abandon(wanted.flatMap((group) => (groups.includes(group) ? [] : group.filter((one) => !hasRun(one)))))
     const repeats: Repeat[] = []
     const changed: TrialResult[] = []
     for (const group of groups) {
@@ -180,11 +206,15 @@ export class Confirmer {
     }
 
     // A value that no serial run had may be generated on a path that only this trial takes. Twins of it can tell.
-    const doubtful = repeats.flatMap(({ group: [first], anomaly = first }) =>
-      anomaly.differences.some(({ isUnexplained }) => isUnexplained) ? anomaly : [],
+    const doubtful = repeats.filter(({ group: [first], anomaly = first }) =>
+      anomaly.differences.some(({ isUnexplained }) => isUnexplained),
     )
-    const twinned = doubtful.flatMap(({ result, serial }) => [result.trial, ...(serial ? [serial.trial] : [])])
-    if (yield* learner.examine(twinned.map(withFullWait))) {
+    const twinned = doubtful.flatMap(({ group: [first], anomaly: { result, serial } = first }) =>
+      serial ? [result.trial, serial.trial] : [result.trial],
+    )
+    const hasLearned = yield* unlessStopped(learner.examine(twinned.map(withFullWait)))
+    if (hasLearned === undefined) this.abandon(doubtful.flatMap(({ group }) => group))
+    if (hasLearned !== false) {
       this.verdicts = this.judgeAll()
       return []
     }

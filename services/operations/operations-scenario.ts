@@ -16,6 +16,7 @@ import { type Experiment, type ExperimentResult, hasMissed, serialTrial } from '
 import { operationsCheckResult } from './explain/route-results.ts'
 import { checkFakes, specOf } from './options.ts'
 import { evidenceFor, experimentOf } from './replay.ts'
+import { startDeadline } from './simulated/deadline.ts'
 import { inSimulation } from './simulated/executor.ts'
 import { prepareWorld, runExperiment, specFor } from './simulated/experiment.ts'
 import { watchOutside } from './simulated/outside.ts'
@@ -82,6 +83,7 @@ export function withExperiments(base: Scenario, hooks: ExperimentHooks): Scenari
         ...topology,
         direct: (world, script) => {
           const run = topology.direct!(world, withEvidence(script)) as ScriptRun
+          startDeadline(run)
           hooks.prepare(run)
           return run
         },

@@ -14,6 +14,8 @@ export interface Activity {
   readonly steps: readonly string[]
   /** Such a request may lock two rows in the order of its arguments. */
   readonly writesOneTableTwice: boolean
+  /** Whether it reads a table without a lock, and then changes it. */
+  readonly readsBeforeWriting: boolean
   readonly tableUses: readonly TableUse[]
   /** By service. */
   readonly access: ReadonlyMap<string, DataAccess>
@@ -90,7 +92,11 @@ export class ActivityWatcher {
     const services = unique(relevant.map(storeOf))
     const statements = writes.filter(({ kind, request }) => kind === 'request' && !request.key.startsWith('COMMIT'))
     const tables = statements.flatMap((step) => accessOf(step).writes)
+    const readsBeforeWriting = statements.some((write) =>
+      relevant.slice(0, relevant.indexOf(write)).some((step) => isUnlockedReadOf(step, write)),
+    )
     return {
+      readsBeforeWriting,
       steps: unique(relevant.map(({ id }) => id)).sort(),
       tableUses: tableUsesOf(relevant.map((step) => ({ ...accessOf(step), to: storeOf(step), key: step.request.key }))),
       writesOneTableTwice: unique(tables).length < tables.length,
@@ -105,4 +111,10 @@ export class ActivityWatcher {
       ),
     }
   }
+}
+
+function isUnlockedReadOf(step: Step, write: Step): boolean {
+  const [{ effect, reads }, { writes }] = [accessOf(step), accessOf(write)]
+  if (effect !== 'read' || step.to !== write.to || /\bfor (?:no key )?update\b/i.test(step.request.label)) return false
+  return reads === 'all' || writes === 'all' || reads.some((table) => writes.includes(table))
 }

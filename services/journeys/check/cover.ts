@@ -127,7 +127,8 @@ export class Cover {
     { readonly state: State; readonly ways: readonly Way[]; readonly labels: Map<Option, string> }
   >()
 
-  constructor(states: readonly ExploredState[]) {
+  /** Of the pairs, only one route need be wanted. */
+  constructor(states: readonly ExploredState[], isWanted: (route: string) => boolean = () => true) {
     // A pair that can meet on one row is checked where it does. Elsewhere it would be a weaker test.
     const strongest = new Map<string, number>()
     for (const { goal, conflict, purpose, options } of states.flatMap(pairsOf)) {
@@ -138,14 +139,15 @@ export class Cover {
     for (const state of states) {
       const singles = singlesOf(state)
       const pairs = pairsOf(state).filter(({ goal, conflict }) => strengthOf(conflict) === strongest.get(goal))
-      this.ways.set(state, [...singles, ...pairs])
-      for (const { goal, options } of [...singles, ...pairs])
+      const ways = [...singles, ...pairs].filter(({ options }) => options.some(({ route }) => isWanted(route)))
+      this.ways.set(state, ways)
+      for (const { goal, options } of ways)
         this.open.set(goal, { routes: options.map(({ route }) => route).sort(), reason: 'not finished' })
     }
   }
 
-  /** Plans for all open goals. Those that add the most routes come first, because a check may run out of time. */
-  plans(): StatePlan[] {
+  /** Plans for all open goals. Those whose new routes weigh the most come first, because a check may run out of time. */
+  plans(weightOf: (route: string) => number = () => 1): StatePlan[] {
     const rest: StatePlan[] = []
     for (let plan = this.next(); plan !== undefined; plan = this.next()) rest.push(plan)
     const routesOf = (plan: StatePlan): string[] =>
@@ -153,7 +155,9 @@ export class Cover {
     const ordered: StatePlan[] = []
     const reached = new Set<string>()
     while (rest.length > 0) {
-      const [best] = sortedBy(rest, (plan) => [-routesOf(plan).filter((route) => !reached.has(route)).length])
+      const gainOf = (plan: StatePlan): number =>
+        routesOf(plan).reduce((sum, route) => sum + (reached.has(route) ? 0 : weightOf(route)), 0)
+      const [best] = sortedBy(rest, (plan) => [-gainOf(plan)])
       for (const route of routesOf(best!)) reached.add(route)
       ordered.push(...rest.splice(rest.indexOf(best!), 1))
     }

@@ -2,17 +2,14 @@
 import type { JourneysResult } from '../../../checks/journey-results.ts'
 import { groupBy } from '../../operations/data/lists.ts'
 import { HANG_MS } from '../../operations/data/trial.ts'
-import { changesBetween } from '../../script/change-tracker.ts'
+import { isOutOfTime } from '../../operations/simulated/deadline.ts'
 import type { ScriptRun } from '../../script/script-run.ts'
-import { queryContext } from '../../script/service-handle.ts'
-import type { StoreSnapshot, StoreState } from '../../script/service-provider.ts'
 import type { Simulation } from '../../script/types.ts'
 import type { Message } from '../format/journey.ts'
 import { credentialsOf } from '../rivals/values.ts'
 import { ActivityWatcher } from './activity.ts'
 import type { Choice } from './catalogue.ts'
 import {
-  type ChangedRow,
   conflictFor,
   reversalOf,
   conflictsOf,
@@ -21,17 +18,20 @@ import {
   isOnSameRow,
   type Option,
 } from './effects.ts'
-import { type Answer, Player, queryOf, type Subject, WARM_UP_MS } from './player.ts'
+import { type Answer, Player, type Subject, WARM_UP_MS } from './player.ts'
 import type { Proposal, ProposedPair } from './proposals.ts'
 import { quote, tablesOf } from './replay.ts'
 import { Unresolved } from './secrets.ts'
 import { outlineOf, shapeOf, type Stop } from './stops.ts'
+import { type Checkpoint, WorldStores } from './stores.ts'
 
 export interface Exploration {
   /** False without a database, or if some store cannot be reset. */
   readonly isPossible: boolean
   readonly states: readonly ExploredState[]
   readonly crashes: JourneysResult['crashes']
+  /** True if the time ran out before the last stop. */
+  readonly isCutShort?: boolean
 }
 
 interface Effect extends Footprint {
@@ -52,26 +52,20 @@ export class Explorer {
   private readonly subject: Subject
   private readonly run: ScriptRun
   private readonly watcher: ActivityWatcher
-  private readonly stores: readonly (readonly [service: string, StoreState])[]
+  private readonly stores: WorldStores
   private readonly crashes: JourneysResult['crashes'][number][] = []
 
   constructor(subject: Subject, run: ScriptRun) {
     this.subject = subject
     this.run = run
     this.watcher = new ActivityWatcher(run, subject.setup.fakes)
-    this.stores = run.services.replicas.flatMap((replica) => {
-      const { name, provider } = replica.plan
-      return provider?.state === undefined
-        ? []
-        : [[name, provider.state(queryOf(run, replica), queryContext(run, name))] as const]
-    })
+    this.stores = new WorldStores(run)
   }
 
   /** The stops of a journey are in its order. Without a database to reset, nothing can be tried. */
   async explore(stops: readonly Stop[], sim: Simulation): Promise<Exploration> {
     const states: ExploredState[] = []
-    if (this.stores.length === 0 || this.stores.some(([, store]) => store.save === undefined))
-      return { states, crashes: [], isPossible: false }
+    if (!this.stores.canReset) return { states, crashes: [], isPossible: false }
     await sim.sleep(WARM_UP_MS)
     await this.watcher.learnIdleWrites()
     for (const [journey, own] of groupBy(stops, (stop) => stop.journey)) {
@@ -79,6 +73,7 @@ export class Explorer {
       await player.begin(sim)
       let played = 0
       for (const stop of own) {
+        if (isOutOfTime(this.run)) return { states, crashes: this.crashes, isPossible: true, isCutShort: true }
         await player.playAll(stop.prefix.slice(played))
         played = stop.prefix.length
         const effects = await this.tryAll(player, stop)
@@ -119,9 +114,7 @@ export class Explorer {
   }
 
   private async probeFrom(player: Player, journey: string): Promise<Probe> {
-    const before = await this.snapshots()
-    const restorers: (() => Promise<void>)[] = []
-    for (const [, store] of this.stores) restorers.push(await store.save!())
+    const checkpoint = await this.stores.checkpoint()
     const effects = new Map<string, Effect | undefined>()
     return async (choice) => {
       const message = messageOrNothing(player, choice)
@@ -129,8 +122,8 @@ export class Explorer {
       const key = JSON.stringify({ ...message, as: undefined, status: choice.expectedStatus })
       if (!effects.has(key)) {
         this.run.extendTimeLimit(2 * HANG_MS)
-        const { effect, hasWritten } = await this.attempt(player, journey, choice, message, before)
-        if (hasWritten) for (const restore of restorers) await restore()
+        const { effect, hasWritten } = await this.attempt(player, journey, choice, message, checkpoint)
+        if (hasWritten) await checkpoint.restore()
         effects.set(key, effect)
       }
       return effects.get(key)
@@ -159,7 +152,7 @@ export class Explorer {
     journey: string,
     choice: Choice,
     message: Message,
-    before: readonly StoreSnapshot[],
+    checkpoint: Checkpoint,
   ): Promise<{ effect?: Effect; hasWritten: boolean }> {
     const { catalogue } = this.subject
     const { route } = catalogue.entry(choice)
@@ -172,9 +165,9 @@ export class Explorer {
     const { writes, access, crash } = activity
     if (crash !== undefined) this.crashes.push({ route, journey, message: quote(this.run, crash) })
     if (!isExpected(result) || writes.length === 0) return { hasWritten: writes.length > 0 }
-    const rows = await this.changedRows(before)
+    const rows = await checkpoint.changedRows()
     // A request that only writes the values that are already there would show nothing in this state.
-    const usesOnlyStores = [...access.keys()].every((service) => this.stores.some(([name]) => name === service))
+    const usesOnlyStores = [...access.keys()].every((service) => this.stores.has(service))
     if (rows.length === 0 && usesOnlyStores) return { hasWritten: true }
     const { redirect } = result
     const second = await player.call(message)
@@ -182,22 +175,6 @@ export class Explorer {
     const outline = outlineOf(route, tablesOf(activity).writtenTables)
     const option = { choice, route, shape: shapeOf(route, writes), outline, isRepeatable, redirect }
     return { effect: { option, message, rows, access }, hasWritten: true }
-  }
-
-  private async snapshots(): Promise<StoreSnapshot[]> {
-    const snapshots: StoreSnapshot[] = []
-    for (const [, store] of this.stores) snapshots.push(await store.snapshot())
-    return snapshots
-  }
-
-  private async changedRows(before: readonly StoreSnapshot[]): Promise<ChangedRow[]> {
-    const after = await this.snapshots()
-    return this.stores.flatMap(([service], at) =>
-      Object.entries(changesBetween(before[at]!, after[at]!).tables).flatMap(([table, { removed, added, key }]) => [
-        ...removed.map((row) => ({ service, table, key, row, identity: JSON.stringify([service, table, row]) })),
-        ...added.map((row) => ({ service, table, key, row, identity: undefined })),
-      ]),
-    )
   }
 }
 
@@ -228,7 +205,7 @@ async function tryPair(pair: ProposedPair, probe: Probe): Promise<Pick<ExploredS
   }
 }
 
-function messageOrNothing(player: Player, choice: Choice): Message | undefined {
+export function messageOrNothing(player: Player, choice: Choice): Message | undefined {
   try {
     return player.messageOf(choice)
   } catch (error) {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import type { OperationFinding } from '../../../checks/operation-results.ts'
-import type { DirectedRuns, SearchControl } from '../../../explore/scenario/directed-search.ts'
+import type { Branching, Facts, SearchControl } from '../../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { Place } from '../../../programs/modules/place.ts'
 import { describeCheck } from '../../../reports/operations/check-text.ts'
@@ -29,8 +29,11 @@ import { Explorer } from './explore.ts'
 import { unreachedRoutes } from './openapi.ts'
 import type { Subject } from './player.ts'
 import { replayJourneys } from './replay.ts'
-import { JourneySearch, type StateExperiment, type Task } from './search.ts'
+import { screen } from './screen.ts'
+import { JourneySearch, type Task } from './search.ts'
 import { startMsOf } from './secrets.ts'
+import { selectedRoutes } from './selection.ts'
+import type { StateExperiment } from './state-check.ts'
 import { commonSpec, findingJourneyOf, stateSpec } from './state-spec.ts'
 import type { JourneysSetup } from './types.ts'
 
@@ -49,6 +52,10 @@ export const JOURNEYS_FIELDS: Readonly<Record<'required' | 'optional', Fields>> 
     signRequest: aFunction,
     retryable: listOf(aText),
     exclude: listOf(aText),
+    routes: fits(
+      'a list of at least one route',
+      (value) => Array.isArray(value) && value.length > 0 && value.every((route) => typeof route === 'string'),
+    ),
     openapi: aText,
   },
 }
@@ -68,6 +75,7 @@ export function journeysScenario(name: string, setup: JourneysSetup<unknown>, te
   const subject: Subject = { setup: withInlineFakes(withAccepted(setup, name, testFile)), catalogue, variables }
   const routes = unique(catalogue.entries.map(({ route }) => route))
   mustPass(listOf(oneOf(routes)), setup.retryable ?? [], 'bad-option', 'retryable')
+  const ownSelection = setup.routes && selectedRoutes(catalogue, setup.routes, 'routes')
   const unreached =
     setup.openapi === undefined ? undefined : unreachedRoutes(locate(setup.openapi, testFile), catalogue)
 
@@ -83,8 +91,10 @@ export function journeysScenario(name: string, setup: JourneysSetup<unknown>, te
   )
   checkFakes(commonSpec(subject))
 
-  function* search(seed: number, control: SearchControl | undefined): DirectedRuns {
-    const outcome = yield* new JourneySearch(subject, seed, control).run()
+  function* search(seed: number, control: SearchControl | undefined): Branching<Facts> {
+    const selected =
+      control?.routes === undefined ? ownSelection : selectedRoutes(catalogue, control.routes, '--routes')
+    const outcome = yield* new JourneySearch(subject, seed, control, selected).run()
     if (outcome !== undefined)
       control?.finish?.(checkResultOf({ ...outcome, unit: 'route', journeys: { ...outcome.journeys, unreached } }))
     return {}
@@ -97,6 +107,7 @@ export function journeysScenario(name: string, setup: JourneysSetup<unknown>, te
       start: search,
       describe: describeCheck,
       isFinite: true,
+      hasRoutes: true,
       definedIn: testFile,
       timeBudgetMs: setup.timeBudget === undefined ? undefined : toMs(setup.timeBudget),
     },
@@ -116,12 +127,14 @@ export function journeysScenario(name: string, setup: JourneysSetup<unknown>, te
 
 function firstJourneyOf(task: Task): string {
   if ('replay' in task) return task.replay[0]!
+  if ('screen' in task) return task.screen[0]!.journey
   if ('examine' in task) return task.examine.journey
   return 'explore' in task ? task.explore[0]!.journey : task.state.journey
 }
 
 async function body(subject: Subject, task: Task, sim: Simulation, run: ScriptRun): Promise<void> {
   if ('replay' in task) run.lesson = await replayJourneys(subject, task.replay, sim, run)
+  else if ('screen' in task) run.lesson = await screen(subject, task.screen, sim, run)
   else if ('explore' in task) run.lesson = await new Explorer(subject, run).explore(task.explore, sim)
   else if ('examine' in task) run.lesson = await new Explorer(subject, run).examine(task.examine, sim)
   else {

@@ -6,6 +6,7 @@ import { Secrets } from '../../../reports/activity/secrets.ts'
 import { unique } from '../../operations/data/lists.ts'
 import type { RouteTableUse } from '../../operations/data/table-use.ts'
 import { HANG_MS } from '../../operations/data/trial.ts'
+import { isOutOfTime } from '../../operations/simulated/deadline.ts'
 import type { TableSet } from '../../script/data-access.ts'
 import type { ScriptRun } from '../../script/script-run.ts'
 import type { Simulation } from '../../script/types.ts'
@@ -17,7 +18,7 @@ import { type Answer, Player, type Subject, WARM_UP_MS } from './player.ts'
 import { Unresolved } from './secrets.ts'
 
 /** What a request did. Tables are named `service/table`, and `service/` stands for all of them. */
-export interface Observation extends Pick<Activity, 'steps' | 'writes' | 'writesOneTableTwice'> {
+export interface Observation extends Pick<Activity, 'steps' | 'writes' | 'writesOneTableTwice' | 'readsBeforeWriting'> {
   readonly status: number | undefined
   readonly matches: boolean
   /** False for a redirect to another page than the recorded one. */
@@ -44,6 +45,7 @@ const NOT_SENT: Observation = {
   isOk: false,
   steps: [],
   writesOneTableTwice: false,
+  readsBeforeWriting: false,
   writes: [],
   writtenTables: [],
   usedTables: [],
@@ -65,7 +67,10 @@ export async function replayJourneys(
   const watcher = new ActivityWatcher(run, subject.setup.fakes)
   await watcher.learnIdleWrites()
   const replays: Replay[] = []
-  for (const name of names) replays.push(await replayOne(subject, name, watcher, sim, run))
+  for (const name of names) {
+    replays.push(await replayOne(subject, name, watcher, sim, run))
+    if (isOutOfTime(run)) break
+  }
   return replays
 }
 
@@ -114,7 +119,7 @@ async function replayOne(
       const { status, redirect = answer.redirect, hasErrors = false } = entry.request
       const matches = answer.status === status && answer.redirect === redirect && answer.hasErrors === hasErrors
       const isOk = answer.isOk && (answer.redirect === undefined || (answer.redirect === redirect && status >= 300))
-      const { steps, writes, writesOneTableTwice } = activity
+      const { steps, writes, writesOneTableTwice, readsBeforeWriting } = activity
       observations.push({
         matches,
         status: answer.status,
@@ -122,6 +127,7 @@ async function replayOne(
         steps,
         writes,
         writesOneTableTwice,
+        readsBeforeWriting,
         ...tablesOf(activity),
       })
       tableUses.push(...activity.tableUses.map((use) => ({ ...use, route: entry.route })))

@@ -1,37 +1,37 @@
-/** Replays the journeys, explores their states, checks a few of those, and reports each cause once. */
+/** Replays the journeys, tries suspicious writes, explores the states, checks a few of those, and reports each cause once. */
 import type { RouteCoverage } from '../../../checks/check-result.ts'
 import type { JourneysResult } from '../../../checks/journey-results.ts'
 import type { OperationsResult } from '../../../checks/operation-results.ts'
-import { type DirectedRun, type SearchControl, SKIPPED } from '../../../explore/scenario/directed-search.ts'
+import {
+  type Branching,
+  type DirectedRun,
+  type SearchControl,
+  SKIPPED,
+} from '../../../explore/scenario/directed-search.ts'
 import type { Evidence } from '../../operations/data/executor.ts'
 import { distinct, groupBy, sortedBy, unique } from '../../operations/data/lists.ts'
-import { SerialStates } from '../../operations/data/serial-states.ts'
+import type { SerialStates } from '../../operations/data/serial-states.ts'
 import type { RouteTableUse } from '../../operations/data/table-use.ts'
-import type { Experiment, ExperimentResult } from '../../operations/data/trial.ts'
 import { STOPPED_EARLY } from '../../operations/run/worlds.ts'
-import { searchOperations } from '../../operations/search.ts'
-import { inSimulation, type SimulatedSearch } from '../../operations/simulated/executor.ts'
-import { factsOfCause, groupSightings, type Sighting } from './causes.ts'
+import type { SimulatedSearch } from '../../operations/simulated/executor.ts'
+import { factsOfCause, groupSightings } from './causes.ts'
 import { Cover, guessedStates, recordedStates, type StatePlan } from './cover.ts'
 import { mergedStates } from './effects.ts'
 import type { Exploration } from './explore.ts'
 import type { Subject } from './player.ts'
 import { type Proposal, Proposer } from './proposals.ts'
 import type { Replay } from './replay.ts'
+import { type Candidate, candidatesOf, SIGNS, type Suspect } from './screen.ts'
 import { startMsOf } from './secrets.ts'
+import { StateCheck, type StateExperiment } from './state-check.ts'
 import { commonSpec, stateSpec } from './state-spec.ts'
-import { type Stop, Survey } from './stops.ts'
+import { type State, type Stop, Survey } from './stops.ts'
 import { type CheckedState, mergeResults, problemOf, routeCoverage, routeGaps } from './tally.ts'
-
-export interface StateExperiment extends Experiment {
-  readonly state: StatePlan
-  /** Return a finding instead of failing with it, because other states may have the same cause. */
-  readonly defersFinding?: boolean
-}
 
 /** What one run does. */
 export type Task =
   | { readonly replay: readonly string[] }
+  | { readonly screen: readonly Candidate[] }
   | { readonly explore: readonly Stop[] }
   | { readonly examine: Proposal }
   | StateExperiment
@@ -45,94 +45,127 @@ export interface Outcome {
 /** Smaller worlds can run in parallel, and keep their clocks close to those of their journeys. */
 const MAX_JOURNEYS_PER_WORLD = 25
 const MAX_SPAN_PER_WORLD_MS = 5 * 60_000
-/** A check that is out of time can stop only between worlds. */
+/** Smaller worlds can run in parallel. */
 const MAX_STOPS_PER_WORLD = 12
 /** If more journeys than this fail in shared worlds, sharing is not the cause. */
 const MAX_REPLAYS_ALONE = 20
+/** Each is learned again with the other routes of its state. */
+const MAX_SUSPECTS = 5
+/** How much a route counts in the order of the states. A login is slow, and its races are mostly harmless. */
+const WEIGHTS = { concurrent: 100, usual: 1, login: 0.1, suspect: 0.01 }
 
 export class JourneySearch {
   private readonly subject: Subject
   private readonly seed: number
   private readonly control: SearchControl | undefined
-  private readonly sightings: (Sighting & { readonly run: DirectedRun })[] = []
-  private readonly serialStates: SerialStates[] = []
+  private readonly selected: readonly string[] | undefined
+  /** The checks of suspicious writes, which only race them with themselves. */
+  private readonly suspects: StateCheck[] = []
+  private readonly checks: StateCheck[] = []
   private tableUses: readonly RouteTableUse[] = []
+  /** True if a stop has left out some of the work that finds the states. */
+  private isCutShort = false
 
-  constructor(subject: Subject, seed: number, control: SearchControl | undefined) {
-    const announced = new Set<string>()
+  constructor(subject: Subject, seed: number, control: SearchControl | undefined, selected?: readonly string[]) {
     this.subject = subject
     this.seed = seed
-    this.control = control && {
-      ...control,
-      announce: (text) => void (announced.has(text) || (announced.add(text), control.announce(text))),
-    }
+    this.control = control
+    this.selected = selected
   }
 
   /** Returns undefined if a run has failed, which then reports why. */
-  *run(): SimulatedSearch<Outcome | undefined> {
+  *run(): Branching<Outcome | undefined> {
     const { catalogue, setup } = this.subject
     const replays = yield* this.replay()
     if (replays === undefined) return undefined
     this.tableUses = distinct(replays.flatMap(({ tableUses = [] }) => tableUses))
     const survey = new Survey(catalogue, replays, setup.observe !== undefined)
-    const stops = groupBy(survey.stops(), ({ journey }) => journey)
-    const tasks = this.worldsOf([...stops.keys()]).flatMap((names) => {
-      const all = names.flatMap((name) => stops.get(name)!)
-      return Array.from({ length: Math.ceil(all.length / MAX_STOPS_PER_WORLD) }, (_, part) => ({
-        explore: all.slice(part * MAX_STOPS_PER_WORLD, (part + 1) * MAX_STOPS_PER_WORLD),
-      }))
-    })
+    if (!(yield* this.checkSuspects(survey))) return undefined
+
+    const tasks = this.inWorlds(survey.stops(this.isWanted)).map((explore) => ({ explore }))
     const explorations = yield* this.perform<Exploration>(tasks, 'trying requests in other states')
     if (explorations === undefined) return undefined
+    this.isCutShort ||= explorations.some(({ isCutShort }) => isCutShort)
     const explored = explorations.flatMap(({ states }) => states)
     const onlyRecordedStates = explorations.some(({ isPossible }) => !isPossible)
     const proposed = yield* this.propose(survey, explorations.length > 0 && !onlyRecordedStates)
     if (proposed === undefined) return undefined
 
-    const cover = new Cover(
-      mergedStates([...explored, ...recordedStates(survey, explored), ...proposed.flatMap(({ states }) => states)]),
-    )
-    const { states, isComplete } = yield* this.checkStates(cover)
+    const found = [...explored, ...recordedStates(survey, explored), ...proposed.flatMap(({ states }) => states)]
+    const cover = new Cover(mergedStates(found), this.isWanted)
+    const states = yield* this.checkStates(cover, survey)
+    const merged = yield* this.report(states)
 
-    const causes = groupSightings(this.sightings)
-    const reportingRuns = causes.map((cause, index) => {
-      const ordinal = causes.slice(0, index).filter(([{ finding }]) => finding.id === cause[0].finding.id).length
-      return reportingRun(cause[0].run, factsOfCause(cause), ordinal, this.serialStates)
-    })
-    if (causes.length > 0) yield reportingRuns
-    const merged = mergeResults(commonSpec(this.subject).settleMs, states, causes)
-    const isCutShort = !isComplete && !merged.unknown.some(({ kind }) => kind === 'stopped')
-    const coverage = routeCoverage(catalogue, survey, states)
+    const isComplete = !this.isCutShort && states.length === this.checks.length
+    const needsReason = !isComplete && !merged.unknown.some(({ kind }) => kind === 'stopped')
+    const coverage = routeCoverage(catalogue, survey, states, this.isWanted)
     const journeys = {
       journeys: catalogue.files.length,
       requests: catalogue.entries.length,
       replayed: replays.flatMap(({ observations }) => observations).filter(({ matches }) => matches).length,
       states: states.length,
+      ...(this.selected && { selected: this.selected.filter((route) => survey.writers.has(route) || this.isCutShort) }),
       ...coverage,
       // What involves an unchecked route follows from that.
-      leftOut: cover.leftOut().filter(({ routes }) => routes.every((route) => coverage.checked.includes(route))),
+      leftOut: cover
+        .leftOut()
+        .filter(({ routes }) => routes.filter(this.isWanted).every((route) => coverage.checked.includes(route))),
       broken: replays.flatMap(({ broken }) => broken ?? []),
       crashes: distinct([...replays, ...explorations, ...proposed].flatMap(({ crashes }) => crashes)).filter(
-        ({ route }) => !catalogue.excluded.has(route),
+        ({ route }) => this.isWanted(route),
       ),
-      bookkeeping: survey.bookkeeping,
+      bookkeeping: survey.bookkeeping.filter(this.isWanted),
       onlyRecordedStates,
     }
-    const operations = { ...merged, unknown: [...merged.unknown, ...(isCutShort ? [STOPPED_EARLY] : [])] }
+    const operations = { ...merged, unknown: [...merged.unknown, ...(needsReason ? [STOPPED_EARLY] : [])] }
     const sockets = unique(replays.flatMap(({ webSocketServers }) => webSocketServers)).map(
       (service): RouteCoverage => ({ name: `WebSocket ${service}`, gaps: [{ reason: 'websocket' }] }),
     )
     return { routes: [...routeGaps(catalogue, survey, journeys), ...sockets], operations, journeys }
   }
 
+  private readonly isWanted = (route: string): boolean =>
+    !this.subject.catalogue.excluded.has(route) && (this.selected?.includes(route) ?? true);
+
+  /** Finds the likeliest bugs before the states are explored. Returns false if a run has failed. */
+  private *checkSuspects(survey: Survey): Branching<boolean> {
+    const routeOf = ({ choice }: Candidate): string => this.subject.catalogue.entry(choice).route
+    // Logins get their own worlds, where they cannot use up a rate limit that other requests depend on.
+    const groups = groupBy(candidatesOf(survey, this.isWanted), (one) => survey.isLogin(routeOf(one)))
+    const tasks = [false, true].flatMap((isLogin) => this.inWorlds(groups.get(isLogin) ?? []))
+    const screened = yield* this.perform<Suspect[]>(
+      tasks.map((screen) => ({ screen })),
+      'sending writes twice at once',
+    )
+    if (screened === undefined) return false
+    const ranked = sortedBy(screened.flat(), (suspect) => [
+      Number(!survey.isConcurrent(routeOf(suspect))),
+      SIGNS.indexOf(suspect.sign),
+      Number(survey.isLogin(routeOf(suspect))),
+    ])
+    for (const { journey, prefix, choice, redirect } of ranked.slice(0, MAX_SUSPECTS)) {
+      const label = this.subject.catalogue.entry(choice).route
+      const operation = { label, choice, isCheckedAlone: true, derivesArguments: false, redirect }
+      this.suspects.push(this.checkOf({ journey, prefix, operations: [operation], pairs: [] }, label))
+    }
+    yield* advanceAll(this.suspects)
+    return !this.suspects.some(hasFailed)
+  }
+
   /** Builds the states that no test has, such as one with a second user. */
   private *propose(survey: Survey, canReset: boolean): SimulatedSearch<readonly Exploration[] | undefined> {
-    const proposer = new Proposer(survey, this.subject.catalogue.excluded)
+    const { catalogue } = this.subject
+    const proposer = new Proposer(survey, catalogue.excluded)
+    const isWantedPair = ({ first, second = first }: Proposal['pairs'][number]): boolean =>
+      [first, second].some((choice) => this.isWanted(catalogue.entry(choice).route))
     if (!canReset) {
       const states = guessedStates(survey, [...proposer.proposals(), ...proposer.withOwnRows(new Set())])
       return [{ states, crashes: [], isPossible: false }]
     }
-    const tasksOf = (proposals: readonly Proposal[]): Task[] => proposals.map((examine) => ({ examine }))
+    const tasksOf = (proposals: readonly Proposal[]): Task[] =>
+      proposals
+        .map((proposal) => ({ examine: { ...proposal, pairs: proposal.pairs.filter(isWantedPair) } }))
+        .filter(({ examine }) => examine.pairs.length > 0)
     const first = yield* this.perform<Exploration>(tasksOf(proposer.proposals()), 'trying limits, users and rows')
     if (first === undefined) return undefined
     const served = first
@@ -154,6 +187,7 @@ export class JourneySearch {
     const shared = yield* this.perform<Replay[]>(
       worlds.map((replay) => ({ replay })),
       'replaying the journeys',
+      true,
     )
     if (shared === undefined) return undefined
     // An earlier journey may have left something behind, in memory or in a store without a fixture.
@@ -161,8 +195,22 @@ export class JourneySearch {
     const tasks = suspects.slice(0, MAX_REPLAYS_ALONE).map(({ journey }) => ({ replay: [journey] }))
     const alone = yield* this.perform<Replay[]>(tasks, 'replaying journeys on their own')
     if (alone === undefined) return undefined
-    const latest = new Map([...shared, ...alone].flat().map((replay) => [replay.journey, replay]))
-    return names.map((name) => latest.get(name)!)
+    const doubtful = new Set(tasks.flatMap(({ replay }) => replay))
+    const trusted = [...shared.flat().filter(({ journey }) => !doubtful.has(journey)), ...alone.flat()]
+    const latest = new Map(trusted.map((replay) => [replay.journey, replay]))
+    this.isCutShort ||= latest.size < names.length
+    return names.flatMap((name) => latest.get(name) ?? [])
+  }
+
+  /** Divides states among worlds. Those of one journey keep their order. */
+  private inWorlds<Item extends State>(states: readonly Item[]): Item[][] {
+    const byJourney = groupBy(states, ({ journey }) => journey)
+    return this.worldsOf([...byJourney.keys()]).flatMap((names) => {
+      const all = names.flatMap((name) => byJourney.get(name)!)
+      return Array.from({ length: Math.ceil(all.length / MAX_STOPS_PER_WORLD) }, (_, part) =>
+        all.slice(part * MAX_STOPS_PER_WORLD, (part + 1) * MAX_STOPS_PER_WORLD),
+      )
+    })
   }
 
   /** Journeys can follow each other in one world if their fixtures replace all rows. */
@@ -185,91 +233,89 @@ export class JourneySearch {
     return worlds
   }
 
-  private *perform<Lesson>(tasks: readonly Task[], phase: string): SimulatedSearch<readonly Lesson[] | undefined> {
+  /** The first world of a check always runs, because it shows whether the services start. */
+  private *perform<Lesson>(
+    tasks: readonly Task[],
+    phase: string,
+    isFirst = false,
+  ): SimulatedSearch<readonly Lesson[] | undefined> {
     if (tasks.length === 0) return []
     const lessons = yield tasks.map((experiment, index) => ({
       seed: this.seed,
-      isSkippable: !('replay' in experiment),
+      isSkippable: !isFirst || index > 0,
       script: { experiment, progress: `${phase}, world ${index + 1} of ${tasks.length}` },
     }))
+    this.isCutShort ||= lessons.includes(SKIPPED)
     return lessons.includes(undefined)
       ? undefined
       : (lessons.filter((lesson) => lesson !== SKIPPED) as readonly Lesson[])
   }
 
-  /** Gives every write its faults and its races with itself before any pair is raced, since those find most bugs. */
-  private *checkStates(cover: Cover): SimulatedSearch<{ states: readonly CheckedState[]; isComplete: boolean }> {
+  /** All states race their writes with themselves, then get their faults, then race their pairs, and then their jobs. */
+  private *checkStates(cover: Cover, survey: Survey): Branching<readonly CheckedState[]> {
+    const suspected = new Set(this.suspects.map(({ plan }) => plan.operations[0]!.label))
+    const weightOf = (route: string): number => {
+      if (suspected.has(route)) return WEIGHTS.suspect
+      if (survey.isConcurrent(route)) return WEIGHTS.concurrent
+      return survey.isLogin(route) ? WEIGHTS.login : WEIGHTS.usual
+    }
     const states: CheckedState[] = []
-    for (let plans = cover.plans(); plans.length > 0; plans = cover.plans()) {
-      const first = states.length
-      const searches = plans.map((plan, index) => ({ plan, search: this.check(plan, first + index + 1) }))
-      const paused: typeof searches = []
-      let hasFailed = false
-      const finish = (plan: StatePlan, result: OperationsResult | undefined): void => {
-        if (result === undefined) return void (hasFailed = true)
+    for (let plans = cover.plans(weightOf); plans.length > 0; plans = cover.plans(weightOf)) {
+      const checks = plans.map((plan, index) => this.checkOf(plan, `state ${this.checks.length + index + 1}`))
+      this.checks.push(...checks)
+      if (this.isCutShort) break
+      const paused = (): StateCheck[] => checks.filter(({ status }) => status === 'paused')
+      const withOwnWork = checks.filter(({ plan }) => plan.operations.some(({ isCheckedAlone }) => isCheckedAlone))
+      yield* advanceAll(withOwnWork)
+      if (!checks.some(hasFailed)) yield* advanceAll(paused())
+      if (!checks.some(hasFailed))
+        yield* advanceAll([...paused(), ...checks.filter((check) => !withOwnWork.includes(check))])
+      while (paused().length > 0 && !checks.some(hasFailed)) yield* advanceAll(paused())
+      for (const check of paused()) yield* check.windDown()
+      for (const { plan, result } of checks) {
+        if (result === undefined) continue
         states.push({ plan, result })
         cover.finish(plan, (label, isInPair) => problemOf(this.subject.catalogue, { plan, result }, label, isInPair))
       }
-      const mayBegin = (): boolean => !hasFailed && this.control?.isStopping() !== true
-      const hasOwnWork = ({ plan }: (typeof searches)[number]): boolean =>
-        plan.operations.some(({ isCheckedAlone }) => isCheckedAlone)
-      for (const one of searches.filter(hasOwnWork)) {
-        const outcome = mayBegin() ? yield* untilPause(one.search) : undefined
-        if (outcome?.done === true) finish(one.plan, outcome.value)
-        else if (outcome !== undefined) paused.push(one)
-      }
-      // A paused search goes on even after a stop, to report what it has found.
-      for (const { plan, search } of paused) finish(plan, yield* untilEnd(search))
-      for (const { plan, search } of searches.filter((one) => !hasOwnWork(one)))
-        if (mayBegin()) finish(plan, yield* untilEnd(search))
-      if (states.length < first + plans.length) return { states, isComplete: false }
+      if (states.length < this.checks.length) break
     }
-    return { states, isComplete: true }
+    return states
   }
 
-  /** Runs the search of `checkOperations` from one state. */
-  private *check(state: StatePlan, number: number): SimulatedSearch<OperationsResult | undefined> {
-    const spec = { ...stateSpec(this.subject, state), tableUses: this.tableUses }
-    const serialStates = new SerialStates()
-    this.serialStates.push(serialStates)
-    const search = inSimulation(this.seed, (executor) => searchOperations(spec, executor, this.control))
-    let batch = search.next([])
-    while (batch.done !== true) {
-      const runs = batch.value.map(({ script, ...run }): DirectedRun => {
-        const experiment: StateExperiment = { ...(script.experiment as Experiment), state, defersFinding: true }
-        return { ...run, script: { ...script, experiment, progress: `state ${number}: ${script.progress}` } }
-      })
-      const lessons = yield runs
-      for (const [index, run] of runs.entries()) {
-        if (lessons[index] === undefined || lessons[index] === SKIPPED) continue
-        const result = lessons[index] as ExperimentResult
-        const { derivations, variation } = run.script.experiment as Experiment
-        if (variation === undefined) serialStates.add(result)
-        const { finding } = result
-        if (finding === undefined) continue
-        const routes = finding.trial.operations.map(
-          (label) => spec.operations[derivations?.[label]?.from ?? label]!.name,
-        )
-        this.sightings.push({ finding, routes, depth: state.prefix.length, run })
-      }
-      batch = search.next(lessons)
-    }
-    return batch.value
+  private checkOf(plan: StatePlan, title: string): StateCheck {
+    const spec = { ...stateSpec(this.subject, plan), tableUses: this.tableUses }
+    return new StateCheck({ plan, spec, title, seed: this.seed, control: this.control })
+  }
+
+  /** Reports each cause once. The check of a suspect counts only if it has found something that no state has. */
+  private *report(states: readonly CheckedState[]): Branching<OperationsResult> {
+    const announced = new Set(
+      this.checks.flatMap(({ sightings, announcements }) => (sightings.length > 0 ? announcements : [])),
+    )
+    const withNews = this.suspects.filter(({ announcements }) => announcements.some((one) => !announced.has(one)))
+    yield withNews.map((check) => ({ branch: check.windDown() }))
+    const ids = new Set(this.checks.flatMap(({ sightings }) => sightings.flatMap(({ finding }) => finding.related.ids)))
+    const kept = withNews.filter(({ sightings }) => sightings.some(({ finding }) => !ids.has(finding.id)))
+
+    const all = [...this.checks, ...kept]
+    const causes = groupSightings(all.flatMap(({ sightings }) => sightings))
+    const serialStates = all.map((check) => check.serialStates)
+    yield causes.map((cause, index) => {
+      const ordinal = causes.slice(0, index).filter(([{ finding }]) => finding.id === cause[0].finding.id).length
+      return reportingRun(cause[0].run, factsOfCause(cause), ordinal, serialStates)
+    })
+    const ofSuspects = kept.flatMap(({ result }) => (result ? { result: { ...result, unknown: [] } } : []))
+    return mergeResults(commonSpec(this.subject).settleMs, [...states, ...ofSuspects], causes)
   }
 }
 
-/** Runs a search until it ends, or pauses with an empty batch. */
-function* untilPause<Result>(search: SimulatedSearch<Result>): SimulatedSearch<IteratorResult<unknown, Result>> {
-  let batch = search.next([])
-  while (batch.done !== true && batch.value.length > 0) batch = search.next(yield batch.value)
-  return batch
+function hasFailed({ status }: StateCheck): boolean {
+  return status === 'failed'
 }
 
-/** `yield*` would resume a paused search with undefined instead of the reports of its empty batch. */
-function* untilEnd<Result>(search: SimulatedSearch<Result>): SimulatedSearch<Result> {
-  let outcome = yield* untilPause(search)
-  while (outcome.done !== true) outcome = yield* untilPause(search)
-  return outcome.value
+/** Checks need nothing from each other, so they can run in parallel. */
+function* advanceAll(checks: readonly StateCheck[]): Branching<void> {
+  yield checks.map((check) => ({ branch: check.advance() }))
 }
 
 /** Repeats the run that confirmed a finding, as one that fails with it. */

@@ -3,6 +3,8 @@ import { groupBy, sortedBy, unique } from '../../operations/data/lists.ts'
 import { overlaps } from '../../operations/learn/profile.ts'
 import { LIMITS } from '../format/journey.ts'
 import { isDeclaredRead } from '../format/routes.ts'
+import { referencesOf } from '../format/references.ts'
+import { credentialsOf } from '../rivals/values.ts'
 import type { Catalogue, Choice, Entry } from './catalogue.ts'
 import type { Observation, Replay } from './replay.ts'
 
@@ -55,6 +57,8 @@ export class Survey {
   readonly writers: ReadonlyMap<string, readonly Played[]>
   /** The read routes that write, but only what other reads write too. */
   readonly bookkeeping: readonly string[]
+  /** The journeys that were replayed, which are all unless the time ran out. */
+  readonly replayed: ReadonlySet<string>
   private readonly catalogue: Catalogue
   private readonly tables = new Map<string, Pick<Observation, 'writtenTables' | 'usedTables'>>()
 
@@ -84,6 +88,7 @@ export class Survey {
       }
     })
     this.catalogue = catalogue
+    this.replayed = new Set(replays.map(({ journey }) => journey))
     this.played = groupBy(played, ({ journey }) => journey)
     this.writers = groupBy(
       played.filter(
@@ -109,6 +114,20 @@ export class Survey {
     return { journey, prefix: earlier.filter(matters).map(({ index }) => index) }
   }
 
+  /** Whether a test has sent it together with another request, which suggests that its author feared a race. */
+  isConcurrent(route: string): boolean {
+    return this.writers.get(route)?.some(({ request }) => request.concurrent === true) === true
+  }
+
+  /** Whether it needs no earlier response, and gives later requests their credentials. */
+  isLogin(route: string): boolean {
+    return (this.writers.get(route) ?? []).some(({ journey, request: { as }, needs }) => {
+      const sendsResponse = ({ request }: Played): boolean =>
+        referencesOf({ method: '', path: '', ...credentialsOf(request) }).some(({ source }) => source === as)
+      return as !== undefined && needs.length === 0 && this.played.get(journey)!.some(sendsResponse)
+    })
+  }
+
   /** A route that has never written may do so in any state. */
   areRelated(a: string, b: string): boolean {
     const [one, other] = [this.tables.get(a)!, this.tables.get(b)!]
@@ -116,7 +135,8 @@ export class Survey {
     return overlaps(one.writtenTables, other.usedTables) || overlaps(other.writtenTables, one.usedTables)
   }
 
-  stops(): Stop[] {
+  /** The stops at which a wanted route, or one of its rivals, can be tried. */
+  stops(isWanted: (route: string) => boolean): Stop[] {
     const contexts = new Map<string, Set<string>>()
     const isNovel = (shape: string, context: string, max: number): boolean => {
       const known = contexts.get(shape) ?? new Set()
@@ -130,10 +150,11 @@ export class Survey {
         isNovel(shape!, writes[at - 1]?.shape ?? filledTables, MAX_STATES_PER_SHAPE),
       )
       const last = writes.slice(-1).filter(({ shape }) => isNovel(`after ${shape}`, '', 1))
-      return [
+      const stops = [
         ...before.map((anchor) => this.stopAt(anchor, anchor.index)),
         ...last.map((anchor) => this.stopAt(anchor, requests.length)),
       ]
+      return stops.flatMap((stop) => this.narrowed(stop, isWanted))
     })
   }
 
@@ -150,6 +171,14 @@ export class Survey {
       const isUsable = needs.length === 0 || distanceOf(write!) < LIMITS.requestsPerJourney
       return isUsable ? { journey, index } : { journey, index, anchor: request.index }
     })
+  }
+
+  private narrowed(stop: Stop, isWanted: (route: string) => boolean): Stop[] {
+    const routeOf = ([choice]: readonly Choice[]): string => this.catalogue.entry(choice!).route
+    const wanted = stop.candidates.map(routeOf).filter(isWanted)
+    const isRival = (route: string): boolean => wanted.some((one) => this.areRelated(one, route))
+    const candidates = stop.candidates.filter((choices) => isWanted(routeOf(choices)) || isRival(routeOf(choices)))
+    return wanted.length === 0 ? [] : [{ ...stop, candidates }]
   }
 
   private stopAt(anchor: Played, position: number): Stop {

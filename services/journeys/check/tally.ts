@@ -84,6 +84,7 @@ export function routeCoverage(
   catalogue: Catalogue,
   survey: Survey,
   states: readonly CheckedState[],
+  isWanted: (route: string) => boolean,
 ): Pick<JourneysResult, 'checked' | 'unchecked' | 'unchanging'> {
   const attempts = states.flatMap((state) =>
     state.plan.operations
@@ -102,10 +103,11 @@ export function routeCoverage(
     if (problem !== undefined) return problem
     if (played.some(({ shape }) => shape !== undefined)) return 'not finished'
     if (stale.includes(route)) return 'does not replay'
+    if (declared.some((entry) => entry.route === route && !survey.replayed.has(entry.journey))) return 'not finished'
     return declared.some((entry) => entry.route === route && succeeded(entry.request)) ? undefined : 'never succeeded'
   }
   const others = unique([...declared.map(({ route }) => route), ...survey.writers.keys()])
-    .filter((route) => !checked.includes(route) && !catalogue.excluded.has(route))
+    .filter((route) => !checked.includes(route) && isWanted(route))
     .sort()
     .map((route) => ({ route, reason: reasonOf(route) }))
   return {
@@ -125,7 +127,7 @@ function staleRoutes(catalogue: Catalogue, survey: Survey): string[] {
     const hasStoppedWriting =
       (request.changedRows === true || (hadHiddenRows && !isDeclaredRead(request))) &&
       survey.writers.get(route)?.every(({ shape }) => shape === undefined) === true
-    return mayWrite && succeeded(request) && (hasFailed || hasStoppedWriting)
+    return survey.replayed.has(journey) && mayWrite && succeeded(request) && (hasFailed || hasStoppedWriting)
   })
   return unique(stale.map(({ route }) => route))
 }
@@ -150,10 +152,11 @@ export function routeGaps(
     ),
   ]
   const byRoute = groupBy(all, ({ route }) => route)
-  const names = unique([...result.checked, ...byRoute.keys(), ...catalogue.excluded]).sort()
+  const { selected } = result
+  const names = unique([...result.checked, ...byRoute.keys(), ...survey.writers.keys(), ...catalogue.excluded]).sort()
   return names.map((name) => ({
     name,
     gaps: (byRoute.get(name) ?? []).map(({ gap }) => gap),
-    isExcluded: catalogue.excluded.has(name),
+    isExcluded: catalogue.excluded.has(name) || selected?.includes(name) === false,
   }))
 }

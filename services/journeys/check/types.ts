@@ -33,6 +33,8 @@ export interface JourneysSetup<Context> extends Omit<OperationsSetup<Context>, '
   readonly retryable?: readonly string[]
   /** Routes that are not checked, such as `'POST /admin/*'`. Their requests are still sent to reach later states. */
   readonly exclude?: readonly string[]
+  /** Checks only these routes, such as `'POST /orders/*'`, and their races with other routes. Default: all. */
+  readonly routes?: readonly string[]
   /** An OpenAPI document in JSON or YAML. The result lists its routes that no journey reaches. */
   readonly openapi?: string
 }

@@ -92,6 +92,8 @@ export interface JourneyRequest extends Message {
   /** True if the recorder saw rows change during the request. */
   readonly changedRows?: boolean | undefined
   readonly recordedWith?: TestAid | undefined
+  /** True if the test sent it while another request was still open. */
+  readonly concurrent?: boolean | undefined
 }
 
 /** A JSON Web Token that is signed again for each run. */

@@ -114,6 +114,7 @@ const REQUEST = record({
     hasErrors: aFlag,
     changedRows: aFlag,
     recordedWith: oneOf(TEST_AIDS),
+    concurrent: aFlag,
   },
 })
 

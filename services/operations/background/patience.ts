@@ -10,7 +10,7 @@ import { SerialRuns } from '../judge/serial-runs.ts'
 import { longTimersOf } from '../learn/jobs.ts'
 import { type Knowledge, masksOf } from '../learn/learn.ts'
 import { MAX_SKIP_MS, ROUNDS_FOR_A_DAY } from '../data/skips.ts'
-import type { Planning, Worlds } from '../run/worlds.ts'
+import { type Planning, unlessStopped, type Worlds } from '../run/worlds.ts'
 import { LongRuns } from './long-runs.ts'
 
 const FAULTS = new Set<Trial['kind']>(['lose', 'stall', 'kill'])
@@ -33,12 +33,20 @@ export class Patience {
     this.longRuns = new LongRuns(worlds, usual, this.preparation)
   }
 
-  /** Returns the trials whose outcome stands. */
-  *review(results: readonly TrialResult[], serial: SerialRuns): Planning<readonly TrialResult[]> {
-    if (!this.worlds.can('skip time')) return results
+  /** Returns the trials whose outcome stands, and those that there was no time to repeat. */
+  *review(
+    results: readonly TrialResult[],
+    serial: SerialRuns,
+  ): Planning<{ standing: readonly TrialResult[]; unreviewed: readonly Trial[] }> {
+    if (!this.worlds.can('skip time')) return { standing: results, unreviewed: [] }
     const standing: TrialResult[] = []
-    for (const result of results) if (!(yield* this.replaces(result, serial))) standing.push(result)
-    return standing
+    const unreviewed: Trial[] = []
+    for (const result of results) {
+      const isReplaced = yield* unlessStopped(this.replaces(result, serial))
+      if (isReplaced === undefined) unreviewed.push(result.trial)
+      else if (!isReplaced) standing.push(result)
+    }
+    return { standing, unreviewed }
   }
 
   /** The serial runs with which to compare the trials of these operations. */

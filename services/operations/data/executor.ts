@@ -38,6 +38,8 @@ export interface ExperimentRequest {
   readonly progress: string
   /** True if the search can do without the result when it is asked to stop. */
   readonly isSkippable: boolean
+  /** True if it confirms a finding, and may be skipped only if that would overrun the time budget. */
+  readonly isConfirming?: boolean
 }
 
 export type ExperimentAnswer =

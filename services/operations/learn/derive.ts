@@ -14,7 +14,7 @@ import { succeeded } from './alone.ts'
 import { type Knowledge, masksOf } from './learn.ts'
 import { Profile } from './profile.ts'
 
-export type RunTrials = (trials: readonly Trial[]) => Planning<readonly TrialResult[]>
+export type RunTrials = (trials: readonly Trial[]) => Planning<ReadonlyMap<Trial, TrialResult>>
 
 interface Candidate {
   readonly from: string
@@ -37,9 +37,10 @@ export function* deriveRequests(worlds: Worlds, knowledge: Knowledge, runTrials:
   function* attempt(candidates: readonly Candidate[]): Planning<readonly (Candidate & { single: TrialResult })[]> {
     const derivations = candidates.map(({ label, from, edit }) => [label, { from, edit }] as const)
     worlds.derivations = { ...worlds.derivations, ...Object.fromEntries(derivations) }
-    const results = yield* runTrials(
+    const done = yield* runTrials(
       candidates.map(({ label, from }) => ({ ...serialTrial(label), waitMs: profile.waitMs([from]) })),
     )
+    const results = [...done.values()]
     if (results.length < candidates.length) throw new Inconclusive([STOPPED_EARLY])
     const tried = candidates.map((candidate, index) => ({ ...candidate, single: results[index]! }))
     return tried.filter(({ from, edit, single }) => isUseful(profile, comparer, profile.single(from), single, edit))

@@ -54,9 +54,9 @@ export class OriginLearner {
   /** Runs each trial in a world of its own, unless that has been done before. Returns true if there was a new one. */
   *examine(trials: readonly Trial[]): Planning<boolean> {
     const fresh = distinct(trials).filter((trial) => !this.examined.has(JSON.stringify(trial)))
-    for (const trial of fresh) this.examined.add(JSON.stringify(trial))
     const results = yield* this.worlds.separately(fresh, this.preparation)
     yield* this.learn(fresh.map((trial, index) => ({ trials: [trial], results: [results[index]!] })))
+    for (const trial of fresh) this.examined.add(JSON.stringify(trial))
     return fresh.length > 0
   }
 

@@ -63,7 +63,7 @@ export class Scheduler {
   *run(
     trials: readonly Trial[],
     progressAt: (done: number, isRepeating: boolean) => string,
-  ): Planning<readonly TrialResult[]> {
+  ): Planning<ReadonlyMap<Trial, TrialResult>> {
     const done = new Map<Trial, TrialResult>()
     const byReset = groupBy(trials, (trial) => this.resetOf(trial))
     let batches = [...byReset].flatMap(([reset, some]) => this.batchesOf(some, reset))
@@ -76,7 +76,7 @@ export class Scheduler {
       )
       batches = current.flatMap((batch, index) => (runs[index] ? this.accept(batch, runs[index], done) : []))
     }
-    return trials.flatMap((trial) => done.get(trial) ?? [])
+    return new Map(trials.flatMap((trial) => (done.has(trial) ? [[trial, done.get(trial)!] as const] : [])))
   }
 
   private originalOf(label: string): string {

@@ -1,5 +1,6 @@
 import type { Capability, UnknownReason } from '../../../checks/operation-results.ts'
 import type { Evidence, Executor, ExperimentRequest, Planning } from '../data/executor.ts'
+import { distinct } from '../data/lists.ts'
 import { SerialStates } from '../data/serial-states.ts'
 import type { Derivations } from '../data/spec.ts'
 import {
@@ -28,6 +29,16 @@ export class Inconclusive extends Error {
 /** The reason for a stop that comes before the races and faults. */
 export const STOPPED_EARLY: UnknownReason = { kind: 'stopped', untried: undefined, operations: [] }
 
+/** Returns undefined if a stop has prevented some of the work. */
+export function* unlessStopped<Result>(work: Planning<Result>): Planning<Result | undefined> {
+  try {
+    return yield* work
+  } catch (error) {
+    if (error instanceof Inconclusive && error.reasons.includes(STOPPED_EARLY)) return undefined
+    throw error
+  }
+}
+
 /** Asks for the runs of a search, and remembers the results of trials that had a world of their own. */
 export class Worlds {
   readonly executor: Executor
@@ -53,7 +64,7 @@ export class Worlds {
   *run(experiments: readonly Experiment[], evidence: readonly Evidence[] = []): Planning<readonly ExperimentResult[]> {
     const results = yield* this.runUnlessStopped(experiments, (index) => ({
       evidence: evidence[index],
-      progress: `${this.isConfirming ? 'confirming findings' : 'learning from serial runs'}, world ${index + 1} of ${experiments.length}`,
+      progress: this.progressAt(index, experiments.length),
     }))
     if (!results.every((result) => result !== undefined)) throw new Inconclusive([STOPPED_EARLY])
     return results
@@ -74,6 +85,8 @@ export class Worlds {
         ...(index === 0 && !this.firstStarts.has(experiment.idleMs) && { reportsRows: true }),
       },
       isSkippable: !this.isConfirming,
+      // A finding that has been confirmed is always reported.
+      isConfirming: this.isConfirming && experiment.confirms === undefined,
     }))
     const results = answers.map((answer) => {
       if (answer.status === 'failed') throw new Inconclusive([])
@@ -94,21 +107,36 @@ export class Worlds {
     return variants.indexOf(JSON.stringify(variant))
   }
 
-  /** Findings are confirmed even after the search has been asked to stop. */
+  /** Findings are confirmed even after the search has been asked to stop, for as long as its time budget allows. */
   *confirming<Result>(work: Planning<Result>): Planning<Result> {
     this.isConfirming = true
-    const result = yield* work
-    this.isConfirming = false
-    return result
+    try {
+      return yield* work
+    } finally {
+      this.isConfirming = false
+    }
   }
 
   /** Runs each trial in a new world, unless that has been done before. */
   *separately(trials: readonly Trial[], preparation: Preparation): Planning<readonly TrialResult[]> {
-    const keyOf = (trial: Trial): string => JSON.stringify([trial, preparation])
-    const needed = [...new Map(trials.map((trial) => [keyOf(trial), trial]))].filter(([key]) => !this.fresh.has(key))
-    const runs = yield* this.run(needed.map(([, trial]) => ({ ...preparation, trials: [trial] })))
-    for (const [index, [key]] of needed.entries()) this.fresh.set(key, runs[index]!.results[0]!)
-    return trials.map((trial) => this.fresh.get(keyOf(trial))!)
+    const needed = distinct(trials).filter((trial) => !this.hasRun(trial, preparation))
+    const runs = yield* this.runUnlessStopped(
+      needed.map((trial) => ({ ...preparation, trials: [trial] })),
+      (index) => ({ progress: this.progressAt(index, needed.length) }),
+    )
+    for (const [index, run] of runs.entries())
+      if (run !== undefined) this.fresh.set(keyOf(needed[index]!, preparation), run.results[0]!)
+    if (runs.includes(undefined)) throw new Inconclusive([STOPPED_EARLY])
+    return trials.map((trial) => this.fresh.get(keyOf(trial, preparation))!)
+  }
+
+  /** Whether `separately` has the result already. */
+  hasRun(trial: Trial, preparation: Preparation): boolean {
+    return this.fresh.has(keyOf(trial, preparation))
+  }
+
+  private progressAt(index: number, count: number): string {
+    return `${this.isConfirming ? 'confirming findings' : 'learning from serial runs'}, world ${index + 1} of ${count}`
   }
 
   private withDerivations(experiment: Experiment): Experiment {
@@ -130,6 +158,10 @@ export class Worlds {
       { kind: 'setup varies', difference: first.rows && start.rows && firstDifference(first.rows, start.rows) },
     ])
   }
+}
+
+function keyOf(trial: Trial, preparation: Preparation): string {
+  return JSON.stringify([trial, preparation])
 }
 
 function hasUsualStart({ variation, trials }: Experiment): boolean {

@@ -13,9 +13,9 @@ export function* inSimulation<Result>(
   const search = start({ capabilities: CAPABILITIES, seed })
   let batch = search.next([])
   while (batch.done !== true) {
-    const reports = yield batch.value.map(({ experiment, evidence, progress, isSkippable }) => ({
+    const reports = yield batch.value.map(({ experiment, evidence, progress, ...urgency }) => ({
       seed,
-      isSkippable,
+      ...urgency,
       script: { cached: evidence, progress, experiment },
     }))
     batch = search.next(reports.map(answerOf))

@@ -7,6 +7,7 @@ import {
   type Trial,
   type TrialResult,
 } from '../data/trial.ts'
+import { isOutOfTime } from './deadline.ts'
 import type { PreparedWorld } from './prepared-world.ts'
 import { CoveredHolds } from '../run/covered-holds.ts'
 import { restartPrograms, runTrial } from './run-trial.ts'
@@ -47,7 +48,8 @@ export class TrialSequence {
     // Operations that need more than a reset of the data share memory, so that any step of theirs can matter.
     const mayCover = this.prepared.spec.prune && checks.length > 0 && restartsBefore !== 'all'
     for (const [index, trial] of trials.entries()) {
-      if (index > 0 && checks.length > 0 && this.prepared.run.world.nowMs > LAST_TRIAL_MS) break
+      const { run } = this.prepared
+      if (index > 0 && checks.length > 0 && (run.world.nowMs > LAST_TRIAL_MS || isOutOfTime(run))) break
       const covering = this.isOver ? undefined : covered.resultFor(trial)
       const result = covering
         ? { ...covering, trial, covers: [] }

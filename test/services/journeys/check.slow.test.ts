@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, test, vi } from 'vitest'
 import { SweepMerge, sweepSeeds } from '../../../explore/sweep/sweep.ts'
 import { outsidePromises } from '../../../programs/host/microtasks.ts'
-import { finiteSweep } from '../../../runner/sweep/directed.ts'
+import { type FiniteJob, finiteSweep } from '../../../runner/sweep/finite.ts'
 import { checkJourneys, defineJourneys, type JourneysResult, postgres } from '../../../runner/testing/index.ts'
 import type { Experiment } from '../../../services/operations/data/trial.ts'
 import { petrel } from '../../cli/support/petrel.ts'
@@ -89,24 +89,20 @@ describe.runIf(POSTGRES_BINS.length > 0)('checkJourneys', { timeout: 600_000 }, 
     const isPair = ({ kind, operations }: Experiment['trials'][number]): boolean =>
       kind === 'race' && new Set(operations.map((label) => label.replace(/ \(.*/, ''))).size > 1
     let hasReachedPairs = false
-    const start: NonNullable<typeof scenario.search>['start'] = function* (seed, control) {
-      const search = scenario.search!.start(seed, control)
-      let batch = search.next([])
-      for (; batch.done !== true; batch = search.next(yield batch.value))
-        hasReachedPairs ||= batch.value.some(({ script }) =>
-          (script.experiment as Partial<Experiment>).trials?.some(isPair),
-        )
-      return batch.value
+    const run: FiniteJob['run'] = (request, position) => {
+      const { trials = [] } = request.recipes![position]!.script!.experiment as Partial<Experiment>
+      hasReachedPairs ||= trials.some(isPair)
+      return outsidePromises(() => sweepSeeds(scenario, request, position, 1))
     }
     const merge = new SweepMerge(scenario, scenario.defaults)
     await scenario.prepare?.()
     await finiteSweep(
       {
-        scenario: { ...scenario, search: { ...scenario.search!, start } },
+        scenario,
         request: { settings: scenario.defaults },
         range: { firstSeed: 1, runs: Infinity },
         parallel: 1,
-        run: (request, position) => outsidePromises(() => sweepSeeds(scenario, request, position, 1)),
+        run,
         isInterrupted: () => hasReachedPairs,
         announce: () => {},
       },
