@@ -13,11 +13,14 @@ import { archiveOf, releasesWith } from './support/releases.ts'
 
 const ENV = { ...process.env, PETREL_POSTGRES_BIN: POSTGRES_BINS[0] }
 const NEVER_SEEN = 'race: absent || absent'
-/** The archived services ignore the status of their fakes, even when fixed. Releases up to 0.4 did not find that bug. */
-const UNCHECKED_STATUSES = [
-  'lost: pay (loss at bank) in bank/POST /charges',
-  'lost: pay (loss at mail) in mail/POST /receipts',
-]
+const BANK_STATUS = 'lost: pay (loss at bank) in bank/POST /charges'
+/** These archived cases ignore the status of their fake, even when fixed. Releases up to 0.4 did not find that bug. */
+const UNCHECKED_STATUSES: Readonly<Record<string, string>> = {
+  'memory-stall': BANK_STATUS,
+  'postgres-stall': BANK_STATUS,
+  'memory-fakes': BANK_STATUS,
+  'postgres-atLeastOnce': 'lost: pay (loss at mail) in mail/POST /receipts',
+}
 
 type Case = readonly [name: string, reported: Reported]
 
@@ -43,7 +46,7 @@ function expectPass(result: JobResult | undefined): void {
 
 /** Whether each entry of `known` occurred. */
 function occurrences({ summary }: JobResult): Record<string, boolean> {
-  const entries = Object.entries(summary!.known).filter(([entry]) => !UNCHECKED_STATUSES.includes(entry))
+  const entries = Object.entries(summary!.known).filter(([entry]) => entry !== BANK_STATUS)
   return Object.fromEntries(entries.map(([entry, count]) => [entry, count > 0]))
 }
 
@@ -63,7 +66,9 @@ describe.each(releasesWith('operations'))('checks of operations from %s', { time
   const run = (...jobs: readonly Job[]): readonly JobResult[] =>
     runJobs(
       project(),
-      jobs.map((job) => ({ ...job, known: [...(job.known ?? []), ...UNCHECKED_STATUSES] })),
+      jobs.map((job) =>
+        job.name in UNCHECKED_STATUSES ? { ...job, known: [...(job.known ?? []), UNCHECKED_STATUSES[job.name]!] } : job,
+      ),
       ENV,
     )
 
