@@ -123,7 +123,10 @@ class FiniteSweep {
     const recipes = { [seed + index]: recipeFor(job, { ...run, script }, seed, index) }
     const beganMs = control.elapsedMs()
     const part = await job.run({ ...job.request, recipes }, seed + index)
-    budget.addRun(control.elapsedMs() - beganMs, isReport)
+    budget.addRun(
+      control.elapsedMs() - beganMs,
+      isReport ? 'report' : run.isConfirming === true ? 'confirmation' : 'search',
+    )
     return { lesson: part.lesson, parts: [part] }
   }
 }

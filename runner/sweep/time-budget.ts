@@ -6,7 +6,7 @@ const WORLDS_TO_CONFIRM = 6
 const MAX_CONFIRMING_SHARE = 0.2
 /** One traced run settles a finding in its state, and one more writes its report. */
 const RUNS_TO_REPORT = 2
-/** How much longer than a world a traced run is expected to take, until one has been timed. */
+/** How much longer than a confirming run a traced run is expected to take, until one has been timed. */
 const TRACING_FACTOR = 1.5
 /** A confirmation may still begin this late, since an anomaly that is not confirmed is not reported. */
 const GRACE_SHARE = 0.1
@@ -14,11 +14,12 @@ const MIN_GRACE_MS = 6000
 /** Recent enough to forget the first runs, which load and compile the code. */
 const TIMED_RUNS = 15
 
+export type RunPurpose = 'search' | 'confirmation' | 'report'
+
 export class TimeBudget {
   private readonly budgetMs: number
   private readonly elapsedMs: () => number
-  private readonly worldsMs: number[] = []
-  private readonly reportsMs: number[] = []
+  private readonly recentMs: Readonly<Record<RunPurpose, number[]>> = { search: [], confirmation: [], report: [] }
   private findings = 0
   private hasRunOut = false
 
@@ -27,8 +28,8 @@ export class TimeBudget {
     this.elapsedMs = elapsedMs
   }
 
-  addRun(durationMs: number, isReport: boolean): void {
-    const durationsMs = isReport ? this.reportsMs : this.worldsMs
+  addRun(durationMs: number, purpose: RunPurpose): void {
+    const durationsMs = this.recentMs[purpose]
     if (durationsMs.push(durationMs) > TIMED_RUNS) durationsMs.shift()
   }
 
@@ -38,7 +39,9 @@ export class TimeBudget {
 
   /** The time that is left for the search itself. */
   leftMs(): number {
-    const confirmingMs = Math.min(WORLDS_TO_CONFIRM * medianOf(this.worldsMs), MAX_CONFIRMING_SHARE * this.budgetMs)
+    // Most worlds of a search have one trial, as those of a confirmation do.
+    const worldMs = medianOf(this.recentMs.search)
+    const confirmingMs = Math.min(WORLDS_TO_CONFIRM * worldMs, MAX_CONFIRMING_SHARE * this.budgetMs)
     return this.budgetMs - confirmingMs - this.reportingMs() - this.elapsedMs()
   }
 
@@ -54,9 +57,14 @@ export class TimeBudget {
   }
 
   private reportingMs(): number {
-    const runMs = this.reportsMs.length > 0 ? medianOf(this.reportsMs) : TRACING_FACTOR * medianOf(this.worldsMs)
+    const { confirmation, report } = this.recentMs
+    const runMs = report.length > 0 ? meanOf(report) : TRACING_FACTOR * meanOf(confirmation)
     return this.findings * RUNS_TO_REPORT * runMs
   }
+}
+
+function meanOf(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value / values.length, 0)
 }
 
 function medianOf(values: readonly number[]): number {

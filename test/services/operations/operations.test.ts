@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { expect, test } from 'vitest'
+import { performance } from 'node:perf_hooks'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { SweepMerge, type SweepRequest } from '../../../explore/sweep/sweep.ts'
@@ -112,6 +113,48 @@ test('a search that is stopped reports its findings, and the trials that it has 
   expect(announced).toEqual([expect.stringContaining('race: book || book')])
   expect(failures.map(({ violation }) => violation.finding!.id)).toEqual(['race: book || book'])
   expect(coverage!.operations!.unknown).toMatchObject([{ kind: 'stopped', untried: 2, operations: ['claim', 'book'] }])
+})
+
+/** Checks `book` and `claim` on a clock that each world advances by its cost. */
+async function withBudget(budgetMs: number, costMs: (experiment: Experiment) => number) {
+  const scenario = defineOperations({
+    name: 'budget',
+    services: { api: { run: './apps/tickets.mjs' } },
+    operations: { book: operations.book, claim: post('/claim') },
+    observe: post('/state'),
+    timeBudget: budgetMs,
+  })
+  let nowMs = 0
+  const run = async (request: SweepRequest, seed: number) => {
+    const plan = planRun(scenario, seed, scenario.defaults, request)
+    clock.mockRestore()
+    const result = await outsidePromises(() => executeRun(scenario, plan))
+    clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+    nowMs += costMs(plan.script!.experiment as Experiment)
+    return partOf(result, seed, plan)
+  }
+  let clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
+  onTestFinished(() => clock.mockRestore())
+  const merge = new SweepMerge(scenario, scenario.defaults)
+  const job = { scenario, request: { settings: scenario.defaults }, range: { firstSeed: 1, runs: 1 }, parallel: 1, run }
+  await finiteSweep({ ...job, isInterrupted: () => false, announce: () => {} }, merge)
+  return { ...merge.totals(), usedMs: nowMs }
+}
+
+test('a time budget includes confirming and reporting', async () => {
+  const isRace = ({ trials }: Experiment): boolean => trials[0]!.kind === 'race'
+  const { usedMs, failures } = await withBudget(60_000, (experiment) => (isRace(experiment) ? 9000 : 1500))
+  expect(failures.map(({ violation }) => violation.finding!.id)).toContain('race: book || book')
+  expect(usedMs).toBeGreaterThan(48_000)
+  expect(usedMs).toBeLessThanOrEqual(72_000)
+})
+
+test('an anomaly that there is no time to confirm is no pass', async () => {
+  let races = 0
+  const costMs = ({ trials }: Experiment): number => (trials[0]!.kind === 'race' && ++races === 1 ? 100_000 : 0)
+  const { verdict, usedMs, coverage } = await withBudget(60_000, costMs)
+  expect([verdict, usedMs, races]).toEqual(['unknown', 100_000, 1])
+  expect(coverage!.operations).toMatchObject({ repaired: [], unknown: [{ kind: 'stopped', untried: 3 }] })
 })
 
 test.each<[RegExp, Parameters<typeof check>[0]]>([

@@ -16,6 +16,29 @@ test.each([
   expect(sqlSteps()(sql)).toMatchObject({ key, effect })
 })
 
+test.each([
+  [
+    'SELECT "?".id FROM pages "?" WHERE "?".id = 1',
+    '0f1c2a9e_77b1_4000_8000_5d0a11c2e3f4',
+    'b7e2d9aa_1c2d_4e5f_9a0b_1',
+  ],
+  ['select * from pages left join users as "?" on "?".id = pages.owner', 'qzvxk', 'hwmpa'],
+  ['SELECT ?.n FROM (SELECT 1 AS n) AS ?', 'sub_17', 'sub_18'],
+  ['UPDATE pages ? SET n = ?.n + 1', 'pages_8f3a2c', 'pages_09bb1e'],
+])('%s and its commit are the same steps with any generated alias', (template, ...aliases) => {
+  const [one, other] = aliases.map((alias) => ['BEGIN', template.replaceAll('?', alias), 'COMMIT'].map(sqlSteps()))
+  expect(one!.map(({ key }) => key)).toEqual(other!.map(({ key }) => key))
+  expect(one![1]).toMatchObject({ name: expect.stringContaining(aliases[0]), formerKey: one![1]!.name })
+})
+
+test.each([
+  'SELECT p.id FROM pages p JOIN users AS t1 ON t1.id = p.owner',
+  'SELECT * FROM order_lines OrderLine WHERE OrderLine.id = n',
+  'SELECT * FROM jobs WHERE a IS DISTINCT FROM b FOR UPDATE SKIP LOCKED',
+])('%s keeps its aliases', (sql) => {
+  expect(sqlSteps()(sql).key).toBe(sql)
+})
+
 test('a commit is named after the first write of its transaction', () => {
   const steps = ['BEGIN', 'UPDATE a SET n = 1', 'DELETE FROM b', 'COMMIT', 'BEGIN', 'COMMIT'].map(sqlSteps())
   expect(steps.map(({ effect }) => effect)).toEqual(['read', 'write', 'write', 'commit', 'read', 'read'])
