@@ -1,9 +1,9 @@
 /** Decides when a finite search must wind down, so that its findings are confirmed and reported within its budget. */
 
-/** A finding is confirmed by its trial and about five serial runs, each in a new world. */
-const WORLDS_TO_CONFIRM = 6
+/** A last finding takes its trial and about five serial runs, each in a new world, and as long as three more to report. */
+const WORLDS_TO_CONFIRM = 9
 /** Where worlds are slow, most of the budget still goes to the search. */
-const MAX_CONFIRMING_SHARE = 0.2
+const MAX_CONFIRMING_SHARE = 0.25
 /** One traced run settles a finding in its state, and one more writes its report. */
 const RUNS_TO_REPORT = 2
 /** How much longer than a confirming run a traced run is expected to take, until one has been timed. */
