@@ -142,11 +142,11 @@ async function withBudget(budgetMs: number, costMs: (experiment: Experiment) => 
 }
 
 test('a time budget includes confirming and reporting', async () => {
-  const isRace = ({ trials }: Experiment): boolean => trials[0]!.kind === 'race'
-  const { usedMs, failures } = await withBudget(60_000, (experiment) => (isRace(experiment) ? 9000 : 1500))
+  const { usedMs, failures, coverage } = await withBudget(70_000, () => 2500)
   expect(failures.map(({ violation }) => violation.finding!.id)).toContain('race: book || book')
-  expect(usedMs).toBeGreaterThan(48_000)
-  expect(usedMs).toBeLessThanOrEqual(72_000)
+  expect(usedMs).toBeGreaterThan(56_000)
+  expect(usedMs).toBeLessThanOrEqual(70_000)
+  expect(coverage!.operations!.unknown).toMatchObject([{ kind: 'stopped' }])
 })
 
 test('an anomaly that there is no time to confirm is no pass', async () => {
