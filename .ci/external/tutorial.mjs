@@ -5,6 +5,7 @@ import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 
 const PETREL = 'node_modules/petrel/dist/cli.js'
 const RACE = /race: POST \/cards\/:id\/payments \|\| POST \/cards\/:id\/payments/
+const CRASH = /crash: api: /
 const REPLAY = process.platform === 'win32' ? /\$env:PETREL_REPLAY='([^']+)'; node / : /PETREL_REPLAY=(\S+) node /
 
 function node(args, exitCode, expected, variables = {}) {
@@ -20,16 +21,20 @@ function node(args, exitCode, expected, variables = {}) {
   return output
 }
 
+function patch(file, text, replacement) {
+  writeFileSync(file, readFileSync(file, 'utf8').replace(text, replacement))
+}
+
 const WORDS = ['two words', 'a&b', 'say "hi"']
 writeFileSync('arguments.mjs', "console.log(process.argv.slice(2).join('|')); process.exitCode = 3")
 node([PETREL, 'record', '--', 'node', 'arguments.mjs', ...WORDS], 3, new RegExp(WORDS.join('\\|')))
 
-node([PETREL, 'record', '--', 'npm', 'test'], 0, /1 journey written/)
-const [, token] = REPLAY.exec(node(['consistency.mjs'], 1, RACE))
-node(['consistency.mjs'], 1, /Expected: cards.balance/, { PETREL_REPLAY: token })
 node([PETREL, 'test', '--', 'npm', 'test'], 1, RACE)
-
-const app = readFileSync('app.mjs', 'utf8')
-writeFileSync('app.mjs', app.replace('SELECT balance FROM cards WHERE id = $1', '$& FOR UPDATE'))
-node(['consistency.mjs'], 0, /multi-row\s+statements/)
+patch('app.mjs', 'SELECT balance FROM cards WHERE id = $1', '$& FOR UPDATE')
 node([PETREL, 'test', '--', 'npm', 'test'], 0, /PASS/)
+
+node([PETREL, 'record', '--', 'npm', 'test'], 0, /1 journey written/)
+const [, token] = REPLAY.exec(node(['journeys/check.mjs'], 1, CRASH))
+node(['journeys/check.mjs'], 1, /crashes with an uncaught error/, { PETREL_REPLAY: token })
+patch('db.mjs', "db.on('error', console.error)", "$&.on('connect', (client) => client.on('error', console.error))")
+node(['journeys/check.mjs'], 0, /multi-row\s+statements/)

@@ -7,8 +7,7 @@ export const db = new pg.Pool({
   idle_in_transaction_session_timeout: 10_000,
 })
 
-// pg also reports a lost connection as an 'error' event, which would end the process.
-db.on('error', console.error).on('connect', (client) => client.on('error', console.error))
+db.on('error', console.error)
 
 export async function transaction(work) {
   const client = await db.connect()

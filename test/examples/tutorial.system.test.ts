@@ -32,12 +32,12 @@ test("the tutorial's code is that of its project", () => {
   const sources = readdirSync(EXAMPLE)
     .filter((name) => name.endsWith('.mjs'))
     .map((name) => readFileSync(join(EXAMPLE, name), 'utf8'))
-  expect(blocksIn('js')).toHaveLength(3)
+  expect(blocksIn('js')).toHaveLength(2)
   expect(blocksIn('js').filter((code) => !sources.some((source) => source.includes(code)))).toEqual([])
 })
 
 test.runIf(POSTGRES_BINS.length > 0)(
-  'the tutorial leads to a finding, and its fix to a pass',
+  'the tutorial leads to two findings, and their fixes to a pass',
   async () => {
     const cwd = copyOfExample()
     const { VITEST: _inside, ...inherited } = process.env
@@ -53,16 +53,24 @@ test.runIf(POSTGRES_BINS.length > 0)(
       expect({ status: result.status, missing, output }).toEqual({ status, output })
       return output
     }
-    const [recorded, report, pass] = blocksIn('text')
+    const patch = (name: string, diff: string): void =>
+      writeFileSync(join(cwd, name), patched(readFileSync(join(cwd, name), 'utf8'), diff)!)
+    const petrel = 'node node_modules/petrel/bin/petrel.js'
+    const [race, testPass, recorded, check, crash, simulatedPass] = blocksIn('text')
+    const [raceFix, crashFix] = blocksIn('diff')
 
-    expectRun('node node_modules/petrel/bin/petrel.js record -- npm test', 0, recorded)
-    const replay = /Replay: (.*)/.exec(expectRun('npm run check', 1, report))![1]!
+    expectRun(`${petrel} test -- npm test`, 1, race)
+    patch('app.mjs', raceFix!)
+    if (EXTENDED) expectRun(`${petrel} test -- npm test`, 0, testPass)
+
+    expectRun(`${petrel} record -- npm test`, 0, recorded)
+    expect(notPrinted(check!, readFileSync(join(cwd, 'journeys/check.mjs'), 'utf8'))).toBeUndefined()
+    const replay = /Replay: (.*)/.exec(expectRun('node journeys/check.mjs', 1, crash))![1]!
     if (EXTENDED) expectRun(replay, 1)
 
-    const app = join(cwd, 'app.mjs')
-    writeFileSync(app, patched(readFileSync(app, 'utf8'), blocksIn('diff')[0]!)!)
+    patch('db.mjs', crashFix!)
     expectRun(replay, 0)
-    if (EXTENDED) expectRun('npm run check', 0, pass)
+    if (EXTENDED) expectRun('node journeys/check.mjs', 0, simulatedPass)
   },
   600_000,
 )
