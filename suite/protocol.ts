@@ -155,6 +155,8 @@ export type HubMessage =
   | { readonly type: 'data'; readonly socket: number; readonly bytes: Base64 }
   | { readonly type: 'end' | 'reset'; readonly socket: number }
   | { readonly type: 'release'; readonly request: number }
+  /** A statement of another process, which delays the suite as one of this process does. */
+  | { readonly type: 'relaying' | 'relayed'; readonly statement: number }
   | { readonly type: 'aim'; readonly aim: Aim | undefined }
   | { readonly type: 'pause' | 'resume' | 'goodbye' | 'end hold' }
 
@@ -169,6 +171,8 @@ export type AgentMessage =
   | { readonly type: 'hashed'; readonly socket: number; readonly inputs: readonly Base64[] }
   | { readonly type: 'result'; readonly id: number; readonly value: unknown; readonly error?: string }
   | { readonly type: 'listening'; readonly port: number }
+  /** Sent once, at the first call to a server that no current request has made. */
+  | { readonly type: 'calls in background' }
   | { readonly type: 'began'; readonly request: number }
   | { readonly type: 'answered'; readonly captured: CapturedRequest }
   | { readonly type: 'upgrade'; readonly path: string }

@@ -179,7 +179,10 @@ class SocketTap {
       socket._unrefTimer?.()
       return done()
     }
-    state.callsInBackground ||= isBackground(this.origin) && !isWithinSuite(target)
+    if (!state.callsInBackground && isBackground(this.origin) && !isWithinSuite(target)) {
+      state.callsInBackground = true
+      send({ type: 'calls in background' })
+    }
     if (this.origin !== undefined) {
       providers.add(nameOf(target))
       this.report('client', bytes())

@@ -1,4 +1,4 @@
-/** A clock that stands still while this process waits for Petrel, so that it shows about the time of the plain suite. */
+/** A clock that stands still while the suite waits for Petrel, so that it shows about the time of the plain suite. */
 import type { AgentMessage, HubMessage } from '../protocol.ts'
 import { nowMs } from './native.ts'
 
@@ -12,6 +12,8 @@ export class SuiteClock {
   private readonly realNowMs: () => number
   /** By socket: until when the wait for its reply counts. */
   private readonly replies = new Map<number, number>()
+  /** The same for the statements of other processes. */
+  private readonly otherReplies = new Map<number, number>()
   private readonly heldRequests = new Set<number>()
   private isPaused = false
   private waitedMs = 0
@@ -42,12 +44,15 @@ export class SuiteClock {
   noteReceived(message: HubMessage): void {
     this.countWaits()
     if (message.type === 'release') this.heldRequests.delete(message.request)
+    else if (message.type === 'relaying') this.otherReplies.set(message.statement, this.countedUntilMs + MAX_RELAY_MS)
+    else if (message.type === 'relayed') this.otherReplies.delete(message.statement)
     else if ('socket' in message) this.replies.delete(message.socket)
   }
 
   private countWaits(): void {
     const realMs = this.realNowMs()
-    const waitsUntilMs = this.isPaused || this.heldRequests.size > 0 ? realMs : Math.max(...this.replies.values())
+    const repliesUntilMs = Math.max(...this.replies.values(), ...this.otherReplies.values())
+    const waitsUntilMs = this.isPaused || this.heldRequests.size > 0 ? realMs : repliesUntilMs
     this.waitedMs += Math.max(0, Math.min(realMs, waitsUntilMs) - this.countedUntilMs)
     this.countedUntilMs = realMs
   }

@@ -18,9 +18,12 @@ export class Hub {
   readonly recordedCalls = new Map<string, RecordedCall>()
   /** True if a request has done something that cannot be replayed, such as starting a process. */
   hasUnknownEffects = false
+  /** The processes whose timers must not count the time that the relays take. */
+  readonly backgroundCallers = new Set<SuiteProcess>()
   private readonly servers = new Map<string, Promise<RelayedServer>>()
   private readonly listener = createServer()
   private pauses = 0
+  private lastStatement = 0
   private lastTurn: Promise<unknown> = Promise.resolve()
 
   async listen(path: string, watcherFor: (process: SuiteProcess) => Controller): Promise<void> {
@@ -50,6 +53,18 @@ export class Hub {
       return await work()
     } finally {
       if (--this.pauses === 0) for (const process of this.processes) process.send({ type: 'resume' })
+    }
+  }
+
+  /** The timers of a server would otherwise count the delay in the statements of its tests, which run in another process. */
+  async whileRelaying(sender: SuiteProcess, work: () => Promise<void>): Promise<void> {
+    const statement = ++this.lastStatement
+    const others = [...this.backgroundCallers].filter((process) => process !== sender)
+    for (const process of others) process.send({ type: 'relaying', statement })
+    try {
+      await work()
+    } finally {
+      for (const process of others) process.send({ type: 'relayed', statement })
     }
   }
 

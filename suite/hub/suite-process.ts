@@ -41,7 +41,7 @@ export class SuiteProcess implements LinkOwner {
   readonly links = new Map<number, Link>()
   /** By socket. */
   readonly peers = new Map<number, Peer>()
-  /** Grows with every message other than an answer to the hub, and with every reply. */
+  /** Grows with every message other than an answer to the hub, and with every reply. Other processes do not affect it. */
   activity = 0
   /** Follows the requests of the tests. */
   watcher!: Controller
@@ -83,7 +83,7 @@ export class SuiteProcess implements LinkOwner {
   }
 
   send(message: HubMessage): void {
-    if (message.type !== 'call') this.activity++
+    if (message.type !== 'call' && !('statement' in message)) this.activity++
     if (this.socket.writable) this.socket.write(`${JSON.stringify(message)}\n`)
   }
 

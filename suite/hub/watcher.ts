@@ -62,6 +62,7 @@ export class Watcher implements Controller {
 
   receive(message: AgentMessage): void {
     if (message.type === 'listening') this.hub.listeningPorts.add(message.port)
+    else if (message.type === 'calls in background') this.hub.backgroundCallers.add(this.process)
     else if (message.type === 'open') this.outside.opened(message)
     else if (message.type === 'observed') this.outside.observed(message, this.runningOf(message.origin))
     else if (message.type === 'close') this.outside.closed(message.socket)
@@ -86,7 +87,20 @@ export class Watcher implements Controller {
     if (origin?.isTrial === false && obstacle.kind !== 'file') this.hub.hasUnknownEffects = true
   }
 
-  async handle(exchange: Exchange): Promise<void> {
+  handle(exchange: Exchange): Promise<void> {
+    return this.hub.whileRelaying(this.process, () => this.relay(exchange))
+  }
+
+  /** Throws unless trials can begin: nothing of the tests may be in progress, since it would continue on the copy. */
+  async untilAtRest(awaitsTimers: boolean): Promise<void> {
+    const isActive = ({ isAnswered, beganMs }: Running): boolean =>
+      !isAnswered && performance.now() - beganMs < LONG_POLL_MS
+    const isDone = (): boolean => ![...this.running.values()].some(isActive)
+    if (!(await this.untilQuiet(isDone, awaitsTimers))) throw new Obstructed('busy')
+    if (this.process.hasOpenTransaction) throw new Obstructed('open transaction')
+  }
+
+  private async relay(exchange: Exchange): Promise<void> {
     const { link, request, step, origin } = exchange
     const { database } = request
     const service = serviceNameOf(link.peer)
@@ -103,15 +117,6 @@ export class Watcher implements Controller {
     if (writes && !fails && database !== undefined && this.listener.needsRows)
       await this.saveBeforeWrite(database, service)
     link.send(await request.execute({ usesCopy: false, fails }))
-  }
-
-  /** Throws unless trials can begin: nothing of the tests may be in progress, since it would continue on the copy. */
-  async untilAtRest(awaitsTimers: boolean): Promise<void> {
-    const isActive = ({ isAnswered, beganMs }: Running): boolean =>
-      !isAnswered && performance.now() - beganMs < LONG_POLL_MS
-    const isDone = (): boolean => ![...this.running.values()].some(isActive)
-    if (!(await this.untilQuiet(isDone, awaitsTimers))) throw new Obstructed('busy')
-    if (this.process.hasOpenTransaction) throw new Obstructed('open transaction')
   }
 
   private runningOf(origin: OriginId | undefined): Running | undefined {

@@ -13,12 +13,14 @@ const release = (request: number) => (clock: SuiteClock) => clock.noteReceived({
 const ask = (socket: number) => (clock: SuiteClock) =>
   clock.noteSent({ type: 'diverted', socket, bytes: '', origin: undefined })
 const reply = (socket: number) => (clock: SuiteClock) => clock.noteReceived({ type: 'data', socket, bytes: '' })
+const other = (type: 'relaying' | 'relayed') => (clock: SuiteClock) => clock.noteReceived({ type, statement: 1 })
 
 test.each<[string, (number | ((clock: SuiteClock) => void))[], number]>([
   ["the suite's own time", [700], 700],
   ['no pause', [5, pause(true), 9000, pause(false), 5], 10],
   ['no held response', [5, hold(1), 30, hold(2), 30, release(1), 30, release(2), 5], 10],
   ['no relayed statement', [5, ask(1), 3, ask(2), 3, reply(1), 3, reply(2), 5], 10],
+  ['no statement of another process', [5, other('relaying'), 30, other('relayed'), 5], 10],
   ['overlapping waits only once', [ask(1), 2, hold(1), 2, reply(1), 2, release(1), 10], 10],
   ['most of a blocking command', [ask(1), 5000, reply(1)], 4900],
 ])('the clock of intervals counts %s', (_name, events, expectedMs) => {
