@@ -2,9 +2,11 @@
 import { cpSync, readdirSync, symlinkSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
 import { join } from 'node:path'
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { dropCopiesOfKilledRuns as dropMysqlCopies } from '../../servers/databases/mysql/relay/copy.ts'
-import { dropCopiesOfKilledRuns as dropRedisCopies } from '../../servers/databases/redis/relay/copy.ts'
+import { CommandTable } from '../../servers/databases/redis/command-table.ts'
+import { Knowledge } from '../../servers/databases/redis/knowledge.ts'
+import { dropCopiesOfKilledRuns as dropRedisCopies, RedisCopy } from '../../servers/databases/redis/relay/copy.ts'
 import { withConnection } from '../../servers/databases/relaying/own-connection.ts'
 import { parseDatabaseUrl, STORES } from '../../servers/databases/stores.ts'
 import { ROOT } from '../support/compiler.ts'
@@ -92,6 +94,17 @@ describe.skipIf(REDIS_BIN === '')('petrel test on Redis', () => {
     ],
   )
   testKill(url, copies, 'ioredis', () => query(url(), 'GET stock'))
+
+  test('a key that is about to expire outlasts a trial', async () => {
+    const copy = await RedisCopy.claim(new Knowledge(new CommandTable([])), parseDatabaseUrl(url())!, ['2'])
+    onTestFinished(() => copy.drop())
+    await copy.connection.query('SET hits 2 EX 1000')
+    const tables = await copy.tables()
+    const idCounters = JSON.stringify({ ...copy.lifetimes, ttlsMs: [['0 hits', 1]] })
+    await copy.connection.query('DEL hits')
+    await copy.load({ tables, structure: '', idCounters })
+    expect(await copy.connection.query('PTTL hits')).toBeGreaterThan(1)
+  })
 
   test('the copy of a run on another machine stays as long as that run is connected', async () => {
     const other = await connectTo(url().replace(/2$/, '9'))

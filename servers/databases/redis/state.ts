@@ -43,7 +43,7 @@ type Found = readonly [db: string, key: string, type: string, ttlMs: number, dum
 type Expiry = Pick<StoredTable, 'expires' | 'lifetimeMs'>
 
 /** What an image lacks, in a form that JSON keeps. */
-interface Lifetimes {
+export interface Lifetimes {
   readonly ttlsMs: readonly (readonly [id: string, ttlMs: number])[]
   readonly expiries: readonly (readonly [table: string, expiry: Expiry])[]
 }

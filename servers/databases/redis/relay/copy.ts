@@ -7,11 +7,13 @@ import { hasNoLocalOwner, newCopyName } from '../../relaying/copy-names.ts'
 import { withConnection } from '../../relaying/own-connection.ts'
 import { connect } from '../client.ts'
 import type { Knowledge } from '../knowledge.ts'
-import { RedisState } from '../state.ts'
+import { type Lifetimes, RedisState } from '../state.ts'
 import { MARKER } from './containment.ts'
 
 /** Bounds the search on a server that accepts any number. */
 const MAX_DATABASES = 256
+/** Outlasts a trial. A key with less time left would survive a serial run, and expire while a race holds a step. */
+const MIN_LIFETIME_MS = 30_000
 /** The arguments are the owner and the numbers to avoid. Suites count their databases up, so this counts down. */
 const CLAIM = `local avoided = {}
   for at = 2, #ARGV do avoided[ARGV[at]] = true end
@@ -67,7 +69,9 @@ export class RedisCopy extends RedisState implements DatabaseCopy {
   }
 
   load({ tables, idCounters }: DatabaseImage): Promise<ChangeTracker> {
-    return this.trackFrom(tables, JSON.parse(idCounters))
+    const { ttlsMs, expiries }: Lifetimes = JSON.parse(idCounters)
+    const lasting = ttlsMs.map(([id, ttlMs]) => [id, Math.max(ttlMs, MIN_LIFETIME_MS)] as const)
+    return this.trackFrom(tables, { ttlsMs: lasting, expiries })
   }
 
   tables(): Promise<DatabaseImage['tables']> {
