@@ -126,18 +126,23 @@ export type Severity = (typeof SEVERITIES)[number]
 export interface LogTable {
   readonly table: string
   readonly evidence?: 'best effort' | 'shared log' | undefined
+  /** True for a history, which requests read only to show it. */
+  readonly isShown?: boolean | undefined
 }
 
 /**
  * Why a finding is only a warning.
- * - `log`: rows or columns differ in a log that nothing reads.
+ * - `log`: rows or columns differ in a log that nothing reads. With `mayBeShown`, it would also be a warning in a history.
+ * - `history`: a race repeats an entry, or copies a stale value into one, in a log that is read only to show it.
+ * - `counter`: after a fault, a request is counted twice in a key that expires within a minute, as that of a rate limit does.
  * - `mail`: a mail is lost that has no code, link or attachment.
  * - `sort key`: a race gives two new rows the same number in a column that queries only sort by.
  * - `server error`: a race ends in a 5xx response, and leaves the right data.
  * - `double deletion`: two deletions both succeed.
  */
 export type WarningReason =
-  | ({ readonly kind: 'log' } & LogTable)
+  | ({ readonly kind: 'log'; readonly mayBeShown?: boolean } & LogTable)
+  | { readonly kind: 'history' | 'counter'; readonly table: string }
   | { readonly kind: 'mail'; readonly table: string }
   | { readonly kind: 'sort key'; readonly table: string; readonly column: string }
   | { readonly kind: 'server error' | 'double deletion' }

@@ -60,13 +60,21 @@ export function sentenceOf(finding: OperationFinding): string {
   return title === undefined ? `${text}.` : `${title}. ${text}.`
 }
 
+function withoutService(path: string): string {
+  return path.slice(path.indexOf('/') + 1)
+}
+
 /** Why a warning is no error. */
 export function warningText(finding: OperationFinding): string {
   const { warningReasons: reasons = [] } = finding
   const reason: WarningReason = reasons.find(({ kind }) => kind === 'mail') ?? reasons[0]!
   switch (reason.kind) {
     case 'log':
-      return `${reason.table.slice(reason.table.indexOf('/') + 1)} can be wrong, but no request reads it`
+      return `${withoutService(reason.table)} can be wrong, but no request reads it`
+    case 'history':
+      return `${withoutService(reason.table)} can show a repeated or stale entry, but no write depends on it`
+    case 'counter':
+      return `${withoutService(reason.table)} can count a request twice, but it expires within a minute`
     case 'sort key':
       return `two rows can get one ${reason.column}, but it only sorts them`
     case 'mail':

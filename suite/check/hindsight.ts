@@ -1,11 +1,13 @@
 /** What only the whole suite shows about a finding: whether any request reads its log, and whether its index holds. */
 import type { OperationFinding, WarningReason } from '../../checks/operation-results.ts'
 import type { TableImage } from '../../servers/databases/data/table-copy.ts'
+import { distinct } from '../../services/operations/data/lists.ts'
 import {
+  isHistory,
   isOnlySortKey,
   routesLoggingTo,
   type RouteTableUse,
-  tableUsesOf,
+  usesOfRoute,
 } from '../../services/operations/data/table-use.ts'
 import { entryForErrors } from '../../services/operations/explain/known.ts'
 import { withTestedIndex } from '../../services/operations/explain/unique-index.ts'
@@ -18,9 +20,10 @@ export class Hindsight {
   private readonly uses = new Map<string, RouteTableUse>()
   private readonly images = new Map<string, Set<TableImage>>()
 
-  add({ route, taken, before, after }: Pick<ObservedRequest, 'route' | 'taken' | 'before' | 'after'>): void {
-    for (const use of tableUsesOf(taken.map(({ service, key, access }) => ({ ...access(), to: service, key }))))
-      this.uses.set(JSON.stringify([route, use]), { ...use, route })
+  add(request: Pick<ObservedRequest, 'route' | 'isRead' | 'taken' | 'before' | 'after'>): void {
+    const { route, isRead, taken, before, after } = request
+    const steps = taken.map(({ service, key, access }) => ({ ...access(), to: service, key }))
+    for (const use of usesOfRoute(route, isRead, steps)) this.uses.set(JSON.stringify(use), use)
     for (const { service, image } of [...before.values(), ...after.values()])
       for (const [name, table] of image.tables) {
         const images = this.images.get(`${service}/${name}`) ?? new Set()
@@ -32,7 +35,10 @@ export class Hindsight {
     const cause = withTestedIndex(finding.cause, (table) =>
       Array.from(this.images.get(table) ?? [], ({ entries }) => entries.flatMap(({ rows }) => rows)),
     )
-    if ((finding.warningReasons ?? []).every((reason) => this.stands(reason))) return { ...finding, cause }
+    const reasons = (finding.warningReasons ?? []).map((reason) =>
+      this.stands(reason) ? reason : this.asHistory(reason),
+    )
+    if (reasons.every((reason) => reason !== undefined)) return { ...finding, cause, warningReasons: distinct(reasons) }
     return {
       ...finding,
       cause,
@@ -45,6 +51,12 @@ export class Hindsight {
       hints: [],
       known: finding.known.map(entryForErrors),
     }
+  }
+
+  private asHistory(reason: WarningReason): WarningReason | undefined {
+    const isShown =
+      reason.kind === 'log' && reason.mayBeShown === true && isHistory(reason.table, [...this.uses.values()])
+    return isShown ? { kind: 'history', table: reason.table } : undefined
   }
 
   private stands(reason: WarningReason): boolean {

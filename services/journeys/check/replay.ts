@@ -9,9 +9,11 @@ import { HANG_MS } from '../../operations/data/trial.ts'
 import { isOutOfTime } from '../../operations/simulated/deadline.ts'
 import type { TableSet } from '../../script/data-access.ts'
 import type { ScriptRun } from '../../script/script-run.ts'
+import { isWrite } from '../../script/step.ts'
 import type { Simulation } from '../../script/types.ts'
 import { succeeded } from '../format/journey.ts'
 import { referencesOf, SECRET } from '../format/references.ts'
+import { isDeclaredRead } from '../format/routes.ts'
 import { type Activity, ActivityWatcher } from './activity.ts'
 import type { Entry } from './catalogue.ts'
 import { type Answer, Player, type Subject, WARM_UP_MS } from './player.ts'
@@ -130,7 +132,8 @@ async function replayOne(
         readsBeforeWriting,
         ...tablesOf(activity),
       })
-      tableUses.push(...activity.tableUses.map((use) => ({ ...use, route: entry.route })))
+      const isForDisplay = isDeclaredRead(entry.request) && ![...activity.access.values()].some(isWrite)
+      tableUses.push(...activity.tableUses.map((use) => ({ ...use, route: entry.route, isForDisplay })))
       if (activity.crash !== undefined)
         crashes.push({ route: entry.route, journey, message: quote(run, activity.crash) })
       if (matches) continue

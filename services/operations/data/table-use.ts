@@ -15,6 +15,8 @@ export interface TableUse {
 export interface RouteTableUse extends TableUse {
   /** Undefined for background work. */
   readonly route: string | undefined
+  /** True for a read in a request such as a GET that writes nothing, so that no data and no call can depend on it. */
+  readonly isForDisplay?: boolean
 }
 
 interface UsingStep extends DataAccess {
@@ -22,12 +24,21 @@ interface UsingStep extends DataAccess {
   readonly key: string
 }
 
+/** The rows of a table that only two routes write may be what those are for, as when either can place an order. */
+const MIN_ROUTES_OF_HISTORY = 3
+
 function withoutSchema(table: string): string {
   return table.toLowerCase().replace(/^[^.:]*\./, '')
 }
 
 export function tableUsesOf(steps: readonly UsingStep[]): TableUse[] {
   return distinct(steps.flatMap(usesOfStep))
+}
+
+/** `steps` are all those of one request. `isRead`: it is declared not to change anything, as a GET is. */
+export function usesOfRoute(route: string, isRead: boolean, steps: readonly UsingStep[]): RouteTableUse[] {
+  const isForDisplay = isRead && !steps.some(isWrite)
+  return tableUsesOf(steps).map((use) => ({ ...use, route, isForDisplay }))
 }
 
 function usesOfStep({ to: service, key, effect, reads, writes }: UsingStep): TableUse[] {
@@ -58,6 +69,12 @@ function usesOf(path: string, uses: readonly RouteTableUse[]): readonly RouteTab
 export function routesLoggingTo(path: string, uses: readonly RouteTableUse[]): readonly string[] {
   const own = usesOf(path, uses)
   return own.every(({ isInsert }) => isInsert) ? distinct(own.flatMap(({ route }) => route ?? [])) : []
+}
+
+/** Whether many routes insert into `service/table`, and it is read only for display. */
+export function isHistory(path: string, uses: readonly RouteTableUse[]): boolean {
+  const others = uses.filter(({ isForDisplay }) => isForDisplay !== true)
+  return routesLoggingTo(path, others).length >= MIN_ROUTES_OF_HISTORY
 }
 
 /** Whether queries only sort by a column, with another that breaks ties, so that no client can see two equal values. */

@@ -5,7 +5,7 @@ import type { TrialResult } from '../data/trial.ts'
 import { forEachLeaf, isTree } from '../data/values.ts'
 import { numberIn } from '../judge/comparer.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
-import { isReferredTo } from '../learn/main-effect.ts'
+import { amountsIn, isReferredTo, mirrorsAChange } from '../learn/main-effect.ts'
 
 const REFERENCE_COLUMN = /(?:^|_)(?:id|by)$|^id_|[a-z](?:Id|ID|By)$/
 /** What a code or a link from before the request looks like. Twin runs reveal only the values that it generates. */
@@ -41,6 +41,14 @@ export function isPlainLogEntry(serial: SerialRuns, single: TrialResult, table: 
     )
     return !issuesSecret && !Object.entries(value as object).some(isNeeded)
   })
+}
+
+/** Whether the new rows hold, at any depth, a number from the request or one by which it changes other data. */
+export function repeatsAmount(serial: SerialRuns, single: TrialResult, table: string): boolean {
+  const amounts = amountsIn(serial.comparer, single.changes, table)
+  const sent = single.requests.flatMap((request) => listArguments(request.arguments.body))
+  const isSent = sent.some(({ value }) => amounts.includes(Math.abs(Number(value))))
+  return isSent || mirrorsAChange({ idle: serial.of()[0]! }, serial.comparer, single, table)
 }
 
 /** Whether a call or a mail has a generated value other than the id from a counter. */

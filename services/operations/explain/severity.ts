@@ -5,11 +5,16 @@ import type { Masks } from '../data/masks.ts'
 import { pathOf } from '../data/paths.ts'
 import type { TrialResult, UnreadData } from '../data/trial.ts'
 import { type Anomaly, checkOf } from '../judge/anomaly.ts'
+import { numberIn } from '../judge/comparer.ts'
 import { judge, type Judgement } from '../judge/judge.ts'
+import { hasSameWinners } from '../judge/race.ts'
 import { SerialRuns } from '../judge/serial-runs.ts'
-import { isPlainLogEntry, isPlainNotice, leavesOf } from './contents.ts'
+import { isPlainLogEntry, isPlainNotice, leavesOf, repeatsAmount } from './contents.ts'
 
 type DataReason = Extract<WarningReason, { table: string }>
+
+/** A longer window, such as that of a daily quota, keeps a user out for long enough to matter. */
+const MAX_COUNTER_LIFETIME_MS = 60_000
 
 export class SeverityRules {
   private readonly serial: SerialRuns
@@ -38,8 +43,22 @@ export class SeverityRules {
     const { differences, remains = [] } = anomaly
     if (isOutage(anomaly)) return undefined
     if (differences.length === 0) return this.ofResponses(anomaly)
+    if (differences.every((one) => this.isBriefOvercount(one, anomaly)))
+      return distinct(differences.map(({ table }) => ({ kind: 'counter', table }) as const))
     // A failed call is as harmless if it leaves only its log entry, as if it lacks only that.
-    return this.ofData(anomaly, differences) ?? this.ofData(anomaly, remains)
+    return this.ofData(anomaly, differences) ?? this.ofData(anomaly, remains) ?? this.ofOtherOrder(anomaly)
+  }
+
+  /** The order with the fewest differences is shown, but a race may differ from another only in a log. */
+  private ofOtherOrder(anomaly: Anomaly): readonly WarningReason[] | undefined {
+    const { symptom, result } = anomaly
+    if (result.trial.kind !== 'race' || symptom.kind !== 'no serial order') return undefined
+    const [a, b] = result.trial.operations as [string, string]
+    const orders = [...this.serial.of(a, b), ...this.serial.of(b, a)].filter((run) => hasSameWinners(result, run))
+    return this.serial
+      .matches(result, unique(orders))
+      .map(({ differences }) => this.ofData(anomaly, differences))
+      .find((reasons) => reasons !== undefined)
   }
 
   private ofResponses({ symptom, result }: Anomaly): readonly WarningReason[] | undefined {
@@ -89,9 +108,24 @@ export class SeverityRules {
       return isLost && writers.every((one) => isPlainNotice(serial, one, table)) ? { kind: 'mail', table } : undefined
     }
     if (!writers.every((one) => isPlainLogEntry(serial, one, table))) return undefined
-    if (column !== undefined) return { kind: 'log', table }
+    // Clients may rely on a history to be complete, and may add up its amounts.
+    const isRepeatedEntry = now !== undefined && !writers.some((one) => repeatsAmount(serial, one, table))
+    const mayBeShown = trial.kind === 'race' && (column !== undefined || isRepeatedEntry)
+    if (log.isShown === true) return mayBeShown ? { kind: 'history', table } : undefined
+    const reason = { kind: 'log', table, ...(mayBeShown && { mayBeShown }) } as const
+    if (column !== undefined) return reason
     // Rows that one route must write may be what it is for, although no test reads them.
-    return log.evidence === undefined ? undefined : { kind: 'log', ...log }
+    return log.evidence === undefined ? undefined : { ...reason, evidence: log.evidence }
+  }
+
+  /** A call must leave the number higher by one. Any other step may be an amount, and none means a semaphore that has lost a slot. */
+  private isBriefOvercount(difference: Difference, { symptom, result }: Anomaly): boolean {
+    const { table, column, before = '0', now, serial } = difference
+    const isRepeatedByFault = symptom.kind === 'repeated' && result.trial.kind === 'lose' && result.calls.length === 1
+    if (!isRepeatedByFault || column === undefined || this.serial.comparer.isStrict(pathOf(difference))) return false
+    const { added = [], lifetimeMs = Infinity } = result.changes.tables[table] ?? {}
+    const isBrief = added.every(({ expires }) => expires === true) && lifetimeMs <= MAX_COUNTER_LIFETIME_MS
+    return isBrief && numberIn(serial) === numberIn(before) + 1 && numberIn(now) > numberIn(serial)
   }
 
   private isHiddenTie(

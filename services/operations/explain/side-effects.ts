@@ -1,16 +1,22 @@
 /** Decides which data may be offered for `ignore`. That needs evidence: data that nobody reads may still be the point. */
 import type { Difference, LogTable, SideEffectEvidence } from '../../../checks/operation-results.ts'
-import { listArguments } from '../data/arguments.ts'
 import { unique } from '../data/lists.ts'
 import { pathOf, serviceOf } from '../data/paths.ts'
-import { isOnlySortKey, routesLoggingTo, type RouteTableUse, tableUsesOf } from '../data/table-use.ts'
+import {
+  isHistory,
+  isOnlySortKey,
+  routesLoggingTo,
+  type RouteTableUse,
+  tableUsesOf,
+  usesOfRoute,
+} from '../data/table-use.ts'
 import type { UnreadData } from '../data/trial.ts'
 import type { Anomaly } from '../judge/anomaly.ts'
 import { numberIn } from '../judge/comparer.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
-import { amountsIn, isReferredTo, mirrorsAChange } from '../learn/main-effect.ts'
+import { amountsIn, isReferredTo } from '../learn/main-effect.ts'
 import type { Profile } from '../learn/profile.ts'
-import { carriesGeneratedValue } from './contents.ts'
+import { carriesGeneratedValue, repeatsAmount } from './contents.ts'
 
 export interface SideEffect {
   readonly path: string
@@ -46,14 +52,15 @@ export class SideEffects {
       ...(tableUses === 'later' ? [] : tableUses),
       ...tableUsesOf(profile.idleSteps).map((use) => ({ ...use, route: undefined })),
       ...profile.labels.flatMap((label) =>
-        tableUsesOf(profile.stepsOf(label)).map((use) => ({ ...use, route: operations[label]!.name })),
+        usesOfRoute(operations[label]!.name, operations[label]!.isRead, profile.stepsOf(label)),
       ),
     ]
     const tables = unique(profile.labels.flatMap((label) => profile.changedTables(label)))
     const logs = tables.flatMap((table): LogTable[] => {
       const routes = routesLoggingTo(table, uses)
       const isUpserted = this.serial.all.some(({ changes }) => (changes.tables[table]?.removed.length ?? 0) > 0)
-      if (routes.length === 0 || isUpserted) return []
+      if (isUpserted) return []
+      if (routes.length === 0) return isHistory(table, uses) ? [{ table, isShown: true }] : []
       if (this.bestEffort.has(table)) return [{ table, evidence: 'best effort' }]
       return [routes.length > 1 || tableUses === 'later' ? { table, evidence: 'shared log' } : { table }]
     })
@@ -134,14 +141,12 @@ export class SideEffects {
     return isShared && !isFake ? { path: table, evidence: 'shared log', looksHarmless: false } : undefined
   }
 
-  /** Whether the rows hold a number from the request or one by which it changes other data. In a call, any number counts. */
+  /** In a call, any number counts. */
   private holdsAmount(label: string, table: string, isFake: boolean): boolean {
-    const { comparer } = this.serial
     const single = this.profile.single(label)
-    const amounts = amountsIn(comparer, single.changes, table)
-    const sent = single.requests.flatMap((request) => listArguments(request.arguments.body))
-    const isSent = sent.some(({ value }) => amounts.includes(Math.abs(Number(value))))
-    return isFake ? amounts.length > 0 : isSent || mirrorsAChange(this.profile, comparer, single, table)
+    return isFake
+      ? amountsIn(this.serial.comparer, single.changes, table).length > 0
+      : repeatsAmount(this.serial, single, table)
   }
 
   private writesWhenRefused(label: string, table: string): boolean {

@@ -34,9 +34,14 @@ export function amountsIn(comparer: Comparer, changes: Changes, table: string): 
 }
 
 /** Whether a new row of the table holds the amount by which the operation changes a number elsewhere, as in a ledger. */
-export function mirrorsAChange(profile: Profile, comparer: Comparer, single: TrialResult, table: string): boolean {
+export function mirrorsAChange(
+  { idle }: Pick<Profile, 'idle'>,
+  comparer: Comparer,
+  single: TrialResult,
+  table: string,
+): boolean {
   const amounts = amountsIn(comparer, single.changes, table)
   return comparer
-    .differences(single.changes, profile.idle.changes)
+    .differences(single.changes, idle.changes)
     .some(({ now, serial }) => amounts.includes(Math.abs(numberIn(now) - numberIn(serial))))
 }

@@ -11,7 +11,9 @@ import { judge } from '../../../services/operations/judge/judge.ts'
 import { SerialRuns } from '../../../services/operations/judge/serial-runs.ts'
 import { Hindsight } from '../../../suite/check/hindsight.ts'
 import {
+  cached,
   exchange,
+  HOUR,
   insert,
   masksWith,
   profileOf,
@@ -36,6 +38,14 @@ const use = (isInsert: boolean): Partial<Spec> => ({
   tableUses: [{ route: 'b', service: 'db', table: 'log', key: '', isInsert }],
 })
 
+/** The routes b and c insert into the log too, and d reads it. */
+const shown = (isForDisplay = true, writers = ['b', 'c']): Partial<Spec> => ({
+  tableUses: [
+    ...writers.map((route) => ({ route, service: 'db', table: 'log', key: '', isInsert: true })),
+    { route: 'd', service: 'db', table: 'log', key: '', isInsert: false, isForDisplay },
+  ],
+})
+
 function graded(result: TrialResult, references: TrialResult[], options: Partial<Spec> = {}) {
   const spec = { ...specWith(), ...options }
   const runs = new SerialRuns(spec, masksWith([CODE]), [serial([]), ...references])
@@ -47,6 +57,10 @@ function graded(result: TrialResult, references: TrialResult[], options: Partial
 const LOST = recorded('lose', ['a'], PAID)
 const FAILED = recorded('lose', ['a 500'], PAID)
 const refusedTwice = (tables: Tables, more = {}) => [once(tables, more), serial(['a', 'a 409'], tables)]
+const repeated = (entry: Record<string, unknown>, more = {}): [TrialResult, TrialResult[]] => [
+  recorded('race', ['a', 'a'], logged(entry, entry)),
+  [once(logged(entry), more), serial(['a', 'a'], logged(entry))],
+]
 
 test.each<[string, string, ...Parameters<typeof graded>]>([
   ['a log entry that the service does without', 'log', LOST, [once(logged(ENTRY))]],
@@ -70,6 +84,23 @@ test.each<[string, string, ...Parameters<typeof graded>]>([
     recorded('race', ['a', 'a'], logged(ENTRY, ENTRY)),
     refusedTwice(logged(ENTRY)),
     use(true),
+  ],
+  ['a repeated entry in a history', 'history', ...repeated(ENTRY), shown()],
+  ['a repeated entry that a writing route reads', 'error', ...repeated(ENTRY), shown(false)],
+  ['a repeated row that is shown, and that two routes write', 'error', ...repeated(ENTRY), shown(true, ['b'])],
+  [
+    'a repeated amount in a history',
+    'error',
+    ...repeated({ data: { cents: 30 } }, sent('POST', { cents: 30 })),
+    shown(),
+  ],
+  ['a missing entry in a history', 'error', LOST, [once(logged(ENTRY))], shown()],
+  [
+    'a code that worked twice, in a history',
+    'error',
+    recorded('race', ['a', 'a'], logged(ENTRY, ENTRY)),
+    refusedTwice(logged(ENTRY)),
+    shown(),
   ],
   ['a lost notice', 'mail', LOST, [once(mailed(MAIL))]],
   ['a repeated notice', 'error', recorded('lose', ['a'], mailed(MAIL, MAIL)), [once(mailed(MAIL))]],
@@ -116,6 +147,43 @@ test.each([
   expect(warning?.[0]!.kind ?? 'error').toBe(expected)
 })
 
+test.each([
+  ['paid', 'history'],
+  ['void', 'error'],
+])(
+  'a race that differs from the more distant order in a history, which ends as %s, counts as: %s',
+  (status, expected) => {
+    const ending = (last: string, was: string) => ({
+      'db/orders': update({ status: 'open' }, { status: last }),
+      'db/log': insert({ was, shown: was }),
+    })
+    const references = [
+      once(ending('paid', 'open')),
+      serial(['b'], ending('held', 'open')),
+      serial(['a', 'b'], ending('held', 'open')),
+      serial(['b', 'a'], ending(status, 'held')),
+    ]
+    const { warning } = graded(recorded('race', ['a', 'b'], ending('paid', 'open')), references, shown())
+    expect(warning?.[0]!.kind ?? 'error').toBe(expected)
+  },
+)
+
+test.each<[string, string, number, number, number?, Partial<Spec>?]>([
+  ['a request that is counted twice for a minute', 'counter', 2, 1],
+  ['a request that is counted twice for an hour', 'error', 2, 1, HOUR],
+  ['an amount that is added twice', 'error', 60, 30],
+  ['a slot that stays taken', 'error', 1, 0],
+  ['a counter in strict', 'error', 2, 1, undefined, { strict: ['hits'] }],
+])('%s counts as: %s', (_, expected, now, usual, lifetimeMs, options) => {
+  const counted = (value: number) => ({ 'cache/hits': cached('hits', String(value), lifetimeMs) })
+  const spec = { ...specWith(), ...options }
+  const masks = masksWith([], { essential: ['cache/hits'] })
+  const references = [serial([]), serial(['a'], counted(usual)), serial(['a', 'a'], counted(2 * usual))]
+  const runs = new SerialRuns(spec, masks, references)
+  const [anomaly] = new SeverityRules(runs, masks).grade(judge(recorded('lose', ['a'], counted(now)), runs)).anomalies
+  expect(anomaly!.warning?.[0]!.kind ?? 'error').toBe(expected)
+})
+
 describe('a warning', () => {
   const warning = graded(LOST, [once(mailed(MAIL))])
   const error = graded(LOST, [once(mailed({ ...MAIL, text: 'Code: kqz' }))])
@@ -150,7 +218,7 @@ test('in a suite, a log needs a second route that writes it, and no later reques
   const hindsight = new Hindsight()
   const after = (route: string, [step] = LOGS) => {
     const taken = [{ service: 'db', key: step!.key, isCall: false, access: () => step! }]
-    hindsight.add({ route, taken, before: new Map(), after: new Map() })
+    hindsight.add({ route, isRead: false, taken, before: new Map(), after: new Map() })
     const { severity, failsCheck, known } = hindsight.review(finding)
     return [severity, failsCheck, known[0]!.endsWith('(warning)')]
   }
@@ -159,6 +227,23 @@ test('in a suite, a log needs a second route that writes it, and no later reques
     ['warning', false, true],
     ['error', true, false],
   ])
+})
+
+test('in a suite, a log that is shown is a history until a request that writes reads it', () => {
+  const finding = findingOf(specWith(), graded(...repeated(ENTRY), { tableUses: 'later' }))
+  const hindsight = new Hindsight()
+  const after = (route: string, isRead: boolean, steps = LOGS) => {
+    const taken = steps.map((step) => ({ service: 'db', key: step.key, isCall: false, access: () => step }))
+    hindsight.add({ route, isRead, taken, before: new Map(), after: new Map() })
+    return hindsight.review(finding).warningReasons?.[0]?.kind ?? 'error'
+  }
+  after('POST /a', false)
+  expect([
+    after('POST /b', false),
+    after('GET /log', true, exchange('read log')),
+    after('POST /c', false),
+    after('GET /unseen', true, [...exchange('read log'), ...exchange('commit orders', { key: 'UPDATE orders' })]),
+  ]).toEqual(['log', 'error', 'history', 'error'])
 })
 
 test('a socket error is one crash, whichever statement its message quotes', () => {
