@@ -92,7 +92,7 @@ async function save(
   }
   const hasDatabase = exchanges.some(({ rowsBefore }) => rowsBefore !== undefined)
   if (options.fixtures && !hasDatabase && problems.every(({ kind }) => kind === 'mocks')) say(NO_DATABASE)
-  const served = unique(exchanges.map(({ program }) => program)).map(({ variables }) => variables)
+  const served = unique(exchanges.map(({ program }) => program)).flatMap((one) => [one.variables, one.firstVariables])
   const environments = [...served, process.env, ...files]
   // Ctrl+C is how the recording of a server ends. A suite that failed or was interrupted may not have reached all tests.
   const isComplete = wasInterrupted ? !exchanges.some(({ isFromSuite }) => isFromSuite) : exitCode === 0

@@ -37,7 +37,8 @@ export async function saveRecording(
   for (const reason of rejected) say(`left out a journey: ${reason}`)
   for (const message of secretMessages(imported)) say(message)
   const required = unique(journeys.flatMap(requiredSecrets))
-  if (required.length > 0) say(`the check needs these secrets from its environment: ${required.join(', ')}.`)
+  if (required.length > 0)
+    say(`the journeys take these secrets from the service's env or the check's own: ${required.join(', ')}.`)
   if (journeys.some(({ fixtures }) => fixtures !== undefined))
     say("fixtures hold the test database's rows. Review the files before you commit them.")
 }

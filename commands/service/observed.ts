@@ -34,13 +34,15 @@ export function containersOf({ stores }: Observed): Container[] {
 }
 
 /** Undefined if the recording has no schema of this server. */
-export function withObservedSchema(server: Server, { schemas }: Observed): Server | undefined {
+export function withObservedSchema(server: Server, { schemas, stores }: Observed): Server | undefined {
   const schema = schemas.find(({ kind }) => kind === server.factory)
   if (schema === undefined) return undefined
-  if ('commands' in schema)
-    return schema.commands.length === 0
-      ? server
-      : { ...server, options: { ...server.options, schema: schema.commands } }
+  if ('commands' in schema) {
+    // The commands run in the database that this option names.
+    const database = stores.find(({ kind }) => kind === schema.kind)?.database
+    const options = { ...server.options, ...(database && { database }), schema: schema.commands }
+    return schema.commands.length === 0 ? server : { ...server, options }
+  }
   const { file, searchPath = 'public' } = schema
   const settings = searchPath !== 'public' && { search_path: `${JSON.stringify(searchPath)}, public` }
   return {

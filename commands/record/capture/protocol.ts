@@ -79,6 +79,8 @@ export type RequestProblem =
 /** A process that has served requests. */
 export interface Program {
   readonly variables: Variables
+  /** What they were when it started, where that differs. A service that has read one then still uses that value. */
+  readonly firstVariables: Variables
   readonly cwd: string
   /** Its main file and its arguments. */
   readonly command: readonly string[]

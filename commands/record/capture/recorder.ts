@@ -58,6 +58,7 @@ export class Recorder implements Observer, ConnectionListener {
   private latest: Snapshot = new Map()
   private count = 0
   private programJson = ''
+  private readonly startVariables = Object.entries(process.env)
 
   constructor(settings: Settings) {
     this.folder = new SharedFolder(settings.folder)
@@ -129,7 +130,8 @@ export class Recorder implements Observer, ConnectionListener {
       mocks: new Map(),
     }
     original.onMockCall = (mock, name) => {
-      if (!request.mocks.has(mock))
+      // Tests silence the console, which changes no response.
+      if (!request.mocks.has(mock) && Reflect.get(state.realm.console, name) === undefined)
         request.mocks.set(mock, { kind: 'mocks', name, caller: ownFramesOf(stackHolder())[0] })
     }
     this.requests.set(original, request)
@@ -221,7 +223,14 @@ export class Recorder implements Observer, ConnectionListener {
   /** The process may have loaded secrets that `petrel record` does not know. Jest gives each test file its own variables. */
   private noteProgram(): void {
     const variables = { ...state.realm.process.env }
-    const program = { variables, cwd: process.cwd(), command: process.argv.slice(1), stores: [...this.stores.values()] }
+    const firstVariables = Object.fromEntries(this.startVariables.filter(([name, value]) => variables[name] !== value))
+    const program = {
+      variables,
+      firstVariables,
+      cwd: process.cwd(),
+      command: process.argv.slice(1),
+      stores: [...this.stores.values()],
+    }
     const json = JSON.stringify(program)
     if (json !== this.programJson) this.emit({ type: 'program', program })
     this.programJson = json

@@ -10,7 +10,7 @@ import type { Observed } from '../../service/observed.ts'
 import type { RecordedExchange } from '../captured.ts'
 import { sourceFiles } from '../project-files.ts'
 import { committedSource } from '../project.ts'
-import { commonestValues, type Concealed, concealed, isForService, type Values } from './variables.ts'
+import { commonestValues, type Concealed, concealed, isForService, type Values, withServiceNames } from './variables.ts'
 
 export interface Observation extends Omit<Observed, 'schemas'>, Omit<Concealed, 'values'> {
   /** The package of the service. */
@@ -60,7 +60,7 @@ export function observe(
       return file === undefined ? [] : { file, arguments: items.every((item) => SUBCOMMAND.test(item)) ? items : [] }
     }),
     envFiles,
-    env: used,
+    env: withServiceNames(used, (name) => names.has(name) && !(name in all)),
     spareVariables: unused,
     stores: unique(own.map(({ program }) => program)).flatMap(({ stores }) => stores),
     replaced,

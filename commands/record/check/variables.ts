@@ -4,7 +4,7 @@ import type { FieldRules } from '../../../services/journeys/import/secrets/field
 import { opaqueWordsOf } from '../../../services/journeys/import/secrets/opaque.ts'
 import { standInFor } from '../../../services/journeys/import/secrets/stand-ins.ts'
 import { isSecretVariable, secretValues, type Variables } from '../../../sim/process/secret-variables.ts'
-import { PROVIDER_PREFIX } from '../../../sim/secrets/policy.ts'
+import { markedCredentialsIn, providerKeysIn } from '../../../sim/secrets/policy.ts'
 
 export type Values = Readonly<Record<string, string>>
 
@@ -25,7 +25,6 @@ const IMPLICIT = /^(?:NODE_ENV|TZ|PG(?:HOST|PORT|USER|DATABASE)|(?:DB|DATABASE)_
 const URL_PASSWORD = /:\/\/[^\s/:@]*:([^\s/]+)@/
 /** These are settings whatever their names are, as in `AUTH=off`. */
 const SETTING = /^(?:|true|false|on|off|yes|no|none|\d{1,3})$/i
-const PROVIDER_KEY = new RegExp(`(?<![A-Za-z\\d])(?:${PROVIDER_PREFIX.source})[\\w-]{8,}`, 'g')
 
 /** Test files may differ, so each variable gets the value that most requests had. */
 export function commonestValues(environments: readonly Variables[]): Values {
@@ -53,6 +52,14 @@ export function isForService(
   namesInProject: ReadonlySet<string>,
 ): boolean {
   return shell[name] !== value || namesInProject.has(name) || IMPLICIT.test(name)
+}
+
+/** Tests often read `TEST_DATABASE_URL` where the service reads `DATABASE_URL`, so that gets the same value. */
+export function withServiceNames(variables: Values, isUnsetAndNamed: (name: string) => boolean): Values {
+  const aliases = Object.entries(variables)
+    .map(([name, value]) => [name.replace(/^TEST_|_TEST(?=_|$)/, ''), value] as const)
+    .filter(([name]) => isUnsetAndNamed(name))
+  return { ...Object.fromEntries(aliases), ...variables }
 }
 
 export interface Publicity {
@@ -97,9 +104,9 @@ function suspectsIn(name: string, value: string, rules: FieldRules): string[] {
     ...(URL_PASSWORD.exec(value)?.slice(1) ?? []),
     ...secretValues({ [name]: value }).keys(),
     ...parameters.flatMap(([key, text]) => (isSecretVariable(key) && !SETTING.test(text) ? text : [])),
-    ...(value.match(PROVIDER_KEY) ?? []),
+    ...[...providerKeysIn(value), ...markedCredentialsIn(value)].map((mention) => mention.value),
     ...opaqueWordsOf(value),
     // That takes a long encoded key for a file.
-    ...(value.match(/[\w+/-]{200,}|-----BEGIN [A-Z ]*PRIVATE KEY-----[^]+/g) ?? []),
+    ...(value.match(/[\w+/-]{200,}/g) ?? []),
   ]
 }

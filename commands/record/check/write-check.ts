@@ -53,7 +53,9 @@ export async function writeCheck(
   const path = join(output, CHECK_FILE)
   writeFileSync(path, checkText(detected, trial, resolve(output)), { flag: 'wx' })
   say(...`wrote ${path}. ${trialText(trial).trimEnd()}`.split('\n'))
-  say(`to check the journeys, run: node ${quoted(path)}`)
+  const command = `node ${quoted(path)}`
+  if (trial.obstacles.length === 0) return say(`to check the journeys, run: ${command}`)
+  say(`once that is fixed, run ${command}. For new settings, delete that file and record again.`)
 }
 
 function saveSchema(

@@ -51,6 +51,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel record', { timeout: 300_000 
     expect(String(byPath['/hook']!.body)).toBe('first second')
     expect(byPath['/raw']).toMatchObject({ fakedMs: 5000, isFromSuite: true, changedRows: true })
     expect(byPath['/raw']!.headers.join(' ')).toContain('host,blue.shop.test if-none-match,* x-role,buyer x-role,staff')
+    expect(Object.keys(byPath['/raw']!.program.firstVariables)).toEqual(['ENCODED_ADDRESS'])
     expect(byPath['/invitations']).toMatchObject({ mails: ['Subject: Hi\r\n\r\n.token\r\n'], changedRows: false })
     // The lock and the proxy belong to the recorded thread, which must keep running while the rows are read.
     expect([byPath['/locking']!.changedRows, byPath['/proxied']!.changedRows]).toEqual([true, true])

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type RowLine, RowReader, RowWriter } from '../../../commands/record/capture/row-files.ts'
 import { wireFormOf } from '../../../commands/record/capture/wire-form.ts'
-import { commonestValues, concealed, isForService } from '../../../commands/record/check/variables.ts'
+import { commonestValues, concealed, isForService, withServiceNames } from '../../../commands/record/check/variables.ts'
 import { omissionTexts, problemTexts } from '../../../commands/record/gaps.ts'
 import { trpcPathIn } from '../../../commands/record/trpc-path.ts'
 import { MYSQL } from '../../../servers/databases/mysql/definition.ts'
@@ -141,7 +141,8 @@ describe('the variables of a written check', () => {
     ['JWT_SECRET', '@', 'abc'],
     ['BROKER', 'https://me:@@broker.example', 'pw1'],
     ['MAPS_URL', 'https://maps.example/?api_key=@', 'letmein'],
-    ['STRIPE', '@', ['sk', 'test', 'onlyforthistest'].join('_')],
+    ['STRIPE', '@', ['sk', 'test', 'OnlyForThisTest'].join('_')],
+    ['HEADERS', 'Authorization: Bearer @', 'letmein-please'],
     ['PARTNER', 'id=@', '9f8a7c6b5d4e3f2a1b0c'],
     ['ACCOUNT', '{"key":"@"}', 'Ab+/'.repeat(60)],
   ])('have a stand-in for the secret in %s, unless the user keeps it', (name, form, secret) => {
@@ -149,6 +150,11 @@ describe('the variables of a written check', () => {
     const { values, replaced } = conceal(variables)
     expect([JSON.stringify(values).includes(secret), replaced]).toEqual([false, [name]])
     expect(conceal(variables, [], { keep: [name] }).values).toEqual(variables)
+  })
+
+  test('include the name under which the service reads a variable of the tests', () => {
+    const variables = { TEST_DATABASE_URL: 'a', TEST_SEED: 'b' }
+    expect(withServiceNames(variables, (name) => name === 'DATABASE_URL')).toEqual({ ...variables, DATABASE_URL: 'a' })
   })
 
   test('keep a committed secret, unless the user masks it', () => {
