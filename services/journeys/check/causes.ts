@@ -2,6 +2,7 @@
 import { type CauseRole, type CauseStep, DAMAGES } from '../../../checks/finding-cause.ts'
 import type { OperationFinding } from '../../../checks/operation-results.ts'
 import { distinct, sortedBy, unique } from '../../operations/data/lists.ts'
+import { pathOf } from '../../operations/data/paths.ts'
 import type { GroupFacts } from '../../operations/explain/finding.ts'
 import { crashSiteOf, majorTablesOf, mayBeSameDamage, subjectOf } from '../../operations/explain/groups.ts'
 
@@ -49,7 +50,14 @@ function sharesCode(a: OperationFinding, b: OperationFinding): boolean {
     stepsOf(finding, 'missing').find(({ statement }) => statement?.verb === 'commit')
   const isSameCrash =
     a.check === 'crash' && crashSiteOf(a.symptom) !== undefined && crashSiteOf(a.symptom) === crashSiteOf(b.symptom)
-  return isSameCrash || isSameLine(commitOf(a), commitOf(b)) || (shares('stale read') && shares('relying write'))
+  // An ORM that saves whole rows sends the same two statements for bugs in different columns.
+  const isSameRace = shares('stale read') && shares('relying write') && sharesDamage(a, b)
+  return isSameCrash || isSameLine(commitOf(a), commitOf(b)) || isSameRace
+}
+
+function sharesDamage(a: OperationFinding, b: OperationFinding): boolean {
+  const [ours, theirs] = [a.differences.map(pathOf), b.differences.map(pathOf)]
+  return ours.length === 0 || theirs.length === 0 || ours.some((path) => theirs.includes(path))
 }
 
 /** Whether both lack only the entry or the call that follows their own writes, such as a row of a history. */

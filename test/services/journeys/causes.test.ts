@@ -88,3 +88,21 @@ test.each([
   }
   expect(groupSightings([loss('join', 5), loss('leave', otherLine)])).toHaveLength(findings)
 })
+
+test.each([
+  ['the same column', 'attempts', 1],
+  ['another column', 'name', 2],
+  ['a whole row', undefined, 2],
+])('two routes that read and write in one line, and of which the second damages %s', (_case, column, findings) => {
+  const source = { file: 'orm.js', line: 7 }
+  const steps = [
+    { role: 'stale read', call: 0, name: 'SELECT users', source },
+    { role: 'relying write', call: 0, name: 'INSERT INTO users', source },
+  ]
+  const raceOf = (route: string, damaged: string | undefined) => {
+    const id = `race: ${route} || ${route}`
+    const facts = { id, related: { ids: [id] }, differences: [{ table: 'users', column: damaged }] }
+    return { ...changed(race(route), { ...facts, cause: { kind: 'stale read', steps } }), routes: [route, route] }
+  }
+  expect(groupSightings([raceOf('logIn', 'attempts'), raceOf('register', column)])).toHaveLength(findings)
+})
