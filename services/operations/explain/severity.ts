@@ -63,8 +63,15 @@ export class SeverityRules {
 
   private ofResponses({ symptom, result }: Anomaly): readonly WarningReason[] | undefined {
     if (symptom.kind === 'server error') return [{ kind: 'server error' }]
-    const [a, b] = result.trial.operations
-    const isDoubleDeletion = symptom.kind === 'both succeed' && a === b && this.isDeletion(a!)
+    const { operations } = result.trial
+    // A test may repeat its request with a new token, which makes that a second operation.
+    const targets = operations.map((label) =>
+      this.serial.once(label)[0]?.requests.map(({ arguments: { path, query } }) => [path, query]),
+    )
+    const isDoubleDeletion =
+      symptom.kind === 'both succeed' &&
+      distinct(targets).length === 1 &&
+      operations.every((one) => this.isDeletion(one))
     return isDoubleDeletion ? [{ kind: 'double deletion' }] : undefined
   }
 

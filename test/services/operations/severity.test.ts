@@ -184,6 +184,19 @@ test.each<[string, string, number, number, number?, Partial<Spec>?]>([
   expect(anomaly!.warning?.[0]!.kind ?? 'error').toBe(expected)
 })
 
+test.each([
+  [{}, 'double deletion'],
+  [{ id: '2' }, 'error'],
+])('two operations that both delete, the second with the query %j, count as: %s', (query, expected) => {
+  const references = [
+    ...refusedTwice(PAID, sent('DELETE')),
+    serial(['b'], PAID, sent('DELETE', undefined, query)),
+    serial(['a', 'b 409'], PAID),
+    serial(['b', 'a 409'], PAID),
+  ]
+  expect(graded(recorded('race', ['a', 'b'], PAID), references).warning?.[0]!.kind ?? 'error').toBe(expected)
+})
+
 describe('a warning', () => {
   const warning = graded(LOST, [once(mailed(MAIL))])
   const error = graded(LOST, [once(mailed({ ...MAIL, text: 'Code: kqz' }))])
