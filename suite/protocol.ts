@@ -150,6 +150,13 @@ export interface AgentMethods {
   leaveSqliteCopy(connection: number): boolean
 }
 
+export interface AgentCaller {
+  call<Name extends keyof AgentMethods>(
+    method: Name,
+    ...argument: Parameters<AgentMethods[Name]>
+  ): Promise<ReturnType<AgentMethods[Name]>>
+}
+
 export type HubMessage =
   | { readonly type: 'call'; readonly id: number; readonly method: keyof AgentMethods; readonly argument: unknown }
   | { readonly type: 'data'; readonly socket: number; readonly bytes: Base64 }

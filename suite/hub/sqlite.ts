@@ -11,9 +11,8 @@ import type { StatementCompiler } from '../../servers/databases/sqlite/programs.
 import { copyScript, SqliteState } from '../../servers/databases/sqlite/state.ts'
 import type { DataAccess, StoreRequest } from '../../services/script/data-access.ts'
 import { isWrite } from '../../services/script/step.ts'
-import type { ExecutedStatement, SqliteReading } from '../protocol.ts'
+import type { AgentCaller, ExecutedStatement, SqliteReading } from '../protocol.ts'
 import type { LinkRequest } from './link.ts'
-import type { SuiteProcess } from './suite-process.ts'
 
 /** Named and numbered parameters, and the quoted text in which their signs mean nothing. */
 const PARAMETER_OR_QUOTED = /'[^']*'|"[^"]*"|`[^`]*`|([?:@$]\w+)/g
@@ -30,7 +29,7 @@ export class SqliteDatabase implements SuiteDatabase {
   earlierReading: SqliteReading | undefined
   /** True while the hub looks at a statement as if it had not run yet. */
   isBeforeStatement = false
-  private readonly process: SuiteProcess
+  private readonly process: AgentCaller
   private readonly state = new SqliteState({
     read: async () => dumpIn((this.isBeforeStatement && this.earlierReading) || (await this.read(false))),
     write: () => Promise.reject(new TypeError("The suite's database is only read.")),
@@ -38,7 +37,7 @@ export class SqliteDatabase implements SuiteDatabase {
   private structure = ''
   private compiler: StatementCompiler | undefined
 
-  constructor(process: SuiteProcess, id: number) {
+  constructor(process: AgentCaller, id: number) {
     this.process = process
     this.id = id
   }
@@ -89,12 +88,12 @@ export class SqliteDatabase implements SuiteDatabase {
 /** One connection of a driver. */
 export class SqliteRelay implements Relay {
   isInTransaction = false
-  private readonly process: SuiteProcess
+  private readonly process: AgentCaller
   private readonly connection: number
   private readonly database: SqliteDatabase
   private transactions = new Transactions()
 
-  constructor(process: SuiteProcess, connection: number, database: SqliteDatabase) {
+  constructor(process: AgentCaller, connection: number, database: SqliteDatabase) {
     this.process = process
     this.connection = connection
     this.database = database
