@@ -74,6 +74,12 @@ const routes = {
     isPostgres
       ? prisma.$queryRaw`SELECT balance FROM "Account" WHERE id = ${2}`
       : prisma.$queryRaw`SELECT balance FROM Account WHERE id = ${2}`,
+  async ownArrays() {
+    if (!isPostgres) return 'lists'
+    const [row] = await prisma.$queryRaw`SELECT '{RED,BLUE}'::"Colour"[] AS colours, '{a,b}'::citext[] AS names`
+    assert.deepEqual(plain({ ...row }), plain({ colours: ['RED', 'BLUE'], names: ['a', 'b'] }))
+    return 'lists'
+  },
   async rollback() {
     await prisma.$transaction(async (tx) => (await bump(tx, 2), assert.fail())).catch(() => {})
     return (await prisma.account.findUnique({ where: { id: 2 } })).balance

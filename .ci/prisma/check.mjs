@@ -14,6 +14,7 @@ const EXPECTED = {
   batch: [{ id: 1, balance: 101 }, 3],
   extension: 4,
   raw: [{ balance: 100 }],
+  ownArrays: 'lists',
   rollback: 100,
   duplicate: known('P2002'),
   foreignKey: known('P2003'),

@@ -54,6 +54,8 @@ const PARSERS: Readonly<Partial<Record<ColumnKind, (text: string) => unknown>>> 
 }
 const AS_TEXT = { getTypeParser: () => (text: string) => text } as unknown as Pg.CustomTypesConfig
 
+type Rows = Pg.QueryArrayResult<(string | null)[]>
+
 export function postgresDriver(pg: typeof Pg): Driver {
   const schemaOf = (url: URL): string => url.searchParams.get('schema') ?? 'public'
   return {
@@ -79,7 +81,8 @@ export function postgresDriver(pg: typeof Pg): Driver {
           const values = args.map((value, index) => argumentOf(value, argTypes?.[index]))
           // The native engine prepares every statement, so it rejects several in one text.
           const config = { text: sql, values, rowMode: 'array', types: AS_TEXT, queryMode: 'extended' } as const
-          return resultOf(pg, await client.query(config))
+          const result = await client.query(config)
+          return resultOf(pg, result, await ownArrayTypesOf(client, result))
         },
       }
     },
@@ -92,9 +95,27 @@ export function postgresDriver(pg: typeof Pg): Driver {
   }
 }
 
-function resultOf(pg: typeof Pg, { fields, rows, rowCount }: Pg.QueryArrayResult<(string | null)[]>): QueryResult {
+/**
+ * The arrays among the database's own types, such as those of an enum or of `citext`. Like the native engine, this asks
+ * the catalog, but only if a value may be an array. It remembers nothing, so that a query always has the same steps.
+ */
+async function ownArrayTypesOf(client: Pg.Client, { fields, rows }: Rows): Promise<ReadonlySet<number>> {
+  const oids = fields.flatMap(({ dataTypeID }, index) =>
+    dataTypeID >= FIRST_USER_OID && rows.some((row) => row[index]?.endsWith('}')) ? dataTypeID : [],
+  )
+  if (oids.length === 0) return new Set()
+  const arrays = await client.query<{ oid: number }>(
+    "SELECT oid FROM pg_catalog.pg_type WHERE oid = ANY($1) AND typcategory = 'A'",
+    [oids],
+  )
+  return new Set(arrays.rows.map(({ oid }) => oid))
+}
+
+function resultOf(pg: typeof Pg, { fields, rows, rowCount }: Rows, ownArrays: ReadonlySet<number>): QueryResult {
   const splitArray = pg.types.getTypeParser(TEXT_ARRAY_OID as never) as (text: string) => (string | null)[]
-  const columns = fields.map(({ dataTypeID }) => COLUMNS.get(dataTypeID) ?? { kind: 'text' as const, isArray: false })
+  const columns = fields.map(
+    ({ dataTypeID }) => COLUMNS.get(dataTypeID) ?? { kind: 'text' as const, isArray: ownArrays.has(dataTypeID) },
+  )
   const valueOf = (text: string | null, index: number): unknown => {
     const { kind, isArray } = columns[index]!
     const parse = (item: string | null): unknown => (item === null ? null : (PARSERS[kind] ?? String)(item))
