@@ -2,7 +2,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import type { SuiteOutcome } from '../../checks/suite-results.ts'
 import type { VerdictName } from '../../checks/verdict.ts'
-import { Secrets } from '../../reports/activity/secrets.ts'
 import { reportPage } from '../../reports/findings/page.ts'
 import { checkReport, type CheckReport, failureOfFinding } from '../../reports/findings/report.ts'
 import { reportText } from '../../reports/findings/text.ts'
@@ -45,8 +44,8 @@ export function publishReport(check: FinishedCheck): VerdictName {
 
 function reportOf(check: FinishedCheck): CheckReport {
   const { options, ledger, outcome, definedIn } = check
-  const secrets = new Secrets(new Map([...secretValues(process.env), ...ledger.secrets.variables]))
-  for (const credential of ledger.secrets.credentials) secrets.mask(credential)
+  const { secrets } = ledger
+  secrets.addVariables(secretValues(process.env))
   const unmasked = ledger.result(options.finding)
   // The first pass learns the credentials that have a name somewhere, and the second masks them everywhere.
   secrets.redactData(unmasked)

@@ -13,6 +13,9 @@ import { replaceFound, ValueFinder } from '../../sim/secrets/value-finder.ts'
 /** A small number is a fencing token, whose order a reader needs to see. */
 export const FENCING_TOKEN = /token\W+\d{1,5}$/i
 
+/** A test's password is often a word such as "password", which is also a part of routes and columns. */
+const WORD = /^(?:\w+ )?[a-z_-]{1,16}$/i
+
 /**
  * Masks credentials. A value that was recognized once is also masked wherever else it appears, such as in a log line.
  * Masks are numbered, so a reader can still tell whether two requests used the same token.
@@ -24,6 +27,10 @@ export class Secrets {
 
   /** `variables`: the values of secret variables, each with its name, which becomes its mask. */
   constructor(variables: ReadonlyMap<string, string> = new Map()) {
+    this.addVariables(variables)
+  }
+
+  addVariables(variables: Iterable<readonly [value: string, name: string]>): void {
     for (const [value, name] of variables) {
       const mask = `[${name}]`
       // As the bytes of a binary message, and in base64.
@@ -44,6 +51,23 @@ export class Secrets {
         this.register(spelling, mask)
     }
     return scheme + this.masks.get(value)!
+  }
+
+  /** Registers the credentials of a request or a response, because a report may quote them without their names. */
+  learn(headers: readonly (readonly [name: string, value: string])[], body?: unknown): void {
+    for (const [name, value] of headers) {
+      const cookies = value
+        .split(';', name === 'set-cookie' ? 1 : undefined)
+        .map((pair) => pair.slice(pair.indexOf('=') + 1))
+      for (const credential of name.endsWith('cookie') ? cookies : [value]) this.learnField(name, credential)
+    }
+    this.learnField('', body)
+  }
+
+  private learnField(name: string, value: unknown): void {
+    if (typeof value === 'object' && value !== null)
+      for (const [key, item] of Object.entries(value)) this.learnField(Array.isArray(value) ? name : key, item)
+    else if (isSecretName(name) && !WORD.test(String(value))) this.mask(String(value))
   }
 
   redact(text: string): string {

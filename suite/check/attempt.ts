@@ -1,4 +1,5 @@
 /** Checks one goal, while the test waits for its response. */
+import type { Secrets } from '../../reports/activity/secrets.ts'
 import type { OperationsResult } from '../../checks/operation-results.ts'
 import { type Obstacle, Obstructed } from '../../checks/suite-results.ts'
 import type { SearchControl } from '../../explore/scenario/directed-search.ts'
@@ -10,6 +11,7 @@ import { Profile } from '../../services/operations/learn/profile.ts'
 import { rowConflicts } from '../../services/operations/plan/conflicts.ts'
 import { searchOperations } from '../../services/operations/search.ts'
 import type { SavedState } from '../hub/requests.ts'
+import { bodyOf } from '../hub/requests.ts'
 import { obstacleOf } from '../hub/suite-process.ts'
 import type { Watcher } from '../hub/watcher.ts'
 import type { Frame } from '../protocol.ts'
@@ -20,7 +22,6 @@ import type { Goal } from './goals.ts'
 import type { KnownOrigins } from './known-origins.ts'
 import { cachedTable, counterInMemory } from './memory.ts'
 import { labelled, specFor, type SuiteRules } from './options.ts'
-import type { KnownSecrets } from './secrets.ts'
 
 export type Attempt =
   | {
@@ -39,7 +40,7 @@ export type Attempt =
 export interface AttemptOptions {
   readonly watcher: Watcher
   readonly rules: SuiteRules
-  readonly secrets: KnownSecrets
+  readonly secrets: Secrets
   readonly origins: KnownOrigins
   readonly control: SearchControl
   /** The writes of the test so far. Their bodies show which other fields an update may set. */
@@ -64,10 +65,11 @@ async function inState(goal: Goal, state: SavedState, options: AttemptOptions): 
   const { watcher, rules, control } = options
   const { hub, process } = watcher
   await watcher.untilAtRest(true)
-  options.secrets.learn(
-    await process.call('secrets'),
-    goal.requests.map(({ original }) => original),
-  )
+  options.secrets.addVariables(await process.call('secrets'))
+  for (const { captured, calls } of goal.requests.map(({ original }) => original)) {
+    for (const message of [captured.request, captured.response]) options.secrets.learn(message.headers, bodyOf(message))
+    for (const { request } of calls) options.secrets.learn(request.headers)
+  }
   const databases = new TrialDatabases()
   await hub.dropUnusedCopies()
   await databases.add(state)

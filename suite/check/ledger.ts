@@ -1,5 +1,6 @@
 /** What has been seen and checked, over all processes and runs of a suite. */
 import type { CheckResult, RouteGap } from '../../checks/check-result.ts'
+import { Secrets } from '../../reports/activity/secrets.ts'
 import { failsCheck, type OperationFinding, type OperationsResult } from '../../checks/operation-results.ts'
 import type { Obstacle } from '../../checks/suite-results.ts'
 import { factsOfCause, groupSightings } from '../../services/journeys/check/causes.ts'
@@ -14,7 +15,6 @@ import type { Goal } from './goals.ts'
 import { Hindsight } from './hindsight.ts'
 import { KnownOrigins } from './known-origins.ts'
 import { isExcluded, specFor, type SuiteRules } from './options.ts'
-import { KnownSecrets } from './secrets.ts'
 
 export interface RouteFinding {
   readonly finding: OperationFinding
@@ -72,7 +72,7 @@ export class Ledger {
   readonly rules: SuiteRules
   /** One request of each kind. */
   readonly kinds = new Map<string, ObservedRequest>()
-  readonly secrets = new KnownSecrets()
+  readonly secrets = new Secrets()
   readonly origins = new KnownOrigins()
   readonly hindsight = new Hindsight()
   requests = 0
