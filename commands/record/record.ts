@@ -4,9 +4,8 @@ import { safe } from '../../reports/text/text.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
-import { DATABASE_KINDS, LIMITS } from '../../services/journeys/format/journey.ts'
-import { readLimitedFile } from '../../services/journeys/format/limited-file.ts'
-import { parseHar } from '../../services/journeys/import/har.ts'
+import { DATABASE_KINDS } from '../../services/journeys/format/journey.ts'
+import { readHar } from '../../services/journeys/import/har-file.ts'
 import { slugOf } from '../../services/journeys/import/identity.ts'
 import { groupBy, unique } from '../../services/operations/data/lists.ts'
 import { isLoopback, parseDatabaseUrl, STORES } from '../../servers/databases/stores.ts'
@@ -107,7 +106,7 @@ function nameOf(command: readonly string[]): string {
 }
 
 async function importHar(path: string, options: RecordOptions): Promise<number> {
-  const har = parseHar(readLimitedFile(path, LIMITS.harBytes), path, options.host)
+  const har = readHar(path, options.host)
   const counts = Array.from(groupBy(har.skipped, String), ([reason, { length }]) => `${reason} (${length})`)
   if (counts.length > 0) say(`kept the requests to ${har.host}. Left out: ${counts.join(', ')}.`)
   if (har.lacksCredentials)

@@ -71,7 +71,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'checks',
       'sim',
     ],
-    packages: ['@0no-co/graphql.web', 'bson', 'cron-parser', 'dotenv', 'htmlparser2', 'postal-mime', 'yaml'],
+    packages: ['@0no-co/graphql.web', 'bson', 'cron-parser', 'dotenv', 'fflate', 'htmlparser2', 'postal-mime', 'yaml'],
     node: true,
   },
   servers: {
@@ -89,7 +89,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
     node: true,
   },
   suite: {
-    project: ['suite', 'servers', 'services', 'explore', 'checks', 'sim'],
+    project: ['suite', 'servers', 'services', 'reports/activity/secrets.ts', 'explore', 'checks', 'sim'],
     packages: ['acorn'],
     node: true,
   },

@@ -2,6 +2,7 @@ import { createRequire } from 'node:module'
 import { dirname, resolve } from 'node:path'
 import type * as yaml from 'yaml'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
+import { unique } from '../../operations/data/lists.ts'
 import { LIMITS } from '../format/journey.ts'
 import { isObject, percentDecoded } from '../format/leaves.ts'
 import { readLimitedFile } from '../format/limited-file.ts'
@@ -9,6 +10,8 @@ import { defaultRouteOf, matchesRoute, PARAMETER } from '../format/routes.ts'
 import type { Catalogue } from './catalogue.ts'
 
 const METHODS = ['get', 'put', 'post', 'delete', 'patch']
+/** The combinations of a server's variables multiply. */
+const MAX_URLS = 100
 
 /** Most tests need no YAML parser, so it is loaded on demand. */
 const require = createRequire(import.meta.url)
@@ -41,11 +44,26 @@ function resolved(path: string, document: unknown, item: unknown): unknown {
   throw new UsageError('bad-option', `${path} refers to ${item['$ref']}, which is no path item.`)
 }
 
+/** The URL of a server with each value that its variables can have. */
+function urlsOf(server: unknown): string[] {
+  const { url, variables }: Record<string, unknown> = Object(server)
+  return Object.entries(isObject(variables) ? variables : {}).reduce(
+    (urls, [name, variable]) => {
+      const { default: usual, enum: choices }: Record<string, unknown> = Object(variable)
+      const values = [usual, choices ?? []].flat()
+      return unique(
+        urls.flatMap((one) => values.map((value) => one.replaceAll(`{${name}}`, () => String(value)))),
+      ).slice(0, MAX_URLS)
+    },
+    [String(url ?? '')],
+  )
+}
+
 /** The operations of an OpenAPI or Swagger document to which no journey sends a request. */
 export function unreachedRoutes(path: string, { entries }: Catalogue): string[] {
   const document = documentAt(path)
   const { paths, servers, basePath } = document
-  const urls = [basePath, ...(Array.isArray(servers) ? servers.map((server) => server?.url) : [])]
+  const urls = [basePath, ...(Array.isArray(servers) ? servers.flatMap(urlsOf) : [])]
   const prefixes = ['', ...urls.map((url) => String(url ?? '').replace(/^[^/]*\/\/[^/]*|\/$/g, ''))]
   const operations = Object.entries(paths as object).flatMap(([template, given]) => {
     const item = resolved(path, document, given)

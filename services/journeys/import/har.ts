@@ -26,6 +26,9 @@ interface Entry {
   readonly skip: SkipReason | undefined
 }
 
+/** Gives the body that a HAR file has in a file of its own. Undefined if there is no such file. */
+type AttachmentReader = (name: string) => Uint8Array | undefined
+
 type Fields = Readonly<Record<string, unknown>>
 
 const ASSET_TYPE = /^(?:image|font|video|audio)\/|css|javascript|wasm/
@@ -59,7 +62,12 @@ function isEmptyPage({ exchange: { status, responseHeaders, responseText } }: En
 }
 
 /** `wantedHost` has the port too, unless that is the default of its protocol. */
-export function parseHar(text: string, name: string, wantedHost?: string): HarContents {
+export function parseHar(
+  text: string,
+  name: string,
+  wantedHost?: string,
+  readAttachment: AttachmentReader = () => undefined,
+): HarContents {
   const fail = (problem: string): never => {
     throw new UsageError('bad-har', `${name} ${problem}`)
   }
@@ -79,9 +87,11 @@ export function parseHar(text: string, name: string, wantedHost?: string): HarCo
     const { method, url } = fieldsOf(entry['request'])
     if (!/^[a-z-]+$/i.test(textOf(method)) || !URL.canParse(textOf(url)))
       fail(`has no valid method and URL in entry ${index + 1}.`)
-    return /^https?:$/.test(new URL(textOf(url)).protocol) ? entryOf(entry) : []
+    return /^https?:$/.test(new URL(textOf(url)).protocol) ? entryOf(entry, readAttachment) : []
   })
   const usable = entries.filter(({ skip }) => skip === undefined)
+  if (!usable.some(writes) && entries.some(({ skip }) => skip === 'missing body'))
+    fail('lacks the bodies of its requests that write. Export it with content, and keep any attached files next to it.')
   const host = wantedHost ?? chooseHost(usable, fail)
   const own = usable.filter((entry) => entry.host === host)
   if (own.length === 0)
@@ -123,15 +133,23 @@ function headersOf(message: Fields, cookieHeader: 'cookie' | 'set-cookie'): Head
   return [...headers, ...cookies.map((cookie) => [cookieHeader, cookie] as const)]
 }
 
-function bytesOf({ text, encoding }: Fields): Buffer {
-  return Buffer.from(textOf(text), encoding === 'base64' ? 'base64' : 'utf8')
+function bytesOf({ text, encoding, _file: file }: Fields, readAttachment: AttachmentReader): Buffer {
+  const attached = textOf(file) === '' ? undefined : readAttachment(textOf(file))
+  return attached === undefined
+    ? Buffer.from(textOf(text), encoding === 'base64' ? 'base64' : 'utf8')
+    : Buffer.from(attached)
 }
 
 /** A form may be given only as `params`. */
-function bodyOf(postData: Fields, headers: HeaderList): { body: Buffer; type: string } {
+function bodyOf(
+  postData: Fields,
+  headers: HeaderList,
+  readAttachment: AttachmentReader,
+): { body: Buffer; type: string } {
   const type = headers.find(([name]) => name === 'content-type')?.[1] ?? textOf(postData['mimeType'])
   const parameters = listOf(postData['params'])
-  if (textOf(postData['text']) !== '' || parameters.length === 0) return { body: bytesOf(postData), type }
+  const body = bytesOf(postData, readAttachment)
+  if (body.length > 0 || parameters.length === 0) return { body, type }
   if (!type.startsWith('multipart/')) {
     const pairs = parameters.map(({ name, value }): [string, string] => [textOf(name), textOf(value)])
     return { body: Buffer.from(String(new URLSearchParams(pairs))), type }
@@ -141,16 +159,16 @@ function bodyOf(postData: Fields, headers: HeaderList): { body: Buffer; type: st
     const file = textOf(fileName) === '' ? '' : `; filename="${textOf(fileName)}"\r\nContent-Type: ${fileType}`
     return `--${FORM_BOUNDARY}\r\nContent-Disposition: form-data; name="${textOf(name)}"${file}\r\n\r\n${textOf(value)}\r\n`
   })
-  const body = Buffer.from(`${parts.join('')}--${FORM_BOUNDARY}--\r\n`)
-  return { body, type: `multipart/form-data; boundary=${FORM_BOUNDARY}` }
+  const form = Buffer.from(`${parts.join('')}--${FORM_BOUNDARY}--\r\n`)
+  return { body: form, type: `multipart/form-data; boundary=${FORM_BOUNDARY}` }
 }
 
-function entryOf(entry: Fields): Entry {
+function entryOf(entry: Fields, readAttachment: AttachmentReader): Entry {
   const [request, response] = [fieldsOf(entry['request']), fieldsOf(entry['response'])]
   const url = new URL(textOf(request['url']))
   const content = fieldsOf(response['content'])
   const sentHeaders = headersOf(request, 'cookie')
-  const { body, type } = bodyOf(fieldsOf(request['postData']), sentHeaders)
+  const { body, type } = bodyOf(fieldsOf(request['postData']), sentHeaders, readAttachment)
   const otherHeaders = [...sentHeaders.filter(([name]) => name !== 'content-type'), ['host', url.host] as const]
   const status = Number.isInteger(response['status']) ? (response['status'] as number) : 0
   const exchange: Exchange = {
@@ -162,7 +180,7 @@ function entryOf(entry: Fields): Entry {
     // A replay has no cache, so it gets the whole response.
     status: status === 304 ? 200 : status,
     responseHeaders: headersOf(response, 'set-cookie'),
-    responseText: bytesOf(content).toString(),
+    responseText: bytesOf(content, readAttachment).toString(),
   }
   const isAsset =
     ASSET_RESOURCES.has(textOf(entry['_resourceType'])) ||

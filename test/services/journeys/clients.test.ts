@@ -63,3 +63,17 @@ test('the path items of an OpenAPI document can be references', () => {
   expect(unreached('api.yaml')).toEqual(['POST /a', 'PUT /b'])
   expect(() => unreached('broken.yaml')).toThrow('refers to #/gone')
 })
+
+test('an OpenAPI document may begin with a byte order mark, and its server may have variables', () => {
+  const servers = [
+    {
+      url: 'http://{host}/{version}/',
+      variables: { host: { default: 'a' }, version: { default: 'v1', enum: ['v1', 'v2'] } },
+    },
+  ]
+  const paths = { '/carts': { post: {} }, '/orders': { post: {} }, '/users': { post: {} } }
+  const folder = temporaryFolder({ 'api.json': `\uFEFF${JSON.stringify({ servers, paths })}` })
+  const requests = ['/v1/carts', '/v2/orders', '/v3/users'].map((path) => ({ method: 'POST', path, status: 200 }))
+  const catalogue = new Catalogue([{ name: 'a', path: 'a', journey: { version: 2, requests } }])
+  expect(unreachedRoutes(join(folder, 'api.json'), catalogue)).toEqual(['POST /users'])
+})

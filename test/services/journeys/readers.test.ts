@@ -1,11 +1,19 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import fc from 'fast-check'
+import { zipSync } from 'fflate'
 import { describe, expect, test } from 'vitest'
 import { Catalogue } from '../../../services/journeys/check/catalogue.ts'
+import { mapMessage } from '../../../services/journeys/format/leaves.ts'
 import { parseJourney } from '../../../services/journeys/format/read.ts'
+import { filling } from '../../../services/journeys/format/references.ts'
+import type { Exchange } from '../../../services/journeys/import/exchange.ts'
 import { parseHar } from '../../../services/journeys/import/har.ts'
+import { readHar } from '../../../services/journeys/import/har-file.ts'
 import { identityOf } from '../../../services/journeys/import/identity.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { sized } from '../../support/extended.ts'
+import { temporaryFolder } from '../../support/temp-folder.ts'
 import { imported } from './support.ts'
 
 function entry(line: string, request: object = {}, response: object = {}): object {
@@ -120,6 +128,35 @@ describe('a HAR file', () => {
     ])
   })
 
+  describe('from Playwright', () => {
+    const attaching = (file: string): string =>
+      har(
+        entry(
+          'POST http://localhost/items',
+          { bodySize: 11, postData: { text: '', _file: file } },
+          { content: { _file: 'b2.json' } },
+        ),
+      )
+    const files = { 'a.har': attaching('a1.json'), 'a1.json': '{"count":2}', 'b2.json': '{"id":7}' }
+
+    test.each(['a.har', 'a.zip'])('has the bodies that are attached to %s', (name) => {
+      const folder = temporaryFolder(files)
+      const zipped = zipSync(Object.fromEntries(Object.entries(files).map(([file, text]) => [file, Buffer.from(text)])))
+      writeFileSync(join(folder, 'a.zip'), zipped)
+      const [{ body, responseText }] = readHar(join(folder, name)).exchanges as [Exchange]
+      expect([String(body), responseText]).toEqual([files['a1.json'], files['b2.json']])
+    })
+
+    test.each(['../a1.json', '.env', 'gone.json'])('does not get a body from %s', (file) => {
+      const folder = temporaryFolder({ ...files, 'in/a.har': attaching(file), 'in/.env': 'A=1' })
+      expect(() => readHar(join(folder, 'in/a.har'))).toThrow('lacks the bodies of its requests')
+    })
+
+    test('is refused if its ZIP file is cut short', () => {
+      expect(() => readHar(join(temporaryFolder({ 'a.zip': 'PK\u0003\u0004' }), 'a.zip'))).toThrow('damaged ZIP file')
+    })
+  })
+
   test('is recognised as exported without credentials or content', () => {
     const lacking = { lacksCredentials: true, lacksResponseBodies: true }
     expect(parseHar(har(entry('POST https://a.example/notes')), 'a.har')).toMatchObject(lacking)
@@ -196,6 +233,16 @@ describe('a journey file', () => {
     ],
   ])('is refused with its mistake (%#)', (data, message) => {
     expect(() => parseJourney(JSON.stringify(data), 'a.json')).toThrow(message)
+  })
+
+  test('of format 1 has no references in the names of its fields', () => {
+    const text = JSON.stringify(withRequest({ json: { '{{name}}': 1 } }))
+    expect(
+      mapMessage(
+        parseJourney(text, 'a.json').requests[0]!,
+        filling(() => ''),
+      ).json,
+    ).toEqual({ '{{name}}': 1 })
   })
 
   test('that is damaged is refused, or else can be used', async () => {
