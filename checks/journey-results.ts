@@ -5,6 +5,8 @@ export type MismatchCause =
   | { readonly kind: 'missing secret'; readonly name: string }
   | { readonly kind: 'missing value'; readonly reference: string }
   | { readonly kind: 'fixture'; readonly message: string }
+  /** What a database said about a table or a column that it lacks. */
+  | { readonly kind: 'schema'; readonly message: string }
   | { readonly kind: 'crash'; readonly message: string }
   /** What the simulation noted about a service during the request, such as a host that it could not find. */
   | { readonly kind: 'notice'; readonly message: string }

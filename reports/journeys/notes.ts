@@ -5,6 +5,7 @@ import { plural } from '../text/words.ts'
 /** The typed result lists all of them. */
 const MAX_LISTED_JOURNEYS = 10
 const REAL_LOGIN = 'Send a real session or token in the tests, or use petrel test, which keeps their mocks.'
+const GIVE_THE_SCHEMA = 'Give the database the schema of the tests, with "schema" or "migrate".'
 
 export function journeyNotes(result: JourneysResult): string[] {
   const { journeys, requests, replayed, unreached = [] } = result
@@ -60,7 +61,9 @@ function causeText(cause: MismatchCause): string {
     case 'missing value':
       return `The earlier response has no ${cause.reference}. Correct the reference, or record again.`
     case 'fixture':
-      return `Its fixture cannot be loaded: ${cause.message}. Give the database the schema of the tests, or record again.`
+      return `Its fixture cannot be loaded: ${cause.message}. ${GIVE_THE_SCHEMA} If the schema has changed since the recording, record again.`
+    case 'schema':
+      return `The database said: ${cause.message}. ${GIVE_THE_SCHEMA}`
     case 'crash':
       return `The service crashed: ${cause.message}`
     case 'notice':

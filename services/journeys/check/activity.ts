@@ -6,6 +6,7 @@ import { accessOf, type DataAccess, unionOf } from '../../script/data-access.ts'
 import type { ScriptRun } from '../../script/script-run.ts'
 import { TEST_NODE } from '../../script/service-plan.ts'
 import { isWrite, type Step } from '../../script/step.ts'
+import { schemaErrorIn } from './schema-error.ts'
 
 export interface Activity {
   /** The ids of the steps that changed data or called a fake, sorted. */
@@ -21,6 +22,8 @@ export interface Activity {
   readonly access: ReadonlyMap<string, DataAccess>
   readonly crash: string | undefined
   readonly notice: string | undefined
+  /** What a database said about a table or a column that it lacks. */
+  readonly schemaError?: string | undefined
 }
 
 /** Long enough to see the polls and heartbeats of an idle system. */
@@ -69,11 +72,16 @@ export class ActivityWatcher {
     const steps: Step[] = []
     const noticesOf = (): string[] => run.world.nodes.flatMap(({ notices }) => [...notices])
     const earlierNotices = noticesOf()
-    run.watcher = (step) => void (step.from !== TEST_NODE && step.kind !== 'response' && steps.push(step))
+    let schemaError: string | undefined
+    run.watcher = (step) => {
+      if (step.from === TEST_NODE) return
+      if (step.kind === 'response') schemaError ??= schemaErrorIn(step)
+      else steps.push(step)
+    }
     try {
       const result = await work()
       const notice = noticesOf().find((one) => !earlierNotices.includes(one))
-      return { result, activity: { ...this.summaryOf(steps), notice } }
+      return { result, activity: { ...this.summaryOf(steps), notice, schemaError } }
     } finally {
       run.watcher = undefined
     }

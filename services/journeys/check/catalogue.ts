@@ -88,7 +88,8 @@ export class Catalogue {
 
   private named(name: string): { readonly journey: Journey; readonly entries: readonly Entry[] } {
     const found = this.byName.get(name)
-    if (found === undefined) throw new UsageError('bad-token', `The journey ${name} no longer exists.`)
+    if (found === undefined)
+      throw new UsageError('bad-token', `The journey ${name} no longer exists. Restore it, or remove the token.`)
     return found
   }
 }

@@ -26,6 +26,7 @@ import { readJourneys } from '../format/read.ts'
 import { TableReader } from '../format/shared-tables.ts'
 import { Catalogue } from './catalogue.ts'
 import { Explorer } from './explore.ts'
+import { relocated } from './landmarks.ts'
 import { unreachedRoutes } from './openapi.ts'
 import type { Subject } from './player.ts'
 import { replayJourneys } from './replay.ts'
@@ -80,8 +81,10 @@ export function journeysScenario(name: string, setup: JourneysSetup<unknown>, te
     setup.openapi === undefined ? undefined : unreachedRoutes(locate(setup.openapi, testFile), catalogue)
 
   // A run that no search has planned replays the first journey.
-  const taskOf = ({ script }: ScriptRun): Task =>
-    (script?.experiment as Task | undefined) ?? { replay: [files[0]!.name] }
+  const taskOf = ({ script }: ScriptRun): Task => {
+    const task = (script?.experiment as Task | undefined) ?? { replay: [files[0]!.name] }
+    return 'state' in task ? { ...task, state: relocated(catalogue, task.state) } : task
+  }
   const base = scriptScenario(
     name,
     { services: setup.services },
@@ -113,7 +116,7 @@ export function journeysScenario(name: string, setup: JourneysSetup<unknown>, te
     },
   }
   return withExperiments(scenario, {
-    specOf: (experiment) => stateSpec(subject, (experiment as StateExperiment).state),
+    specOf: (experiment) => stateSpec(subject, relocated(catalogue, (experiment as StateExperiment).state)),
     prepare: (run) => {
       // At the time of the recording, the dates in requests, rows and tokens mean what they meant then.
       const shiftMs = startMsOf(catalogue.journey(firstJourneyOf(taskOf(run)))) - EPOCH_MS

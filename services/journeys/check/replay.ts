@@ -181,10 +181,11 @@ function standInsOf({ catalogue }: Subject, player: Player, { journey, request }
 function causeOf(
   { request }: Entry,
   answer: Answer,
-  { crash, notice }: Activity,
+  { crash, notice, schemaError }: Activity,
   standIns: readonly string[],
 ): MismatchCause {
   const { status = 500, isOk } = answer
+  if (schemaError !== undefined && !isOk) return { kind: 'schema', message: schemaError }
   if (crash !== undefined) return { kind: 'crash', message: crash }
   if (notice !== undefined && !isOk) return { kind: 'notice', message: notice }
   if (status >= 500) return { kind: 'server error' }

@@ -18,6 +18,7 @@ import { factsOfCause, groupSightings } from './causes.ts'
 import { Cover, guessedStates, recordedStates, type StatePlan } from './cover.ts'
 import { mergedStates } from './effects.ts'
 import type { Exploration } from './explore.ts'
+import { landmarksOf } from './landmarks.ts'
 import type { Subject } from './player.ts'
 import { type Proposal, Proposer } from './proposals.ts'
 import type { Replay } from './replay.ts'
@@ -284,7 +285,14 @@ export class JourneySearch {
 
   private checkOf(plan: StatePlan, title: string): StateCheck {
     const spec = { ...stateSpec(this.subject, plan), tableUses: this.tableUses }
-    return new StateCheck({ plan, spec, title, seed: this.seed, control: this.control })
+    return new StateCheck({
+      plan,
+      landmarks: landmarksOf(this.subject.catalogue, plan),
+      spec,
+      title,
+      seed: this.seed,
+      control: this.control,
+    })
   }
 
   /** Reports each cause once. The check of a suspect counts only if it has found something that no state has. */

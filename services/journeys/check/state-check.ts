@@ -8,15 +8,17 @@ import { searchOperations } from '../../operations/search.ts'
 import { inSimulation, type SimulatedSearch } from '../../operations/simulated/executor.ts'
 import type { Sighting } from './causes.ts'
 import type { StatePlan } from './cover.ts'
+import type { MarkedState } from './landmarks.ts'
 
 export interface StateExperiment extends Experiment {
-  readonly state: StatePlan
+  readonly state: MarkedState
   /** Return a finding instead of failing with it, because other states may have the same cause. */
   readonly defersFinding?: boolean
 }
 
 export interface StateOptions {
   readonly plan: StatePlan
+  readonly landmarks: MarkedState['landmarks']
   readonly spec: Spec
   readonly seed: number
   /** Names the state in the progress. */
@@ -60,7 +62,8 @@ export class StateCheck {
   }
 
   private *untilPause(skips: boolean): SimulatedSearch<void> {
-    const { plan: state, title } = this.options
+    const { plan, landmarks, title } = this.options
+    const state = { ...plan, landmarks }
     let batch = this.search.next([])
     while (batch.done !== true && batch.value.length > 0) {
       const runs = batch.value.map(({ script, ...run }): DirectedRun => {

@@ -1,6 +1,6 @@
 /** Recognises a journey that has been recorded before, although its generated values differ. */
 import { createHash } from 'node:crypto'
-import type { Journey, Row } from '../format/journey.ts'
+import type { Journey, JourneyRequest, Row } from '../format/journey.ts'
 import { type LeafMapper, mapLeaves, mapMessage, mapValues } from '../format/leaves.ts'
 import { isDeclaredRead, routeNameOf } from '../format/routes.ts'
 import { opaqueWordsOf } from './secrets/opaque.ts'
@@ -11,7 +11,7 @@ const GENERATED = [
   /eyJ[\w-]+\.[\w.-]+/g,
   /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b|[\da-f]{16,}|\d{10,}/gi,
   /\b(?=[\w-]{0,99}\d)(?=[\w-]{0,99}[A-Z])(?=[\w-]{0,99}[a-z])[\w-]{20,}/g,
-  /\{\{secret\.JOURNEY_SECRET_\d+\}\}|(?<=JOURNEY_[A-Z]+_)\d+/g,
+  /\{\{secret\.JOURNEY_(?:SECRET|SIGNATURE)_\d+(?: \| url)?\}\}|(?<=JOURNEY_[A-Z]+_)\d+/g,
   /(?<=(?:localhost|127\.0\.0\.1|\[::1?\]):)\d+/g,
 ]
 const COUNTER_NAME = /(?:^|_)id$|[a-z]Id$|^(?:sub|iat|nbf|exp)$/
@@ -38,9 +38,19 @@ function digestOfTable(rows: readonly Row[]): string {
   return tableDigests.get(rows)!
 }
 
+export function fixtureIdentityOf({ fixtures = {} }: Journey): string {
+  return JSON.stringify(mapValues(fixtures, ({ tables }) => mapValues(tables, digestOfTable)))
+}
+
+/** The names of requests and secrets are numbered, so they depend on the other requests of the journey. */
+export function requestIdentityOf({ as: _as, ...request }: JourneyRequest): string {
+  return JSON.stringify(mapMessage(request, masked)).replaceAll(/(?<=\{\{[a-z_-]+)\d+(?=\.)/gi, '')
+}
+
 /** Equal for two recordings of the same test. */
-export function identityOf({ version, requests, headers, fixtures = {}, secrets = {} }: Journey): string {
-  const rows = mapValues(fixtures, ({ tables }) => mapValues(tables, digestOfTable))
+export function identityOf(journey: Journey): string {
+  const { version, requests, headers, secrets = {} } = journey
+  const rows = fixtureIdentityOf(journey)
   const tokens = Object.values(secrets).flatMap(({ jwt }) => {
     const isExpired = Number(jwt?.claims['exp']) <= 0
     return jwt === undefined ? [] : JSON.stringify([mapLeaves(jwt, 'json', masked), isExpired])
