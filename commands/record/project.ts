@@ -112,7 +112,7 @@ export function committedSource(folder: string, output: string): CommittedSource
     const first = run([`:(exclude,literal)${journeys || '.'}`])
     // Git refuses to exclude a folder that is outside the repository.
     const { status, stdout } = first.status === FATAL && journeys.startsWith('..') ? run([]) : first
-    return status === 0 ? stdout.split(/\r?\n/) : []
+    return status === 0 ? stdout.split(/\r?\n/).slice(0, -1) : []
   }
   return {
     having(values) {

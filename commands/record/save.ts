@@ -105,7 +105,7 @@ function requiredSecrets({ secrets = {} }: Journey): string[] {
     const signed = tokens.filter(({ jwt }) => jwt!.key === name)
     return signed.length > 0 && signed.every(({ standIn }) => standIn !== undefined)
   }
-  return Object.entries(secrets).flatMap(([name, { standIn, jwt }]) =>
-    (standIn ?? jwt) === undefined && !isOptional(name) ? name : [],
+  return Object.entries(secrets).flatMap(([name, { standIn, jwt, cookieSignature }]) =>
+    (standIn ?? jwt ?? cookieSignature) === undefined && !isOptional(name) ? name : [],
   )
 }

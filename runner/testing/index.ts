@@ -10,7 +10,7 @@ export type {
 export type { RouteGap, RouteResult, RouteStatus } from '../../checks/check-result.ts'
 export type { Cause as FindingCause, Remedy } from '../../checks/finding-cause.ts'
 export type { OperationFinding, OperationsResult, ReportedFinding } from '../../checks/operation-results.ts'
-export type { JourneysSetup } from '../../services/journeys/check/types.ts'
+export type { JourneysSetup, RequestSigner, RequestToSign } from '../../services/journeys/check/types.ts'
 export type { JourneysResult } from '../../checks/journey-results.ts'
 export {
   checkJourneys,

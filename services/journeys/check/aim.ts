@@ -20,12 +20,14 @@ export function aimAt(
 ): Message {
   const [donorRoute, anchorRoute] = [segmentsOf(donor), segmentsOf(anchorTemplate)]
   const keyOf = ({ part, keys }: Place): string =>
-    JSON.stringify([part === 'header' || part === 'path' ? part : 'data', keys])
+    JSON.stringify([part === 'header' || part === 'path' || part === 'signature' ? part : 'data', keys])
   const anchorValues = new Map(
     leavesOf((map) => mapMessage(anchor, map)).map(([value, place]) => [keyOf(place), value]),
   )
   const isTaken = (value: Leaf, { part, name, keys }: Place): boolean => {
-    if (part === 'header') return !OWN_HEADER.test(name)
+    if (part === 'signature') return false
+    // The page from which a request comes names the rows of its own test.
+    if (part === 'header') return !OWN_HEADER.test(name) || name === 'referer'
     if (part !== 'path') return String(value).includes('{{') || isSecretName(name) || ID_NAME.test(name)
     const prefix = donorRoute.slice(0, Number(keys[0]) + 1)
     return prefix.at(-1) === PARAMETER && prefix.every((segment, at) => segment === anchorRoute[at])

@@ -5,6 +5,7 @@ import type { Journey, TokenRecipe } from '../format/journey.ts'
 import { signJwt } from '../format/jwt.ts'
 import { mapLeaves, mapValues } from '../format/leaves.ts'
 import { filling, type Resolver } from '../format/references.ts'
+import { cookieSignatureOf } from '../format/signature.ts'
 import { UNKNOWN_SIGNING_KEY } from '../import/secrets/find-secrets.ts'
 
 /** A request cannot be built, because a secret or a value of an earlier response is missing. */
@@ -43,7 +44,12 @@ export class SecretValues {
 
   /** `resolve` gives the values of the references in a token's claims. */
   valueOf(journey: Journey, name: string, resolve: Resolver): string {
-    const { standIn, jwt } = journey.secrets![name]!
+    const { standIn, jwt, cookieSignature } = journey.secrets![name]!
+    if (cookieSignature !== undefined) {
+      const { text, key, isPadded = false } = cookieSignature
+      const signed = String(mapLeaves(text, 'cookie', filling(resolve)))
+      return cookieSignatureOf(signed, this.valueOf(journey, key, resolve), isPadded)
+    }
     // Without its key, a token that the tests made is sent as it was recorded.
     const isSigned = jwt !== undefined && (standIn === undefined || this.hasKey(jwt.key))
     const value = this.given(name) ?? (isSigned ? this.sign(journey, jwt, resolve) : standIn) ?? this.derived(name)

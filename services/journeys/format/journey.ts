@@ -105,11 +105,21 @@ export interface TokenRecipe {
   readonly keyEncoding?: KeyEncoding | undefined
 }
 
-/** Without either field, the value must come from the environment. */
+/** The signature of a cookie: an HMAC-SHA256 in base64, which is computed again for each run. */
+export interface CookieRecipe {
+  /** What is signed. */
+  readonly text: string
+  /** The name of the secret that signs it. */
+  readonly key: string
+  readonly isPadded?: boolean | undefined
+}
+
+/** Without any field, the value must come from the environment. */
 export interface SecretDeclaration {
   /** The value to use unless the environment has one, or the key with which to sign `jwt`. */
   readonly standIn?: string | undefined
   readonly jwt?: TokenRecipe | undefined
+  readonly cookieSignature?: CookieRecipe | undefined
 }
 
 export interface Journey {

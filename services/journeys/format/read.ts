@@ -140,6 +140,8 @@ const TOKEN = record({
   optional: { keyEncoding: oneOf(KEY_ENCODINGS) },
 })
 
+const COOKIE = record({ required: { text: anyText, key: aText }, optional: { isPadded: aFlag } })
+
 const JOURNEY = record({
   required: {
     version: fits(`1 or ${JOURNEY_VERSION}`, (value) => value === 1 || value === JOURNEY_VERSION),
@@ -151,7 +153,7 @@ const JOURNEY = record({
       'a time in UTC between 2000 and 2099, such as 2026-01-31T12:00:00Z',
       (value) => typeof value === 'string' && /^20\d\d-\d\d-\d\dT[\d:.]+Z$/.test(value) && Date.parse(value) > 0,
     ),
-    secrets: objectOf(record({ optional: { standIn: anyText, jwt: TOKEN } })),
+    secrets: objectOf(record({ optional: { standIn: anyText, jwt: TOKEN, cookieSignature: COOKIE } })),
     headers: someHeaders,
     maskedColumns: listOf(aText),
     fixtures: record({ optional: Object.fromEntries(DATABASE_KINDS.map((kind) => [kind, FIXTURE])) }),
@@ -227,6 +229,7 @@ function sizeProblem({ requests, fixtures = {} }: Journey): string | undefined {
 
 function referenceProblem({ requests, headers, secrets = {}, fixtures = {} }: Journey): string | undefined {
   const names = new Set<string>()
+  const isComputed = (name: string): boolean => (secrets[name]!.jwt ?? secrets[name]!.cookieSignature) !== undefined
   const problemIn = (owner: string, visit: (map: LeafMapper) => unknown, allowsTokens = true): string | undefined => {
     for (const [value] of leavesOf(visit)) {
       if (hasMalformedReference(value))
@@ -236,8 +239,7 @@ function referenceProblem({ requests, headers, secrets = {}, fixtures = {} }: Jo
           return `refers to ${source} in ${owner}, but no earlier request has "as": "${source}".`
         if (source === SECRET && !Object.hasOwn(secrets, path))
           return `uses the secret ${path} in ${owner}, but does not list it in "secrets".`
-        if (source === SECRET && !allowsTokens && secrets[path]!.jwt !== undefined)
-          return `uses the token ${path} inside ${owner}.`
+        if (source === SECRET && !allowsTokens && isComputed(path)) return `uses the token ${path} inside ${owner}.`
       }
     }
     return undefined
@@ -253,11 +255,13 @@ function referenceProblem({ requests, headers, secrets = {}, fixtures = {} }: Jo
     if (names.has(request.as)) problems.push(`has two requests with "as": "${request.as}".`)
     names.add(request.as)
   }
-  for (const [name, { jwt }] of Object.entries(secrets)) {
-    if (jwt === undefined) continue
-    problems.push(problemIn(`the token ${name}`, (map) => mapLeaves(jwt.claims, 'json', map), false))
-    if (!Object.hasOwn(secrets, jwt.key) || secrets[jwt.key]!.jwt !== undefined)
-      problems.push(`signs ${name} with ${jwt.key}, but does not list such a key in "secrets".`)
+  for (const [name, { jwt, cookieSignature }] of Object.entries(secrets)) {
+    const { key } = jwt ?? cookieSignature ?? {}
+    if (key === undefined) continue
+    const content = [jwt?.claims, cookieSignature?.text]
+    problems.push(problemIn(`the token ${name}`, (map) => mapLeaves(content, 'json', map), false))
+    if (!Object.hasOwn(secrets, key) || isComputed(key))
+      problems.push(`signs ${name} with ${key}, but does not list such a key in "secrets".`)
   }
   return problems.find((problem) => problem !== undefined)
 }

@@ -1,4 +1,4 @@
-/** Computes the signature of a request. */
+/** Computes the signatures of requests and of cookies. */
 import { createHmac } from 'node:crypto'
 import type { Signature } from './journey.ts'
 import { keyBytes } from './jwt.ts'
@@ -32,4 +32,9 @@ export function signatureHeaders(signature: Signature, now: Signed): Record<stri
   const signed = { ...now, timeMs: now.timeMs - 1000 * (signature.ageSeconds ?? 0) }
   const digest = digestOf(signature, signed).toString(signature.encoding)
   return mapValues(signature.headers, (template) => withValues(template, signed).replaceAll('<signature>', digest))
+}
+
+export function cookieSignatureOf(text: string, key: string, isPadded: boolean): string {
+  const signature = createHmac('sha256', key).update(text).digest('base64')
+  return isPadded ? signature : signature.replace('=', '')
 }

@@ -202,8 +202,15 @@ export class JourneyBuilder {
   }
 
   private declare(secret: Secret): void {
-    const { name, standIn, signedWith } = secret
-    if (!this.declarations.has(name)) this.declarations.set(name, { standIn, jwt: signedWith && this.recipeOf(secret) })
+    const { name, value, standIn, signedWith, signs } = secret
+    if (this.declarations.has(name)) return
+    if (signs === undefined)
+      return void this.declarations.set(name, { standIn, jwt: signedWith && this.recipeOf(secret) })
+    this.declare(signs.key)
+    const text = String(this.conceal(signs.text, { part: 'text', name: '', keys: [] }))
+    this.declarations.set(name, {
+      cookieSignature: { text, key: signs.key.name, isPadded: value.endsWith('=') || undefined },
+    })
   }
 
   /** Times become seconds from the token's first use, which keeps it as valid or as expired as it was then. */

@@ -59,7 +59,8 @@ export async function journeysOf(recording: Recording): Promise<Imported> {
   await rehashPasswords(found, drafts, rows, hashers)
   const table = new SecretTable(found.secrets, rules)
   const leaves = drafts.flatMap(({ request }) => leavesOf((map) => mapMessage(request, map)))
-  const sent = new Set([...found.origins.sent.keys(), ...leaves.map(([value]) => String(value))])
+  const signed = [...found.secrets.values()].flatMap(({ signs }) => signs?.text ?? [])
+  const sent = new Set([...found.origins.sent.keys(), ...leaves.map(([value]) => String(value)), ...signed])
   const concealedRows = new ConcealedRows(table, found.newHashes, ({ value }) => sent.has(value))
   const concealment: Concealment = { table, rows: concealedRows, signatures: found.signatures }
   const journeys = kept.map((group) => new JourneyBuilder(group, rows, concealment).build(name))

@@ -6,8 +6,8 @@ import type { Draft } from './exchange.ts'
 
 /** Shorter words, such as small ids, are in the rows by coincidence. */
 const WORD = /[\w-]{6,200}/g
-/** From this length on, a word counts even as a part of a cell, as the token in `reset-password:TOKEN` is. */
-const MIN_PART_LENGTH = 16
+/** A long word counts even as a part of a cell, as the token in `reset-password:TOKEN` or `verify_TOKEN` is. */
+const PARTS = [/[\w+/=-]{16,}/g, /[\w-]{16,}/g, /(?<=^[a-z_-]{1,30}[_-])[^]{16,}/g]
 /** A fake clock that stands still falls behind the real one, but not by this much between two requests. */
 const MAX_CLOCK_DRIFT_MS = 60_000
 
@@ -24,15 +24,34 @@ function sentValuesOf({ request }: Draft): string[] {
   })
 }
 
-function cellsIn(fixtures: Fixtures, isWanted: (row: Row) => boolean): string[] {
-  const rows = Object.values(fixtures).flatMap(({ tables }) => Object.values(tables).flat().filter(isWanted))
-  return leavesOf((map) => mapLeaves(rows, 'row', map)).map(([cell]) => String(cell))
+/** The values of rows, and their long parts. */
+class StoredValues {
+  private readonly values = new Set<string>()
+  private readonly seen = new Set<Row | readonly Row[]>()
+
+  has(value: string): boolean {
+    return this.values.has(value)
+  }
+
+  /** Rows that are skipped are never added later. */
+  add(fixtures: Fixtures, skips = false): this {
+    const isNew = (item: Row | readonly Row[]): boolean => !this.seen.has(item) && this.seen.add(item) !== undefined
+    const rows = Object.values(fixtures).flatMap(({ tables }) =>
+      Object.values(tables).filter(isNew).flat().filter(isNew),
+    )
+    for (const [cell] of skips ? [] : leavesOf((map) => mapLeaves(rows, 'row', map))) {
+      const text = String(cell)
+      for (const value of [text, ...PARTS.flatMap((part) => text.match(part) ?? [])]) this.values.add(value)
+    }
+    return this
+  }
 }
 
 class OpenJourney {
   readonly drafts: Draft[] = []
   /** What the client has sent or received, which a replay has too. */
   private readonly known = new Set<string>()
+  private written: StoredValues | undefined
 
   add(draft: Draft): void {
     this.drafts.push(draft)
@@ -49,23 +68,13 @@ class OpenJourney {
     const unknown = sentValuesOf(draft).filter((value) => !this.known.has(value))
     if (unknown.length === 0 || draft.rowsBefore === undefined) return false
     const { fixtures = this.drafts[0]!.rowsBefore ?? {} } = this.drafts[0]!
-    const initial = new Set(Object.values(fixtures).flatMap(({ tables }) => Object.values(tables).flat()))
-    const written = cellsIn(draft.rowsBefore, (row) => !initial.has(row))
-    const isIn = (cells: readonly string[], form: string): boolean =>
-      cells.some((cell) => (form.length < MIN_PART_LENGTH ? cell === form : cell.includes(form)))
-    const stored =
-      written.length === 0
-        ? []
-        : unknown.flatMap((value) => [value, ...[undefined, ...keys].flatMap((key) => digestsOf(value, key))])
+    const written = (this.written ??= new StoredValues().add(fixtures, true)).add(draft.rowsBefore)
+    const forms = unknown.flatMap((value) => [value, ...[undefined, ...keys].flatMap((key) => digestsOf(value, key))])
+    const found = forms.filter((form) => written.has(form))
+    if (found.length === 0) return false
     // A row that has changed still has most of the values that it had in the fixture.
-    return stored.some(
-      (form) =>
-        isIn(written, form) &&
-        !isIn(
-          cellsIn(fixtures, () => true),
-          form,
-        ),
-    )
+    const initial = new StoredValues().add(fixtures)
+    return found.some((form) => !initial.has(form))
   }
 
   hasOtherClockThan({ startedMs, clockMs }: Draft): boolean {
@@ -76,16 +85,19 @@ class OpenJourney {
 
 /** `keys` are those with which the service may have hashed a token. */
 export function splitIntoJourneys(stream: readonly Draft[], keys: readonly string[]): Draft[][] {
-  const journeys: OpenJourney[] = []
+  const journeys: Draft[][] = []
+  let open: OpenJourney | undefined
   for (const draft of stream) {
-    const open = journeys.at(-1)
-    const isCutOff =
+    const isCutOff: boolean =
       open !== undefined &&
       draft.fixtures === undefined &&
       Object.keys(draft.rowsBefore ?? {}).length > 0 &&
       (open.hasOtherClockThan(draft) || open.lacksValueOf(draft, keys))
-    if (open === undefined || draft.fixtures !== undefined || isCutOff) journeys.push(new OpenJourney())
-    journeys.at(-1)!.add(isCutOff ? { ...draft, fixtures: draft.rowsBefore } : draft)
+    if (open === undefined || draft.fixtures !== undefined || isCutOff) {
+      open = new OpenJourney()
+      journeys.push(open.drafts)
+    }
+    open.add(isCutOff ? { ...draft, fixtures: draft.rowsBefore } : draft)
   }
-  return journeys.map(({ drafts }) => drafts)
+  return journeys
 }

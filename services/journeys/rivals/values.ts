@@ -18,7 +18,7 @@ export type Replacements = ReadonlyMap<string, Leaf>
 export type Field = Pick<Place, 'part' | 'keys'>
 
 /** These belong to one request. Other headers say who is calling. */
-export const OWN_HEADER = /^(?:content-|accept|if-)|idempotency|request-id|method/i
+export const OWN_HEADER = /^(?:content-|accept|if-|sec-|referer|cache-control|pragma)|idempotency|request-id|method/i
 /** Bounds the requests that it takes to find out which fields must be unique. */
 const MAX_VARIED_VALUES = 5
 const HEXADECIMAL_ID = /^[\da-f-]{24,}$/i

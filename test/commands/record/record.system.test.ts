@@ -219,7 +219,7 @@ describe('a recorded suite', () => {
         const record = (): string => petrel(folder, ['record', '--', ...runner.command], variables).stderr
         expect(record()).toContain('recorded 5 requests to 3 routes in journeys: 4 journeys written')
         const files = journeysIn(folder)
-        expect(Object.values(files).join()).not.toMatch(/planted|eyJ/)
+        expect(Object.values(files).join()).not.toMatch(/planted-(?:signing|database)|eyJ/)
         const requests = Object.values(files).flatMap((text) => JSON.parse(text).requests)
         expect(requests).toContainEqual(expect.objectContaining({ path: '/spendings', changedRows: true }))
         expect(requests.find(({ path }) => path === '/login')).not.toHaveProperty('changedRows')

@@ -233,6 +233,21 @@ describe('a signature', () => {
   })
 })
 
+test.each<[string, (id: string, key: string) => string]>([
+  ['as Express does', (id, key) => encodeURIComponent(`s:${id}.${hmac(key, id, 'base64').replace('=', '')}`)],
+  ['as Hono does', (id, key) => encodeURIComponent(`${id}.${hmac(key, id, 'base64')}`)],
+])(
+  "a session from before the test, signed %s, follows the check's key and the stand-in of its id",
+  async (_, cookieOf) => {
+    const token = 'kQzRtXbNwLpYcVmHsJdF'
+    const fixtures = { postgres: { tables: { session: [{ token }] } } }
+    const request = suite('POST /a', { fixtures, headers: { cookie: `sid=${cookieOf(token, 'the recorded key')}` } })
+    const [journey] = await imported([request], { environments: [{ AUTH_SECRET: 'the recorded key' }] })
+    const { headers } = await replayed(journey!, [], { AUTH_SECRET: 'another key' })
+    expect(headers['cookie']).toBe(`sid=${cookieOf(journey!.secrets!['JOURNEY_SECRET_1']!.standIn!, 'another key')}`)
+  },
+)
+
 describe('a token that the suite signed', () => {
   const contentFor = (alg: string): string =>
     [{ alg }, { sub: 'a' }].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.')

@@ -124,6 +124,12 @@ export function findSecrets(evidence: Evidence, environments: readonly Variables
     else if (origins.toReplace.has(token)) addStandIn(token)
   }
 
+  // The session of an earlier test is sent as it was, but the check may have another key, or a stand-in for its id.
+  for (const cookie of new Set(drafts.flatMap(({ request }) => Object.values(request.cookies ?? {})))) {
+    const signature = secrets.has(cookie) || origins.kept.has(cookie) ? undefined : keys.signatureOfCookie(cookie)
+    if (signature !== undefined) add({ name: names.next('JOURNEY_SIGNATURE'), isPassword: false, ...signature })
+  }
+
   const newHashes = new Map<string, string>()
   for (const { value, standIn = value } of secrets.values())
     for (const key of standIn !== value && origins.sent.has(value) ? [undefined, ...evidence.keys] : []) {

@@ -8,6 +8,8 @@ export interface Secret {
   readonly standIn?: string | undefined
   /** Set for a JSON Web Token that is signed again. */
   readonly signedWith?: SigningKey | undefined
+  /** Set for the signature of a cookie. */
+  readonly signs?: { readonly text: string; readonly key: Secret } | undefined
 }
 
 export interface SigningKey {

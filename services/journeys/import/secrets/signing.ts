@@ -1,9 +1,11 @@
 /** Finds out which key has signed a token or a request, by signing it again with each key that the recording knows. */
 import { providerKeysIn } from '../../../../sim/secrets/policy.ts'
+import { sortedBy } from '../../../operations/data/lists.ts'
 import { KEY_ENCODINGS, type KeyEncoding, type Row, type Signature } from '../../format/journey.ts'
 import { isSignedWith } from '../../format/jwt.ts'
+import { percentDecoded } from '../../format/leaves.ts'
 import { referenceText, SECRET } from '../../format/references.ts'
-import { digestOf } from '../../format/signature.ts'
+import { cookieSignatureOf, digestOf } from '../../format/signature.ts'
 import { type Draft, SIGNATURE_HEADER } from '../exchange.ts'
 import type { CommittedSource, Secret, SecretNames, SigningKey } from './secret.ts'
 
@@ -14,10 +16,14 @@ export interface SignedRequest {
 
 const ALGORITHM_BY_BYTES: Readonly<Record<number, Signature['algorithm']>> = { 20: 'sha1', 32: 'sha256', 64: 'sha512' }
 const ENCODED_DIGEST = /[\w+/-]{27,}=*/g
+/** As Express, Fastify, Hono and better-auth sign a cookie. */
+const SIGNED_COOKIE = /^(?:s:)?(.+)\.([A-Za-z\d+/]{43}=?)$/
 const TIME = /(?<![\w+/-])\d{10}(?:\d{3})?(?![\w+/-])/g
 const ID_HEADER = /(?:webhook|svix)-id$/
 /** A test that signs a time further from the present than this means to. */
 const MAX_PRESENT_SECONDS = 60
+/** A search of the source costs thousands of hashes. After this many in vain, only the known keys are tried. */
+const MAX_MISSES = 100
 
 function encodingsOf(key: string): (KeyEncoding | undefined)[] {
   const forms = { base64: /^[\w+/-]{8,}=*$/, hex: /^(?:[\da-f]{2}){4,}$/i }
@@ -63,6 +69,9 @@ export class SigningKeys {
   private readonly others: () => readonly string[]
   /** The keys that are test data, once they have signed something. */
   private readonly used: Secret[] = []
+  /** By header: what its last signature covered. */
+  private readonly usualContents = new Map<string, string>()
+  private missesLeft = MAX_MISSES
 
   /** `stored` are the credentials in rows. Like those in the source, the files may have them as they are. */
   constructor(
@@ -80,7 +89,7 @@ export class SigningKeys {
   private find(signs: (key: string, encoding: KeyEncoding | undefined) => boolean): SigningKey | undefined {
     for (const secret of [...this.used, ...this.known])
       for (const encoding of encodingsOf(secret.value)) if (signs(secret.value, encoding)) return { secret, encoding }
-    for (const value of this.others())
+    for (const value of this.missesLeft > 0 ? this.others() : [])
       for (const encoding of encodingsOf(value)) {
         if (!signs(value, encoding)) continue
         const standIn = providerKeysIn(value).length > 0 ? undefined : value
@@ -88,11 +97,20 @@ export class SigningKeys {
         this.used.push(secret)
         return { secret, encoding }
       }
+    this.missesLeft--
     return undefined
   }
 
   keyOfToken(token: string, header: Row): SigningKey | undefined {
     return this.find((key, encoding) => isSignedWith(token, header, key, encoding))
+  }
+
+  /** Only a variable can have another value in the check, so no other key is tried. */
+  signatureOfCookie(cookie: string): Pick<Secret, 'value' | 'signs'> | undefined {
+    const [, text, value] = SIGNED_COOKIE.exec(percentDecoded(cookie)) ?? []
+    if (text === undefined || value === undefined) return undefined
+    const key = this.known.find((one) => cookieSignatureOf(text, one.value, value.endsWith('=')) === value)
+    return key && { value, signs: { text, key } }
   }
 
   signatureOf(draft: Draft): SignedRequest | undefined {
@@ -114,12 +132,14 @@ export class SigningKeys {
     const digest = Buffer.from(text, encoding)
     const algorithm = ALGORITHM_BY_BYTES[digest.length]
     if (algorithm === undefined) return undefined
-    for (const { content, time } of contentsOf(headers)) {
+    const usual = this.usualContents.get(header)
+    for (const { content, time } of sortedBy(contentsOf(headers), (one) => [one.content === usual ? 0 : 1])) {
       const signed = { headers, body, timeMs: time?.timeMs ?? clockMs }
       const found = this.find((key, keyEncoding) =>
         digestOf({ key, keyEncoding, algorithm, encoding, content }, signed).equals(digest),
       )
       if (found === undefined) continue
+      this.usualContents.set(header, content)
       const templates = { [header]: headers[header]!.replace(text, '<signature>') }
       if (time !== undefined)
         templates[time.header] = (templates[time.header] ?? headers[time.header]!).replace(
