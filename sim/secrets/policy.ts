@@ -63,7 +63,9 @@ const BEARER_TOKEN = /(?<=\bBearer )[\w.~+/=|-]{8,}/gi
 const URL_PASSWORD = /(?<=:\/\/[^\s/:@"]{0,99}:)[^\s/@"]+(?=@)/g
 
 function mentionsOf(text: string, ...patterns: readonly RegExp[]): Mention[] {
-  return patterns.flatMap((pattern) => Array.from(text.matchAll(pattern), ({ 0: value, index: at }) => ({ value, at })))
+  return patterns.flatMap((pattern) =>
+    Array.from(text.matchAll(pattern), (match) => ({ value: match[0], at: match.index })),
+  )
 }
 
 /** The keys that are recognised by their own form, wherever they stand. */
@@ -96,7 +98,8 @@ const VALUE_FORMS = [
 export function namedValuesIn(text: string, isWanted: (name: string) => boolean = isSecretName): NamedMention[] {
   const found: NamedMention[] = []
   let endOfLast = 0
-  for (const { 0: name, index } of text.matchAll(NAME)) {
+  for (const match of text.matchAll(NAME)) {
+    const [name, index] = [match[0], match.index]
     if (index < endOfLast || !isWanted(name)) continue
     for (const form of VALUE_FORMS) {
       form.lastIndex = index + name.length

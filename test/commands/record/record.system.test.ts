@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { createConnection } from 'mysql2/promise'
@@ -238,3 +238,30 @@ describe('a recorded suite', () => {
       },
     )
 })
+
+test.runIf(EXTENDED && POSTGRES_BINS.length > 0)(
+  '100 tests with 5,000 rows record within a heap of 512 MiB',
+  { timeout: 600_000 },
+  async () => {
+    const requests = `const db = new (require(${JSON.stringify(join(ROOT, 'node_modules/pg'))}).Client)(process.env.DATABASE_URL)
+      await db.connect()
+      await db.query("CREATE TABLE towns AS SELECT n AS id, 'Town ' || n AS name, now() AS founded FROM generate_series(1, 5000) n")
+      for (let test = 1; test <= 100; test++) {
+        await db.query("UPDATE towns SET name = 'Renamed' WHERE id = $1", [test * 50])
+        await post('/notes')
+      }`
+    const folder = temporaryFolder({ 'a.cjs': program(requests, 'process.exit(0)') })
+    const variables = {
+      DATABASE_URL: `${await startPostgres('for-this-test')}/postgres`,
+      NODE_OPTIONS: '--max-old-space-size=512',
+    }
+    expect(petrel(folder, ['record', '--no-check', '--', NODE, 'a.cjs'], variables).stderr).toContain(
+      '100 journeys written',
+    )
+    const paths = readdirSync(join(folder, 'journeys'), { recursive: true, encoding: 'utf8' }).filter((name) =>
+      name.includes('.'),
+    )
+    // A copy of the table for each test would be 40 MB.
+    expect(paths.reduce((sum, name) => sum + statSync(join(folder, 'journeys', name)).size, 0)).toBeLessThan(1_500_000)
+  },
+)
