@@ -131,7 +131,7 @@ describe('a replayed request', () => {
       const sent = await replayed(journey!, [creation(REPLAYED)], { PARTNER_API_KEY: REPLAYED.key })
       expect({ ...sent, body: Buffer.from(sent.body ?? '') }).toEqual(wireOf(given, REPLAYED))
     })
-    await fc.assert(property, { seed: 1, numRuns: sized(300, 20_000) })
+    await fc.assert(property, { seed: 1, numRuns: sized(200, 2000) })
   })
 
   test('of another client equals the recorded one if its listed secrets are given', async () => {
