@@ -1,9 +1,10 @@
 /** Decides which values of a request came from earlier responses. */
-import { type Row, succeeded } from '../format/journey.ts'
-import { type Leaf, leavesOf, mapLeaves, mapMessage, percentDecoded, type Place } from '../format/leaves.ts'
+import { succeeded } from '../format/journey.ts'
+import { type Leaf, leavesOf, mapMessage, percentDecoded, type Place } from '../format/leaves.ts'
 import { MAIL_PATH } from '../format/mail-values.ts'
 import { isDeclaredRead, PARAMETER } from '../format/routes.ts'
 import type { Draft } from './exchange.ts'
+import { cellsOf, type TableRow } from './rows.ts'
 
 /** A value of an earlier response. */
 export interface Source {
@@ -19,6 +20,8 @@ const ID_NAME = /(?:^|[._-])(?:[iI]ds?|IDs?|uuid|pk)(?:\.\d+)?$|[a-z](?:Ids?|IDs
 const VERSION_NAME = /(?:version|revision|etag|if-match|^__v)$/i
 /** The fields whose values appear in paths although they are words. */
 const HANDLE_NAME = /(?:slug|user_?name|login|handle|code|key|sku|id|token)$/i
+/** What follows such a segment is the name of a resource. */
+const ROOT_SEGMENT = /^(?:|api|v\d+)$/
 const SMALL_NUMBER = /^\d{1,7}$/
 /** The objects that only wrap a result. */
 const WRAPPERS = /^(?:body|location|data|results?|items|rows|edges|node|\d+)$/
@@ -47,10 +50,10 @@ export class Bindings {
   /** The values that the client had before any response contained them. */
   private readonly own = new Set<string>()
   /** The rows of the fixture that have a value. */
-  private readonly rowsWith: (text: string) => readonly Row[]
+  private readonly rowsWith: (text: string) => readonly TableRow[]
   private readonly handles = new Set<string>()
 
-  constructor(rowsWith: (text: string) => readonly Row[]) {
+  constructor(rowsWith: (text: string) => readonly TableRow[]) {
     this.rowsWith = rowsWith
   }
 
@@ -58,12 +61,13 @@ export class Bindings {
     return this.rowsWith(text).length > 0
   }
 
-  private isHandle(text: string): boolean {
-    const hasHandle = (row: Row): boolean =>
-      leavesOf((map) => mapLeaves(row, 'row', map)).some(
-        ([value, { name }]) => String(value) === text && HANDLE_NAME.test(name),
-      )
-    return this.handles.has(text) || this.rowsWith(text).some(hasHandle)
+  /** The tables of the fixture that have this value in a column such as `slug`. */
+  private tablesWithHandle(text: string): string[] {
+    const hasHandle = (row: TableRow): boolean =>
+      cellsOf(row).some(([value, { name }]) => String(value) === text && HANDLE_NAME.test(name))
+    return this.rowsWith(text)
+      .filter(hasHandle)
+      .map(({ table }) => table)
   }
 
   /** Call this after the request's own values have been looked up. */
@@ -84,11 +88,15 @@ export class Bindings {
     }
   }
 
-  /** Whether a segment of a path is a value rather than a part of its route. */
-  isParameter(segment: string): boolean {
+  /** Whether a segment of a path is a value rather than a part of its route. `isInPrefix`: it leads to a router. */
+  isParameter(segment: string, previous: string, isInPrefix: boolean): boolean {
     const text = percentDecoded(segment)
-    const looksGenerated = /^\d+$|@/.test(text) || (/\d/.test(text) && text.length >= 12)
-    return looksGenerated || (text.length >= 3 && this.isHandle(text))
+    if (/^\d+$|@/.test(text) || (/\d/.test(text) && text.length >= 12)) return true
+    if (text.length < 3) return false
+    // A user called admin does not make /api/admin a path with a parameter.
+    if (ROOT_SEGMENT.test(previous) && /^[a-z]+$/.test(text) && this.issuerOf(text) === undefined) return false
+    const isOfPrevious = (table: string): boolean => nounOf(table).endsWith(nounOf(previous))
+    return this.handles.has(text) || this.tablesWithHandle(text).some((table) => !isInPrefix || isOfPrevious(table))
   }
 
   /** The response that gave the client a value which it did not have before. */

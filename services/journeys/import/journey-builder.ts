@@ -145,7 +145,9 @@ export class JourneyBuilder {
     const start = segments.length - tail.length
     const isMatch = start > 0 && tail.every((part, at) => part.startsWith(':') || part === segments[start + at])
     return segments.map((segment, at) =>
-      isMatch && at >= start ? tail[at - start]!.startsWith(':') : this.bindings.isParameter(segment),
+      isMatch && at >= start
+        ? tail[at - start]!.startsWith(':')
+        : this.bindings.isParameter(segment, segments[at - 1] ?? '', isMatch && pattern !== ''),
     )
   }
 

@@ -48,25 +48,25 @@ export function cellsOf(row: TableRow): (readonly [Leaf, CellPlace])[] {
 /** Finds the rows that have a value. */
 export class RowIndex {
   readonly rows: readonly TableRow[]
-  private readonly byValue = new Map<string, Row[]>()
+  private readonly byValue = new Map<string, TableRow[]>()
 
   constructor(fixtures: readonly (Fixtures | undefined)[]) {
     this.rows = distinctRows(fixtures)
-    for (const { row } of this.rows)
-      mapLeaves(row, 'row', (value) => {
+    for (const row of this.rows)
+      mapLeaves(row.row, 'row', (value) => {
         const rows = this.byValue.get(String(value))
         if (rows === undefined) this.byValue.set(String(value), [row])
         else rows.push(row)
       })
   }
 
-  rowsWith(text: string): readonly Row[] {
+  rowsWith(text: string): readonly TableRow[] {
     return this.byValue.get(text) ?? []
   }
 
   /** Answers for one fixture: which of its rows have this value? */
-  within(fixtures: Fixtures = {}): (text: string) => Row[] {
+  within(fixtures: Fixtures = {}): (text: string) => TableRow[] {
     const own = new Set(Object.values(fixtures).flatMap(({ tables }) => Object.values(tables).flat()))
-    return (text) => this.rowsWith(text).filter((row) => own.has(row))
+    return (text) => this.rowsWith(text).filter(({ row }) => own.has(row))
   }
 }

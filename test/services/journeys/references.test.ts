@@ -44,6 +44,17 @@ test("the framework's pattern decides which segments are parameters", async () =
   expect(routeNameOf(journey!.requests[0]!)).toBe('POST /api/profiles/:id/follow')
 })
 
+test.each([
+  ['/api/admin/context', '/', '/api/admin/context'],
+  ['/api/admin/context', undefined, '/api/admin/context'],
+  ['/internal/admin/projects/default/features', '/features', '/internal/admin/projects/:id/features'],
+  ['/profiles/admin/follow', undefined, '/profiles/:id/follow'],
+])('with a user called admin, %s with the pattern %s is the route %s', async (path, pattern, route) => {
+  const fixtures = { postgres: { tables: { users: [{ username: 'admin' }], projects: [{ id: 'default' }] } } }
+  const [journey] = await imported([exchange(`POST ${path}`, { fixtures, pattern })])
+  expect(routeNameOf(journey!.requests[0]!)).toBe(`POST ${route}`)
+})
+
 test('forms, uploads and GraphQL keep their structure and get references', async () => {
   const form = new FormData()
   form.set('albumId', '7')

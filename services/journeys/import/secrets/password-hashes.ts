@@ -44,7 +44,7 @@ export async function rehashPasswords(
       .flatMap((value) => secrets.get(value) ?? [])
       .filter(({ isPassword, standIn }) => isPassword && standIn !== undefined)
     if (passwords.length === 0) continue
-    const named = hashesIn(sent.flatMap((value) => index.rowsWith(value)))
+    const named = hashesIn(sent.flatMap((value) => index.rowsWith(value)).map(({ row }) => row))
     all ??= hashesIn(index.rows.map(({ row }) => row))
     const candidates = named.size === 0 && all.size <= FEW_HASHES && succeeded(request) ? all : named
     for (const password of passwords) for (const hash of candidates) await attempt(hash, password)
