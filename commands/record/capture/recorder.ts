@@ -33,6 +33,10 @@ interface OpenRequest {
   previous: Snapshot
   readonly before: Snapshot
   readonly usedKinds: Set<DatabaseKind>
+  /** The ports of the stores that it has used, and of those that something else, such as a job, has used meanwhile. */
+  readonly ownPorts: Set<number>
+  readonly otherPorts: Set<number>
+  isConcurrent: boolean
   readonly transactions: Set<Transaction>
   readonly mocks: Map<object, RequestProblem>
 }
@@ -92,7 +96,9 @@ export class Recorder implements Observer, ConnectionListener {
     const { kind, port, database, user, schema } = address
     this.stores.set(kind, { kind, port, database, user, schema })
     if (!hasFixtures(address)) return undefined
-    if (transaction !== undefined) this.requests.get(origins.getStore() ?? this)?.transactions.add(transaction)
+    const sender = this.requests.get(origins.getStore() ?? this)
+    if (transaction !== undefined) sender?.transactions.add(transaction)
+    for (const open of this.pending) (open === sender ? open.ownPorts : open.otherPorts).add(port)
     const held = this.heldStatements.get(address.kind)
     if (held?.port === address.port) return held.until
     // A proxy in this thread passes on Petrel's own statements too, which must not wait for themselves.
@@ -126,6 +132,9 @@ export class Recorder implements Observer, ConnectionListener {
       previous: new Map(),
       before: new Map(),
       usedKinds: new Set(),
+      ownPorts: new Set(),
+      otherPorts: new Set(),
+      isConcurrent: false,
       transactions: new Set(),
       mocks: new Map(),
     }
@@ -136,6 +145,7 @@ export class Recorder implements Observer, ConnectionListener {
     }
     this.requests.set(original, request)
     this.pending.add(request)
+    if (this.pending.size > 1) for (const open of this.pending) open.isConcurrent = true
     // This may add a database.
     this.embeddedDatabase()
     if (this.pending.size > 1 || !this.fixtures.hasDatabases) return this.reading
@@ -178,7 +188,9 @@ export class Recorder implements Observer, ConnectionListener {
       recordedWith: problems[0]?.kind,
       rowsBefore: idsOf(before),
       hasNewRows: !hasSameRows(request.previous, before),
-      changedRows: wasAlone && before.size > 0 && after.size > 0 && !hasSameRows(after, before),
+      isConcurrent: request.isConcurrent,
+      changedRows:
+        wasAlone && !mayHaveMetJob(request) && before.size > 0 && after.size > 0 && !hasSameRows(after, before),
     }
     this.noteProgram()
     this.emit({ type: 'exchange', exchange }, ...problems.map((problem) => ({ type: 'problem', problem }) as const))
@@ -239,6 +251,11 @@ export class Recorder implements Observer, ConnectionListener {
   private emit(...events: readonly CaptureEvent[]): void {
     this.folder.append(SUFFIXES.events, events)
   }
+}
+
+/** A proxy in this thread also sends statements outside any request, but to another port than its clients do. */
+function mayHaveMetJob({ ownPorts, otherPorts }: OpenRequest): boolean {
+  return [...otherPorts].some((port) => ownPorts.size === 0 || ownPorts.has(port))
 }
 
 function senderFile(clientPort: number, serverPort: number): string {

@@ -33,6 +33,8 @@ export interface Exchange {
   /** The rows before the request, whoever has written them. Undefined if it overlapped another request. */
   readonly rowsBefore?: Fixtures | undefined
   readonly changedRows?: boolean | undefined
+  /** True if it overlapped another request. */
+  readonly isConcurrent?: boolean | undefined
   readonly recordedWith?: JourneyRequest['recordedWith']
   /** The messages that the service sent by SMTP from the start of this request to that of the next, with their headers. */
   readonly mails?: readonly string[] | undefined
@@ -94,6 +96,8 @@ export async function draftOf(exchange: Exchange): Promise<Draft> {
   const hasErrors = graphqlOperationOf(message) !== undefined && hasGraphqlErrors(responseText)
   // What changes during a read is often the work of a job, or happens only now and then, as a renewed session does.
   const changedRows = (exchange.changedRows === true && !isDeclaredRead(message)) || undefined
+  // A browser sends its reads in parallel all the time.
+  const concurrent = (exchange.isConcurrent === true && !isDeclaredRead(message)) || undefined
   const { pattern, fixtures, rowsBefore, isFromSuite, recordedWith } = exchange
   return {
     startedMs,
@@ -103,7 +107,7 @@ export async function draftOf(exchange: Exchange): Promise<Draft> {
     fixtures,
     rowsBefore,
     isFromSuite,
-    request: { ...message, status, redirect, hasErrors: hasErrors || undefined, changedRows, recordedWith },
+    request: { ...message, status, redirect, hasErrors: hasErrors || undefined, changedRows, concurrent, recordedWith },
     values: new Map([...responseValues(responseHeaders, responseText), ...(await mailValues(mails))]),
   }
 }

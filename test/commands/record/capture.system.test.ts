@@ -41,11 +41,12 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel record', { timeout: 300_000 
       'own-transaction',
       'commit-last',
       'proxy',
+      'job',
     ]
     const { streams, omissions, problems, initialRows } = await capture(...habits)
     const byPath = Object.fromEntries(streams.flat().map((exchange) => [exchange.target, exchange]))
     expect(Object.keys(byPath).sort().join(' ')).toBe(
-      '/a /b /c /committed /hook /invitations /locking /orders /proxied /raw',
+      '/a /b /c /committed /during-job /hook /invitations /locking /orders /proxied /raw',
     )
     expect([omissions, problems]).toEqual([['sent by the service', 'no complete response'], []])
     expect(String(byPath['/hook']!.body)).toBe('first second')
@@ -53,6 +54,8 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel record', { timeout: 300_000 
     expect(byPath['/raw']!.headers.join(' ')).toContain('host,blue.shop.test if-none-match,* x-role,buyer x-role,staff')
     expect(Object.keys(byPath['/raw']!.program.firstVariables)).toEqual(['ENCODED_ADDRESS'])
     expect(byPath['/invitations']).toMatchObject({ mails: ['Subject: Hi\r\n\r\n.token\r\n'], changedRows: false })
+    expect(byPath['/during-job']!.changedRows).toBe(false)
+    expect(['/a', '/b', '/c', '/raw'].map((path) => byPath[path]!.isConcurrent)).toEqual([true, true, true, false])
     // The lock and the proxy belong to the recorded thread, which must keep running while the rows are read.
     expect([byPath['/locking']!.changedRows, byPath['/proxied']!.changedRows]).toEqual([true, true])
     expect(byPath['/locking']!.rowsBefore!.postgres!.tables['stock']).toBe(initialRows![0]!.postgres!.tables['stock'])
