@@ -71,7 +71,7 @@ export async function directedSweep(job: DirectedJob, merge: SweepMerge): Promis
     const isNeeded = (run: DirectedRun, at: number): boolean =>
       start + at >= from || (run.script.teaches === true && start + runs.length < to)
     const tasks = wanted.map((run, at) => async () => (isNeeded(run, at) ? await execute(run, start + at) : undefined))
-    const isComplete = await inOrder(tasks, job.parallel, (part) => {
+    const isComplete = await inOrder(tasks, job, (part) => {
       const counted = start + lessons.length >= from ? withoutKnown(part!, scenario.known) : undefined
       lessons.push(part?.lesson)
       if (counted !== undefined) merge.add(counted)
@@ -123,21 +123,30 @@ export function recipeFor(
   }
 }
 
-/** Runs tasks in parallel and passes on their results in order. Returns false if `accept` has stopped it. */
+/**
+ * Runs tasks in parallel and passes on their results in order. Returns false if `accept` has stopped it. `job.parallel`
+ * may grow meanwhile.
+ */
 export async function inOrder<Result>(
   tasks: readonly (() => Promise<Result>)[],
-  parallel: number,
+  job: Pick<DirectedJob, 'parallel'>,
   accept: (result: Result) => boolean,
 ): Promise<boolean> {
   const results = new Map<number, Result>()
-  const state = { started: 0, accepted: 0, isOpen: true }
-  const lane = async (): Promise<void> => {
+  const state = { lanes: 0, started: 0, accepted: 0, isOpen: true }
+  const addLanes = (): Promise<void>[] => {
+    const count = job.parallel - state.lanes
+    state.lanes += count
+    return Array.from({ length: count }, lane)
+  }
+  async function lane(): Promise<void> {
     while (state.isOpen && state.started < tasks.length) {
       const index = state.started++
       results.set(index, await tasks[index]!())
       while (state.isOpen && results.has(state.accepted)) state.isOpen = accept(results.get(state.accepted++)!)
+      if (job.parallel > state.lanes) await Promise.all([...addLanes(), lane()])
     }
   }
-  await Promise.all(Array.from({ length: parallel }, lane))
+  await Promise.all(addLanes())
   return state.isOpen
 }

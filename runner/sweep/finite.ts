@@ -83,7 +83,7 @@ class FiniteSweep {
         return (): Promise<Done> => (isBranch(item) ? this.follow(item, index) : this.runInTurn(item, index))
       })
       const lessons: unknown[] = []
-      await inOrder(tasks, this.job.parallel, ({ lesson, parts }) => {
+      await inOrder(tasks, this.job, ({ lesson, parts }) => {
         lessons.push(lesson)
         for (const part of parts) add(part)
         return true

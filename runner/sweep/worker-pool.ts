@@ -3,6 +3,7 @@ import type { SweepPart } from '../../explore/sweep/sweep.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { closeStopGate, createStopGate, type StopGate } from '../../programs/host/stop-gate.ts'
 import type { Catalogue } from '../project/catalogue.ts'
+import type { PortableCheck } from './portable-check.ts'
 import type { OpenRunner, Runner, Task, TaskKind, TaskResults } from './task.ts'
 import { verify } from './verify.ts'
 import { workerHeap } from './worker-heap.ts'
@@ -11,6 +12,8 @@ import { workerHeap } from './worker-heap.ts'
 export interface WorkerStart {
   readonly configPath: string | undefined
   readonly scenarios: readonly string[]
+  /** Replaces both. */
+  readonly check?: PortableCheck | undefined
 }
 
 export type WorkerAnswer =
@@ -50,12 +53,12 @@ export class WorkerPool implements Runner {
   private closed = false
 
   constructor(
-    { configPath, scenarios }: Pick<Catalogue, 'configPath' | 'scenarios'>,
+    { configPath, scenarios, check }: Pick<Catalogue, 'configPath' | 'scenarios'> & Pick<WorkerStart, 'check'>,
     parallel: number,
     entry?: WorkerEntry,
   ) {
     this.entry = entry
-    this.workerStart = { configPath, scenarios: scenarios.map(({ name }) => name) }
+    this.workerStart = { configPath, scenarios: scenarios.map(({ name }) => name), check }
     this.parallel = parallel
   }
 

@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8'
 import { parentPort, workerData } from 'node:worker_threads'
 import { UsageError } from '../../explore/usage-error.ts'
-import { findScenario, loadCatalogue } from '../project/catalogue.ts'
+import { type Catalogue, findScenario, loadCatalogue } from '../project/catalogue.ts'
 import { sendConsoleToStderr } from '../terminal/output.ts'
 import { perform, type Task } from './task.ts'
 import type { WorkerAnswer, WorkerStart } from './worker-pool.ts'
@@ -13,14 +13,20 @@ import { type StopGate, useStopGate } from '../../programs/host/stop-gate.ts'
 // second, without slowing later runs.
 setFlagsFromString('--max-inlined-bytecode-size-cumulative=300')
 
-const { configPath, scenarios, gate } = workerData as WorkerStart & { readonly gate: StopGate }
+const { configPath, scenarios, check, gate } = workerData as WorkerStart & { readonly gate: StopGate }
 useStopGate(gate)
-const catalogue = loadCatalogue(configPath, scenarios)
+const catalogue = load()
 sendConsoleToStderr()
 
 parentPort!.on('message', (task: Task) => {
   void answer(task).then((value) => parentPort!.postMessage(value))
 })
+
+async function load(): Promise<Catalogue> {
+  if (check === undefined) return await loadCatalogue(configPath, scenarios)
+  const scenario = await (await import('./portable-check.ts')).scenarioOfCheck(check)
+  return { scenarios: [scenario], defaults: [scenario], configPath: undefined, files: [] }
+}
 
 async function answer(task: Task): Promise<WorkerAnswer> {
   try {

@@ -1,9 +1,11 @@
 import { performance } from 'node:perf_hooks'
 import { planRun } from '../../explore/plan/plan-run.ts'
+import type { RunResult } from '../../explore/result.ts'
 import { thinCheckpoints, writeToken } from '../../explore/run/token.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { Coverage } from '../../explore/coverage.ts'
 import { SweepMerge, type SweepPart, type SweepRequest } from '../../explore/sweep/sweep.ts'
+import type { StateExperiment } from '../../services/journeys/check/state-check.ts'
 import type { Experiment } from '../../services/operations/data/trial.ts'
 import type { Story } from '../../reports/failure/story.ts'
 import type { CheckReport } from '../../reports/findings/report.ts'
@@ -18,6 +20,7 @@ import { SimulationFailure } from '../vitest/failure.ts'
 import { seedRange } from '../vitest/options.ts'
 import { partOf, Turns } from '../vitest/simulate.ts'
 import { withVariable } from '../terminal/shell-command.ts'
+import { CheckThreads } from './check-threads.ts'
 import { conclude, fail, type Job, passSummary } from './run-test.ts'
 
 /** Runs a check of operations in a test, and reports all its findings together. */
@@ -31,12 +34,19 @@ export async function sweepOperations(job: Job, codeHash: string): Promise<void>
   const stories = new Map<string, Story>()
   const run = async (planned: SweepRequest, position: number): Promise<SweepPart> => {
     const plan = planRun(scenario, position, request.settings, planned)
-    const trace = (plan.script!.experiment as Experiment).confirms !== undefined
-    const first = await turns.run(scenario, plan, { trace }, () => progress.show(() => plan.script!.progress!))
-    const part = partOf(first, position, plan)
+    const experiment = plan.script!.experiment as Experiment
+    const trace = experiment.confirms !== undefined
+    const showProgress = (): void => progress.show(() => plan.script!.progress!)
+    const runHere = (isTraced: boolean): Promise<RunResult> =>
+      threads.here(() => turns.run(scenario, plan, { trace: isTraced }, showProgress))
+    // The report of a finding needs the whole trace, which does not leave a worker.
+    const isReport = trace && (experiment as StateExperiment).defersFinding !== true
+    const remote = isReport ? undefined : threads.inWorker(planned, position)
+    const first = remote === undefined ? await runHere(trace) : undefined
+    const part = first === undefined ? await remote! : partOf(first, position, plan)
     const [failure] = part.failures
     if (failure === undefined || stories.has(failure.fingerprint)) return part
-    const result = trace ? first : await turns.run(scenario, plan, { trace: true })
+    const result = trace && first !== undefined ? first : await runHere(true)
     const common = { scenario: scenario.name, seed: plan.seed, plan, fingerprint: failure.fingerprint }
     const token = writeToken(scenario, {
       ...common,
@@ -66,18 +76,31 @@ export async function sweepOperations(job: Job, codeHash: string): Promise<void>
   const announce = (text: string): void => warn(printable(`${scenario.name}: ${text}`, styleFor({})))
   // A test runner that aborts a test no longer waits for its report, so `turns` then throws.
   const isInterrupted = (): boolean => false
-  await finiteSweep({ scenario, request, range: seedRange(options), parallel: 1, run, announce, isInterrupted }, merge)
+  const sweepJob = {
+    scenario,
+    request,
+    range: seedRange(options),
+    run,
+    announce,
+    isInterrupted,
+    get parallel() {
+      return threads.parallel
+    },
+  }
+  const threads = new CheckThreads(job.portable)
+  await finiteSweep(sweepJob, merge).finally(() => threads.close())
   const { failureOfStory, reportedFinding, worstFirst } = await import('../../reports/findings/report.ts')
-  const ranked = worstFirst([...stories.values()])
-  const findings = ranked.flatMap((story) => reportedFinding(failureOfStory(story)) ?? [])
   const totals = merge.totals()
+  const inOrder = totals.failures.map(({ fingerprint }) => stories.get(fingerprint)!)
+  const ranked = worstFirst(inOrder)
+  const findings = ranked.flatMap((story) => reportedFinding(failureOfStory(story)) ?? [])
   const coverage = new Coverage(merge.part(), scenario.search)
   const wallMs = performance.now() - startedMs
   const summary = { ...totals, failures: [], wallMs, coverage: totals.coverage && { ...totals.coverage, findings } }
   saveRecord(sourceOfScenario(scenario), recordOfSweep(scenario, summary, ranked, coverage.check))
   if (coverage.check === undefined) {
     // The services or the setup have failed, so there are no routes to show.
-    return stories.size === 0 ? await conclude(job, summary, codeHash) : await fail(job, ...stories.values())
+    return stories.size === 0 ? await conclude(job, summary, codeHash) : await fail(job, ...inOrder)
   }
   const { reportBody, reportText } = await import('../../reports/findings/text.ts')
   const report = await writeReports(scenario, ranked, coverage)

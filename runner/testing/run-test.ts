@@ -7,6 +7,7 @@ import { VANISHED, VANISHED_ADVICE } from '../../reports/divergence.ts'
 import { type Story, storyOf } from '../../reports/failure/story.ts'
 import { safe } from '../../reports/text/text.ts'
 import { recordedFrom } from '../project/token-file.ts'
+import type { PortableCheck } from '../sweep/portable-check.ts'
 import { print, warn } from '../terminal/output.ts'
 import { styleFor } from '../terminal/style-for.ts'
 import { scenarioCode } from '../vitest/code.ts'
@@ -31,6 +32,8 @@ export interface Job {
     readonly onSummary?: (summary: SimulationSummary) => unknown
   }
   readonly site: CallSite
+  /** Set if workers can build the scenario. */
+  readonly portable?: PortableCheck | undefined
   readonly test: CurrentTest
 }
 

@@ -12,6 +12,7 @@ import type { OperationsSetup } from '../../services/operations/types.ts'
 import { scriptScenario } from '../../services/script/script-scenario.ts'
 import type { SimulationBody, SimulationSetup } from '../../services/script/types.ts'
 import { aFunction, aRecord, aText, fits, listOf, mustPass, record, wholeFrom } from '../../sim/validation/checked.ts'
+import { type PortableCheck, portableCheck } from '../sweep/portable-check.ts'
 import { type CallSite, callSite } from '../vitest/failure.ts'
 import { someRuns } from '../vitest/options.ts'
 import { sweepOperations } from './check-operations.ts'
@@ -35,6 +36,9 @@ export interface RunOptions {
 }
 
 const MAX_NAME_LENGTH = 60
+
+/** By the result of `defineJourneys`. */
+const portableChecks = new WeakMap<Scenario, PortableCheck | undefined>()
 
 const someKnown = listOf(
   fits(
@@ -83,7 +87,8 @@ export async function simulation(
     mustPass(RUN_OPTIONS, options, 'bad-option', 'the options of simulation')
     if (scenario.search?.isFinite === true) {
       mustPass(record({ optional: CHECK_FIELDS }), options, 'bad-option', 'the options for a check of operations')
-      return runTest({ scenario, options, site, test: currentTest(fileOf(site)) }, sweepOperations)
+      const portable = portableChecks.get(scenario)
+      return runTest({ scenario, options, site, portable, test: currentTest(fileOf(site)) }, sweepOperations)
     }
     const known = [...(scenario.known ?? []), ...(options.known ?? [])]
     return runTest({
@@ -161,8 +166,9 @@ export async function checkJourneys<Context = undefined>(
     'the options of checkJourneys',
   )
   const test = currentTest(fileOf(site))
-  const scenario = journeysScenario(options.name ?? nameOf(test), options as JourneysSetup<unknown>, fileOf(site))
-  return runTest({ scenario, options, site, test }, sweepOperations)
+  const { onSummary: _onSummary, name = nameOf(test), ...setup } = options as JourneysSetup<unknown> & RunOptions
+  const scenario = journeysScenario(name, options as JourneysSetup<unknown>, fileOf(site))
+  return runTest({ scenario, options, site, test, portable: portableCheck(name, setup, fileOf(site)) }, sweepOperations)
 }
 
 /** Creates a scenario from the options of `checkJourneys`, for `petrel.config.ts` or `simulation`. */
@@ -176,7 +182,10 @@ export function defineJourneys<Context = undefined>(
     'bad-option',
     'the options of defineJourneys',
   )
-  return journeysScenario(setup.name, setup as JourneysSetup<unknown>, fileOf(callSite(defineJourneys)))
+  const file = fileOf(callSite(defineJourneys))
+  const scenario = journeysScenario(setup.name, setup as JourneysSetup<unknown>, file)
+  portableChecks.set(scenario, portableCheck(setup.name, setup as JourneysSetup<unknown>, file))
+  return scenario
 }
 
 function scenarioOf(name: string, setup: SimulationSetup, body: SimulationBody, site: CallSite): Scenario {

@@ -1,6 +1,7 @@
 import { contentOfMessage } from '../../nodes/broker/log/contents.ts'
 import { itemsOf } from '../../nodes/broker/state/fifo.ts'
 import type { Broker } from '../../nodes/broker/state/handling.ts'
+import { madeBy } from '../../services/script/portable.ts'
 import type { KernelEvent, SignalEvent } from '../../sim/machine/kernel.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 import { plainProperties } from '../../sim/protocols/amqp/frames.ts'
@@ -43,7 +44,7 @@ const nodes = new WeakMap<object, BrokerNode>()
 /** A model of one RabbitMQ node that speaks AMQP 0-9-1. A service named `mq` answers at `amqp://mq`, and every run starts empty. */
 export function rabbitmq(options: RabbitmqOptions = {}): ServiceProvider {
   mustPass(OPTIONS, options, 'bad-option', 'rabbitmq()')
-  return {
+  return madeBy<ServiceProvider>('rabbitmq', [options], {
     faults: options.faults,
     machine,
     steps: amqpSteps,
@@ -52,7 +53,7 @@ export function rabbitmq(options: RabbitmqOptions = {}): ServiceProvider {
       snapshot: async () => snapshotOf(await brokerOf(context)),
       save: () => save(context),
     }),
-  }
+  })
 }
 
 function machine(): AnyMachine {

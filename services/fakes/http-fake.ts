@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { httpStep } from '../../sim/protocols/http-steps.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { FakeProcess, InlineFake } from '../script/fake-service.ts'
+import { madeBy } from '../script/portable.ts'
 import type { FakeService } from '../script/types.ts'
 import { isMswHandler, type MswHandler, responderOfHandlers } from './msw.ts'
 import { type FakeRoutes, type Responder, responderOfRoutes } from './routes.ts'
@@ -21,7 +22,7 @@ export function httpFake(responses: FakeResponses | (() => FakeResponses) = { '*
   // Refuse a mistake before the first run.
   if (typeof responses !== 'function') create()
   const fake: InlineFake = { isFake: true, port: PORT, run: (process) => listen(process, create()) }
-  return fake
+  return madeBy('httpFake', [responses], fake)
 }
 
 function responderOf(responses: unknown): Responder {

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net'
 import { SEND_CONTENT, SEND_CREDENTIALS, smtpDecoder, type SmtpMessage } from '../../sim/protocols/smtp.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { InlineFake } from '../script/fake-service.ts'
+import { madeBy } from '../script/portable.ts'
 import type { FakeService } from '../script/types.ts'
 
 const PORT = 25
@@ -18,7 +19,7 @@ const OUT_OF_ORDER = '503 5.5.1 Bad sequence of commands'
 export function smtp(...unexpected: readonly never[]): FakeService {
   if (unexpected.length > 0) throw new UsageError('bad-option', 'smtp() has no options. It answers on every port.')
   const fake: InlineFake = { isFake: true, port: PORT, run: ({ net }) => net.createServer(serve).listen(PORT) }
-  return fake
+  return madeBy('smtp', [], fake)
 }
 
 function serve(socket: Socket): void {

@@ -13,3 +13,6 @@ delete process.env['NODE_EXTRA_CA_CERTS']
 process.env['VITEST_MODULE_DIRECTORIES'] = ['dist', 'bin']
   .map((name) => join(import.meta.dirname, '../..', name))
   .join()
+
+// The test files already use all cores.
+process.env['PETREL_JOBS'] ??= '1'

@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process'
+import { madeBy } from '../../../services/script/portable.ts'
 import { fits, mustPass, record } from '../../../sim/validation/checked.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { DATABASE_OPTIONS, databaseOf, DEFAULT_MAX_STATEMENT_CPU_MS, rejectReservedSettings } from '../database.ts'
@@ -110,8 +111,9 @@ export function mongodb(options: MongodbOptions = {}): Database {
       ),
     }),
   }
-  return databaseOf(driver, options, {
+  const service = databaseOf(driver, options, {
     steps: () => new MongodbSteps(),
     fixtures: { kind: MONGODB.kind, load: mongodbFixtures.load },
   })
+  return madeBy('mongodb', [options], service)
 }

@@ -1,3 +1,4 @@
+import { madeBy } from '../../../services/script/portable.ts'
 import { mustPass, record } from '../../../sim/validation/checked.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { DATABASE_OPTIONS, databaseOf, DEFAULT_MAX_STATEMENT_CPU_MS, rejectReservedSettings } from '../database.ts'
@@ -95,5 +96,5 @@ export function mysql<Server extends Database<Record<string, unknown>[]> = Datab
   }
   const protocol = { steps: () => new MysqlSteps(), fixtures: { kind: MYSQL.kind, load: mysqlFixtures.load } }
   const server: Database = Object.assign(databaseOf(driver, options, protocol), { replica })
-  return server as Server
+  return madeBy('mysql', [options], server as Server)
 }

@@ -1,3 +1,4 @@
+import { madeBy } from '../../../services/script/portable.ts'
 import { aFlag, fits, mustPass, record } from '../../../sim/validation/checked.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { DATABASE_OPTIONS, databaseOf, DEFAULT_MAX_STATEMENT_CPU_MS, rejectReservedSettings } from '../database.ts'
@@ -116,7 +117,7 @@ export function postgres(options: PostgresOptions = {}): PostgresDatabase {
       : externalDriver(driver, external, { account, locale, settings, digest }, (own, server, name) =>
           setUp(own, server, name, account, schema, migration),
         )
-  return withStandbys(chosen, options, (primary, name) => {
+  const service = withStandbys(chosen, options, (primary, name) => {
     if (/^minimal$/i.test(String(settings['wal_level'])))
       throw new UsageError('bad-option', `${name} cannot have a standby with wal_level = minimal. Remove that setting.`)
     const standby: Driver = {
@@ -130,6 +131,7 @@ export function postgres(options: PostgresOptions = {}): PostgresDatabase {
     }
     return standby
   })
+  return madeBy('postgres', [options], service)
 }
 
 function withStandbys(driver: Driver, options: DatabaseOptions, standbyDrivers: StandbyDrivers): PostgresDatabase {

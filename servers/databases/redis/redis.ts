@@ -1,3 +1,4 @@
+import { madeBy } from '../../../services/script/portable.ts'
 import { mustPass, oneOf, record } from '../../../sim/validation/checked.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { DATABASE_OPTIONS, databaseOf, DEFAULT_MAX_STATEMENT_CPU_MS, rejectReservedSettings } from '../database.ts'
@@ -81,11 +82,12 @@ export function redis(options: RedisOptions = {}): Database {
   }
   const external = externalServerOf(REDIS, options)
   const chosen = external === undefined ? driver : externalDriver(driver, external, { persistence, settings }, digest)
-  return databaseOf(chosen, options, {
+  const service = databaseOf(chosen, options, {
     describeRequest: describeRedisRequest,
     steps: redisSteps,
     failover: ({ session }) => redisFailover(session, settings['requirepass'], persistence),
   })
+  return madeBy('redis', [options], service)
 }
 
 /** The option is a shorthand for Redis's own settings. */
