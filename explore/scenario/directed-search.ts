@@ -31,14 +31,16 @@ export interface DirectedRun {
   readonly isSkippable?: boolean
   /** True if it confirms a finding. It is skipped only if that would overrun the time budget. */
   readonly isConfirming?: boolean
+  /** True if it only helps a finite search to choose an order. It does not count, even if it fails. */
+  readonly isAdvisory?: boolean
 }
 
-/** A part of a finite search that needs nothing from the others in its batch. Its lesson is what it returns. */
+/** A part of a finite search that needs nothing from the others in its batch. The search receives what it returns. */
 export interface Branch {
   readonly branch: Branching<unknown>
 }
 
-/** Yields batches, and receives a lesson for each of their items. */
+/** Yields batches, and receives the result of each of their items. */
 export type Branching<Result> = Generator<readonly (DirectedRun | Branch)[], Result, readonly unknown[]>
 
 export function isBranch(item: DirectedRun | Branch): item is Branch {

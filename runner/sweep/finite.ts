@@ -20,7 +20,8 @@ export interface FiniteJob extends Omit<DirectedJob, 'continues'> {
 
 /** What one item of a batch has done. */
 interface Done {
-  readonly lesson: unknown
+  /** What the search gets to know of it. */
+  readonly answer: unknown
   readonly parts: readonly SweepPart[]
 }
 
@@ -82,21 +83,21 @@ class FiniteSweep {
         const index = count++
         return (): Promise<Done> => (isBranch(item) ? this.follow(item, index) : this.runInTurn(item, index))
       })
-      const lessons: unknown[] = []
-      await inOrder(tasks, this.job, ({ lesson, parts }) => {
-        lessons.push(lesson)
+      const answers: unknown[] = []
+      await inOrder(tasks, this.job, ({ answer, parts }) => {
+        answers.push(answer)
         for (const part of parts) add(part)
         return true
       })
-      batch = search.next(lessons)
+      batch = search.next(answers)
     }
     return batch.value
   }
 
   private async follow({ branch }: Branch, first: number): Promise<Done> {
     const parts: SweepPart[] = []
-    const lesson = await this.drive(branch, first, (part) => parts.push({ ...part, lesson: undefined }))
-    return { lesson, parts }
+    const answer = await this.drive(branch, first, (part) => parts.push({ ...part, lesson: undefined }))
+    return { answer, parts }
   }
 
   private async runInTurn(run: DirectedRun, index: number): Promise<Done> {
@@ -114,7 +115,7 @@ class FiniteSweep {
   private async run(run: DirectedRun, index: number): Promise<Done> {
     const { job, budget, control, seed } = this
     const isSkipped = run.isSkippable === true ? control.isStopping() : run.isConfirming === true && budget.isOverdue()
-    if (isSkipped) return { lesson: SKIPPED, parts: [] }
+    if (isSkipped) return { answer: SKIPPED, parts: [] }
     const isReport = run.script.cached !== undefined
     const timeLeftMs = budget.leftMs()
     // Verification repeats each run, which must then do the same.
@@ -127,6 +128,6 @@ class FiniteSweep {
       control.elapsedMs() - beganMs,
       isReport ? 'report' : run.isConfirming === true ? 'confirmation' : 'search',
     )
-    return { lesson: part.lesson, parts: [part] }
+    return { answer: part.lesson, parts: run.isAdvisory === true ? [] : [part] }
   }
 }

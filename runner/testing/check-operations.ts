@@ -100,7 +100,7 @@ export async function sweepOperations(job: Job, codeHash: string): Promise<void>
   saveRecord(sourceOfScenario(scenario), recordOfSweep(scenario, summary, ranked, coverage.check))
   if (coverage.check === undefined) {
     // The services or the setup have failed, so there are no routes to show.
-    return stories.size === 0 ? await conclude(job, summary, codeHash) : await fail(job, ...inOrder)
+    return inOrder.length === 0 ? await conclude(job, summary, codeHash) : await fail(job, ...inOrder)
   }
   const { reportBody, reportText } = await import('../../reports/findings/text.ts')
   const report = await writeReports(scenario, ranked, coverage)

@@ -69,6 +69,6 @@ export interface OperationsSetup<Context> {
   readonly settle?: Duration
   /** Set to false to also race operations that use the same tables but, when they run alone, not the same rows. */
   readonly prune?: boolean
-  /** The real time after which the check stops and reports what it has found. Without a finding, it is then UNKNOWN. */
+  /** The real time for the check, with confirming and reporting. If it runs out without a finding, the check is UNKNOWN. */
   readonly timeBudget?: Duration
 }

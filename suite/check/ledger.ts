@@ -3,7 +3,7 @@ import type { CheckResult, RouteGap } from '../../checks/check-result.ts'
 import { Secrets } from '../../reports/activity/secrets.ts'
 import { failsCheck, type OperationFinding, type OperationsResult } from '../../checks/operation-results.ts'
 import type { Obstacle } from '../../checks/suite-results.ts'
-import { factsOfCause, groupSightings } from '../../services/journeys/check/causes.ts'
+import { factsOfCause, groupFindings } from '../../services/journeys/check/causes.ts'
 import { mergeResults } from '../../services/journeys/check/tally.ts'
 import { matchesRoute } from '../../services/journeys/format/routes.ts'
 import { unique } from '../../services/operations/data/lists.ts'
@@ -149,7 +149,7 @@ export class Ledger {
     const sure = checked
       .flatMap(({ findings }) => findings)
       .filter(({ finding, obstacle }) => !obstacle && isWanted(finding) && !isAccepted(finding))
-    const causes = groupSightings(sure.map((one, depth) => ({ ...one, depth })))
+    const causes = groupFindings(sure.map((one, depth) => ({ ...one, depth })))
     const results = checked.map(({ result, findings }) => {
       const ids = new Set(findings.filter((one) => sure.includes(one)).map(({ finding }) => finding.id))
       const trials = result.trials.map((count) => ({

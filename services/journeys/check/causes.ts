@@ -7,7 +7,7 @@ import type { GroupFacts } from '../../operations/explain/finding.ts'
 import { crashSiteOf, majorTablesOf, mayBeSameDamage, subjectOf } from '../../operations/explain/groups.ts'
 
 /** A finding of one state. */
-export interface Sighting {
+export interface StateFinding {
   readonly finding: OperationFinding
   /** The routes of its operations. In a race, the one that waits is first. */
   readonly routes: readonly string[]
@@ -15,18 +15,18 @@ export interface Sighting {
   readonly depth: number
 }
 
-export type Cause = readonly [Sighting, ...Sighting[]]
+export type Cause = readonly [StateFinding, ...StateFinding[]]
 
-function isSelfRace({ finding, routes }: Sighting): boolean {
+function isSelfRace({ finding, routes }: StateFinding): boolean {
   return finding.trial.kind === 'race' && finding.check === 'race' && routes[0] === routes[1]
 }
 
-function tablesOf({ finding }: Sighting): readonly string[] {
+function tablesOf({ finding }: StateFinding): readonly string[] {
   return majorTablesOf(finding.differences)
 }
 
 /** The reads that have gone stale, and the route or the background work that made them. */
-function staleReadsOf({ finding: { cause }, routes }: Sighting): { reader: string; reads: string[] } | undefined {
+function staleReadsOf({ finding: { cause }, routes }: StateFinding): { reader: string; reads: string[] } | undefined {
   const steps = cause?.steps.filter(({ role }) => role === 'stale read') ?? []
   if (steps.length === 0) return undefined
   const { call, from } = steps[0]!
@@ -61,8 +61,8 @@ function sharesDamage(a: OperationFinding, b: OperationFinding): boolean {
 }
 
 /** Whether both lack only the entry or the call that follows their own writes, such as a row of a history. */
-function losesSameWrite(first: Sighting, other: Sighting): boolean {
-  const lostWriteOf = (one: Sighting): CauseStep | undefined => {
+function losesSameWrite(first: StateFinding, other: StateFinding): boolean {
+  const lostWriteOf = (one: StateFinding): CauseStep | undefined => {
     const [table, ...more] = tablesOf(one)
     const lacksOnlyRows = one.finding.differences.every(({ column, now }) => column === undefined && now === undefined)
     if (more.length > 0 || !lacksOnlyRows || stepsOf(one.finding, 'committed').length === 0) return undefined
@@ -90,7 +90,7 @@ function copiesSameRead(a: OperationFinding, b: OperationFinding): boolean {
   return copyOf(a) !== undefined && copyOf(a) === copyOf(b)
 }
 
-function isNamesake({ finding: a }: Sighting, { finding: b }: Sighting): boolean {
+function isNamesake({ finding: a }: StateFinding, { finding: b }: StateFinding): boolean {
   const isSameKind = a.severity === b.severity && subjectOf(a.warningReasons) === subjectOf(b.warningReasons)
   return (
     isSameKind && a.related.ids.includes(b.id) && (a.check !== 'race' || mayBeSameDamage(a.differences, b.differences))
@@ -98,7 +98,7 @@ function isNamesake({ finding: a }: Sighting, { finding: b }: Sighting): boolean
 }
 
 /** `first` is at least as severe as `other`. */
-function hasSameCause(first: Sighting, other: Sighting): boolean {
+function hasSameCause(first: StateFinding, other: StateFinding): boolean {
   const [a, b] = [first.finding, other.finding]
   const [subject, otherSubject] = [subjectOf(a.warningReasons), subjectOf(b.warningReasons)]
   if (subject !== undefined || otherSubject !== undefined) return subject === otherSubject
@@ -126,8 +126,8 @@ function hasSameCause(first: Sighting, other: Sighting): boolean {
   return !isExplained && racesSameRoute && sharesTable
 }
 
-export function groupSightings<One extends Sighting>(sightings: readonly One[]): (readonly [One, ...One[]])[] {
-  const ranked = sortedBy(sightings, (one) => [
+export function groupFindings<One extends StateFinding>(findings: readonly One[]): (readonly [One, ...One[]])[] {
+  const ranked = sortedBy(findings, (one) => [
     Number(one.finding.severity === 'warning'),
     Number(one.finding.isPossiblyHarmless),
     DAMAGES.indexOf(one.finding.damage),
@@ -135,13 +135,13 @@ export function groupSightings<One extends Sighting>(sightings: readonly One[]):
     one.depth,
   ])
   const causes: [One, ...One[]][] = []
-  for (const sighting of ranked) {
+  for (const found of ranked) {
     // Only the first of a group defines its cause, or chains of similar findings would merge different bugs.
     const cause =
-      causes.find((members) => members.some((member) => isNamesake(member, sighting))) ??
-      causes.find(([first]) => hasSameCause(first, sighting))
-    if (cause === undefined) causes.push([sighting])
-    else cause.push(sighting)
+      causes.find((members) => members.some((member) => isNamesake(member, found))) ??
+      causes.find(([first]) => hasSameCause(first, found))
+    if (cause === undefined) causes.push([found])
+    else cause.push(found)
   }
   return causes
 }

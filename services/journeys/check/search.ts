@@ -14,7 +14,7 @@ import type { SerialStates } from '../../operations/data/serial-states.ts'
 import type { RouteTableUse } from '../../operations/data/table-use.ts'
 import { STOPPED_EARLY } from '../../operations/run/worlds.ts'
 import type { SimulatedSearch } from '../../operations/simulated/executor.ts'
-import { factsOfCause, groupSightings } from './causes.ts'
+import { factsOfCause, groupFindings } from './causes.ts'
 import { Cover, guessedStates, recordedStates, type StatePlan } from './cover.ts'
 import { mergedStates } from './effects.ts'
 import type { Exploration } from './explore.ts'
@@ -138,7 +138,8 @@ export class JourneySearch {
       tasks.map((screen) => ({ screen })),
       'sending writes twice at once',
     )
-    if (screened === undefined) return false
+    // The trials show and explain whatever has made a screening fail.
+    if (screened === undefined) return true
     const ranked = sortedBy(screened.flat(), (suspect) => [
       Number(!survey.isConcurrent(routeOf(suspect))),
       SIGNS.indexOf(suspect.sign),
@@ -235,21 +236,22 @@ export class JourneySearch {
   }
 
   /** The first world of a check always runs, because it shows whether the services start. */
-  private *perform<Lesson>(
+  private *perform<Report>(
     tasks: readonly Task[],
     phase: string,
     isFirst = false,
-  ): SimulatedSearch<readonly Lesson[] | undefined> {
+  ): SimulatedSearch<readonly Report[] | undefined> {
     if (tasks.length === 0) return []
-    const lessons = yield tasks.map((experiment, index) => ({
+    const reports = yield tasks.map((experiment, index) => ({
       seed: this.seed,
       isSkippable: !isFirst || index > 0,
+      isAdvisory: 'screen' in experiment,
       script: { experiment, progress: `${phase}, world ${index + 1} of ${tasks.length}` },
     }))
-    this.isCutShort ||= lessons.includes(SKIPPED)
-    return lessons.includes(undefined)
+    this.isCutShort ||= reports.includes(SKIPPED)
+    return reports.includes(undefined)
       ? undefined
-      : (lessons.filter((lesson) => lesson !== SKIPPED) as readonly Lesson[])
+      : (reports.filter((report) => report !== SKIPPED) as readonly Report[])
   }
 
   /** All states race their writes with themselves, then get their faults, then race their pairs, and then their jobs. */
@@ -298,15 +300,15 @@ export class JourneySearch {
   /** Reports each cause once. The check of a suspect counts only if it has found something that no state has. */
   private *report(states: readonly CheckedState[]): Branching<OperationsResult> {
     const announced = new Set(
-      this.checks.flatMap(({ sightings, announcements }) => (sightings.length > 0 ? announcements : [])),
+      this.checks.flatMap(({ findings, announcements }) => (findings.length > 0 ? announcements : [])),
     )
     const withNews = this.suspects.filter(({ announcements }) => announcements.some((one) => !announced.has(one)))
     yield withNews.map((check) => ({ branch: check.windDown() }))
-    const ids = new Set(this.checks.flatMap(({ sightings }) => sightings.flatMap(({ finding }) => finding.related.ids)))
-    const kept = withNews.filter(({ sightings }) => sightings.some(({ finding }) => !ids.has(finding.id)))
+    const ids = new Set(this.checks.flatMap(({ findings }) => findings.flatMap(({ finding }) => finding.related.ids)))
+    const kept = withNews.filter(({ findings }) => findings.some(({ finding }) => !ids.has(finding.id)))
 
     const all = [...this.checks, ...kept]
-    const causes = groupSightings(all.flatMap(({ sightings }) => sightings))
+    const causes = groupFindings(all.flatMap(({ findings }) => findings))
     const serialStates = all.map((check) => check.serialStates)
     yield causes.map((cause, index) => {
       const ordinal = causes.slice(0, index).filter(([{ finding }]) => finding.id === cause[0].finding.id).length

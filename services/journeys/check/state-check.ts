@@ -6,7 +6,7 @@ import type { Spec } from '../../operations/data/spec.ts'
 import type { Experiment, ExperimentResult } from '../../operations/data/trial.ts'
 import { searchOperations } from '../../operations/search.ts'
 import { inSimulation, type SimulatedSearch } from '../../operations/simulated/executor.ts'
-import type { Sighting } from './causes.ts'
+import type { StateFinding } from './causes.ts'
 import type { StatePlan } from './cover.ts'
 import type { MarkedState } from './landmarks.ts'
 
@@ -28,7 +28,7 @@ export interface StateOptions {
 
 export class StateCheck {
   readonly plan: StatePlan
-  readonly sightings: (Sighting & { readonly run: DirectedRun })[] = []
+  readonly findings: (StateFinding & { readonly run: DirectedRun })[] = []
   readonly serialStates = new SerialStates()
   readonly announcements: string[] = []
   status: 'new' | 'paused' | 'done' | 'failed' = 'new'
@@ -71,11 +71,11 @@ export class StateCheck {
         return { ...run, script: { ...script, experiment, progress: `${title}: ${script.progress}` } }
       })
       const isSkipped = skips && runs.every(({ isSkippable }) => isSkippable)
-      const lessons = isSkipped ? runs.map(() => SKIPPED) : yield runs
+      const reports = isSkipped ? runs.map(() => SKIPPED) : yield runs
       for (const [index, run] of runs.entries())
-        if (lessons[index] !== undefined && lessons[index] !== SKIPPED)
-          this.add(run, lessons[index] as ExperimentResult)
-      batch = this.search.next(lessons)
+        if (reports[index] !== undefined && reports[index] !== SKIPPED)
+          this.add(run, reports[index] as ExperimentResult)
+      batch = this.search.next(reports)
     }
     this.result = batch.done === true ? batch.value : undefined
     this.status = batch.done !== true ? 'paused' : this.result === undefined ? 'failed' : 'done'
@@ -88,6 +88,6 @@ export class StateCheck {
     if (finding === undefined) return
     const { operations } = this.options.spec
     const routes = finding.trial.operations.map((label) => operations[derivations?.[label]?.from ?? label]!.name)
-    this.sightings.push({ finding, routes, depth: this.plan.prefix.length, run })
+    this.findings.push({ finding, routes, depth: this.plan.prefix.length, run })
   }
 }

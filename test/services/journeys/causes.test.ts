@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { groupSightings, type Sighting } from '../../../services/journeys/check/causes.ts'
+import { groupFindings, type StateFinding } from '../../../services/journeys/check/causes.ts'
 
 interface Details {
   readonly table?: string
@@ -14,7 +14,7 @@ interface Details {
 function race(
   rival: string,
   { table = 'orders', step = rival, read, call = 0, response = '200' }: Details = {},
-): Sighting {
+): StateFinding {
   const id = `race: pay || ${rival}`
   const finding = {
     id,
@@ -26,7 +26,7 @@ function race(
     isPossiblyHarmless: false,
     cause: read && { kind: 'stale read', steps: [{ role: 'stale read', call, from: 'api', name: read }] },
   }
-  return { finding, routes: ['pay', rival] } as unknown as Sighting
+  return { finding, routes: ['pay', rival] } as unknown as StateFinding
 }
 
 test.each<[string, Details, number]>([
@@ -41,22 +41,22 @@ test.each<[string, Details, number]>([
   ['no known read, in the same table', {}, 1],
   ['no known read, in another table', { table: 'stock' }, 2],
 ])("a route's race with itself, and one with a rival that shows %s", (_case, details, findings) => {
-  expect(groupSightings([race('pay', { read: 'SELECT wallets' }), race('cancel', details)])).toHaveLength(findings)
+  expect(groupFindings([race('pay', { read: 'SELECT wallets' }), race('cancel', details)])).toHaveLength(findings)
 })
 
 test('a cause is shown in the state that needs the fewest requests', () => {
   const sightings = [3, 1, 2].map((depth) => ({ ...race('pay', { read: 'SELECT wallets' }), depth }))
-  expect(groupSightings(sightings).map(([first]) => first.depth)).toEqual([1])
+  expect(groupFindings(sightings).map(([first]) => first.depth)).toEqual([1])
 })
 
-function changed(one: Sighting, more: object): Sighting {
+function changed(one: StateFinding, more: object): StateFinding {
   return { ...one, finding: { ...one.finding, ...more } }
 }
 
 test('two races with one id are two findings if they damage different tables, after another read or in another branch', () => {
   const others = [{}, { table: 'b' }, { table: 'b', read: 'b' }, { table: 'b', response: '401' }]
   const counts = others.map(
-    (other) => groupSightings([race('pay', { read: 'a' }), race('pay', { read: 'a', ...other })]).length,
+    (other) => groupFindings([race('pay', { read: 'a' }), race('pay', { read: 'a', ...other })]).length,
   )
   expect(counts).toEqual([1, 1, 2, 2])
 })
@@ -64,7 +64,7 @@ test('two races with one id are two findings if they damage different tables, af
 test('the warnings about one log are one finding, which takes in no error', () => {
   const warning = { severity: 'warning', warningReasons: [{ kind: 'log', table: 'db/log' }] }
   const [first, second, error] = [changed(race('pay'), warning), changed(race('ship'), warning), race('pay')]
-  expect(groupSightings([first, second, error])).toEqual([[error], [first, second]])
+  expect(groupFindings([first, second, error])).toEqual([[error], [first, second]])
 })
 
 test.each([
@@ -74,7 +74,7 @@ test.each([
   ['a COMMIT in one helper', 'commit', 5, 1],
   ['a COMMIT each', 'commit', 9, 2],
 ])('two routes that lose %s', (_case, verb, otherLine, findings) => {
-  const loss = (route: string, line: number): Sighting => {
+  const loss = (route: string, line: number): StateFinding => {
     const name = verb === 'commit' ? `COMMIT (${route})` : 'write'
     const missing = {
       role: 'missing',
@@ -86,7 +86,7 @@ test.each([
     const cause = { kind: 'interrupted', steps: [{ role: 'committed' }, missing] }
     return { ...changed(race(route), { check: 'lost', cause }), routes: [route] }
   }
-  expect(groupSightings([loss('join', 5), loss('leave', otherLine)])).toHaveLength(findings)
+  expect(groupFindings([loss('join', 5), loss('leave', otherLine)])).toHaveLength(findings)
 })
 
 test.each([

@@ -90,9 +90,13 @@ describe.runIf(POSTGRES_BINS.length > 0)('checkJourneys', { timeout: 600_000 }, 
       kind === 'race' && new Set(operations.map((label) => label.replace(/ \(.*/, ''))).size > 1
     let hasReachedPairs = false
     const run: FiniteJob['run'] = (request, position) => {
-      const { trials = [] } = request.recipes![position]!.script!.experiment as Partial<Experiment>
+      const recipe = request.recipes![position]!
+      const { trials = [] } = recipe.script!.experiment as Partial<Experiment>
       hasReachedPairs ||= trials.some(isPair)
-      return outsidePromises(() => sweepSeeds(scenario, request, position, 1))
+      // Out of time, that world ends after its first trial.
+      const script = { ...recipe.script, ...(hasReachedPairs && { timeLeftMs: 0 }) }
+      const recipes = { [position]: { ...recipe, script } }
+      return outsidePromises(() => sweepSeeds(scenario, { ...request, recipes }, position, 1))
     }
     const merge = new SweepMerge(scenario, scenario.defaults)
     await scenario.prepare?.()

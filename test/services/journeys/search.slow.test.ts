@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import type { ScriptPlan } from '../../../explore/scenario/directed-search.ts'
 import { SweepMerge, sweepSeeds, type SweepTotals } from '../../../explore/sweep/sweep.ts'
 import { outsidePromises } from '../../../programs/host/microtasks.ts'
 import { type FiniteJob, finiteSweep } from '../../../runner/sweep/finite.ts'
@@ -16,12 +17,13 @@ interface Options extends Partial<JourneysSetup<unknown>> {
   readonly job?: Partial<FiniteJob>
   /** Sees each task before it runs. */
   readonly stopsAt?: (task: Task) => boolean
-  readonly timeLeftMs?: (task: Task) => number | undefined
+  /** Changes what a run is told. */
+  readonly edit?: (task: Task) => ScriptPlan | undefined
 }
 
 /** Checks one journey for each path. */
 async function check(paths: readonly string[], options: Options = {}): Promise<SweepTotals & { tasks: Task[] }> {
-  const { env, job, stopsAt, timeLeftMs, ...setup } = options
+  const { env, job, stopsAt, edit, ...setup } = options
   const fixtures = { postgres: { tables: { pages: [{ id: 1, views: 0 }] } } }
   const files = paths.map((path, index) => [
     `${index}.json`,
@@ -43,7 +45,7 @@ async function check(paths: readonly string[], options: Options = {}): Promise<S
     const task = recipe.script!.experiment as Task
     tasks.push(task)
     isStopped ||= stopsAt?.(task) === true
-    const recipes = { [position]: { ...recipe, script: { ...recipe.script, timeLeftMs: timeLeftMs?.(task) } } }
+    const recipes = { [position]: { ...recipe, script: { ...recipe.script, ...edit?.(task) } } }
     return outsidePromises(() => sweepSeeds(scenario, { ...request, recipes }, position, 1))
   }
   const merge = new SweepMerge(scenario, scenario.defaults)
@@ -63,6 +65,15 @@ describe.runIf(POSTGRES_BINS.length > 0)('the search of checkJourneys', { timeou
     const checked = result.tasks.flatMap((task) => ('state' in task ? task.state.operations : []))
     expect(new Set(checked.map(({ label }) => label))).toEqual(new Set(['POST /redemptions']))
     expect([result.verdict, findingsOf(result)]).toEqual(['violated', [RACE]])
+  })
+
+  test('goes on if a screening fails', async () => {
+    const { failures, tasks } = await check(['/redemptions'], {
+      edit: (task) =>
+        'screen' in task ? { experiment: { screen: [{ ...task.screen[0], prefix: [99] }] } } : undefined,
+      stopsAt: (task) => 'explore' in task,
+    })
+    expect([failures, tasks.map((task) => Object.keys(task)[0])]).toEqual([[], ['replay', 'screen', 'explore']])
   })
 
   test('races every route with itself before it looks for jobs or injects a fault', async () => {
@@ -98,7 +109,7 @@ describe.runIf(POSTGRES_BINS.length > 0)('the search of checkJourneys', { timeou
 
   test.each(['replay', 'explore'])('is no pass if the time runs out within a world of the kind %s', async (kind) => {
     const { verdict, coverage } = await check(['/notes', '/views'], {
-      timeLeftMs: (task) => (kind in task ? 0 : undefined),
+      edit: (task) => (kind in task ? { timeLeftMs: 0 } : undefined),
     })
     expect(verdict).toBe('unknown')
     expect(coverage!.journeys).toMatchObject({
