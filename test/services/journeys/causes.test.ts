@@ -104,5 +104,5 @@ test.each([
     const facts = { id, related: { ids: [id] }, differences: [{ table: 'users', column: damaged }] }
     return { ...changed(race(route), { ...facts, cause: { kind: 'stale read', steps } }), routes: [route, route] }
   }
-  expect(groupSightings([raceOf('logIn', 'attempts'), raceOf('register', column)])).toHaveLength(findings)
+  expect(groupFindings([raceOf('logIn', 'attempts'), raceOf('register', column)])).toHaveLength(findings)
 })
