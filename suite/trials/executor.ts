@@ -20,7 +20,7 @@ import {
   type Trial,
   type TrialResult,
 } from '../../services/operations/data/trial.ts'
-import type { Frame, MockCalls } from '../protocol.ts'
+import type { Frame } from '../protocol.ts'
 import type { Send, Sendable } from './calls.ts'
 import { MockEffects } from './mock-effects.ts'
 import type { Stage } from './traffic.ts'
@@ -64,8 +64,6 @@ export class SuiteExecutor implements Executor {
   laterTimerMs: number | undefined
   private readonly options: ExecutorOptions
   private readonly mocks = new MockEffects()
-  /** By their trial: the runs of `tryAlone`, which the search would otherwise begin by repeating. */
-  private readonly unusedSingles = new Map<string, { result: TrialResult; mockCalls: readonly MockCalls[] }>()
   private beganWallMs = Date.now()
   private lastPlainRunMs = 0
   private usualRepeats = 0
@@ -96,17 +94,15 @@ export class SuiteExecutor implements Executor {
     return request !== undefined
   }
 
-  /** Sends one request in a new world. */
+  /** Sends one request in a new world. The search does not reuse this run, which may do work that later ones have debounced. */
   async tryAlone(label: string): Promise<TrialResult> {
     await this.options.databases.load(0)
-    const planned = serialTrial(label)
-    const trial = this.trialFor({ idleMs: 0, trials: [planned] }, planned)
+    const trial = this.trialFor({ idleMs: 0, trials: [] }, serialTrial(label))
     const result = await trial.execute()
     const [obstacle] = trial.traffic.obstacles
     if (obstacle !== undefined) throw new Obstructed(obstacle.kind, obstacle.subject)
     this.usualRepeats = Math.max(this.usualRepeats, trial.traffic.log.mostRepeats(0))
     this.laterTimerMs ??= result.timers[0]?.delayMs
-    this.unusedSingles.set(JSON.stringify([planned]), { result, mockCalls: trial.mockCalls })
     return result
   }
 
@@ -122,9 +118,6 @@ export class SuiteExecutor implements Executor {
     // Durations differ in every real run, so the other twins show them too.
     if (variation?.elapsed !== undefined && variation.random === undefined)
       return { status: 'done', result: { start: undefined, results: [], checks: [], costs: [] } }
-    const start = { ...START, setupRequests: this.options.setupRequests }
-    const single = this.takeSingle(experiment)
-    if (single !== undefined) return { status: 'done', result: { start, results: [single], checks: [], costs: [] } }
     if (variation?.clock !== undefined)
       await delay(Math.max(0, this.lastPlainRunMs + CLOCK_TWIN_MS - performance.now()))
     await databases.load(variation?.ids ?? 0)
@@ -143,20 +136,12 @@ export class SuiteExecutor implements Executor {
     }
     if (variation === undefined) this.lastPlainRunMs = performance.now()
     const result = {
-      start,
+      start: { ...START, setupRequests: this.options.setupRequests },
       results: results.slice(0, trials.length),
       checks: results.slice(trials.length),
       costs: [],
     }
     return { status: 'done', result: { ...result, ...judged } }
-  }
-
-  private takeSingle({ trials, checks, variation, confirms, settleMs }: Experiment): TrialResult | undefined {
-    if ([checks, variation, confirms, settleMs].some((setting) => setting !== undefined)) return undefined
-    const key = JSON.stringify(trials)
-    const single = this.unusedSingles.get(key)
-    this.unusedSingles.delete(key)
-    return single && this.mocks.addTo(single.result, single.mockCalls)
   }
 
   /** A call that nobody answers is only a further fault. Anything else means that the trial has not run as planned. */
