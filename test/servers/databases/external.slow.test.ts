@@ -92,7 +92,8 @@ const CASES = EXTENDED ? await allCases() : []
 
 describe.runIf(HAS_SERVERS)('an external server', { timeout: 600_000 }, () => {
   test.for(CASES)('gives the native findings for %s', async (name) => {
-    for (const isFixed of [false, true])
+    const hasFix = /fixed/i.test(readFileSync(pathOf(name), 'utf8'))
+    for (const isFixed of hasFix ? [false, true] : [false])
       expect(await outcomeOf(name, isFixed, DIRECT)).toEqual(await outcomeOf(name, isFixed))
   })
 
