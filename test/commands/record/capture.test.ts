@@ -5,6 +5,8 @@ import { wireFormOf } from '../../../commands/record/capture/wire-form.ts'
 import { commonestValues, concealed, isForService, withServiceNames } from '../../../commands/record/check/variables.ts'
 import { omissionTexts, problemTexts } from '../../../commands/record/gaps.ts'
 import { trpcPathIn } from '../../../commands/record/trpc-path.ts'
+import type { JourneysResult } from '../../../checks/journey-results.ts'
+import { brokenJourneyNotes } from '../../../reports/journeys/notes.ts'
 import { MYSQL } from '../../../servers/databases/mysql/definition.ts'
 import { POSTGRES } from '../../../servers/databases/postgres/definition.ts'
 import { FieldRules } from '../../../services/journeys/import/secrets/field-rules.ts'
@@ -115,6 +117,18 @@ test('omissions are counted by cause, and an embedded database is named with the
   expect(problemTexts([{ kind: 'embedded database', packageName: '@electric-sql/pglite' }])).toEqual([
     expect.stringMatching(/@electric-sql\/pglite.*Record the tests against a PostgreSQL/),
   ])
+})
+
+test.each([
+  ['mocks', 'unauthorized', /probably of the login.*petrel test/],
+  ['mocks', 'not found', /The route may have changed/],
+  ['open transaction', 'not found', /inside a transaction of the test.*commit/],
+  ['embedded database', 'server error', /embedded database.*database server/],
+  ['embedded database', 'rate limit', /Raise the rate limit/],
+] as const)('a check explains a request that was recorded with %s and is now %s', (recordedWith, kind, text) => {
+  const request = { journey: 'a', position: 1, route: 'POST /a', recordedStatus: 201, recordedRedirect: undefined }
+  const broken: JourneysResult['broken'] = [{ ...request, response: '400', cause: { kind }, recordedWith }]
+  expect(brokenJourneyNotes({ broken } as JourneysResult)).toEqual([expect.stringMatching(text)])
 })
 
 describe('the variables of a written check', () => {
