@@ -2,7 +2,6 @@ import { type MessagePort, type ResourceLimits, Worker } from 'node:worker_threa
 import type { SweepPart } from '../../explore/sweep/sweep.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { closeStopGate, createStopGate, type StopGate } from '../../programs/host/stop-gate.ts'
-import type { Catalogue } from '../project/catalogue.ts'
 import type { PortableCheck } from './portable-check.ts'
 import type { OpenRunner, Runner, Task, TaskKind, TaskResults } from './task.ts'
 import { verify } from './verify.ts'
@@ -14,6 +13,11 @@ export interface WorkerStart {
   readonly scenarios: readonly string[]
   /** Replaces both. */
   readonly check?: PortableCheck | undefined
+}
+
+/** What workers need of a catalogue. */
+interface Loadable extends Omit<WorkerStart, 'scenarios'> {
+  readonly scenarios: readonly { readonly name: string }[]
 }
 
 export type WorkerAnswer =
@@ -38,7 +42,7 @@ interface Waiting {
  * Runs tasks in up to `jobs` worker threads. Even one job gets a worker, so that the main thread can handle signals and
  * timers while user code runs.
  */
-export function localRunners(catalogue: Catalogue, jobs: number): OpenRunner {
+export function localRunners(catalogue: Loadable, jobs: number): OpenRunner {
   return (mostTasks) => new WorkerPool(catalogue, Math.max(1, Math.min(jobs, mostTasks)))
 }
 
@@ -52,11 +56,7 @@ export class WorkerPool implements Runner {
   private readonly entry: WorkerEntry | undefined
   private closed = false
 
-  constructor(
-    { configPath, scenarios, check }: Pick<Catalogue, 'configPath' | 'scenarios'> & Pick<WorkerStart, 'check'>,
-    parallel: number,
-    entry?: WorkerEntry,
-  ) {
+  constructor({ configPath, scenarios, check }: Loadable, parallel: number, entry?: WorkerEntry) {
     this.entry = entry
     this.workerStart = { configPath, scenarios: scenarios.map(({ name }) => name), check }
     this.parallel = parallel
