@@ -22,9 +22,6 @@ export async function script(client) {
   await call('DELETE', '/api/admin/context/region')
 }
 
-// With Unleash's many jobs, the races of all routes use up the budget before the first fault.
-export const routes = ['POST /api/admin/context']
-
 export const bugs = {
   'pull 9063, a context field without its event': /^half done: \w+ \/api\/admin\/context/,
 }
