@@ -197,8 +197,12 @@ export class Ledger {
       .sort()
   }
 
+  /** A guess that did not apply has checked nothing, so it must not list its route as passed. */
   private hasGoal(route: string): boolean {
-    return [...this.goals.values()].some(({ routes }) => routes.includes(route))
+    return [...this.goals.values()].some(
+      ({ routes, isGuess, attempts }) =>
+        routes.includes(route) && !(isGuess && attempts.at(-1)?.status === 'not applicable'),
+    )
   }
 
   private gapsOf(route: string): RouteGap[] {
