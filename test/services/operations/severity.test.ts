@@ -16,6 +16,7 @@ import {
   HOUR,
   insert,
   masksWith,
+  MINUTE,
   profileOf,
   recorded,
   sent,
@@ -173,7 +174,7 @@ test.each<[string, string, number, number, number?, Partial<Spec>?]>([
   ['a request that is counted twice for an hour', 'error', 2, 1, HOUR],
   ['an amount that is added twice', 'error', 60, 30],
   ['a slot that stays taken', 'error', 1, 0],
-  ['a counter in strict', 'error', 2, 1, undefined, { strict: ['hits'] }],
+  ['a counter in strict', 'error', 2, 1, MINUTE, { strict: ['hits'] }],
 ])('%s counts as: %s', (_, expected, now, usual, lifetimeMs, options) => {
   const counted = (value: number) => ({ 'cache/hits': cached('hits', String(value), lifetimeMs) })
   const spec = { ...specWith(), ...options }
