@@ -169,7 +169,7 @@ test.each([
   },
 )
 
-test.each<[string, string, number, number, number?, Partial<Spec>?]>([
+test.each<[string, string, number, number, (number | undefined)?, Partial<Spec>?]>([
   ['a request that is counted twice for a minute', 'counter', 2, 1],
   ['a request that is counted twice for an hour', 'error', 2, 1, HOUR],
   ['an amount that is added twice', 'error', 60, 30],
