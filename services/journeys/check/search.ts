@@ -100,12 +100,15 @@ export class JourneySearch {
     const isComplete = !this.isCutShort && states.length === this.checks.length
     const needsReason = !isComplete && !merged.unknown.some(({ kind }) => kind === 'stopped')
     const coverage = routeCoverage(catalogue, survey, states, this.isWanted)
+    // A route whose journey has broken before its first request is in no survey.
+    const mayWrite = (route: string): boolean =>
+      survey.writers.has(route) || this.isCutShort || coverage.unchecked.some((one) => one.route === route)
     const journeys = {
       journeys: catalogue.files.length,
       requests: catalogue.entries.length,
       replayed: replays.flatMap(({ observations }) => observations).filter(({ matches }) => matches).length,
       states: states.length,
-      ...(this.selected && { selected: this.selected.filter((route) => survey.writers.has(route) || this.isCutShort) }),
+      ...(this.selected && { selected: this.selected.filter(mayWrite) }),
       ...coverage,
       // What involves an unchecked route follows from that.
       leftOut: cover

@@ -103,6 +103,21 @@ describe.runIf(POSTGRES_BINS.length > 0)('the search of checkJourneys', { timeou
     ])
   })
 
+  test('is no pass if the fixture of a chosen route cannot be loaded', async () => {
+    const journeyOf = (path: string, tables: object) =>
+      JSON.stringify({
+        version: 1,
+        fixtures: { postgres: { tables } },
+        requests: [{ method: 'POST', path, status: 200 }],
+      })
+    const journeys = temporaryFolder({
+      'views.json': journeyOf('/views', { pages: [{ id: 1, views: 0 }] }),
+      'redemptions.json': journeyOf('/redemptions', { renamed: [{ id: 1 }] }),
+    })
+    const { verdict, coverage } = await check([], { journeys, routes: ['POST /views', 'POST /redemptions'] })
+    expect([verdict, coverage!.journeys!.selected]).toEqual(['unknown', ['POST /redemptions', 'POST /views']])
+  })
+
   test('refuses a pattern that chooses no route', async () => {
     await expect(check(['/views'], { routes: ['POST /veiws'] })).rejects.toThrow(/matches no route.*POST \/views/)
   })
