@@ -349,9 +349,12 @@ export type UnknownReason =
 export type ResetCost =
   | { readonly kind: 'memory'; readonly operations: readonly string[] }
   | { readonly kind: 'leftover' | 'setup in memory'; readonly operation: string; readonly response: string }
-  | { readonly kind: 'cache' | 'no reset' | 'pending work' }
-  /** `step` is such as `write /app/uploads/*`. */
-  | { readonly kind: 'files'; readonly operation?: string; readonly step?: string }
+  /** `files` also has the operation, and a step such as `write /app/uploads/*`. */
+  | {
+      readonly kind: 'cache' | 'files' | 'no reset' | 'pending work'
+      readonly operation?: string
+      readonly step?: string
+    }
   | { readonly kind: 'rate limit'; readonly operation: string; readonly remedy: 'wait' | 'restart' }
   | { readonly kind: 'expiry'; readonly operation: string; readonly status: number; readonly afterMs: number }
 

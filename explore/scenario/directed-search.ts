@@ -47,6 +47,21 @@ export function isBranch(item: DirectedRun | Branch): item is Branch {
   return 'branch' in item
 }
 
+/** Follows the branches of a search one after another, so that it yields only runs. */
+export function* withoutBranches<Result>(
+  search: Branching<Result>,
+): Generator<readonly DirectedRun[], Result, readonly unknown[]> {
+  let batch = search.next([])
+  while (batch.done !== true) {
+    const runs = batch.value.filter((item): item is DirectedRun => !isBranch(item))
+    const ofRuns = runs.length === 0 ? [] : [...(yield runs)]
+    const answers: unknown[] = []
+    for (const item of batch.value) answers.push(isBranch(item) ? yield* withoutBranches(item.branch) : ofRuns.shift())
+    batch = search.next(answers)
+  }
+  return batch.value
+}
+
 export const SKIPPED = 'skipped'
 
 /** Connects a finite search with the process that drives it. */
@@ -73,7 +88,9 @@ export type DirectedRuns = Generator<readonly DirectedRun[], Facts, readonly unk
 
 /** A search in which later runs depend on earlier ones. */
 export interface DirectedSearch {
-  readonly start: (firstSeed: number, control?: SearchControl) => Branching<Facts>
+  readonly start: (firstSeed: number, control?: SearchControl) => DirectedRuns
+  /** The same search, for a runner that can follow its branches side by side. */
+  readonly startBranching?: (firstSeed: number, control?: SearchControl) => Branching<Facts>
   /** True if it ends by itself, and has no verdict before then. */
   readonly isFinite?: boolean
   /** True if it follows `SearchControl.routes`. */

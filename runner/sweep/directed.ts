@@ -1,7 +1,7 @@
 import { type Recipe, recipeOf } from '../../explore/guided/recipe.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import type { RunPlan } from '../../explore/result.ts'
-import type { DirectedRun, DirectedRuns, Facts, SearchControl } from '../../explore/scenario/directed-search.ts'
+import type { DirectedRun, Facts, SearchControl } from '../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { type FactKind, factKey } from '../../explore/coverage.ts'
 import { withoutKnown } from '../../explore/sweep/known.ts'
@@ -56,7 +56,7 @@ export async function directedSweep(job: DirectedJob, merge: SweepMerge): Promis
     return job.run({ ...job.request, recipes: { [position]: recipeFor(job, run, origin % SEEDS, index) } }, position)
   }
   // Only a finite search has branches.
-  const batches = search.start(origin % SEEDS) as DirectedRuns
+  const batches = search.start(origin % SEEDS)
   let batch =
     isSingle && origin < SEEDS
       ? { done: false as const, value: [{ seed: origin, script: { random: true } }] }

@@ -66,7 +66,8 @@ class FiniteSweep {
   }
 
   async complete(): Promise<void> {
-    const search = this.job.scenario.search!.start(this.seed, this.control)
+    const { start, startBranching = start } = this.job.scenario.search!
+    const search = startBranching(this.seed, this.control)
     this.merge.addFacts(await this.drive(search, 0, (part) => this.merge.add(part)))
   }
 
