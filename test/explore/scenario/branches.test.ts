@@ -2,12 +2,12 @@ import { expect, test } from 'vitest'
 import { type Branching, withoutBranches } from '../../../explore/scenario/directed-search.ts'
 
 function* twoRuns(seed: number): Branching<unknown> {
-  return [...(yield [{ seed }]), ...(yield [{ seed: seed + 1 }])]
+  return [...(yield [{ seed, script: {} }]), ...(yield [{ seed: seed + 1, script: {} }])]
 }
 
 test('a search without its branches yields only runs, and each item still gets its own answer', () => {
   function* search(): Branching<unknown> {
-    return yield [{ seed: 1 }, { branch: twoRuns(10) }, { seed: 2 }]
+    return yield [{ seed: 1, script: {} }, { branch: twoRuns(10) }, { seed: 2, script: {} }]
   }
   const flat = withoutBranches(search())
   const seeds: number[][] = []
