@@ -79,7 +79,7 @@ export interface Fixture {
   readonly hiddenTables?: readonly string[] | undefined
 }
 
-/** The values of an `other` column, such as an enum or a time, cannot be replaced by made-up ones. */
+/** The values of an `other` column, such as an enum or a time, cannot be replaced by synthetic ones. */
 export type ColumnType = 'bytes' | 'uuid' | 'number' | 'json' | 'list' | 'other'
 
 /** Fixtures are committed, and loaded for each journey. */
