@@ -62,6 +62,23 @@ export function* withoutBranches<Result>(
   return batch.value
 }
 
+type BranchingStart = (firstSeed: number, control?: SearchControl) => Branching<Facts>
+
+/** By the function itself, so that a program which replaces `start` gets its own function called. */
+const branchingStarts = new WeakMap<DirectedSearch['start'], BranchingStart>()
+
+/** The `start` of a search that has branches. */
+export function startOf(branching: BranchingStart): DirectedSearch['start'] {
+  const start: DirectedSearch['start'] = (firstSeed, control) => withoutBranches(branching(firstSeed, control))
+  branchingStarts.set(start, branching)
+  return start
+}
+
+/** For a runner that can follow branches side by side. */
+export function withBranches(start: DirectedSearch['start']): BranchingStart {
+  return branchingStarts.get(start) ?? start
+}
+
 export const SKIPPED = 'skipped'
 
 /** Connects a finite search with the process that drives it. */
@@ -89,8 +106,6 @@ export type DirectedRuns = Generator<readonly DirectedRun[], Facts, readonly unk
 /** A search in which later runs depend on earlier ones. */
 export interface DirectedSearch {
   readonly start: (firstSeed: number, control?: SearchControl) => DirectedRuns
-  /** The same search, for a runner that can follow its branches side by side. */
-  readonly startBranching?: (firstSeed: number, control?: SearchControl) => Branching<Facts>
   /** True if it ends by itself, and has no verdict before then. */
   readonly isFinite?: boolean
   /** True if it follows `SearchControl.routes`. */

@@ -7,6 +7,7 @@ import {
   isBranch,
   type SearchControl,
   SKIPPED,
+  withBranches,
 } from '../../explore/scenario/directed-search.ts'
 import type { SweepMerge, SweepPart } from '../../explore/sweep/sweep.ts'
 import { type DirectedJob, inOrder, recipeFor, SEEDS } from './directed.ts'
@@ -66,8 +67,7 @@ class FiniteSweep {
   }
 
   async complete(): Promise<void> {
-    const { start, startBranching = start } = this.job.scenario.search!
-    const search = startBranching(this.seed, this.control)
+    const search = withBranches(this.job.scenario.search!.start)(this.seed, this.control)
     this.merge.addFacts(await this.drive(search, 0, (part) => this.merge.add(part)))
   }
 

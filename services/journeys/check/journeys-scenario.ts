@@ -2,12 +2,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import type { OperationFinding } from '../../../checks/operation-results.ts'
-import {
-  type Branching,
-  type Facts,
-  type SearchControl,
-  withoutBranches,
-} from '../../../explore/scenario/directed-search.ts'
+import { type Branching, type Facts, type SearchControl, startOf } from '../../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { Place } from '../../../programs/modules/place.ts'
 import { describeCheck } from '../../../reports/operations/check-text.ts'
@@ -112,8 +107,7 @@ export function journeysScenario(name: string, setup: JourneysSetup<unknown>, te
     about: `A check of the journeys in ${setup.journeys}`,
     sourceFiles: [...base.sourceFiles!, ...files.map(({ path }) => path), ...tables.paths],
     search: {
-      start: (seed, control) => withoutBranches(search(seed, control)),
-      startBranching: search,
+      start: startOf(search),
       describe: describeCheck,
       isFinite: true,
       hasRoutes: true,

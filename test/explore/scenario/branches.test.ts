@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Branching, withoutBranches } from '../../../explore/scenario/directed-search.ts'
+import { type Branching, startOf, withBranches, withoutBranches } from '../../../explore/scenario/directed-search.ts'
 
 function* twoRuns(seed: number): Branching<unknown> {
   return [...(yield [{ seed, script: {} }]), ...(yield [{ seed: seed + 1, script: {} }])]
@@ -18,4 +18,15 @@ test('a search without its branches yields only runs, and each item still gets i
   }
   expect(seeds).toEqual([[1, 2], [10], [11]])
   expect(batch.value).toEqual(['run 1', ['run 10', 'run 11'], 'run 2'])
+})
+
+test('a runner gets the branches of a start, unless a program has wrapped it', () => {
+  function* search(): Branching<Record<string, never>> {
+    yield [{ branch: twoRuns(10) }]
+    return {}
+  }
+  const start = startOf(search)
+  const wrapped: typeof start = (seed) => start(seed)
+  expect(withBranches(start)(1).next([]).value).toMatchObject([{ branch: expect.anything() }])
+  expect(withBranches(wrapped)(1).next([]).value).toMatchObject([{ seed: 10 }])
 })
