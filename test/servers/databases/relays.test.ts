@@ -1,6 +1,7 @@
+import { once } from 'node:events'
 import { serialize } from 'bson'
 import fc from 'fast-check'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { Obstructed } from '../../../checks/suite-results.ts'
 import { mongodbCodec } from '../../../servers/databases/mongodb/codec.ts'
 import { collectionsWrittenBy } from '../../../servers/databases/mongodb/relay/containment.ts'
@@ -12,6 +13,7 @@ import { hasNoLocalOwner, isFromThisMachine, newCopyName } from '../../../server
 import { bytesOf, Framer } from '../../../servers/databases/relaying/wire.ts'
 import { STORES } from '../../../servers/databases/stores.ts'
 import { redisDecoder } from '../../../sim/protocols/redis.ts'
+import { spawn } from '../../support/child-process.ts'
 
 const anyBytes = fc.uint8Array({ maxLength: 80, size: 'max' }).map((bytes) => Buffer.from(bytes))
 
@@ -42,6 +44,16 @@ test('only the copy of a process that has ended counts as left over', () => {
   const [own, ended] = [newCopyName(), `petrel_copy_${2 ** 30}_000000000000`]
   expect([own, ended, 'petrel_copy_of_shop'].map(hasNoLocalOwner)).toEqual([false, true, false])
   expect([own, ended].map(isFromThisMachine)).toEqual([true, false])
+})
+
+test('the copy of a killed process is left over even if no parent collects that process', async () => {
+  const parent = spawn('sh', ['-c', 'sleep 300 & echo $!; exec sleep 300'])
+  onTestFinished(() => void parent.kill())
+  const pid = Number(String(await once(parent.stdout, 'data')))
+  const name = `petrel_copy_${pid}_000000000000`
+  expect(hasNoLocalOwner(name)).toBe(false)
+  process.kill(pid, 'SIGKILL')
+  await expect.poll(() => hasNoLocalOwner(name)).toBe(true)
 })
 
 test('a Redis transaction whose reply is lost fails only at EXEC', () => {
