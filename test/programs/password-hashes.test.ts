@@ -20,8 +20,10 @@ test('bcryptjs computes a hash once, with the same result, progress and count of
   expect(edited!.split('\n')).toHaveLength(original!.split('\n').length)
   const step = vi.fn<(weight: number) => void>()
   const module = { exports: {} as typeof bcryptjs }
-  const parameters = ['module', 'exports', 'require', STEP]
-  compileFunction(countSteps(edited!), parameters)(module, module.exports, require, withHashFunctions(file, step))
+  // bcryptjs pauses after 100 ms. In simulation, no time passes while it computes.
+  const stoppedClock = { now: () => 0 }
+  const load = compileFunction(countSteps(edited!), ['module', 'exports', 'require', 'Date', STEP])
+  load(module, module.exports, require, stoppedClock, withHashFunctions(file, step))
   const salt = bcryptjs.genSaltSync(4)
   const measure = (password: string, ownSalt = salt) => {
     step.mockClear()
