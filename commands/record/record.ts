@@ -11,7 +11,7 @@ import { groupBy, unique } from '../../services/operations/data/lists.ts'
 import { isLoopback, parseDatabaseUrl, STORES } from '../../servers/databases/stores.ts'
 import type { Variables } from '../../sim/process/secret-variables.ts'
 import { type DatabaseAddress, hasFixtures } from './capture/protocol.ts'
-import { checkPlanOf } from './check/check-plan.ts'
+import { checkPlanOf, findCheck } from './check/check-plan.ts'
 import { NO_DATABASE, NOTHING_RECORDED, omissionTexts, problemTexts, remoteText } from './gaps.ts'
 import { environmentFiles } from './project.ts'
 import type { RecordOptions } from './record-options.ts'
@@ -56,7 +56,8 @@ export function databasesOf({ database, allowRemoteDatabase, fixtures }: RecordO
 
 async function recordProcesses(command: readonly string[], options: RecordOptions): Promise<number> {
   const files = environmentFiles('.')
-  const plan = checkPlanOf(options)
+  const existingCheck = options.check === false ? undefined : findCheck('.', options.output)
+  const plan = checkPlanOf(options, existingCheck)
   const order = {
     databases: databasesOf(options),
     allowsRemote: options.allowRemoteDatabase === true,
@@ -71,6 +72,7 @@ async function recordProcesses(command: readonly string[], options: RecordOption
     const { writeCheck } = await import('./check/write-check.ts')
     await writeCheck(plan, capture, options, say)
   }
+  if (existingCheck !== undefined) say(`the project already has a check, in ${existingCheck}.`)
   return capture.exitCode
 }
 
