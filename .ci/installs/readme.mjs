@@ -16,7 +16,8 @@ const EXPECTED = {
   'npx petrel init --service': { exitCode: 0, output: /\.test\./ },
   'npx petrel run raft-kv --bug R14 --bail': { exitCode: 1, output: /petrel replay/ },
   'npx petrel up raft-kv': { output: /leads in term/, runsUntilInterrupted: true },
-  'npx petrel learn 3': { exitCode: 0, output: /vote/ },
+  // Without a terminal, a lesson can only be printed.
+  'npx petrel learn 3': { exitCode: 0, output: /vote/, flags: ['--auto'] },
 }
 
 const usesPnpm = process.argv[2] === 'pnpm'
@@ -27,8 +28,8 @@ const commands = [...readme.matchAll(/^```sh.*\n([^`]*)```/gm)]
   .filter((command) => !command.startsWith('npm install'))
 assert.deepEqual(commands, Object.keys(EXPECTED))
 
-async function check(command, { exitCode, output, runsUntilInterrupted = false }) {
-  const child = spawn(command, { shell: true, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
+async function check(command, { exitCode, output, flags = [], runsUntilInterrupted = false }) {
+  const child = spawn([command, ...flags].join(' '), { shell: true, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
   let printed = ''
   let wasInterrupted = false
   for (const stream of [child.stdout, child.stderr])
