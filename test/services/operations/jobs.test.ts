@@ -75,7 +75,7 @@ describe('races with a job', () => {
   })
 
   test('leave out data that changes only long after the call', () => {
-    expect(planned(profileWith(READ_THEN_WRITE, exchange('commit stock', { atMs: 60_000 })))).toEqual([])
+    expect(planned(profileWith(READ_THEN_WRITE, exchange('commit stock', { atMs: 60_000, sizeBytes: 3 })))).toEqual([])
   })
 
   test('leave out reads, and the tables of job queues', () => {

@@ -1,8 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { CallResult, TrialResult } from '../../../services/operations/data/trial.ts'
 import { idOf } from '../../../services/operations/judge/anomaly.ts'
-import { judge } from '../../../services/operations/judge/judge.ts'
-import { SerialRuns } from '../../../services/operations/judge/serial-runs.ts'
 import {
   cached,
   call,
@@ -22,6 +20,7 @@ import {
   type Tables,
   update,
 } from './support/records.ts'
+import { judged, verdict } from './support/verdicts.ts'
 
 const stock = (n: number): Tables => ({ 'db/stock': update({ n: 10 }, { n }) })
 const sale = (count: number): Tables => ({
@@ -32,16 +31,6 @@ const sold = (count: number): Tables => ({ ...stock(10 - count), ...sale(count) 
 const REPEATABLE = [serial(['a'], sold(1)), serial(['a', 'a'], sold(2))]
 /** `a` sells one item, and then refuses. */
 const ONLY_ONCE = [serial(['a'], sold(1)), serial(['a', 'a 409'], sold(1))]
-
-function judged(result: TrialResult, references: TrialResult[], spec = specWith(), masks = masksWith()) {
-  const idle = references.some(({ calls }) => calls.length === 0) ? [] : [serial([])]
-  return judge(result, new SerialRuns(spec, masks, [...idle, ...references]))
-}
-
-function verdict(...args: Parameters<typeof judged>): string {
-  const { anomalies, remark } = judged(...args)
-  return anomalies.map(({ symptom }) => symptom.kind).join(', ') || (remark ? `pass (${remark.kind})` : 'pass')
-}
 
 describe('a race', () => {
   test.each<[string, string, string[], Tables, TrialResult[]]>([
@@ -463,4 +452,14 @@ describe('timing and order', () => {
   ])('%s after a joint start, against a success with %j', (response, trial, expected) => {
     expect(idsOf(serial([response]), [serial(['a'], sold(1), { trial })])).toEqual(expected)
   })
+})
+
+test('two serial orders may differ by seconds in a time, but not by minutes as a retry may', () => {
+  const due = (ms: number): Tables => ({ 'db/jobs': insert({ due: iso(NOW + ms + 7) }) })
+  const spec = specWith({}, { a: { anyOrder: true }, b: { anyOrder: true } })
+  const masks = masksWith([{ path: 'db/jobs.due', kind: 'time' }])
+  const verdicts = [3000, MINUTE].map((ms) =>
+    verdict(serial(['b', 'a'], due(ms)), [serial(['a', 'b'], due(0))], spec, masks),
+  )
+  expect(verdicts).toEqual(['pass', 'depends on order'])
 })

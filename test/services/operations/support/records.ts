@@ -21,6 +21,8 @@ export type Tables = Record<string, TableChanges>
 
 export const iso = (ms: number) => new Date(ms).toISOString()
 export const insert = (...added: StoredRow[]): TableChanges => ({ key: [], removed: [], added })
+export const copies = (count: number, row: StoredRow): TableChanges =>
+  insert(...Array.from({ length: count }, () => row))
 export const keyed = (...added: StoredRow[]): TableChanges => ({ key: ['id'], removed: [], added })
 export const remove = (...removed: StoredRow[]): TableChanges => ({ key: ['id'], removed, added: [] })
 export const update = (before: StoredRow, after: StoredRow): TableChanges => ({
@@ -93,6 +95,8 @@ export function specWith(options: Partial<OperationsSetup<unknown>> = {}, flags:
   const services = { db: store, cache: store, api: { run: 'api.mjs' }, bank: { run: 'bank.mjs' } }
   return specOf({ services, operations, fakes: ['bank'], ...options })
 }
+
+export const randomAt = (path: string): Origin => ({ path, kind: 'opaque', source: 'random', after: '', before: '' })
 
 export function masksWith(origins: Origin[] = [], excuses: Partial<Excuses> = {}) {
   return { origins, excuses: { ...NO_EXCUSES, ...excuses } }
