@@ -7,7 +7,27 @@ import { build } from 'rolldown'
 import seedrandom from 'seedrandom'
 
 const [MUTANTS, MIN_KILLED] = [100, 90]
-const TESTS = ['judge', 'masks', 'origins', 'plan']
+const TESTS = [
+  'caches',
+  'comparer',
+  'excuses',
+  'issued-values',
+  'job-races',
+  'jobs',
+  'judge',
+  'lag',
+  'masks',
+  'origins',
+  'overlap',
+  'plan',
+  'plan-conflicts',
+  'plan-jobs',
+  'plan-races',
+  'recovery',
+  'replicas',
+  'responses',
+  'twins',
+]
 const MUTATED =
   /^services\/operations\/(?:judge\/|plan\/|data\/(?:instants|masks)|learn\/(?:align|classify|excuses|id-counters))/
 const OPERATORS = {
@@ -37,6 +57,8 @@ const { output } = await build({
   resolve: { alias: { vitest: resolve('.ci/mutants/vitest.mjs') } },
   external: (id) => /^[@\w]/.test(id) && id !== 'vitest',
   treeshake: false,
+  // Inlining the first constant of a file drops the comment that names the file, and `fileAt` then takes it for another.
+  optimization: { inlineConst: false },
   write: false,
 })
 const { code } = output[0]

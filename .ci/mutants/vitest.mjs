@@ -6,5 +6,5 @@ for (const plugin of [JestExtend, JestChaiExpect, JestAsymmetricMatchers]) chai.
 
 export const { expect } = chai
 export const test = (_name, body) => body()
-test.each = (rows) => (_name, body) => rows.forEach((row) => body(...row))
+test.each = (rows) => (_name, body) => rows.forEach((row) => (Array.isArray(row) ? body(...row) : body(row)))
 export const describe = test
