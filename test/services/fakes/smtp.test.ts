@@ -41,9 +41,10 @@ test('smtp() accepts logins and pipelined commands, and refuses commands that ar
     const codes = async (text: string): Promise<string> => {
       socket.write(text)
       await sim.sleep(50)
-      return String(socket.read())
-        .match(/^\d{3}(?= )/gm)!
-        .join()
+      // Node 26 returns one chunk for each call.
+      let replies = ''
+      while (socket.readableLength > 0) replies += String(socket.read())
+      return replies.match(/^\d{3}(?= )/gm)!.join()
     }
     await once(socket, 'readable')
     expect(await codes('EHLO a\r\nSTARTTLS\r\nDATA\r\nRCPT TO:<a@b>\r\n')).toBe('220,250,220,503,503')
