@@ -59,6 +59,9 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
+/** Only ends a test that hangs. A full-size sweep can take minutes on a busy machine. */
+const TIMEOUT_MS = process.env['PETREL_TEST_EXTENDED'] === '1' ? 900_000 : 180_000
+
 /** Tiers run one after another, in the order of `groupOrder`. See CONTRIBUTING.md. */
 function tier(name: string, groupOrder: number, options: object) {
   return {
@@ -66,8 +69,8 @@ function tier(name: string, groupOrder: number, options: object) {
     test: {
       name,
       sequence: { groupOrder },
-      testTimeout: 180_000,
-      hookTimeout: 180_000,
+      testTimeout: TIMEOUT_MS,
+      hookTimeout: TIMEOUT_MS,
       expect: { poll: { timeout: 30_000 } },
       restoreMocks: true,
       setupFiles: ['test/support/setup.ts'],
