@@ -17,6 +17,7 @@ process_groups=()
 
 clean_up() {
   local group
+  [ -z "${beside_pid:-}" ] || kill "$beside_pid" 2>/dev/null || true
   for group in "${process_groups[@]}"; do kill -KILL -- "-$group" 2>/dev/null || true; done
   rm -rf "$work" || true
 }
@@ -48,7 +49,7 @@ step() { # step NAME TIMEOUT_SECONDS COMMAND…: returns the command's status, s
 }
 
 tests() { # tests NAME VITEST_ARGUMENT…: adds each test to the totals
-  local name=$1 report="$work/report.json" status=0 began=$SECONDS counts good bad
+  local name=$1 report="$work/report-$BASHPID.json" status=0 began=$SECONDS counts good bad
   shift
   echo "=== $name: vitest run $*"
   rm -f "$report"
@@ -65,6 +66,28 @@ tests() { # tests NAME VITEST_ARGUMENT…: adds each test to the totals
   # A file that does not load fails the run without a failed test, and a run without tests proves nothing.
   if [ "$good" -eq 0 ] && [ "$status" -eq 0 ]; then status=1; fi
   if [ "$bad" -eq 0 ]; then record "$name, $((SECONDS - began)) s" "$status"; fi
+}
+
+start_beside() { # start_beside FUNCTION: runs it while the script goes on. `wait_beside` prints its output.
+  (
+    passed=0 failed=0 failures=()
+    "$1"
+    printf '%s\n' "$passed" "$failed" "${failures[@]}" >"$work/beside.totals"
+  ) >"$work/beside.log" 2>&1 &
+  beside_pid=$!
+}
+
+wait_beside() {
+  local status=0 totals
+  wait "$beside_pid" || status=$?
+  beside_pid=
+  cat "$work/beside.log"
+  record 'the steps in the background have ended' "$status"
+  [ "$status" -eq 0 ] || return 0
+  mapfile -t totals <"$work/beside.totals"
+  passed=$((passed + totals[0]))
+  failed=$((failed + totals[1]))
+  failures+=("${totals[@]:2}")
 }
 
 pack() { # packs the current build once, and sets $tarball
