@@ -106,7 +106,7 @@ export interface ContestedData {
   readonly alsoIn: string | undefined
   /** True if one of the calls is refused when they run in turn. */
   readonly isRefusedSerially: boolean
-  /** True if the reader and the other call each change rows of the table, but not the same ones. */
+  /** True if the reader and the other call each change or insert rows of the table, but not the same ones. */
   readonly writesOtherRows?: boolean | undefined
   /** True if the reader takes other steps when it comes second. */
   readonly isCheck?: boolean | undefined

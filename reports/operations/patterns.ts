@@ -30,14 +30,14 @@ export function raceStepsOf(steps: readonly CauseStep[]): Record<'read' | 'other
   return { read: first('stale read'), other: first('other write'), relying: first('relying write') }
 }
 
-/** Whether two calls have looked for a row, found none, and each inserted one. */
+/** Whether two calls have looked for a row, found none, and each inserted it. */
 export function isDuplicateInsert({ steps, data }: Extract<Cause, { kind: 'stale read' }>): boolean {
   const { read, other, relying } = raceStepsOf(steps)
   const insertsRow = ({ statement, tables }: CauseStep): boolean =>
     statement?.verb === 'insert' && tables.includes(data.table)
   const isLookup =
     read.reply?.rows === 0 && read.statement?.isAggregate !== true && read.statement?.matches !== undefined
-  return isLookup && insertsRow(other) && insertsRow(relying)
+  return isLookup && insertsRow(other) && insertsRow(relying) && data.writesOtherRows !== true
 }
 
 export function patternOf({
@@ -67,12 +67,10 @@ function ofStaleRead(
   if (isDuplicateInsert(cause)) return 'duplicate insert'
   const { table, counters, ownWrite, isRefusedSerially } = cause.data
   const { other, relying } = raceStepsOf(cause.steps)
-  const changesRows = ({ statement, tables }: CauseStep): boolean =>
-    tables.includes(table) && (statement?.verb === 'update' || statement?.verb === 'delete')
-  if (isRefusedSerially)
-    return changesRows(other) && changesRows(relying) && cause.data.writesOtherRows === true
-      ? 'write skew'
-      : 'check-then-act'
+  const bothDo = (...verbs: readonly (string | undefined)[]): boolean =>
+    [other, relying].every(({ statement, tables }) => tables.includes(table) && verbs.includes(statement?.verb))
+  const isSkewed = cause.data.writesOtherRows === true && (bothDo('update', 'delete') || bothDo('insert'))
+  if (isRefusedSerially) return isSkewed ? 'write skew' : 'check-then-act'
   const overwritten = relying.tables.includes(table) ? (relying.statement?.overwrites ?? []) : []
   const losesValue = differences.some(({ column = '' }) =>
     overwritten.some((name) => `${column}.`.startsWith(`${name}.`)),

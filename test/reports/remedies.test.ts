@@ -210,6 +210,7 @@ test.each<[string | undefined, Parameters<typeof race>[0]]>([
   ['check-then-act', { data: { isRefusedSerially: true } }],
   ['write skew', { data: { isRefusedSerially: true, writesOtherRows: true } }],
   ['duplicate insert', { ...INSERTS, read: LOOKUP }],
+  ['write skew', { ...INSERTS, read: LOOKUP, data: { isRefusedSerially: true, writesOtherRows: true } }],
   ['deadlock', { relying: failing('40P01') }],
   [undefined, { relying: { statement: { overwrites: ['note'] } } }],
 ])('a race is named %s only if its steps show that', (name, parts) => {

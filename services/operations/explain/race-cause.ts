@@ -186,6 +186,7 @@ export class RaceExplainer {
     const counters = relying.tables.includes(table) ? this.countersOf(table, read) : []
     const inserted =
       relying.step.statement?.verb === 'insert' ? added.find((row) => mayRead(read.step, name, row)) : undefined
+    const changesOtherRows = sharedRows.length > 0 && !sharedRows.some((row) => mayWrite(relying.step, name, row))
     const requests = result.trial.operations.flatMap((label) => this.serial.of(label)[0]?.requests ?? [])
     return {
       table: name,
@@ -197,12 +198,22 @@ export class RaceExplainer {
       index: inserted && indexFor(read.step, relying.step, inserted, requests),
       parent: this.parentOf(table, read, other, ownWrites),
       ownWrite: ownVerb === 'update' || ownVerb === 'delete' ? ownVerb : undefined,
-      writesOtherRows: sharedRows.length > 0 && !sharedRows.some((row) => mayWrite(relying.step, name, row)),
+      writesOtherRows: changesOtherRows || this.insertsOtherRows({ table, read, other, relying }),
       isCheck: this.stepsUntilDecision(read) !== undefined,
       isWrittenBack: ownWrites.length > 0,
       alsoIn: readsFirst && writer !== reader ? (writer ?? other.step.from) : undefined,
       isRefusedSerially: this.inTurn().some(({ calls }) => calls.some(({ outcome }) => outcome === 'refused')),
     }
+  }
+
+  /** Whether the reader has looked for a row that the other call inserts, and has itself inserted only different ones. */
+  private insertsOtherRows({ table, read, other, relying }: StaleRead): boolean {
+    if (![other, relying].every(({ step }) => step.statement?.verb === 'insert')) return false
+    const name = tableNameOf(table)
+    const { added = [] } = this.changesOf(table) ?? {}
+    const isSought = (row: StoredRow): boolean => mayRead(read.step, name, row)
+    const ownRows = added.filter((row) => mayWrite(relying.step, name, row))
+    return added.some(isSought) && ownRows.length > 0 && !ownRows.some(isSought)
   }
 
   /** An ORM reads a row together with a list, and saves it by writing the row and replacing the list. */

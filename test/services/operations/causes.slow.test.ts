@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from 'vitest'
 import type { ReportedFinding } from '../../../runner/testing/index.ts'
+import { POSTGRES_BINS } from '../../support/databases.ts'
 import { EXTENDED } from '../../support/extended.ts'
 import { useTemporaryReports } from '../script/support.ts'
 import { checkCase, type Checked, HAS_DATABASES } from './support/cases.ts'
@@ -89,3 +90,12 @@ test.runIf(HAS_DATABASES && EXTENDED).for([
   const { findings } = await checkCase(name, false)
   expect(findings.find((finding) => finding.id === id)!.remedies.map(({ kind }) => kind)).toEqual(kinds)
 })
+
+test.runIf(POSTGRES_BINS.length > 0)(
+  'inserts of different rows are write skew, and need a lock',
+  { timeout: 600_000 },
+  async () => {
+    const { findings } = await checkCase('causes/cycle', false)
+    expect(findings).toMatchObject([{ pattern: 'write skew', remedies: [{ kind: 'row-lock' }] }])
+  },
+)
