@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { UsageError } from '../../explore/usage-error.ts'
 import { withAccepted } from '../../services/operations/baseline.ts'
 import { OPERATIONS_FIELDS } from '../../services/operations/options.ts'
-import { aText, listOf, mustPass, record } from '../../sim/validation/checked.ts'
+import { aFlag, aText, listOf, mustPass, record } from '../../sim/validation/checked.ts'
 import { RULE_NAMES, type SuiteRules } from '../../suite/check/options.ts'
 import type { TestOptions } from './test-options.ts'
 
@@ -14,6 +14,7 @@ const RULES = record({
     ...Object.fromEntries(RULE_NAMES.map((name) => [name, OPERATIONS_FIELDS.optional[name]!])),
     exclude: listOf(aText),
     retryable: listOf(aText),
+    timersRepair: aFlag,
   },
 })
 

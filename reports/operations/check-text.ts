@@ -12,7 +12,7 @@ import {
 import { journeyNotes } from '../journeys/notes.ts'
 import { plural } from '../text/words.ts'
 import { trialNotes, unconfirmedText, unknownText } from './notes.ts'
-import { obstacleText } from './obstacles.ts'
+import { obstacleText, sharedObstacleText } from './obstacles.ts'
 import { literalList } from './words.ts'
 
 /** Each continues "because". */
@@ -90,9 +90,14 @@ function routeNotes(result: CheckResult): string[] {
 /** The routes with the same gap share a sentence. */
 export function problemTexts(result: CheckResult, problems: readonly Problem[]): string[] {
   const gaps = problems.filter((problem) => problem.kind === 'route')
-  const ofRoutes = byTitle(gaps.map(({ route, gap }) => ({ title: gapText(gap), name: route }))).map(([why, names]) => {
+  const reasons = gaps.map(({ route, gap }) => ({
+    title: gap.obstacle === undefined ? gapText(gap) : sharedObstacleText(gap.obstacle),
+    name: route,
+  }))
+  const ofRoutes = byTitle(reasons).map(([why, names]) => {
     const advice = ` Repair the service, record again, or set exclude: ${literalList(names)}.`
-    return `${names.join(', ')} could not be checked, because ${why}.${result.journeys === undefined ? '' : advice}`
+    const hasTrials = result.routes.some(({ name, trials }) => names.includes(name) && trials > 0)
+    return `${names.join(', ')} could not be checked${hasTrials ? ' in full' : ''}, because ${why}.${result.journeys === undefined ? '' : advice}`
   })
   const others = problems.filter((problem) => problem.kind !== 'route').map((problem) => problemText(result, problem))
   return [...new Set([...others, ...ofRoutes])]
@@ -105,8 +110,11 @@ function problemText({ routes, journeys }: CheckResult, problem: Exclude<Problem
     case 'crash':
       return `${problem.route} crashed a service when it was tried in a state of ${problem.journey}: ${problem.message}`
     case 'too few routes':
-      if (problem.total > 0)
-        return `only ${problem.checked} of ${plural(problem.total, 'writing route')} could be checked.`
+      if (problem.total > 0) {
+        const triedRoutes = routes.filter(({ trials }) => trials > 0).length
+        const extent = triedRoutes > problem.checked ? ' in full' : ''
+        return `only ${problem.checked} of ${plural(problem.total, 'writing route')} could be checked${extent}.`
+      }
       if (journeys?.selected !== undefined) return 'none of the chosen routes changes data that Petrel can see.'
       if (routes.some(({ status }) => status === 'excluded')) return 'every writing route is excluded.'
       return journeys === undefined

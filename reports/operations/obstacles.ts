@@ -33,7 +33,7 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
   'late write': (step) => `it writes late, on a timer or thread that Petrel cannot follow (${step}). ${SIMULATE}`,
   callback: (step) =>
     `it continues in a callback after a synchronous statement (${step}), and only a promise can be held there. ${SIMULATE}`,
-  timer: (line) => `a timer${line ? ` (${line})` : ''} may repair the damage of a fault later. ${SIMULATE}`,
+  timer: (line) => `a timer${line ? ` (${line})` : ''} may repair the damage of a fault later`,
   lease: (response) => `its retry after a fault gets ${response}, perhaps only until a lease expires. ${SIMULATE}`,
   hang: () => `a repeated request gets no response. ${SIMULATE}`,
   'hang after fault': () =>
@@ -41,6 +41,16 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
   'process ended': () => 'its process ended during the check',
 }
 
+/** One scheduled job concerns every route of a service, so this advice is not repeated for each. */
+const TIMER_ADVICE = `If no timer does, set "timersRepair": false in petrel-test.json to see the findings. ${SIMULATE} too`
+
+/** For the row of one route. */
 export function obstacleText({ kind, subject, finding }: Obstacle): string {
   return `${finding === undefined ? '' : `"${finding}" is not certain: `}${TEXTS[kind](subject)}`
+}
+
+/** For all routes with this obstacle, whichever of their findings it concerns. */
+export function sharedObstacleText({ kind, subject }: Obstacle): string {
+  const text = TEXTS[kind](subject)
+  return kind === 'timer' ? `${text}. ${TIMER_ADVICE}` : text
 }

@@ -93,7 +93,7 @@ async function inState(goal: Goal, state: SavedState, options: AttemptOptions): 
   try {
     if (obstacle !== undefined) return { status: 'obstructed', obstacle }
     await watcher.untilAtRest(false)
-    return await search(goal, executor, spec, control, scheduler)
+    return await search(goal, executor, spec, options, scheduler)
   } finally {
     await process.call('endCheck')
     await Promise.all(Array.from(process.links.values(), ({ relay }) => relay?.leaveCopy()))
@@ -104,7 +104,7 @@ async function search(
   goal: Goal,
   executor: SuiteExecutor,
   spec: Spec,
-  control: SearchControl,
+  { control, rules }: AttemptOptions,
   scheduler: Frame | undefined,
 ): Promise<Attempt> {
   const obstacles: Obstacle[] = []
@@ -137,7 +137,10 @@ async function search(
   const result = searched.value
   if (result === undefined) return { status: 'not applicable' }
   if (result.unknown.some(({ kind }) => kind === 'needs restart')) throw new Obstructed('memory')
-  const findings = executor.findings.map((one) => ({ ...one, obstacle: doubtAbout(one, { scheduler, intervals }) }))
+  const findings = executor.findings.map((one) => ({
+    ...one,
+    obstacle: doubtAbout(one, { scheduler, intervals }, rules),
+  }))
   const { laterTimerMs: dueMs } = executor
   const timers =
     dueMs === undefined ? [] : [{ kind: 'timer', service: Object.values(spec.operations)[0]!.name, dueMs } as const]

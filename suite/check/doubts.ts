@@ -6,6 +6,7 @@ import { lineOf } from '../../services/operations/run/sources.ts'
 import type { Frame } from '../protocol.ts'
 import type { ConfirmedFinding } from '../trials/executor.ts'
 import { lineAt } from '../trials/log.ts'
+import type { SuiteRules } from './options.ts'
 
 /** The work of a process that no request has started. */
 export interface Background {
@@ -18,6 +19,7 @@ export interface Background {
 export function doubtAbout(
   { finding, result, obstacle }: ConfirmedFinding,
   { scheduler, intervals }: Background,
+  { timersRepair = true }: Pick<SuiteRules, 'timersRepair'>,
 ): Obstacle | undefined {
   if (obstacle !== undefined) return obstacle
   const { trial, calls, changes, timers } = result
@@ -26,6 +28,7 @@ export function doubtAbout(
 
   const isRetryRefused = calls.length > 1 && calls.at(-1)!.outcome !== 'ok'
   if (isRetryRefused) return { kind: 'lease', subject: calls.at(-1)!.text }
+  if (!timersRepair) return undefined
   if (timers.length > 0) return { kind: 'timer' }
   // A job can only repair what has left a trace.
   const traces = Object.keys(changes.tables)

@@ -26,6 +26,8 @@ export interface SuiteRules extends Pick<OperationsSetup<unknown>, (typeof RULE_
   readonly routes?: readonly string[] | undefined
   readonly exclude?: readonly string[] | undefined
   readonly retryable?: readonly string[] | undefined
+  /** False if no timer or job repairs what a failed request leaves, so that such damage is a finding. */
+  readonly timersRepair?: boolean | undefined
 }
 
 export function isExcluded({ routes, exclude = [] }: SuiteRules, route: string): boolean {

@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { POSTGRES_BINS } from '../support/databases.ts'
 import { sample } from '../support/extended.ts'
@@ -95,6 +97,13 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
   ])('%s', async (_name, hazard) => {
     const result = await (await project(server())).check(hazard)
     expect(result, `${result.stderr}`).toMatchObject(PASSES)
+  })
+
+  test('a half-done write is a finding if the options say that no timer repairs it', async () => {
+    const shop = await project(server())
+    writeFileSync(join(shop.folder, 'petrel-test.json'), '{ "timersRepair": false }')
+    const result = await shop.check('reconciler')
+    expect(result, `${result.stderr}`).toMatchObject(finds(HALF_DONE))
   })
 
   test('another worker keeps its rows in the same database', async () => {

@@ -134,6 +134,14 @@ describe('doubts about a half-done write', () => {
     ['an interval reads its table', {}, polls('orders'), 'timer'],
     ['a job could not be run', {}, { scheduler: frame }, 'timer'],
     ['it has left a long timer', { timers: [{}] }, {}, 'timer'],
+    ['no timer repairs, and a job could not be run', {}, { scheduler: frame, timersRepair: false }, undefined],
+    ['no timer repairs, and it has left one', { timers: [{}] }, { timersRepair: false }, undefined],
+    [
+      'no timer repairs, and its retry is refused',
+      { calls: [{ outcome: 'unknown' }, { outcome: 'refused' }] },
+      { timersRepair: false },
+      'lease',
+    ],
     ['its retry is refused', { calls: [{ outcome: 'unknown' }, { outcome: 'refused' }] }, {}, 'lease'],
     ['its retry succeeds', { calls: [{ outcome: 'unknown' }, { outcome: 'ok' }] }, {}, undefined],
   ])('%s', (_, facts, background, kind) => {
@@ -145,7 +153,9 @@ describe('doubts about a half-done write', () => {
       ...facts,
     }
     const found = { finding: { symptom: { kind: 'half done' } }, result }
-    expect(doubtAbout(found as never, { intervals: { steps: [] }, ...background } as never)?.kind).toBe(kind)
+    const { timersRepair, ...work } = background as { timersRepair?: boolean }
+    const doubt = doubtAbout(found as never, { intervals: { steps: [] }, ...work } as never, { timersRepair })
+    expect(doubt?.kind).toBe(kind)
   })
 })
 

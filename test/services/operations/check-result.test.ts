@@ -15,6 +15,7 @@ import { checkAnnotations } from '../../../reports/documents/github.ts'
 import { reportPage } from '../../../reports/findings/page.ts'
 import { checkReport } from '../../../reports/findings/report.ts'
 import { reportText } from '../../../reports/findings/text.ts'
+import { describeCheck } from '../../../reports/operations/check-text.ts'
 import { PLAIN } from '../../../reports/text/style.ts'
 import { recordOf } from '../../../runner/project/check-records.ts'
 import { withTypedResult } from '../../../runner/sweep/former-shards.ts'
@@ -85,6 +86,20 @@ test.each([[[]], [['lost: POST /users']]])('every output names an unchecked rout
   expect(record.routes![0]).toMatchObject({ name: PAY, status: 'not checked' })
   for (const output of [reportText(report, PLAIN), reportPage(report), checkAnnotations([record]).join()])
     expect(output).toContain(`${PAY} could not be checked`)
+})
+
+test('routes that one timer leaves in doubt share a sentence, which names the way out', () => {
+  const names = ['POST /orders', 'POST /users']
+  const routes = names.map((name) => {
+    const obstacle = { kind: 'timer', subject: 'jobs.js:3', finding: `half done: ${name}` } as const
+    return { name, gaps: [{ reason: 'unsupported', obstacle } as const] }
+  })
+  const { problems } = describeCheck(checkResultOf({ unit: 'route', routes, operations: resultOf({}).operations }))
+  expect(problems).toEqual([
+    expect.stringMatching(
+      /^POST \/orders, POST \/users could not be checked in full, because a timer .*"timersRepair"/,
+    ),
+  ])
 })
 
 test('a gap in one shard is a gap of the whole check', () => {
