@@ -1,5 +1,6 @@
 import { createConnection } from 'mysql2/promise'
 import type { StoreQuery } from '../../../services/script/service-provider.ts'
+import { isLoopback } from '../addresses.ts'
 import {
   type Connection,
   type ConnectOptions,
@@ -26,6 +27,8 @@ async function connect(address: DatabaseAddress, options: ConnectOptions = {}): 
     database,
     user,
     password,
+    // MySQL 8 and later need this for a user's first login without TLS. Across a network, the key could be forged.
+    allowPublicKeyRetrieval: isLoopback(host),
     connectTimeout: TIMEOUT_MS,
     multipleStatements: true,
     supportBigNumbers: true,

@@ -3,6 +3,8 @@ import { readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { createConnection } from 'mysql2/promise'
 import { expect, test } from 'vitest'
+import { mysqlClient } from '../../../servers/databases/mysql/client.ts'
+import { parseDatabaseUrl } from '../../../servers/databases/stores.ts'
 import { installInto } from '../../cli/support/projects.ts'
 import { startPetrel } from '../../suite/support.ts'
 import { ROOT } from '../../support/compiler.ts'
@@ -44,13 +46,14 @@ test.skipIf(MYSQL_BINS.length === 0)(
     )
     await root.end()
     const url = `${serverUrl.replace('root', 'app:planted-password')}/shop`
-    const app = await createConnection({ uri: url, multipleStatements: true })
+    // On MySQL 8 and later, this first login differs from those after it.
+    const app = await mysqlClient.connect(parseDatabaseUrl(url)!)
     await app.query(`
     CREATE TABLE a_lines (id serial, z bigint unsigned, n int); CREATE TABLE z_orders (id serial); ALTER TABLE a_lines ADD FOREIGN KEY (z) REFERENCES z_orders (id);
     CREATE TABLE knex_migrations (name text, at datetime); INSERT INTO knex_migrations VALUES ("it's", now());
     CREATE VIEW z_view AS SELECT n FROM a_lines; CREATE VIEW a_view AS SELECT n FROM z_view;
     CREATE TRIGGER fill BEFORE INSERT ON a_lines FOR EACH ROW BEGIN SET NEW.n = 1; SET NEW.n = NEW.n + 1; END`)
-    await app.end()
+    await app.close()
     const setUp = `const db = await (await import('mysql2/promise')).createConnection(url)
     export const inTransaction = (work) => db.query('BEGIN').then(work)
     const use = async () => (await db.query('INSERT INTO a_lines () VALUES ()'), (await db.query('SELECT 1 FROM a_view, knex_migrations WHERE n = 2'))[0][0][1])`
