@@ -9,6 +9,9 @@ chmod a+rx "$work"
 cd "$root"
 export CI=true NO_COLOR=1 npm_config_audit=false npm_config_fund=false npm_config_update_notifier=false
 
+# Only ends a run that hangs. The part "sweeps" takes over an hour on a busy machine.
+TESTS_TIMEOUT_SECONDS=10800
+
 passed=0
 failed=0
 failures=()
@@ -53,7 +56,7 @@ tests() { # tests NAME VITEST_ARGUMENT…: adds each test to the totals
   shift
   echo "=== $name: vitest run $*"
   rm -f "$report"
-  timeout --kill-after=10 3600 node "$root/node_modules/vitest/vitest.mjs" run --root "$root" "$@" \
+  timeout --kill-after=10 "$TESTS_TIMEOUT_SECONDS" node "$root/node_modules/vitest/vitest.mjs" run --root "$root" "$@" \
     --reporter=default --reporter=json --outputFile.json="$report" </dev/null || status=$?
   counts=$(node -e '
     const report = JSON.parse(require("node:fs").readFileSync(process.argv[1], "utf8"))
