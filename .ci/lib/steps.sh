@@ -9,7 +9,7 @@ chmod a+rx "$work"
 cd "$root"
 export CI=true NO_COLOR=1 npm_config_audit=false npm_config_fund=false npm_config_update_notifier=false
 
-# Only ends a run that hangs. The part "sweeps" takes over an hour on a busy machine.
+# Only ends a run that hangs. An hour is too short for the part "sweeps" on a busy machine.
 TESTS_TIMEOUT_SECONDS=10800
 
 passed=0

@@ -1,5 +1,5 @@
 /**
- * Finds the requests of a token again after the tests have been recorded again. A test that gains a request gives a
+ * Finds the requests of a token in a later recording of the same tests. A test that gains a request gives a
  * journey with another name, in which the other requests have moved.
  */
 import { createHash } from 'node:crypto'
