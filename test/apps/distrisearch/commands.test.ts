@@ -1,6 +1,7 @@
 import { readFileSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { searchAccess } from '../../../apps/distrisearch/access/operator.ts'
 import { reservePorts } from '../../support/ports.ts'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { petrel } from '../../cli/support/petrel.ts'
@@ -36,7 +37,12 @@ test(
     expect(readFileSync(join(folder, 'copy.txt'), 'utf8')).toBe('a gull')
     expect(await client('get', place, 'copy.txt')).toEqual([64, expect.stringContaining('copy.txt already exists')])
 
-    // Two nodes are enough for the steps above, so the third may not have been announced yet.
+    // The steps above can finish while the ring has only two members, and such a ring needs both for a quorum.
+    const asOperator = searchAccess.fetch(join(folder, 'ring/configuration/access.key'))
+    for (const port of [base!, base! + 1, base! + 2]) {
+      const readiness = async () => (await asOperator(`https://127.0.0.1:${port}/health/ready`)).status
+      await expect.poll(readiness).toBe(200)
+    }
     await expect.poll(() => processesIn(up.text()).size, { timeout: 20_000 }).toBe(3)
     const processes = processesIn(up.text())
     process.kill(processes.get('n3')!, 'SIGKILL')
