@@ -57,13 +57,16 @@ export function mergeResults(
   const results = states.map(({ result }) => result)
   const sum = (count: (result: OperationsResult) => number): number =>
     results.reduce((total, one) => total + count(one), 0)
-  const reportedIds = (id: string): readonly string[] => {
-    const own = causes.filter((cause) => cause.some(({ finding }) => finding.id === id))
+  const reportedIds = (id: string, { operation, rival = operation }: TrialCount): readonly string[] => {
+    // An error and a warning can have the same id, and only one of them may include these routes.
+    const isMeant = ({ finding }: Cause[number]): boolean =>
+      finding.id === id && [operation, rival].every((route) => finding.related.operations?.includes(route) ?? true)
+    const own = causes.filter((cause) => cause.some(isMeant))
     return own.length === 0 ? [id] : own.map(([first]) => first.finding.id)
   }
   const trials = mergedCounts(results.flatMap((result) => result.trials)).map((count): TrialCount => ({
     ...count,
-    findings: unique(count.findings.flatMap(reportedIds)),
+    findings: unique(count.findings.flatMap((id) => reportedIds(id, count))),
   }))
   const entries = unique(results.flatMap(({ known }) => Object.keys(known)))
   return {

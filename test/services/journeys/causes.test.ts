@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { groupFindings, type StateFinding } from '../../../services/journeys/check/causes.ts'
+import { mergeResults } from '../../../services/journeys/check/tally.ts'
 
 interface Details {
   readonly table?: string
@@ -105,4 +106,16 @@ test.each([
     return { ...changed(race(route), { ...facts, cause: { kind: 'stale read', steps } }), routes: [route, route] }
   }
   expect(groupFindings([raceOf('logIn', 'attempts'), raceOf('register', column)])).toHaveLength(findings)
+})
+
+test('a route with only a warning does not get the error that has the same id', () => {
+  const found = (id: string, operations: string[]) =>
+    ({ finding: { id, related: { operations } } }) as unknown as StateFinding
+  const [ofPay, ofShip] = ['race: pay || pay', 'race: ship || ship']
+  const error = [found(ofPay, ['pay'])] as const
+  const warning = [found(ofShip, ['ship']), found(ofPay, ['pay', 'cancel'])] as const
+  const count = { kind: 'race', trials: 1, findings: [ofPay], hasKnownFinding: false } as const
+  const trials = ['pay', 'cancel'].map((route) => ({ ...count, operation: route, rival: route }))
+  const merged = mergeResults(0, [{ result: { ...mergeResults(0, [], []), trials } }], [error, warning])
+  expect(merged.trials.map(({ findings }) => findings)).toEqual([[ofPay, ofShip], [ofShip]])
 })
