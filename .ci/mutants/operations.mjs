@@ -12,6 +12,7 @@ const TESTS = [
   'comparer',
   'excuses',
   'issued-values',
+  'time-updates',
   'job-races',
   'jobs',
   'judge',

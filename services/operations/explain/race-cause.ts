@@ -4,6 +4,7 @@ import type { Difference } from '../../../checks/operation-results.ts'
 import { mayRead, mayWrite } from '../../script/data-access.ts'
 import type { StoredRow } from '../../script/service-provider.ts'
 import { sortedBy, unique } from '../data/lists.ts'
+import { pathOf } from '../data/paths.ts'
 import type { TableChanges, TrialResult } from '../data/trial.ts'
 import type { Anomaly } from '../judge/anomaly.ts'
 import { numberIn } from '../judge/comparer.ts'
@@ -136,8 +137,17 @@ export class RaceExplainer {
       const rows = this.changedRows(table).filter((row) => mayWrite(other.step, name, row))
       if (rows.length > 0 && !rows.some((row) => mayRead(read.step, name, row))) return false
       const changed = this.effectOf(other.step.call).filter((one) => one.table === table)
-      return changed.length === 0 || changed.some((one) => dependsOn(read, one))
+      const lostTimes = this.lostTimesOf(other).filter((one) => one.table === table)
+      return changed.length === 0 || [...changed, ...lostTimes].some((one) => dependsOn(read, one))
     })
+  }
+
+  /** Refreshing a time is no effect of a call, but it explains a race that has damaged that time. */
+  private lostTimesOf({ step }: Action): readonly Difference[] {
+    const { result, differences } = this.anomaly
+    const label = result.calls[step.call ?? -1]?.operation
+    const refreshed = label === undefined ? [] : this.serial.timesRefreshedBy(label)
+    return differences.filter((one) => refreshed.some((time) => pathOf(time) === pathOf(one)))
   }
 
   private relyingWrite(read: Action, other: Action, table: string, writes: readonly Action[]): Action | undefined {

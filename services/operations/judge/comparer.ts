@@ -1,6 +1,6 @@
 import type { Difference, ExcuseReason } from '../../../checks/operation-results.ts'
 import type { StoredRow } from '../../script/service-provider.ts'
-import { unique } from '../data/lists.ts'
+import { groupBy, unique } from '../data/lists.ts'
 import { allOrigins, type Excuse, type Masks } from '../data/masks.ts'
 import { coveredBy, pathOf, responsePath, serviceOf } from '../data/paths.ts'
 import type { Rules } from '../data/spec.ts'
@@ -8,7 +8,8 @@ import type { Changes, TableChanges } from '../data/trial.ts'
 import { isTree } from '../data/values.ts'
 import { type Masked, Masker, OriginIndex } from './masker.ts'
 import { type ComparedRow, referenceDifferences } from './references.ts'
-import { changedColumns, closest, columnsOf, fingerprintOf, shownColumn, withoutCommonRows } from './rows.ts'
+import { changedColumns, closest, fingerprintOf, rowNameOf, shownColumn, withoutCommonRows } from './rows.ts'
+import { cellOf, isKept, isRefreshed, missedRefresh, type TimeUpdate, timeUpdatesOf } from './time-updates.ts'
 
 /** A difference, with what the comparison knows about it. */
 export interface FoundDifference extends Difference {
@@ -28,11 +29,12 @@ interface MaskedTable {
   readonly key: readonly string[]
   readonly removed: readonly Row[]
   readonly added: readonly Row[]
+  readonly times: readonly TimeUpdate<Row>[]
 }
 
 /** Covers rounding to seconds, and versions such as `max(now, previous + 1)`. */
 export const MIN_SLACK_MS = 5000
-const UNCHANGED: MaskedTable = { key: [], removed: [], added: [] }
+const UNCHANGED: MaskedTable = { key: [], removed: [], added: [], times: [] }
 
 /** Compares states, leaving out what differs between correct runs. */
 export class Comparer {
@@ -80,6 +82,21 @@ export class Comparer {
     return [...differences, ...referenceDifferences(ourRows!, theirRows!)]
   }
 
+  refreshedTimes(changes: Changes): readonly TimeUpdate[] {
+    return this.timesOf(changes).filter(isRefreshed)
+  }
+
+  /** The differences for those of the `expected` updates whose row has changed, but still has its old time. */
+  keptTimes(actual: Changes, expected: readonly TimeUpdate[]): readonly FoundDifference[] {
+    const kept = groupBy(this.timesOf(actual).filter(isKept), cellOf)
+    return expected.flatMap((update) => {
+      const row = kept.get(cellOf(update))?.[0]?.after
+      if (row === undefined) return []
+      const difference = missedRefresh(update)
+      return { ...difference, excuse: this.excuseFor(difference, [row]) }
+    })
+  }
+
   maskedResponse(operationName: string, body: unknown, changes: Changes): Masked {
     return this.maskerOf(changes).mask(body, responsePath(operationName))
   }
@@ -97,6 +114,10 @@ export class Comparer {
       return Object.fromEntries(fields.map(([key, item]) => [key, steadyPart(item, `${path}.${key}`)]))
     }
     return JSON.stringify(steadyPart(JSON.parse(text), table))
+  }
+
+  private timesOf(changes: Changes): readonly TimeUpdate<Row>[] {
+    return [...this.tablesOf(changes).values()].flatMap(({ times }) => times)
   }
 
   private maskerOf(changes: Changes): Masker {
@@ -132,8 +153,10 @@ export class Comparer {
       idleRows.some(({ fingerprint }) =>
         [text, this.withoutTickingColumns(table, text)].some((one) => fingerprintOf(one) === fingerprint),
       )
-    const [newRows, oldRows] = withoutCommonRows(mask([...withoutRepeats.values()]), mask(removed), MIN_SLACK_MS)
-    return { key, removed: oldRows, added: newRows.filter((row) => !isIdle(row)) }
+    const [before, after] = [mask(removed), mask([...withoutRepeats.values()])]
+    const [newRows, oldRows] = withoutCommonRows(after, before, MIN_SLACK_MS)
+    const times = timeUpdatesOf(table, key, before, after)
+    return { key, removed: oldRows, added: newRows.filter((row) => !isIdle(row)), times }
   }
 
   private compareTable(table: string, ours: MaskedTable, theirs: MaskedTable, slackMs: number): FoundDifference[] {
@@ -153,7 +176,7 @@ export class Comparer {
       if (partner === undefined) return [{ ...this.rowDifference(table, row), now: row.text, isDuplicate }]
       missing.splice(missing.indexOf(partner), 1)
       const original = closest(row, originals, key, slackMs)
-      const rowName = key.map((column) => `${column} ${columnsOf(row).get(column)}`).join(', ')
+      const rowName = rowNameOf(row, key)
       return changedColumns(row, partner, slackMs).map((column) => {
         const [before, now, serial] = [original, row, partner].map((one) => shownColumn(one, column))
         const difference = { table, column, row: rowName, before, now, serial }

@@ -25,6 +25,12 @@ export function columnsOf({ value }: Masked): ReadonlyMap<string, string> {
   return columns
 }
 
+/** Such as `id 7`. */
+export function rowNameOf(row: Masked, key: readonly string[]): string {
+  const columns = columnsOf(row)
+  return key.map((column) => `${column} ${columns.get(column)}`).join(', ')
+}
+
 /** The columns in which the times of two rows are not the same distance from the clock. */
 function columnsWithOtherTimes(one: Masked, other: Masked, slackMs: number): readonly string[] {
   const [ours, theirs] = [one, other].map(({ instants }) => groupBy(instants, ({ column }) => column))

@@ -5,6 +5,7 @@ import type { Rules, Spec } from '../data/spec.ts'
 import type { Changes, TrialResult } from '../data/trial.ts'
 import { Comparer, type FoundDifference, MIN_SLACK_MS } from './comparer.ts'
 import { withoutDeclaredFailures } from './declared-failures.ts'
+import { cellOf, type TimeUpdate } from './time-updates.ts'
 
 /** The options that the judge needs. */
 export type JudgeSpec = Rules & Pick<Spec, 'operations' | 'settleMs' | 'fakes'>
@@ -59,9 +60,11 @@ export class SerialRuns {
     const slackMs = isFault ? SETTLES_OF_SLACK_AFTER_FAULT * this.spec.settleMs : MIN_SLACK_MS
     const matches = this.readingsOf(result, changes).flatMap((reading) =>
       candidates.map((serial): Match => {
-        const all = this.comparer
-          .allDifferences(reading, serial.changes, slackMs)
-          .map((one) => this.inCache(one, reading))
+        const ordinary = this.comparer.allDifferences(reading, serial.changes, slackMs)
+        const lostTimes = this.lostTimes(result, reading, serial).filter(
+          (lost) => !ordinary.some((one) => one.row === lost.row && pathOf(one) === pathOf(lost)),
+        )
+        const all = [...ordinary, ...lostTimes].map((one) => this.inCache(one, reading))
         return {
           serial,
           differences: all.filter(({ excuse }) => excuse === undefined).map((one) => this.withBefore(one, reading)),
@@ -80,6 +83,28 @@ export class SerialRuns {
   /** What an operation changes when it runs alone. */
   effectOf(operation: string): readonly FoundDifference[] {
     return this.once(operation).flatMap(({ changes }) => this.comparer.differences(changes, this.untouched))
+  }
+
+  /** The times that an operation refreshes whenever it runs alone, and that an idle system leaves as they are. */
+  timesRefreshedBy(operation: string): readonly TimeUpdate[] {
+    const [first, ...others] = this.once(operation)
+    if (first === undefined) return []
+    const cellsOf = ({ changes }: TrialResult): ReadonlySet<string> =>
+      new Set(this.comparer.refreshedTimes(changes).map(cellOf))
+    const [inOthers, whileIdle] = [others.map(cellsOf), this.of().map(cellsOf)]
+    return this.comparer.refreshedTimes(first.changes).filter((update) => {
+      const cell = cellOf(update)
+      return inOthers.every((cells) => cells.has(cell)) && !whileIdle.some((cells) => cells.has(cell))
+    })
+  }
+
+  /** The times that a race of two successful calls leaves as they were, although the serial run refreshes them. */
+  private lostTimes({ trial, calls }: TrialResult, changes: Changes, serial: TrialResult): readonly FoundDifference[] {
+    if (trial.kind !== 'race' || calls.some(({ outcome }) => outcome !== 'ok')) return []
+    // The serial run may be later than the race, when a time that is refreshed once a minute has become due.
+    const certain = new Set(trial.operations.flatMap((label) => this.timesRefreshedBy(label)).map(cellOf))
+    const expected = this.comparer.refreshedTimes(serial.changes).filter((update) => certain.has(cellOf(update)))
+    return this.comparer.keptTimes(changes, expected)
   }
 
   /** A missing key is only a miss. A stale one counts unless it expires soon. */
