@@ -33,7 +33,7 @@ export function resetCostText(cost: ResetCost): string {
     case 'setup in memory':
       return `${NEW_WORLDS} ${cost.operation} (${cost.response}) behaves differently after a restart. Setup leaves something in memory, or a service has faults: false. Keeping that state in a database avoids this.`
     case 'files':
-      return `${NEW_WORLDS} ${cost.operation ?? 'an operation'} writes files, which cannot be reset${cost.step ? ` (${cost.step})` : ''}.`
+      return `Each trial of ${cost.operation ?? 'an operation'} had a new world, which is slow, because it writes files, which cannot be reset${cost.step ? ` (${cost.step})` : ''}.`
     case 'no reset':
       return `${NEW_WORLDS} there is no database, or one of the stores cannot be reset.`
     case 'pending work':

@@ -7,7 +7,7 @@ import { CAPABILITIES, type Executor } from './data/executor.ts'
 import { distinct, minus } from './data/lists.ts'
 import type { Spec } from './data/spec.ts'
 import { learn, masksOf } from './learn/learn.ts'
-import { obstacleToReset } from './learn/memory.ts'
+import { fileWritesOf, obstacleToReset, resetCostsOf } from './learn/memory.ts'
 import { resetCheckOf } from './learn/reset-check.ts'
 import { Inconclusive, type Planning, Worlds } from './run/worlds.ts'
 
@@ -39,8 +39,7 @@ export function* searchOperations(
     if (!canPause(spec)) yield* withBackground()
     const { memory, preparation } = learned
     if (memory.kind === 'none') executor.keepOrigins?.(learned.learner.origins)
-    const dirty = memory.kind === 'some' ? [{ kind: 'memory', operations: memory.dirty } as const] : []
-    const costs = memory.kind === 'everywhere' ? [memory.cause] : dirty
+    const costs = resetCostsOf(memory, learned.profile)
     const setting = { learned, withBackground, memory, preparation, costs }
     const early = yield* checkWithExpiredCaches(worlds, setting, control)
     const usual = early ?? (yield* new TrialPass(worlds, setting, control).run())
@@ -79,7 +78,8 @@ function* checkWithExpiredCaches(
   const { learned, preparation, memory } = setting
   const { profile } = learned
   const isWorthwhile = memory.kind !== 'none' && worlds.start.setupEvents > MANY_SETUP_EVENTS
-  if (!isWorthwhile || obstacleToReset(worlds, profile) !== undefined) return undefined
+  const canShareWorlds = obstacleToReset(worlds, profile) === undefined && fileWritesOf(profile).size === 0
+  if (!isWorthwhile || !canShareWorlds) return undefined
   const needsBackground = !canPause(profile.spec) || worlds.start.replicas.length > 0
   const check = resetCheckOf(profile, masksOf(needsBackground ? yield* setting.withBackground() : learned))
   const expired = {

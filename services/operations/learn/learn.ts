@@ -1,5 +1,6 @@
 /** Learns from serial runs what each operation does, where its values come from, and whether worlds can be reused. */
 import type { UnknownReason } from '../../../checks/operation-results.ts'
+import { minus } from '../data/lists.ts'
 import { type Excuses, type Masks, NO_EXCUSES } from '../data/masks.ts'
 import { pathOf, shortPath } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'
@@ -9,7 +10,7 @@ import { groupsOf } from '../run/scheduler.ts'
 import type { Planning, Worlds } from '../run/worlds.ts'
 import { type AloneRuns, failsAlone, runAlone, succeeded } from './alone.ts'
 import { excusesOf } from './excuses.ts'
-import { learnMemory, type Memory, obstacleToReset } from './memory.ts'
+import { fileWritesOf, learnMemory, type Memory, obstacleToReset } from './memory.ts'
 import type { OriginLearner } from './origins.ts'
 import { Profile } from './profile.ts'
 import { resetCheckOf } from './reset-check.ts'
@@ -81,18 +82,21 @@ function* learnFromRepeats(
   known: Pick<Knowledge, 'profile' | 'learner' | 'preparation'>,
 ): Planning<Pick<Knowledge, 'profile' | 'memory'>> {
   const { profile, learner, preparation } = known
-  const { labels, spec } = profile
+  const { spec } = profile
   function* learnInNewWorlds(some: readonly string[]): Planning<void> {
     const twice = some.map((label) => serialPairs(profile, label, label, 'full').at(-1)!)
     yield* learner.examine([...twice, ...some.map((label) => serialTrial(label))])
   }
   const obstacle = obstacleToReset(worlds, profile)
   if (obstacle !== undefined) {
-    yield* learnInNewWorlds(labels)
+    yield* learnInNewWorlds(profile.labels)
     return { profile, memory: { kind: 'everywhere', cause: obstacle } }
   }
 
-  if (yield* isKnownPair(worlds, known)) return { profile, memory: { kind: 'none' } }
+  const fileWriters = [...fileWritesOf(profile).keys()]
+  const labels = minus(profile.labels, fileWriters)
+  if (fileWriters.length > 0) yield* learnInNewWorlds(fileWriters)
+  else if (yield* isKnownPair(worlds, known)) return { profile, memory: { kind: 'none' } }
 
   // Twins repeat the same sequence of trials, so they are comparable even if a reset leaves state behind.
   const twice = labels.map((label) => serialPairs(profile, label, label, 'quick').at(-1)!)
@@ -107,7 +111,7 @@ function* learnFromRepeats(
   const { passes } = resetCheckOf(profile, masksOf(known, results))
   const repeatable = results.filter((result) => result.calls.length === 1 && passes(result))
   const suspects = labels.filter((label) => !repeatable.some(({ trial }) => trial.operations[0] === label))
-  if (suspects.length === 0) return { profile, memory: { kind: 'none' } }
+  if (suspects.length === 0) return { profile, memory: { kind: 'none', fileWriters } }
 
   const completedLater = suspects.filter((label) => awaitsPeriodicJob(known, results, label))
   if (completedLater.length > 0 && profile.observations.completedLater === undefined)
@@ -118,7 +122,8 @@ function* learnFromRepeats(
 
   yield* learnInNewWorlds(suspects)
   const check = resetCheckOf(profile, masksOf(known, results))
-  return { profile, memory: yield* learnMemory(worlds, profile, preparation, check) }
+  const memory = yield* learnMemory(worlds, labels, preparation, check)
+  return { profile, memory: { ...memory, fileWriters } }
 }
 
 /** Whether each operation has had a search of its own, whose origins explain all that varies in this state too. */

@@ -8,7 +8,12 @@ import type { Planning, Worlds } from '../run/worlds.ts'
 import type { Profile } from './profile.ts'
 import { AFTER_RESPONSE_MS } from './reset-check.ts'
 
-export type Memory =
+export type Memory = ProcessMemory & {
+  /** The operations whose trials need a new world, because files cannot be reset. `kind` is about the others. */
+  readonly fileWriters?: readonly string[]
+}
+
+type ProcessMemory =
   | { readonly kind: 'none' }
   /** A restart clears what the `dirty` operations leave. `affected` has, for each, the others that notice it. */
   | {
@@ -22,16 +27,30 @@ export type Memory =
 /** Keeps a world of probes within the lifetime of a short login. */
 const PROBED_PER_WORLD = 12
 
+/** Why no trial at all can share its world. */
 export function obstacleToReset(worlds: Worlds, profile: Profile): ResetCost | undefined {
-  const { spec, singles, observations } = profile
   if (!worlds.start.canReset) return { kind: 'no reset' }
-  for (const single of singles) {
-    const write = ownFileWriteOf(profile, single)
-    const operation = spec.operations[single.trial.operations[0]!]!.name
-    if (write !== undefined) return { kind: 'files', operation, step: write.key }
-  }
+  const fileWrites = fileWritesOf(profile)
+  if (fileWrites.size > 0 && fileWrites.size === profile.labels.length) return [...fileWrites.values()][0]
   // A reset brings back the row of a pending job, but not the moment at which its worker picks it up.
-  return observations.hasPendingWork ? { kind: 'pending work' } : undefined
+  return profile.observations.hasPendingWork ? { kind: 'pending work' } : undefined
+}
+
+/** By the label of each operation that writes a file. */
+export function fileWritesOf(profile: Profile): ReadonlyMap<string, ResetCost> {
+  const costs = new Map<string, ResetCost>()
+  for (const label of profile.labels) {
+    const write = ownFileWriteOf(profile, profile.single(label))
+    const operation = profile.spec.operations[label]!.name
+    if (write !== undefined) costs.set(label, { kind: 'files', operation, step: write.key })
+  }
+  return costs
+}
+
+export function resetCostsOf(memory: Memory, profile: Profile): readonly ResetCost[] {
+  if (memory.kind === 'everywhere') return [memory.cause]
+  const ofFiles = [...fileWritesOf(profile).values()]
+  return memory.kind === 'some' ? [...ofFiles, { kind: 'memory', operations: memory.dirty }] : ofFiles
 }
 
 /** A file that an idle system writes too, such as a timer's, counts only if the call itself adds a write. */
@@ -45,13 +64,19 @@ function ownFileWriteOf({ spec, idle }: Profile, { steps, calls }: TrialResult):
   return steps.find((step) => step.kind === 'file' && isProgram(spec, step.from) && !isIdle(step))
 }
 
+function writesFiles({ fileWriters = [] }: Memory, operations: readonly string[]): boolean {
+  return operations.some((label) => fileWriters.includes(label))
+}
+
 export function resetFor(memory: Memory, operations: readonly string[]): Reset {
-  if (memory.kind === 'everywhere') return 'world'
+  if (memory.kind === 'everywhere' || writesFiles(memory, operations)) return 'world'
   return memory.kind === 'some' && operations.some((label) => memory.dirty.includes(label)) ? 'restart' : 'data'
 }
 
 /** Whether two operations may affect each other through memory. `sharesData`: their steps conflict. */
 export function sharesMemory(memory: Memory, a: string, b: string, sharesData: boolean): boolean {
+  // Nothing shows who reads a file, and what its writer leaves in memory has not been probed.
+  if (writesFiles(memory, [a, b])) return true
   if (memory.kind !== 'some') return memory.kind === 'everywhere'
   const reaches = (from: string, to: string): boolean =>
     memory.dirty.includes(from) &&
@@ -62,7 +87,7 @@ export function sharesMemory(memory: Memory, a: string, b: string, sharesData: b
 /** Call this if some operation behaves differently after a reset of the data. */
 export function* learnMemory(
   worlds: Worlds,
-  { labels }: Profile,
+  labels: readonly string[],
   preparation: Preparation,
   check: ResetCheck,
 ): Planning<Memory> {

@@ -274,6 +274,15 @@ describe('two operations conflict', () => {
     )
   })
 
+  test.each<[string[], boolean]>([
+    [['a'], true],
+    [['b'], true],
+    [['c'], false],
+  ])('through files if %j write some: %s', (fileWriters, isRaced) => {
+    const { skippedPairs } = planOf([writing(1), row(1)], [logging, LOG], specWith(), { kind: 'none', fileWriters })
+    expect(skippedPairs.length === 0).toBe(isRaced)
+  })
+
   test('always if both are declared with anyOrder', () => {
     const skipped = (b: boolean) =>
       planOf([writing(1), row(1)], [logging, LOG], specWith({}, { a: { anyOrder: true }, b: { anyOrder: b } }))

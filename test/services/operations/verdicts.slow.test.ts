@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { LEAK_REPEATS } from '../../../services/operations/data/trial.ts'
 import { EXTENDED, sample } from '../../support/extended.ts'
 import { useVerboseReports } from '../script/support.ts'
 import { checkCase, HAS_DATABASES } from './support/cases.ts'
@@ -39,6 +40,36 @@ describe.runIf(HAS_DATABASES)('checkOperations', { timeout: 600_000 }, () => {
     const { findings } = await checkCase('masked/share-link', false)
     expect(findings).toMatchObject([{ id: 'race: share || share', symptom: { kind: 'value not stored' } }])
     expect(await checkCase('masked/share-link', true)).toMatchObject({ report: '' })
+  })
+
+  test.for(sample([3, 6], 1))('finds a race that puts back a time with %i decimal places', async (digits) => {
+    const { findings } = await checkCase('masked/stale-time', false, {}, { digits })
+    expect(findings).toMatchObject([
+      { id: 'race: logIn || rename', differences: [{ column: 'seen_at' }], cause: { kind: 'stale read' } },
+    ])
+    expect(await checkCase('masked/stale-time', true, {}, { digits })).toMatchObject({ report: '' })
+  })
+
+  test.runIf(EXTENDED)('finds races in a file and in a row, where only one operation writes files', async () => {
+    expect((await checkCase('memory/upload', false)).ids).toEqual(['race: upload || upload', 'race: view || view'])
+  })
+
+  test('shares worlds among the trials of the operations that write no files', async () => {
+    const worlds: { upload: number; view: number }[] = []
+    const counted = (name: 'upload' | 'view') => () => {
+      worlds.at(-1)![name]++
+      return fetch(`http://api:3000/${name}s`, { method: 'POST' })
+    }
+    const { report, summary } = await checkCase('memory/upload', true, {
+      setup: () => void worlds.push({ upload: 0, view: 0 }),
+      operations: { upload: counted('upload'), view: counted('view') },
+    })
+    expect(report).toBe('')
+    expect(summary.operations!.resetCosts).toMatchObject([{ kind: 'files', operation: 'upload' }])
+    // The longest trial repeats its fault, and then calls once more.
+    const maxCallsOfTrial = LEAK_REPEATS + 1
+    expect(Math.max(...worlds.map(({ view }) => view))).toBeGreaterThan(maxCallsOfTrial)
+    expect(Math.max(...worlds.map(({ upload }) => upload))).toBeLessThanOrEqual(maxCallsOfTrial)
   })
 
   test('fails a cache that is stale for ten minutes, and only names one that is stale for 30 s', async () => {
