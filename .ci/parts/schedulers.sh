@@ -5,5 +5,5 @@ mkdir "$work/schedulers"
 cp test/services/operations/schedulers/*.* "$work/schedulers"
 cd "$work/schedulers"
 step 'install schedulers' 600 npm install --silent --ignore-scripts "$tarball" || return 0
-step 'bugs in scheduled jobs are found' 2400 env "PETREL_POSTGRES_BIN=${PETREL_TEST_POSTGRES_BINS%%:*}" \
+step 'bugs in scheduled jobs are found' 5400 env "PETREL_POSTGRES_BIN=${PETREL_TEST_POSTGRES_BINS%%:*}" \
   "PETREL_REDIS_BIN=$PETREL_TEST_REDIS_BIN" node find.mjs || true

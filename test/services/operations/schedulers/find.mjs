@@ -12,7 +12,7 @@ const SCHEMA = `CREATE TABLE reminders (id serial PRIMARY KEY, sent bool DEFAULT
   CREATE TABLE orders (id serial PRIMARY KEY, state text, due timestamptz)`
 const post = (path) => () => fetch(`http://api:3000${path}`, { method: 'POST' })
 
-/** The beginning of the entry that a report must offer for `known`, which names the cause. */
+/** The beginning of the entry that a finding must offer for `known`, which names the cause. */
 function expectedOf(job, scheduler, replicas) {
   // With a second store, a table has the name of its service.
   const orders = scheduler === 'bullmq' ? 'db/orders' : 'orders'
@@ -42,14 +42,21 @@ for (const name of process.argv.length > 2 ? process.argv.slice(2) : ALL) {
   const [job, scheduler, period, replicas] = name.split(':')
   for (const isFixed of [false, true]) {
     const began = process.cpuUsage()
-    const report = await check(job, scheduler, period, Number(replicas), isFixed).then(
-      () => '',
-      (error) => error.message,
+    const { message: report, findings: found = [] } = await check(
+      job,
+      scheduler,
+      period,
+      Number(replicas),
+      isFixed,
+    ).then(
+      () => ({ message: '' }),
+      (error) => error,
     )
     const ids = Array.from(report.matchAll(/^\d+\. (.*)/gm), ([, id]) => id)
     // With pg-boss 10, a connection that is lost while a job is being completed ends in an uncaught error.
     const onlyCrashes = scheduler === 'pg-boss' && ids.length > 0 && ids.every((id) => id.startsWith('crash'))
-    const isFound = report.includes(expectedOf(job, scheduler, Number(replicas)))
+    const expected = expectedOf(job, scheduler, Number(replicas))
+    const isFound = found.flatMap(({ known }) => known).some((entry) => entry.startsWith(expected))
     const isRight = isFixed ? report === '' || onlyCrashes : isFound && !ids.some((id) => id.startsWith('lost'))
     const findings = ids.join('; ') || 'no finding'
     const seconds = (process.cpuUsage(began).user / 1e6).toFixed(0)
