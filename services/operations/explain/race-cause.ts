@@ -84,6 +84,8 @@ export class RaceExplainer {
       Number(!this.isDamaging(relying)),
       Number(relying.at < other.at),
       this.stepsUntilDecision(read) ?? 0,
+      // A call of a function, such as an advisory lock, is only assumed to read the table.
+      Number(read.step.reads === 'all'),
       Number(this.damaged.size > 0 && !this.damaged.has(table)),
       // A row that was changed under a reader says more than one that was added to a list.
       Number(other.step.statement?.verb === 'insert'),

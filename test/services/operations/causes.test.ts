@@ -35,7 +35,7 @@ function journalOf(...lines: string[]): { journal: JournalStep[] } {
       isHit: false,
       isLost: false,
       isFollowUp: false,
-      reads: tables,
+      reads: tables[0] === 'anything' ? 'all' : tables,
       writes: isWrite ? tables : [],
       changed: isWrite ? tables : [],
       effect: !isWrite ? 'read' : open.has(call) ? 'write' : 'commit',
@@ -68,6 +68,12 @@ describe('the cause of a race', () => {
 
   test('can be a lock that was taken outside a transaction', () => {
     expect(raceOf('1 lock stock', '0 update stock', '1 update stock')![0]).toBe('stale read: 1 lock stock')
+  })
+
+  test('is a statement with unknown tables only if no other read has gone stale', () => {
+    const rest = ['1 read anything', '0 update stock', '1 update stock']
+    expect(raceOf('1 read stock', ...rest)![0]).toBe('stale read: 1 read stock')
+    expect(raceOf(...rest)![0]).toBe('stale read: 1 read anything')
   })
 
   test('is not a write to a table that the operation changes only as bookkeeping', () => {
