@@ -64,9 +64,10 @@ export class RaceExplainer {
 
   /** Leaves out bookkeeping, such as the time at which a session was last used. */
   private matters({ step, tables }: Action): boolean {
-    return tables.some(
-      (table) => this.damaged.has(table) || this.effectOf(step.call).some((one) => one.table === table),
-    )
+    // A job can change a call's row, while the damage is in a copy of that row, such as a history.
+    const calls = step.call === undefined ? [undefined, ...this.anomaly.result.calls.keys()] : [step.call]
+    const effects = calls.flatMap((call) => this.effectOf(call))
+    return tables.some((table) => this.damaged.has(table) || effects.some((one) => one.table === table))
   }
 
   /** The candidates, the most likely first. */

@@ -92,6 +92,18 @@ describe('the cause of a race', () => {
   })
 })
 
+test('a read that misses the write of a job is the cause, although only a copy of its row is wrong', () => {
+  const tablesWith = (n: number) => ({ ...stock(3), 'db/history': insert({ n }) })
+  const { journal } = journalOf('0 read stock', '9 update stock', '0 update stock', '0 insert history')
+  const withJob = journal.map((step) => (step.call === 9 ? { ...step, call: undefined } : step))
+  const result = recorded('race', ['a', 'a'], tablesWith(1), { journal: withJob })
+  expect(stepsOf(result, [serial(['a'], tablesWith(2)), serial(['a', 'a'], tablesWith(2))])).toEqual([
+    'stale read: 0 read stock',
+    'other write: 9 update stock',
+    'relying write: 0 insert history',
+  ])
+})
+
 test('after a fault, a write in a transaction that never committed has not happened', () => {
   const lines = ['0 update stock', '0 begin', '0 insert sales']
   const usual = serial(['a'], { ...stock(3), 'db/sales': insert({ n: 1 }) }, journalOf(...lines, '0 commit'))
