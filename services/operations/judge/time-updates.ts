@@ -3,6 +3,7 @@
  * refreshed, so the ordinary comparison cannot see that a race has put the old one back.
  */
 import type { Difference } from '../../../checks/operation-results.ts'
+import { SECOND_MS } from '../data/instants.ts'
 import { groupBy } from '../data/lists.ts'
 import type { Masked } from './masker.ts'
 import { rowNameOf, shownColumn } from './rows.ts'
@@ -19,7 +20,6 @@ export interface TimeUpdate<Row extends Masked = Masked> {
 
 /** A time with microseconds is cut or rounded when it passes through a `Date`. */
 const PRECISION_MS = 1
-const SECOND_MS = 1000
 const OLD_TIME = '"<time from before>"'
 
 export function timeUpdatesOf<Row extends Masked>(
