@@ -45,6 +45,12 @@ function pathsOf(spec: KnownSpec, { differences }: Anomaly): string[] {
   return unique(differences.map((difference) => shortPath(spec, pathOf(difference))))
 }
 
+/** Entries from version 0.4 do not list lost times, so an entry needs those only where nothing else differs. */
+function requiredPathsOf(spec: KnownSpec, anomaly: Anomaly): string[] {
+  const differences = anomaly.differences.filter(({ isLostTime }) => isLostTime !== true)
+  return pathsOf(spec, differences.length > 0 ? { ...anomaly, differences } : anomaly)
+}
+
 /** The entries that accept exactly these anomalies. */
 export function knownEntriesFor(spec: KnownSpec, anomalies: readonly Anomaly[]): string[] {
   const errors = anomalies.filter(({ warning }) => warning === undefined)
@@ -64,7 +70,7 @@ function entriesFor(spec: KnownSpec, anomalies: readonly Anomaly[]): string[] {
 
 /** The entry of `known` that accepts the anomaly. A regular expression is tested against its id. */
 export function acceptingEntry(spec: KnownSpec & Pick<Spec, 'known'>, anomaly: Anomaly): string | RegExp | undefined {
-  const [id, head, paths] = [idOf(spec, anomaly), headOf(spec, anomaly), pathsOf(spec, anomaly)]
+  const [id, head, paths] = [idOf(spec, anomaly), headOf(spec, anomaly), requiredPathsOf(spec, anomaly)]
   return spec.known.find((given) => {
     if (typeof given !== 'string') return id.search(given) >= 0
     const entry = entryForErrors(given)

@@ -17,6 +17,8 @@ export interface FoundDifference extends Difference {
   readonly excuse?: ExcuseReason | undefined
   /** True if it has a value that no twin run has explained, and that may therefore be generated. */
   readonly isUnexplained?: boolean | undefined
+  /** True for an old time that is the right distance from the clock, but should have been refreshed. */
+  readonly isLostTime?: boolean | undefined
 }
 
 interface Row extends Masked {
@@ -93,7 +95,7 @@ export class Comparer {
       const row = kept.get(cellOf(update))?.[0]?.after
       if (row === undefined) return []
       const difference = missedRefresh(update)
-      return { ...difference, excuse: this.excuseFor(difference, [row]) }
+      return { ...difference, isLostTime: true, excuse: this.excuseFor(difference, [row]) }
     })
   }
 

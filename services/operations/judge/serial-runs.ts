@@ -72,7 +72,12 @@ export class SerialRuns {
         }
       }),
     )
-    return sortedBy(matches, ({ differences, excused }) => [differences.length, excused.length])
+    // Entries of `known` name the differences from the nearest run, so a lost time must not change which one that is.
+    return sortedBy(matches, ({ differences, excused }) => [
+      Number(differences.length > 0),
+      differences.filter(({ isLostTime }) => isLostTime !== true).length,
+      excused.length,
+    ])
   }
 
   /** Whether a state of a trial is that of one of these serial runs. */

@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import type { TrialResult } from '../../../services/operations/data/trial.ts'
+import { acceptingEntry } from '../../../services/operations/explain/known.ts'
+import { judge } from '../../../services/operations/judge/judge.ts'
 import { SerialRuns } from '../../../services/operations/judge/serial-runs.ts'
 import { iso, masksWith, NOW, recorded, serial, specWith, type Tables, update } from './support/records.ts'
 
@@ -55,5 +57,25 @@ describe('a time that a serial run refreshes', () => {
     ['its table is left out', { masks: masksWith(TIMES, { paths: [{ path: 'db/users', reason: 'reads' }] }) }],
   ])('is no difference if %s', (_case, setting) => {
     expect(differencesOf(setting)).toEqual([])
+  })
+})
+
+describe('an entry of known from before lost times were found', () => {
+  const row = (logins: number, name: string, seenMs: number): Tables => ({
+    'db/users': update({ logins: 0, name: 'old', seen: iso(OLD_MS) }, { logins, name, seen: iso(seenMs) }),
+  })
+  const IN_TURN = row(1, 'new', NEW_MS)
+
+  test.each<[string, boolean, Tables, Tables]>([
+    ['its race, which also loses a time', true, row(0, 'new', OLD_MS), IN_TURN],
+    ['its race, although another order is as near without that time', true, row(0, 'new', OLD_MS), row(0, 'b', OLD_MS)],
+    ['a race that loses only the time', false, row(1, 'new', OLD_MS), IN_TURN],
+  ])('accepts %s: %s', (_case, isAccepted, raced, reversed) => {
+    const spec = specWith({ known: ['race: a || b in db/users.logins'] })
+    const singles = [serial(['a'], row(1, 'old', NEW_MS)), serial(['b'], row(0, 'new', OLD_MS))]
+    const orders = [serial(['a', 'b'], IN_TURN), serial(['b', 'a'], reversed)]
+    const runs = new SerialRuns(spec, masksWith(TIMES), [serial([]), ...singles, ...orders])
+    const [anomaly] = judge(recorded('race', ['a', 'b'], raced), runs).anomalies
+    expect(acceptingEntry(spec, anomaly!) !== undefined).toBe(isAccepted)
   })
 })
