@@ -10,7 +10,7 @@ import { join, posix, relative, resolve, sep } from 'node:path'
 import { parseSync } from 'oxc-parser'
 import { build } from 'rolldown'
 
-const BUNDLED = /^(?:(?:index|core)\.js|(?:sim|checks|explore|nodes|scenarios|programs)\/)/
+const BUNDLED = /^(?:(?:index|core)\.js|(?:sim|checks|explore|nodes|scenarios|nodejs)\/)/
 /** Every run needs most of these two. The other areas are merged folder by folder. */
 const MERGED_WHOLE = new Set(['sim', 'checks'])
 /** These keep a file of their own: `user-frame.ts` recognises them by name in stack traces. */
@@ -23,12 +23,12 @@ const NOT_MERGED = [
   'explore/run/watch.js',
 ]
 /** What a process may load on its own. Modules share a chunk only if the same entry points load them. */
-const ENTRY_POINTS = /^(?:cli|checks\/index|runtime\/index|(?:apps|commands)\/[\w-]+\/(?:system|node))\.js$/
+const ENTRY_POINTS = /^(?:cli|checks\/index|runtime\/index|(?:systems|commands)\/[\w-]+\/(?:system|node))\.js$/
 
 /** Rewrites the compiled files in `dist`. */
 export async function bundle(dist) {
-  await bundleAgent(dist, 'suite/agent/agent.js', 'agent.cjs')
-  await bundleAgent(dist, 'commands/record/capture/agent.js', 'recorder.cjs')
+  await bundleAgent(dist, 'service-checks/agent/agent.js', 'agent.cjs')
+  await bundleAgent(dist, 'service-checks/agent/recorder/agent.js', 'recorder.cjs')
   await mergeModules(dist)
   await mergeZod(dist)
 }
@@ -41,7 +41,7 @@ async function bundleAgent(dist, input, name) {
     plugins: [{ name: 'static imports only', resolveDynamicImport: () => false }],
     platform: 'node',
     tsconfig: false,
-    output: { file: join(dist, 'suite', 'agent', name), format: 'cjs', comments: false },
+    output: { file: join(dist, 'service-checks', 'agent', name), format: 'cjs', comments: false },
   })
 }
 

@@ -92,13 +92,13 @@ export type {
 export type { Trace, TraceEvent, TraceKind, TraceNote } from './sim/events/trace.ts'
 
 // Unmodified Node.js programs as nodes.
-export { nodeProgram } from './programs/node-program.ts'
-export type { NodeProgramOptions } from './programs/program-options.ts'
-export { nodeClient } from './programs/node-client.ts'
-export type { NodeClientOptions, NodeClientWork, NodeOperation } from './programs/node-client.ts'
-export { maelstromScenario } from './programs/maelstrom/maelstrom-scenario.ts'
-export type { MaelstromOptions } from './programs/maelstrom/maelstrom-scenario.ts'
-export { outsidePromises } from './programs/host/microtasks.ts'
+export { nodeProgram } from './nodejs/node-program.ts'
+export type { NodeProgramOptions } from './nodejs/program-options.ts'
+export { nodeClient } from './nodejs/node-client.ts'
+export type { NodeClientOptions, NodeClientWork, NodeOperation } from './nodejs/node-client.ts'
+export { maelstromScenario } from './nodejs/maelstrom/maelstrom-scenario.ts'
+export type { MaelstromOptions } from './nodejs/maelstrom/maelstrom-scenario.ts'
+export { outsidePromises } from './nodejs/host/microtasks.ts'
 
 // Scenarios and properties.
 export { defineScenario } from './explore/scenario/define-scenario.ts'

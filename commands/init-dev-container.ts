@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { STORES } from '../servers/databases/stores.ts'
+import { STORES } from '../stores/databases/stores.ts'
 import { readCompose } from './service/compose.ts'
 import type { PackageFile } from './service/package-file.ts'
 import type { Scaffold } from './service/scaffold.ts'

@@ -1,5 +1,5 @@
 import { Option } from 'commander'
-import type { PipelineEntry, PipelineFlag, QuerySettings } from '../apps/pipeline/pipeline-system.ts'
+import type { PipelineEntry, PipelineFlag, QuerySettings } from '../systems/pipeline/pipeline-system.ts'
 
 export function flagOption({ option, about }: PipelineFlag, prefix = ''): Option {
   return new Option(`--${option}`, `${prefix}${about}`)

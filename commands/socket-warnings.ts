@@ -1,4 +1,4 @@
-import { printable } from '../apps/cluster/printable.ts'
+import { printable } from '../systems/cluster/printable.ts'
 import { planRun } from '../explore/plan/plan-run.ts'
 import { executeRun } from '../explore/run/run.ts'
 import type { Scenario } from '../explore/scenario/scenario.ts'

@@ -36,7 +36,7 @@ export interface SimulationSummary {
 }
 
 /**
- * The kinds of facts (named counters) that runs of a script test record, mostly in `services/script/evidence.ts`. A
+ * The kinds of facts (named counters) that runs of a script test record, mostly in `service-checks/script/evidence.ts`. A
  * fact about a `withFaults` call has the number of that call as its first detail.
  */
 // oxfmt-ignore

@@ -30,7 +30,7 @@ const TESTS = [
   'twins',
 ]
 const MUTATED =
-  /^services\/operations\/(?:judge\/|plan\/|data\/(?:instants|masks)|learn\/(?:align|classify|excuses|id-counters))/
+  /^service-checks\/search\/(?:judge\/|plan\/|data\/(?:instants|masks)|learn\/(?:align|classify|excuses|id-counters))/
 const OPERATORS = {
   '===': '!==',
   '!==': '===',
@@ -50,7 +50,7 @@ const folder = resolve('node_modules/.cache/petrel/mutants')
 mkdirSync(folder, { recursive: true })
 writeFileSync(
   `${folder}/all.mjs`,
-  TESTS.map((name) => `import '${resolve(`test/services/operations/${name}.test.ts`)}'\n`).join(''),
+  TESTS.map((name) => `import '${resolve(`test/service-checks/search/${name}.test.ts`)}'\n`).join(''),
 )
 const { output } = await build({
   input: `${folder}/all.mjs`,

@@ -2,6 +2,6 @@
 databases
 from_conda postgres-18 postgresql=18 || return 0
 PETREL_TEST_POSTGRES_BINS=$work/postgres-18/bin tests 'tests on PostgreSQL 18' --project slow \
-  test/servers/{databases/postgres,databases/replication,hermitage/hermitage}.slow.test.ts
+  test/stores/{databases/postgres,databases/replication,hermitage/hermitage}.slow.test.ts
 PETREL_TEST_POSTGRES_BINS=$work/postgres-18/bin tests 'checkOperations on PostgreSQL 18' --project slow \
-  test/services/operations/stores.slow.test.ts -t 'the example'
+  test/service-checks/search/stores.slow.test.ts -t 'the example'

@@ -4,4 +4,4 @@ project .ci/trees 24 --ignore-scripts || return 0
 step 'worker pools behave as in Node' 300 node pools.mjs || true
 local tree=$PWD/node_modules
 cd "$root"
-PETREL_TEST_TREES=$tree tests 'rewriting' --project extended test/programs/rewriting.extended.test.ts
+PETREL_TEST_TREES=$tree tests 'rewriting' --project extended test/nodejs/rewriting.extended.test.ts

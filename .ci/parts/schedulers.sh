@@ -2,7 +2,7 @@
 databases
 pack || return 0
 mkdir "$work/schedulers"
-cp test/services/operations/schedulers/*.* "$work/schedulers"
+cp test/service-checks/search/schedulers/*.* "$work/schedulers"
 cd "$work/schedulers"
 step 'install schedulers' 600 npm install --silent --ignore-scripts "$tarball" || return 0
 step 'bugs in scheduled jobs are found' 5400 env "PETREL_POSTGRES_BIN=${PETREL_TEST_POSTGRES_BINS%%:*}" \

@@ -15,7 +15,7 @@ import {
 } from '../../nodes/coffee-shop/rows.ts'
 import { Tally } from '../../nodes/coffee-shop/tally.ts'
 import { type Entity, isRefused } from '../../nodes/tables/entity.ts'
-import { findTables } from '../../apps/pipeline/tables/find-tables.ts'
+import { findTables } from '../../systems/pipeline/tables/find-tables.ts'
 import { type Frame, onFrames, sendFrame } from './frames.ts'
 
 /**

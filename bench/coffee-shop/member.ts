@@ -1,12 +1,12 @@
 /** One process of a chain. It sends its result to the parent, reports its cost on request and exits with the parent. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { layoutOf } from '../../apps/cluster/layout.ts'
+import { layoutOf } from '../../systems/cluster/layout.ts'
 import { hostMachine } from '../../runtime/host/host-machine.ts'
-import { runSession } from '../../apps/pipeline/client/run-session.ts'
-import { pipelineNode } from '../../apps/pipeline/node.ts'
-import { coffeeShopSystem } from '../../apps/coffee-shop/system.ts'
-import { findTables } from '../../apps/pipeline/tables/find-tables.ts'
+import { runSession } from '../../systems/pipeline/client/run-session.ts'
+import { pipelineNode } from '../../systems/pipeline/node.ts'
+import { coffeeShopSystem } from '../../systems/coffee-shop/system.ts'
+import { findTables } from '../../systems/pipeline/tables/find-tables.ts'
 import { type BareChain, bareRoles } from './bare-chain.ts'
 import { beginProfile, type Shares } from './shares.ts'
 

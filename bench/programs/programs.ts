@@ -4,9 +4,9 @@ import { executeRun } from '../../explore/run/run.ts'
 import { defineScenario } from '../../explore/scenario/define-scenario.ts'
 import type { Figure } from '../../reports/documents/json.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { outsidePromises } from '../../programs/host/microtasks.ts'
-import { nodeClient } from '../../programs/node-client.ts'
-import { nodeProgram } from '../../programs/node-program.ts'
+import { outsidePromises } from '../../nodejs/host/microtasks.ts'
+import { nodeClient } from '../../nodejs/node-client.ts'
+import { nodeProgram } from '../../nodejs/node-program.ts'
 import { median } from '../measure.ts'
 
 export interface Operation {

@@ -1,4 +1,4 @@
-import type { NodeOperation } from '../../programs/node-client.ts'
+import type { NodeOperation } from '../../nodejs/node-client.ts'
 import type { Operation } from './programs.ts'
 
 /** The client of both the simulated and the real service. */

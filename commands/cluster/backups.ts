@@ -1,13 +1,13 @@
-import { attempt, NotDone } from '../../apps/cluster/attempt.ts'
-import { type BackupEntry, type BackupSummary, readBackup, writeBackup } from '../../apps/cluster/backup-file.ts'
-import { configuredHere, isSetUp, NODE_NAME, rawParameters } from '../../apps/cluster/configuration.ts'
-import { dataDirectoryOf, type Layout } from '../../apps/cluster/layout.ts'
-import { ownUrl } from '../../apps/cluster/node-by-itself.ts'
-import { nodesHere } from '../../apps/cluster/ring/node-files.ts'
-import { membersAt, operatorFetch } from '../../apps/cluster/ring/ring-nodes.ts'
-import { isUnused } from '../../apps/cluster/setup/first-set-up.ts'
-import { DEFAULT_TOKENS, type SetUpOptions } from '../../apps/cluster/setup/set-up.ts'
-import { type AnySystem, hasBackupFiles, type Shown } from '../../apps/cluster/system/system.ts'
+import { attempt, NotDone } from '../../systems/cluster/attempt.ts'
+import { type BackupEntry, type BackupSummary, readBackup, writeBackup } from '../../systems/cluster/backup-file.ts'
+import { configuredHere, isSetUp, NODE_NAME, rawParameters } from '../../systems/cluster/configuration.ts'
+import { dataDirectoryOf, type Layout } from '../../systems/cluster/layout.ts'
+import { ownUrl } from '../../systems/cluster/node-by-itself.ts'
+import { nodesHere } from '../../systems/cluster/ring/node-files.ts'
+import { membersAt, operatorFetch } from '../../systems/cluster/ring/ring-nodes.ts'
+import { isUnused } from '../../systems/cluster/setup/first-set-up.ts'
+import { DEFAULT_TOKENS, type SetUpOptions } from '../../systems/cluster/setup/set-up.ts'
+import { type AnySystem, hasBackupFiles, type Shown } from '../../systems/cluster/system/system.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { plural } from '../../reports/text/words.ts'
 import { warn } from '../../runner/terminal/output.ts'
@@ -66,10 +66,10 @@ export function isOffline([action]: readonly string[]): boolean {
 async function contentsOf(source: Source): Promise<Contents> {
   const { layout, system, client, address, cluster, timeoutMs = DEFAULT_RETRY_MS } = source
   if (system.membership === 'fixed') {
-    const { raftEntries } = await import('../../apps/raft-kv/backup.ts')
+    const { raftEntries } = await import('../../systems/raft-kv/backup.ts')
     return { entries: raftEntries({ layout, system, client, cluster }, timeoutMs) }
   }
-  const { dhtEntries } = await import('../../apps/dht-kv/backup.ts')
+  const { dhtEntries } = await import('../../systems/dht-kv/backup.ts')
   const nodes = address === undefined ? nodesHere(layout, system) : []
   const oneUrl = address === undefined ? ownUrl(system) : nodeUrl(address, system.scheme)
   const urls = nodes.length > 0 ? nodes.map(({ url }) => url) : [oneUrl]
@@ -97,7 +97,7 @@ function verified(file: string, { keys, startedAt }: BackupSummary): Shown {
 }
 
 async function recover(source: Source, server: string, file: string): Promise<Shown> {
-  const { describeLoss, readSurvivor } = await import('../../apps/raft-kv/recovery.ts')
+  const { describeLoss, readSurvivor } = await import('../../systems/raft-kv/recovery.ts')
   const { data, survivor } = await readSurvivor(
     server,
     dataDirectoryOf(source.layout, server),
@@ -148,10 +148,10 @@ export async function withBackup(
   const restored = { ...options, parameters, tls, restoredKeys: entries.length }
   const servers = Object.keys(options.addresses)
   if (system.membership === 'fixed') {
-    const { restoredRaftDisks } = await import('../../apps/raft-kv/recovery.ts')
+    const { restoredRaftDisks } = await import('../../systems/raft-kv/recovery.ts')
     return { ...restored, disks: restoredRaftDisks(servers, entries) }
   }
-  const { restoredDhtDisks } = await import('../../apps/dht-kv/restore.ts')
+  const { restoredDhtDisks } = await import('../../systems/dht-kv/restore.ts')
   const urls = Object.values(options.addresses).map((address) => nodeUrl(address, tls ? 'https' : 'http'))
   const tokens = options.tokens ?? backup.tokens
   if (tokens === undefined)

@@ -1,6 +1,6 @@
 import { UsageError } from '../../explore/usage-error.ts'
 import { warn } from '../../runner/terminal/output.ts'
-import type { Layout } from '../../apps/cluster/layout.ts'
+import type { Layout } from '../../systems/cluster/layout.ts'
 import { DataDirectoryInUse, type DataLock, lockDataDirectory } from '../../runtime/host/data/data-lock.ts'
 import { endWithoutDirectory } from '../lost-directory.ts'
 

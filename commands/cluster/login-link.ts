@@ -1,7 +1,7 @@
 import type { NodeId } from '../../sim/machine/machine.ts'
-import { readOpenNode } from '../../apps/cluster/configuration.ts'
-import type { Layout } from '../../apps/cluster/layout.ts'
-import type { AnySystem } from '../../apps/cluster/system/system.ts'
+import { readOpenNode } from '../../systems/cluster/configuration.ts'
+import type { Layout } from '../../systems/cluster/layout.ts'
+import type { AnySystem } from '../../systems/cluster/system/system.ts'
 
 /** Returns a note listener that prints the login link once the node has joined. */
 export function tellLoginLink(

@@ -3,10 +3,10 @@ import { join, resolve as resolvePath } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { UsageError } from '../../explore/usage-error.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
-import { isSetUp, readOpenNode } from '../../apps/cluster/configuration.ts'
+import { isSetUp, readOpenNode } from '../../systems/cluster/configuration.ts'
 import { writeDurably } from '../../runtime/disk/durable.ts'
-import type { Layout } from '../../apps/cluster/layout.ts'
-import type { AnySystem, Shown } from '../../apps/cluster/system/system.ts'
+import type { Layout } from '../../systems/cluster/layout.ts'
+import type { AnySystem, Shown } from '../../systems/cluster/system/system.ts'
 
 const MAX_ATTEMPTS = 5
 const RETRY_MS = 2_000

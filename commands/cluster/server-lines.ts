@@ -2,11 +2,11 @@ import type { NodeId, PlainData } from '../../sim/machine/machine.ts'
 import { colours } from '../../reports/text/style.ts'
 import { plural } from '../../reports/text/words.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
-import { type LogLine, noteOf } from '../../apps/cluster/log-line.ts'
+import { type LogLine, noteOf } from '../../systems/cluster/log-line.ts'
 import { lineOutput } from '../../runtime/log/line-output.ts'
 import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
 import type { ProcessChange } from '../../runtime/supervisor/supervisor.ts'
-import { printable } from '../../apps/cluster/printable.ts'
+import { printable } from '../../systems/cluster/printable.ts'
 
 /** A slow reader must not block the servers, so lines are dropped instead. */
 const missing = (leftOut: number): string =>

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { UsageError } from '../../explore/usage-error.ts'
-import type { ServerWishes } from '../../apps/cluster/server-wishes.ts'
-import type { AnySystem } from '../../apps/cluster/system/system.ts'
+import type { ServerWishes } from '../../systems/cluster/server-wishes.ts'
+import type { AnySystem } from '../../systems/cluster/system/system.ts'
 import { readCertificate } from '../../runtime/tls/node-certificates.ts'
 import { parseListenAddress } from '../shared-options.ts'
 

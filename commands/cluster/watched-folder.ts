@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { UsageError } from '../../explore/usage-error.ts'
-import type { AnySystem, NodeRole } from '../../apps/cluster/system/system.ts'
+import type { AnySystem, NodeRole } from '../../systems/cluster/system/system.ts'
 
 interface FolderOptions {
   readonly folder?: string

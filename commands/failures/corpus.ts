@@ -14,7 +14,7 @@ import { print, printJson, sendConsoleToStderr } from '../../runner/terminal/out
 import { ProgressLine } from '../../runner/terminal/progress.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 import { openToken, type TokenRun } from '../../runner/project/token-run.ts'
-import { outsidePromises } from '../../programs/host/microtasks.ts'
+import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { violationTitle } from '../../reports/text/violation-words.ts'
 
 export interface CorpusOptions {

@@ -10,7 +10,7 @@ import { print, printJson, sendConsoleToStderr, warn } from '../../runner/termin
 import { plainJson } from '../../runner/terminal/plain-json.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 import { openToken, type TokenRun } from '../../runner/project/token-run.ts'
-import { outsidePromises } from '../../programs/host/microtasks.ts'
+import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { readableEvent, redactorOf } from '../../reports/activity/readable.ts'
 
 export interface DiffOptions {

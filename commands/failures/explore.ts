@@ -14,7 +14,7 @@ import { ProgressLine } from '../../runner/terminal/progress.ts'
 import { unknownName } from '../../runner/terminal/suggest.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 import { openToken, shownToken, type TokenRun } from '../../runner/project/token-run.ts'
-import { outsidePromises } from '../../programs/host/microtasks.ts'
+import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { readableTrace } from '../../reports/activity/readable.ts'
 
 /** The options of `petrel explore`: one intervention, or `reroll` reseeded continuations. Times are in milliseconds. */

@@ -15,7 +15,7 @@ import { ProgressLine } from '../../runner/terminal/progress.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 import { openToken, shownToken, type TokenRun } from '../../runner/project/token-run.ts'
 import { petrelVersion } from '../../runner/project/version.ts'
-import { outsidePromises } from '../../programs/host/microtasks.ts'
+import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { VANISHED, VANISHED_ADVICE } from '../../reports/divergence.ts'
 
 export interface ShrinkOptions {

@@ -5,7 +5,7 @@ import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { print, printJson, warn } from '../../runner/terminal/output.ts'
 import { writeReport } from '../../runner/terminal/output-file.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
-import { baselinePlaceOf, baselineText, entriesOf, readBaseline } from '../../services/operations/baseline.ts'
+import { baselinePlaceOf, baselineText, entriesOf, readBaseline } from '../../service-checks/search/baseline.ts'
 
 interface Change {
   readonly baseline: string

@@ -1,7 +1,7 @@
 import type { RunPlan } from '../../explore/result.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { UsageError } from '../../explore/usage-error.ts'
-import { outsidePromises } from '../../programs/host/microtasks.ts'
+import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import type { Catalogue } from '../../runner/project/catalogue.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { fillTerminal, type FullScreen } from '../../runner/terminal/full-screen.ts'

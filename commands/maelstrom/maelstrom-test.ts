@@ -1,7 +1,7 @@
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import { UsageError } from '../../explore/usage-error.ts'
-import { outsidePromises } from '../../programs/host/microtasks.ts'
+import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { safe } from '../../reports/text/text.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 import type { Trace } from '../../sim/events/trace.ts'

@@ -1,5 +1,5 @@
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { inspectProgram } from '../../programs/maelstrom/program-kind.ts'
+import { inspectProgram } from '../../nodejs/maelstrom/program-kind.ts'
 import {
   type MaelstromSettings,
   typedScenario,

@@ -1,4 +1,4 @@
-import { brokerAt } from '../../apps/pipeline/node.ts'
+import { brokerAt } from '../../systems/pipeline/node.ts'
 import type { BrokerReply, OpenConnection } from '../../nodes/broker/messages.ts'
 import { MOST_CONFIGURATION_BYTES, readText } from '../../runner/project/read-text.ts'
 import { warn } from '../../runner/terminal/output.ts'

@@ -1,12 +1,12 @@
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { warn } from '../../runner/terminal/output.ts'
-import { writeAnswers } from '../../apps/pipeline/write-answers.ts'
-import type { PipelineEntry } from '../../apps/pipeline/pipeline-system.ts'
-import type { Spelling } from '../../apps/pipeline/tables/spelling.ts'
+import { writeAnswers } from '../../systems/pipeline/write-answers.ts'
+import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
+import type { Spelling } from '../../systems/pipeline/tables/spelling.ts'
 import { flagsIn, settingsIn } from '../pipeline-flags.ts'
 import { makeResultsFolder, report } from './report.ts'
 import { untilInterrupted } from './until-interrupted.ts'
-import { fileWarnings, withoutResults } from '../../apps/pipeline/tables/file-warnings.ts'
+import { fileWarnings, withoutResults } from '../../systems/pipeline/tables/file-warnings.ts'
 
 export interface ComputeOptions {
   readonly data: string

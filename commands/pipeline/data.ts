@@ -1,6 +1,6 @@
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { print, printJson } from '../../runner/terminal/output.ts'
-import type { PipelineEntry } from '../../apps/pipeline/pipeline-system.ts'
+import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
 import { counted } from './counted.ts'
 import { untilInterrupted } from './until-interrupted.ts'
 

@@ -1,12 +1,12 @@
 import type { Address } from '../../sim/machine/machine.ts'
 import { endWithoutReaders } from '../../runner/terminal/output.ts'
-import { pipelineNode } from '../../apps/pipeline/node.ts'
-import { defaultDirectory, layoutOf } from '../../apps/cluster/layout.ts'
+import { pipelineNode } from '../../systems/pipeline/node.ts'
+import { defaultDirectory, layoutOf } from '../../systems/cluster/layout.ts'
 import { jsonLog } from '../../runtime/log/json-log.ts'
-import type { PipelineEntry } from '../../apps/pipeline/pipeline-system.ts'
+import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
 import { exitCodeAfter, runNode } from '../cluster/run-node.ts'
 import { type BrokerFlags, brokerUrl } from './broker-url.ts'
-import { readDeployment } from '../../apps/pipeline/deployment.ts'
+import { readDeployment } from '../../systems/pipeline/deployment.ts'
 
 export interface PipelineNodeOptions extends BrokerFlags {
   readonly directory?: string

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { parseCount, parseSeed } from '../../runner/terminal/arguments.ts'
-import { pipelines } from '../../apps/pipelines.ts'
+import { pipelines } from '../../systems/pipelines.ts'
 import { flagOption } from '../pipeline-flags.ts'
 import { datesOption, decimalsOption, end, examples, jsonOption } from '../shared-options.ts'
 

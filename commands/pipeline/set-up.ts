@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { defaultDirectory, type Layout, layoutOf } from '../../apps/cluster/layout.ts'
+import { defaultDirectory, type Layout, layoutOf } from '../../systems/cluster/layout.ts'
 import {
   DEFAULT_GATEWAY,
   isRabbitMq,
@@ -7,10 +7,10 @@ import {
   type PipelineDeployment,
   readDeployment,
   writeDeployment,
-} from '../../apps/pipeline/deployment.ts'
-import { brokerAt } from '../../apps/pipeline/node.ts'
-import type { PipelineEntry } from '../../apps/pipeline/pipeline-system.ts'
-import { hasFixedAddresses, onHosts, onLoopback } from '../../apps/pipeline/placement.ts'
+} from '../../systems/pipeline/deployment.ts'
+import { brokerAt } from '../../systems/pipeline/node.ts'
+import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
+import { hasFixedAddresses, onHosts, onLoopback } from '../../systems/pipeline/placement.ts'
 import { plural } from '../../reports/text/words.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { print, printJson } from '../../runner/terminal/output.ts'
@@ -19,7 +19,7 @@ import { createClusterKey } from '../../runtime/tls/key-file.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { settingsIn } from '../pipeline-flags.ts'
 import { BROKER_VARIABLE, type BrokerFlags, brokerUrl } from './broker-url.ts'
-import { chooseClusterId } from '../../apps/cluster/setup/cluster-id.ts'
+import { chooseClusterId } from '../../systems/cluster/setup/cluster-id.ts'
 
 /** The flags that `petrel setup` and `petrel up` share. */
 export interface DeploymentFlags extends BrokerFlags {

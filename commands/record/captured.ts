@@ -2,9 +2,9 @@
 import { createReadStream, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import type { Fixtures } from '../../services/journeys/format/journey.ts'
-import type { Exchange } from '../../services/journeys/import/exchange.ts'
-import { groupBy } from '../../services/operations/data/lists.ts'
+import type { Fixtures } from '../../service-checks/journeys/format/journey.ts'
+import type { Exchange } from '../../service-checks/journeys/import/exchange.ts'
+import { groupBy } from '../../service-checks/search/data/lists.ts'
 import {
   type CaptureEvent,
   type DumpedSchema,
@@ -13,8 +13,8 @@ import {
   type Problem,
   type Program,
   SUFFIXES,
-} from './capture/protocol.ts'
-import { type RowLine, RowReader } from './capture/row-files.ts'
+} from '../../service-checks/agent/recorder/protocol.ts'
+import { type RowLine, RowReader } from '../../service-checks/agent/recorder/row-files.ts'
 
 export interface RecordedExchange extends Exchange {
   /** True if the target lacks the path at which the server has its tRPC router. */

@@ -1,9 +1,9 @@
 /** Words what a recording lacks: the cause, and the way out. */
 import { relative } from 'node:path'
 import { plural } from '../../reports/text/words.ts'
-import { LIMITS } from '../../services/journeys/format/journey.ts'
-import { groupBy, unique } from '../../services/operations/data/lists.ts'
-import type { DumpFailure, Omission, Problem } from './capture/protocol.ts'
+import { LIMITS } from '../../service-checks/journeys/format/journey.ts'
+import { groupBy, unique } from '../../service-checks/search/data/lists.ts'
+import type { DumpFailure, Omission, Problem } from '../../service-checks/agent/recorder/protocol.ts'
 
 type ProblemOf<Kind> = Extract<Problem, { kind: Kind }>
 

@@ -2,12 +2,17 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { UsageError } from '../../explore/usage-error.ts'
-import { type Journey, LIMITS } from '../../services/journeys/format/journey.ts'
-import { decodedText, readLimitedFile } from '../../services/journeys/format/limited-file.ts'
-import { parseJourney } from '../../services/journeys/format/read.ts'
-import { shareTables, TABLE_FILE, TableReader, TABLES_FOLDER } from '../../services/journeys/format/shared-tables.ts'
-import { journeyText } from '../../services/journeys/format/write.ts'
-import { fileStemOf, identityOf } from '../../services/journeys/import/identity.ts'
+import { type Journey, LIMITS } from '../../service-checks/journeys/format/journey.ts'
+import { decodedText, readLimitedFile } from '../../service-checks/journeys/format/limited-file.ts'
+import { parseJourney } from '../../service-checks/journeys/format/read.ts'
+import {
+  shareTables,
+  TABLE_FILE,
+  TableReader,
+  TABLES_FOLDER,
+} from '../../service-checks/journeys/format/shared-tables.ts'
+import { journeyText } from '../../service-checks/journeys/format/write.ts'
+import { fileStemOf, identityOf } from '../../service-checks/journeys/import/identity.ts'
 
 export interface Saved {
   readonly written: number

@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join, relative, resolve as resolvePath } from 'node:path'
 import { parse } from 'dotenv'
-import type { PasswordHasher } from '../../services/journeys/import/secrets/password-hashes.ts'
-import type { CommittedSource } from '../../services/journeys/import/secrets/secret.ts'
+import type { PasswordHasher } from '../../service-checks/journeys/import/secrets/password-hashes.ts'
+import type { CommittedSource } from '../../service-checks/journeys/import/secrets/secret.ts'
 import type { Variables } from '../../sim/process/secret-variables.ts'
 
 interface Bcrypt {

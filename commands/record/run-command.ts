@@ -5,10 +5,15 @@ import { setImmediate } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { UsageError } from '../../explore/usage-error.ts'
 import { wishes } from '../../runner/terminal/interruption.ts'
-import { prepareAgent } from '../../suite/environment.ts'
-import { Dumper } from './capture/dumper.ts'
-import { type CaptureEvent, type RecordOrder, type Settings, SUFFIXES } from './capture/protocol.ts'
-import { SharedFolder } from './capture/shared-folder.ts'
+import { prepareAgent } from '../../service-checks/agent/environment.ts'
+import { Dumper } from '../../service-checks/agent/recorder/dumper.ts'
+import {
+  type CaptureEvent,
+  type RecordOrder,
+  type Settings,
+  SUFFIXES,
+} from '../../service-checks/agent/recorder/protocol.ts'
+import { SharedFolder } from '../../service-checks/agent/recorder/shared-folder.ts'
 import { type Captured, readCaptured } from './captured.ts'
 import { spawnCommand } from './spawn-command.ts'
 
@@ -31,7 +36,7 @@ export async function captureCommand(
   order: RecordOrder,
   save: (capture: Capture) => Promise<Capture>,
 ): Promise<{ readonly capture: Capture; readonly isStopping: boolean }> {
-  const dumpWorkerFile = fileURLToPath(new URL('capture/dump-worker.js', import.meta.url))
+  const dumpWorkerFile = fileURLToPath(new URL('../../service-checks/agent/recorder/dump-worker.js', import.meta.url))
   const { settings, variables, remove } = prepareAgent('record', (folder, preloadOption): Settings => ({
     ...order,
     folder,

@@ -1,9 +1,9 @@
 /** Turns a recording into journey files, and says what they hold. */
 import { plural } from '../../reports/text/words.ts'
-import { type Journey, LIMITS } from '../../services/journeys/format/journey.ts'
-import { routeNameOf } from '../../services/journeys/format/routes.ts'
-import { type Imported, journeysOf, type Recording } from '../../services/journeys/import/journeys-of.ts'
-import { unique } from '../../services/operations/data/lists.ts'
+import { type Journey, LIMITS } from '../../service-checks/journeys/format/journey.ts'
+import { routeNameOf } from '../../service-checks/journeys/format/routes.ts'
+import { type Imported, journeysOf, type Recording } from '../../service-checks/journeys/import/journeys-of.ts'
+import { unique } from '../../service-checks/search/data/lists.ts'
 import { saveJourneys } from './journey-folder.ts'
 import { committedSource, passwordHashers } from './project.ts'
 import type { RecordOptions } from './record-options.ts'

@@ -1,5 +1,5 @@
 /** A tRPC caller needs no server, so only the source says at which path the server has the router. */
-import { unique } from '../../services/operations/data/lists.ts'
+import { unique } from '../../service-checks/search/data/lists.ts'
 import type { Captured, RecordedExchange } from './captured.ts'
 import { type SourceFile, sourceFiles } from './project-files.ts'
 

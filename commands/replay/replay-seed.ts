@@ -5,7 +5,7 @@ import type { TokenRun } from '../../runner/project/token-run.ts'
 import { openPlan } from '../../runner/sweep/failures.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { requestOf } from '../run/run-request.ts'
-import { outsidePromises } from '../../programs/host/microtasks.ts'
+import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 
 export type SeedOptions = Pick<RunOptions, 'seed' | 'bug' | 'nemesis' | 'clients' | 'operations' | 'config'>
 

@@ -1,4 +1,4 @@
-import { outsidePromises } from '../../programs/host/microtasks.ts'
+import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { planOfSeed } from '../../runner/sweep/directed.ts'

@@ -1,6 +1,6 @@
 /** What a recording has seen of a service. It takes precedence over what the project's files suggest. */
-import type { DatabaseAddress } from '../../servers/databases/definition.ts'
-import { STORES } from '../../servers/databases/stores.ts'
+import type { DatabaseAddress } from '../../stores/databases/definition.ts'
+import { STORES } from '../../stores/databases/stores.ts'
 import type { Container } from './compose.ts'
 import type { Command } from './scripts.ts'
 import type { Server } from './servers.ts'

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { parse } from 'yaml'
 import { UsageError } from '../../explore/usage-error.ts'
-import { isInPackage } from '../../programs/modules/resolve-file.ts'
+import { isInPackage } from '../../nodejs/modules/resolve-file.ts'
 import { readText } from '../../runner/project/read-text.ts'
 
 /** The fields of package.json that `petrel init` reads. */

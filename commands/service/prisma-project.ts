@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { type Datasource, datasourceOf } from '../../programs/builtins/addons/prisma/datasource.ts'
+import { type Datasource, datasourceOf } from '../../nodejs/builtins/addons/prisma/datasource.ts'
 import { readText } from '../../runner/project/read-text.ts'
 import { readPackage } from './package-file.ts'
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { preloadsIn, shellWords } from '../../programs/host/command-line.ts'
-import { resolveFile } from '../../programs/modules/resolve-file.ts'
+import { preloadsIn, shellWords } from '../../nodejs/host/command-line.ts'
+import { resolveFile } from '../../nodejs/modules/resolve-file.ts'
 import { installed, readPackage } from './package-file.ts'
 
 /** A Node.js program that a script of package.json runs. Paths are absolute. */

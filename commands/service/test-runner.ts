@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { createRequire } from 'node:module'
 import { join, posix, relative, resolve, sep } from 'node:path'
-import { isInPackage } from '../../programs/modules/resolve-file.ts'
+import { isInPackage } from '../../nodejs/modules/resolve-file.ts'
 import { installed, type PackageFile } from './package-file.ts'
 
 export type Runner = 'vitest' | 'jest' | 'node'

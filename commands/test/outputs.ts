@@ -13,7 +13,7 @@ import { print, printJson, warn } from '../../runner/terminal/output.ts'
 import { shellCommand } from '../../runner/terminal/shell-command.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 import { secretValues } from '../../sim/process/secret-variables.ts'
-import type { Ledger, RouteFinding } from '../../suite/check/ledger.ts'
+import type { Ledger, RouteFinding } from '../../service-checks/in-suite/check/ledger.ts'
 import { DEFAULT_NAME, type TestOptions } from './test-options.ts'
 
 export interface FinishedCheck {

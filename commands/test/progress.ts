@@ -4,8 +4,8 @@ import { plural } from '../../reports/text/words.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import { ProgressLine } from '../../runner/terminal/progress.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
-import type { Attempt } from '../../suite/check/attempt.ts'
-import type { Progress } from '../../suite/check/checker.ts'
+import type { Attempt } from '../../service-checks/in-suite/check/attempt.ts'
+import type { Progress } from '../../service-checks/in-suite/check/checker.ts'
 
 /** A line for each finished check, and on a terminal one for the current check. */
 export class SuiteProgress implements Progress {

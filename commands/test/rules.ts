@@ -1,10 +1,10 @@
 /** Reads the options that findings offer, such as `ignore`, from a file that the project may have. */
 import { existsSync, readFileSync } from 'node:fs'
 import { UsageError } from '../../explore/usage-error.ts'
-import { withAccepted } from '../../services/operations/baseline.ts'
-import { OPERATIONS_FIELDS } from '../../services/operations/options.ts'
+import { withAccepted } from '../../service-checks/search/baseline.ts'
+import { OPERATIONS_FIELDS } from '../../service-checks/search/options.ts'
 import { aFlag, aText, listOf, mustPass, record } from '../../sim/validation/checked.ts'
-import { RULE_NAMES, type SuiteRules } from '../../suite/check/options.ts'
+import { RULE_NAMES, type SuiteRules } from '../../service-checks/in-suite/check/options.ts'
 import type { TestOptions } from './test-options.ts'
 
 export const RULES_FILE = 'petrel-test.json'

@@ -4,7 +4,19 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /** The directories whose code affects the outcome of a run. */
-const DECIDING_FOLDERS = ['checks', 'explore', 'nodes', 'programs', 'scenarios', 'servers', 'services', 'sim']
+const DECIDING_FOLDERS = [
+  'checks',
+  'explore',
+  'nodes',
+  'nodejs',
+  'scenarios',
+  'stores',
+  'service-checks/journeys',
+  'service-checks/script',
+  'service-checks/search',
+  'service-checks/simulated',
+  'sim',
+]
 
 let shippedCode: Buffer | undefined
 

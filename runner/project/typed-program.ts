@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
 import { UsageError } from '../../explore/usage-error.ts'
-import { resolveFile } from '../../programs/modules/resolve-file.ts'
+import { resolveFile } from '../../nodejs/modules/resolve-file.ts'
 
 /** Settings that record a program given on the command line, so that its tokens are self-contained. */
 export interface TypedProgram {

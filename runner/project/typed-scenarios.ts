@@ -9,8 +9,8 @@ import {
 import { workloads } from '../../scenarios/maelstrom/workloads/index.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 import { type TypedProgram, typedProgram } from './typed-program.ts'
-import { specOf } from '../../programs/program-options.ts'
-import { maelstromProgram } from '../../programs/maelstrom/wire.ts'
+import { specOf } from '../../nodejs/program-options.ts'
+import { maelstromProgram } from '../../nodejs/maelstrom/wire.ts'
 
 export type { MaelstromSettings }
 

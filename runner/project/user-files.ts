@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { resolveFile } from '../../programs/modules/resolve-file.ts'
-import { resolveAlias, tsconfigOf } from '../../programs/modules/tsconfig.ts'
+import { resolveFile } from '../../nodejs/modules/resolve-file.ts'
+import { resolveAlias, tsconfigOf } from '../../nodejs/modules/tsconfig.ts'
 
 /** `from './a.ts'`, `import './a.ts'`, `import('./a.ts')`, `require('./a')`, `nodeProgram('./a.ts')`, `program: './a.ts'`. */
 const IMPORT = /\b(?:from|import|require|nodeProgram|nodeClient|program:)\s*\(?\s*(['"])([^'"\n]+)\1/g

@@ -6,7 +6,7 @@ import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { type FactKind, factKey } from '../../explore/coverage.ts'
 import { withoutKnown } from '../../explore/sweep/known.ts'
 import { SweepMerge, type SweepPart, type SweepRequest, sweepSeeds } from '../../explore/sweep/sweep.ts'
-import { outsidePromises } from '../../programs/host/microtasks.ts'
+import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 
 /** Which seeds to run. */
 export interface SweepRange {

@@ -9,7 +9,7 @@ import { codeOf, type Catalogue } from '../project/catalogue.ts'
 import type { TokenRun } from '../project/token-run.ts'
 import { unlessAborted } from '../terminal/interruption.ts'
 import type { OpenRunner } from './task.ts'
-import { outsidePromises } from '../../programs/host/microtasks.ts'
+import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { hasVanished } from '../../explore/run/corpus.ts'
 import { withBaseline } from '../../explore/causes/baseline.ts'
 

@@ -14,7 +14,7 @@ import type { TrialProgress } from '../../explore/mutants/trial.ts'
 import { handlerAt, printSeeds, type RunPrint } from '../../explore/sweep/verify.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
-import { firstDifferentCall } from '../../programs/host/calls.ts'
+import { firstDifferentCall } from '../../nodejs/host/calls.ts'
 import { runSlice, type TrialSlice } from './open-search.ts'
 
 /** The input of each kind of worker task, as plain data. */

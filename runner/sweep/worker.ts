@@ -6,8 +6,8 @@ import { type Catalogue, findScenario, loadCatalogue } from '../project/catalogu
 import { sendConsoleToStderr } from '../terminal/output.ts'
 import { perform, type Task } from './task.ts'
 import type { WorkerAnswer, WorkerStart } from './worker-pool.ts'
-import { outsidePromises } from '../../programs/host/microtasks.ts'
-import { type StopGate, useStopGate } from '../../programs/host/stop-gate.ts'
+import { outsidePromises } from '../../nodejs/host/microtasks.ts'
+import { type StopGate, useStopGate } from '../../nodejs/host/stop-gate.ts'
 
 // A worker spends a third of its first hundred runs on JIT compilation. Reducing inlining to a third saves half a
 // second, without slowing later runs.

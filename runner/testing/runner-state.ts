@@ -1,5 +1,5 @@
 /** Test runners expect a body to run once. They have no public interface for this state, so every part is optional. */
-import type { BodyHook } from '../../services/script/test-machine.ts'
+import type { BodyHook } from '../../service-checks/script/test-machine.ts'
 
 export interface ExpectState {
   assertionCalls?: number

@@ -1,5 +1,5 @@
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { outsidePromises } from '../../programs/host/microtasks.ts'
+import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { failureReport } from '../../reports/failure/failure.ts'
 import type { Story } from '../../reports/failure/story.ts'
 import { failurePage } from '../../reports/run-page/page.ts'

@@ -11,5 +11,5 @@ export function recordedCodeHash(codeFile: string | undefined): string {
 /** The code that builds machines from a configuration: the applications, and the set-up of `petrel chaos`. */
 function factoryFiles(): readonly string[] {
   const chaos = new URL(`../chaos/system-under-test${extname(import.meta.url)}`, import.meta.url)
-  return [...shippedFiles(['apps']), fileURLToPath(chaos)]
+  return [...shippedFiles(['systems']), fileURLToPath(chaos)]
 }

@@ -2,7 +2,7 @@ import { isPackageFrame, parseStack, positionOf, type StackFrame } from './stack
 
 /** Petrel's own folders, relative to where it is installed. */
 const OWN =
-  /^(?:sim|checks|explore|nodes|scenarios|runtime|commands|runner|programs|services|servers|apps|reports|bench)\//
+  /^(?:sim|checks|explore|nodes|scenarios|runtime|commands|runner|nodejs|service-checks|stores|systems|reports|bench)\//
 /** Petrel's modules that call user code. Stack frames below them only show how the run was started. */
 const CALLERS =
   /^(?:sim\/process\/(?:handlers|processes)|explore\/run\/(?:asked|watch|run)|explore\/exhaustive\/[\w/-]+)\.[jt]s$/

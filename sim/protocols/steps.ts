@@ -73,3 +73,7 @@ export function withoutIds(name: string, placeholder = '*'): string {
 export function shortKey(key: string): string {
   return key.length > MAX_KEY_LENGTH ? `${key.slice(0, MAX_KEY_LENGTH)}…` : key
 }
+
+export function isWrite({ effect }: Pick<StepRequest, 'effect'>): boolean {
+  return effect === 'write' || effect === 'commit'
+}

@@ -6,7 +6,7 @@ import { temporaryFolder } from '../support/temp-folder.ts'
 import { petrelInProcess } from './support/in-process.ts'
 import { petrel, petrelJson } from './support/petrel.ts'
 
-const solution = readFileSync(join(ROOT, 'test/programs/maelstrom/solutions/echo.js'), 'utf8')
+const solution = readFileSync(join(ROOT, 'test/nodejs/maelstrom/solutions/echo.js'), 'utf8')
 
 test("a Maelstrom program's failure replays from its token until the program is fixed", { timeout: 120_000 }, () => {
   const folder = temporaryFolder({ 'echo.js': solution })
@@ -65,7 +65,7 @@ test("petrel maelstrom test has Maelstrom's defaults and logs, and prints its me
 })
 
 test('a run that exceeds --max-msgs-per-op fails, and its token replays all of its operations', async () => {
-  const folder = join(ROOT, 'test/programs/maelstrom/solutions')
+  const folder = join(ROOT, 'test/nodejs/maelstrom/solutions')
   const args = 'maelstrom test -w broadcast --bin broadcast.ts --time-limit 4 --max-msgs-per-op 1 --json'.split(' ')
   const [{ token }] = JSON.parse((await petrelInProcess(folder, args)).stdout).failures
   const replayed = JSON.parse((await petrelInProcess(folder, ['replay', token, '--json'])).stdout)

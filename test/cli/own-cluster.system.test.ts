@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { processesIn, running } from '../apps/cluster/support/running.ts'
+import { processesIn, running } from '../systems/cluster/support/running.ts'
 import { reservePorts } from '../support/ports.ts'
 import { temporaryFolder } from '../support/temp-folder.ts'
 import { petrelInProcess } from './support/in-process.ts'

@@ -39,8 +39,8 @@ test('petrel bench loads benchmarks lazily', () => {
 
 test.each(['setup', 'up', 'node', 'client'])('petrel %s imports no application at startup', (command) => {
   const { files } = loadedBy(`commands/cluster/${command}.js`)
-  expect(files).toContain('apps/index.js')
-  expect([...files].filter((path) => /^apps\/[\w-]+\/system\.js$/.test(path))).toEqual([])
+  expect(files).toContain('systems/index.js')
+  expect([...files].filter((path) => /^systems\/[\w-]+\/system\.js$/.test(path))).toEqual([])
 })
 
 test("import 'petrel' loads a bundle instead of hundreds of modules", () => {
@@ -58,7 +58,7 @@ test('the bundles that servers load contain no planted bugs', () => {
     )
   expect(bugsOf('index.js')).not.toEqual([])
   const systems = ['raft-kv', 'dht-kv', 'distrisearch', 'coffee-shop', 'bike-rides'].map(
-    (name) => `apps/${name}/system.js`,
+    (name) => `systems/${name}/system.js`,
   )
   expect(['commands/cluster/node.js', 'commands/pipeline/node.js', ...systems].flatMap(bugsOf)).toEqual([])
 })
@@ -67,7 +67,7 @@ test.each([
   ['UsageError', 'explore/usage-error.js'],
   ['check', 'checks/index.js'],
   ['DecodeError', 'sim/encoding/encoding.js'],
-  ['outsidePromises', 'programs/host/microtasks.js'],
+  ['outsidePromises', 'nodejs/host/microtasks.js'],
 ])('%s is the same object in the root entry point and in %s', (name, path) => {
   const load = (file: string): unknown => createRequire(import.meta.url)(join(BUILT, file))[name]
   expect(load(path)).toBeTypeOf('function')

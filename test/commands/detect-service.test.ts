@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { detect } from '../../commands/service/detect.ts'
 import { bringUp } from '../../commands/service/repair.ts'
 import { expand } from '../../commands/service/variables.ts'
-import { project } from '../programs/support/programs.ts'
+import { project } from '../nodejs/support/programs.ts'
 
 const manifest = (scripts: object, more: object = {}): string => JSON.stringify({ scripts, ...more })
 

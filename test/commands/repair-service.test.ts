@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { bringUp } from '../../commands/service/repair.ts'
 import { placeTest } from '../../commands/service/test-runner.ts'
-import { project, projectWithPackages } from '../programs/support/programs.ts'
+import { project, projectWithPackages } from '../nodejs/support/programs.ts'
 
 const LISTEN = "(await import('node:http')).createServer((_, response) => response.end()).listen(3000)"
 

@@ -43,7 +43,7 @@ function installedModules(): string {
   const modules = join(installation, 'node_modules')
   if (existsSync(modules)) return modules
   mkdirSync(join(modules, 'petrel'), { recursive: true })
-  for (const part of ['package.json', 'bin', 'dist', 'examples/shop', 'labs', 'servers/databases/native'])
+  for (const part of ['package.json', 'bin', 'dist', 'examples/shop', 'labs', 'stores/databases/native'])
     cpSync(join(ROOT, part), join(modules, 'petrel', part), { recursive: true })
   for (const name of readdirSync(join(ROOT, 'node_modules'))) {
     if (!name.startsWith('.') && name !== 'petrel') symlinkSync(join(ROOT, 'node_modules', name), join(modules, name))

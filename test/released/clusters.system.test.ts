@@ -2,16 +2,22 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { DhtState } from '../../nodes/dht/state/state.ts'
-import { readClient, readOpenNode, readParameters, readServer, serversHere } from '../../apps/cluster/configuration.ts'
-import { type Layout, dataDirectoryOf, layoutOf } from '../../apps/cluster/layout.ts'
-import { openNodeOptions } from '../../apps/cluster/open-node.ts'
+import {
+  readClient,
+  readOpenNode,
+  readParameters,
+  readServer,
+  serversHere,
+} from '../../systems/cluster/configuration.ts'
+import { type Layout, dataDirectoryOf, layoutOf } from '../../systems/cluster/layout.ts'
+import { openNodeOptions } from '../../systems/cluster/open-node.ts'
 import { hostMachine, type HostedMachine } from '../../runtime/host/host-machine.ts'
 import { reservePorts } from '../support/ports.ts'
 import { addressOfUrl } from '../../runtime/net/addresses/node-url.ts'
-import { dhtKvSystem } from '../../apps/dht-kv/system.ts'
-import { raftKvSystem } from '../../apps/raft-kv/system.ts'
+import { dhtKvSystem } from '../../systems/dht-kv/system.ts'
+import { raftKvSystem } from '../../systems/raft-kv/system.ts'
 import type { Address } from '../../sim/machine/machine.ts'
-import { running } from '../apps/cluster/support/running.ts'
+import { running } from '../systems/cluster/support/running.ts'
 import { until } from '../runtime/host/support/hosted.ts'
 import { pathsIn } from './support/archive.ts'
 import { mustRun } from './support/petrel.ts'

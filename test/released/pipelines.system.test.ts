@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { running } from '../apps/cluster/support/running.ts'
+import { running } from '../systems/cluster/support/running.ts'
 import { reservePorts } from '../support/ports.ts'
 import { mustRun } from './support/petrel.ts'
 import { present, releasesWith, unpacked } from './support/releases.ts'

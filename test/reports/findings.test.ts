@@ -8,8 +8,8 @@ import { checkReport, failureOfFinding } from '../../reports/findings/report.ts'
 import { reportText } from '../../reports/findings/text.ts'
 import { PLAIN } from '../../reports/text/style.ts'
 import { recordOf } from '../../runner/project/check-records.ts'
-import { mergeResults } from '../../services/journeys/check/tally.ts'
-import { checkResultOf } from '../../services/operations/explain/route-results.ts'
+import { mergeResults } from '../../service-checks/journeys/check/tally.ts'
+import { checkResultOf } from '../../service-checks/search/explain/route-results.ts'
 
 const ID = 'race: pay || pay'
 const CALL = { operation: 'pay', response: '200' }

@@ -5,11 +5,11 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { failurePage } from '../../reports/run-page/page.ts'
 import { simulation } from '../../runner/testing/index.ts'
 import { hasBrowser } from '../cli/support/browser.ts'
-import { project } from '../programs/support/programs.ts'
+import { project } from '../nodejs/support/programs.ts'
 import { type BrowserPage, openPage } from '../support/browser-session.ts'
 import { endFailure } from './support/end-failures.ts'
 
-const PAYMENT = fileURLToPath(new URL('../services/script/payment', import.meta.url))
+const PAYMENT = fileURLToPath(new URL('../service-checks/script/payment', import.meta.url))
 const MARKUP = '</script><img src=x>'
 
 async function open(path: string): Promise<BrowserPage> {

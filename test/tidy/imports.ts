@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import { finding, folderOf, walk, type Source, type SyntaxNode } from './source.ts'
+import { finding, walk, type Source, type SyntaxNode } from './source.ts'
 
 /** Available to every machine: the machine API, and pure helpers for bytes and numbers. */
 const MACHINE_API = ['sim/machine', 'sim/encoding']
@@ -40,6 +40,19 @@ interface Permission {
   readonly node?: boolean
 }
 
+/** The shared search, and the script tests whose types it uses. */
+const SEARCH = ['service-checks/script', 'service-checks/search']
+
+/** What every part of `service-checks` may import, and the given places. */
+function serviceCheck(places: readonly string[]): Permission {
+  const reports = ['reports/journeys', 'reports/operations', 'reports/activity/secrets.ts']
+  return {
+    project: [...places, ...reports, 'stores/contract', 'explore', 'checks', 'sim'],
+    packages: ['@0no-co/graphql.web', 'bson', 'cron-parser', 'dotenv', 'fflate', 'htmlparser2', 'postal-mime', 'yaml'],
+    node: true,
+  }
+}
+
 /** The allowed imports per folder or file. Anything not listed is unrestricted. */
 const PERMISSIONS: Readonly<Record<string, Permission>> = {
   'sim/machine/machine.ts': { project: [], packages: [] },
@@ -55,27 +68,29 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
     project: ['reports', 'sim', 'checks', 'explore'],
     packages: ['@noble/hashes/legacy.js', '@noble/hashes/utils.js', 'bson', 'chalk', 'fflate'],
   },
-  programs: {
-    project: ['programs', 'scenarios', 'explore', 'checks', 'sim'],
+  nodejs: {
+    project: ['nodejs', 'scenarios', 'explore', 'checks', 'sim'],
     packages: ['@ts-morph/common', 'acorn', 'dotenv', 'get-tsconfig', 'ignore', 'jiti', 'mysql2', 'pg'],
     node: true,
   },
-  services: {
-    project: [
-      'services',
-      'programs',
-      'reports/journeys',
-      'reports/operations',
-      'reports/activity/secrets.ts',
-      'explore',
-      'checks',
-      'sim',
-    ],
-    packages: ['@0no-co/graphql.web', 'bson', 'cron-parser', 'dotenv', 'fflate', 'htmlparser2', 'postal-mime', 'yaml'],
+  'service-checks/script': serviceCheck(['nodejs', 'service-checks/script']),
+  'service-checks/search': serviceCheck(['nodejs', ...SEARCH]),
+  'service-checks/simulated': serviceCheck(['nodejs', ...SEARCH, 'service-checks/simulated']),
+  'service-checks/journeys': serviceCheck(['nodejs', ...SEARCH, 'service-checks/simulated', 'service-checks/journeys']),
+  'service-checks/agent': {
+    project: ['service-checks/agent', 'service-checks/journeys', 'stores', 'checks', 'sim'],
+    packages: ['acorn'],
     node: true,
   },
-  servers: {
-    project: ['servers', 'services/script', 'programs', 'nodes/broker', 'explore', 'checks', 'sim'],
+  'service-checks/in-suite': serviceCheck([
+    ...SEARCH,
+    'stores',
+    'service-checks/journeys',
+    'service-checks/agent',
+    'service-checks/in-suite',
+  ]),
+  stores: {
+    project: ['stores', 'nodejs', 'nodes/broker', 'explore', 'checks', 'sim'],
     packages: [
       'bson',
       'mongodb',
@@ -88,17 +103,12 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
     ],
     node: true,
   },
-  suite: {
-    project: ['suite', 'servers', 'services', 'reports/activity/secrets.ts', 'explore', 'checks', 'sim'],
-    packages: ['acorn'],
-    node: true,
-  },
   runner: {
     project: [
       'runner',
-      'servers',
-      'services',
-      'programs',
+      'stores',
+      'service-checks',
+      'nodejs',
       'reports',
       'scenarios',
       'explore',
@@ -115,8 +125,8 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
     packages: ['asn1js', 'pino', 'pkijs', 'prom-client', 'rabbitmq-client', 'undici', 'zod'],
     node: true,
   },
-  apps: {
-    project: ['apps', ...REAL_WORLD],
+  systems: {
+    project: ['systems', ...REAL_WORLD],
     packages: [
       '@opentelemetry/api',
       'chardet',
@@ -139,13 +149,12 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
   commands: {
     project: [
       'commands',
-      'suite',
-      'apps',
+      'systems',
       'runtime',
       'runner',
-      'servers',
-      'services',
-      'programs',
+      'stores',
+      'service-checks',
+      'nodejs',
       'reports',
       'nodes',
       'explore',
@@ -268,8 +277,8 @@ function requiredBy(node: SyntaxNode): unknown {
 }
 
 export function forbiddenImports(source: Source): readonly string[] {
-  const permission =
-    PERMISSIONS[source.path] ?? PERMISSIONS[source.path.split('/', 3).join('/')] ?? PERMISSIONS[folderOf(source.path)]
+  const folders = [3, 2, 1].map((depth) => source.path.split('/', depth).join('/'))
+  const permission = [source.path, ...folders].map((place) => PERMISSIONS[place]).find(Boolean)
   if (permission === undefined) return []
   return importsOf(source)
     .filter((item) => !isPermitted(item, permission))

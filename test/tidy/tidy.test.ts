@@ -30,8 +30,8 @@ describe('the project is tidy', () => {
   })
 
   test('the search for operations knows its executors only by their interface', () => {
-    const isSearch = /^services\/operations\/(?!simulated\/|operations-scenario|replay)/
-    const isSimulator = /^services\/(?:operations\/simulated\/|script\/script-run)/
+    const isSearch = /^service-checks\/search\//
+    const isSimulator = /^service-checks\/(?:simulated\/|script\/script-run)/
     const users = sources.filter((source) => importsOf(source).some(({ target = '' }) => isSimulator.test(target)))
     expect(users.map(({ path }) => path).filter((path) => isSearch.test(path))).toEqual([])
   })

@@ -1,4 +1,4 @@
-import { SYSTEM_NAMES } from '../../../apps/index.ts'
+import { SYSTEM_NAMES } from '../../../systems/index.ts'
 import { programsOf } from '../../../explore/plan/programs.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { UsageError } from '../../../explore/usage-error.ts'

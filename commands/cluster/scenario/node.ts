@@ -1,4 +1,4 @@
-import { dataDirectoryOf } from '../../../apps/cluster/layout.ts'
+import { dataDirectoryOf } from '../../../systems/cluster/layout.ts'
 import { UsageError } from '../../../explore/usage-error.ts'
 import { ExitCode } from '../../../runner/terminal/exit-code.ts'
 import { warn } from '../../../runner/terminal/output.ts'

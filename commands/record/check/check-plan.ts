@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { DATABASE_KINDS, type DatabaseKind } from '../../../services/journeys/format/journey.ts'
+import { DATABASE_KINDS, type DatabaseKind } from '../../../service-checks/journeys/format/journey.ts'
 import { sourceFiles } from '../project-files.ts'
 import type { RecordOptions } from '../record-options.ts'
 

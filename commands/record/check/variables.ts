@@ -1,8 +1,8 @@
 /** Chooses the variables of a written check from those of the tests, and keeps their secrets out of it. */
-import { parseDatabaseUrl } from '../../../servers/databases/stores.ts'
-import type { FieldRules } from '../../../services/journeys/import/secrets/field-rules.ts'
-import { opaqueWordsOf } from '../../../services/journeys/import/secrets/opaque.ts'
-import { standInFor } from '../../../services/journeys/import/secrets/stand-ins.ts'
+import { parseDatabaseUrl } from '../../../stores/databases/stores.ts'
+import type { FieldRules } from '../../../service-checks/journeys/import/secrets/field-rules.ts'
+import { opaqueWordsOf } from '../../../service-checks/journeys/import/secrets/opaque.ts'
+import { standInFor } from '../../../service-checks/journeys/import/secrets/stand-ins.ts'
 import { isSecretVariable, secretValues, type Variables } from '../../../sim/process/secret-variables.ts'
 import { markedCredentialsIn, providerKeysIn } from '../../../sim/secrets/policy.ts'
 

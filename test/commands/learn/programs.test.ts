@@ -6,7 +6,7 @@ import { differenceOf } from '../../../explore/causes/difference.ts'
 import { defineScenario, executeRun, nodeClient, nodeProgram, outsidePromises, planRun } from '../../../index.ts'
 import { differenceReport } from '../../../reports/difference.ts'
 import { PLAIN } from '../../../reports/text/style.ts'
-import { project } from '../../programs/support/programs.ts'
+import { project } from '../../nodejs/support/programs.ts'
 
 /** The key appears in an operation, a header, a log line, a response and an uncaught error. */
 function charges(apiKey: string) {

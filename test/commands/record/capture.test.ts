@@ -1,16 +1,16 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { type RowLine, RowReader, RowWriter } from '../../../commands/record/capture/row-files.ts'
-import { wireFormOf } from '../../../commands/record/capture/wire-form.ts'
+import { type RowLine, RowReader, RowWriter } from '../../../service-checks/agent/recorder/row-files.ts'
+import { wireFormOf } from '../../../service-checks/agent/recorder/wire-form.ts'
 import { commonestValues, concealed, isForService, withServiceNames } from '../../../commands/record/check/variables.ts'
 import { omissionTexts, problemTexts } from '../../../commands/record/gaps.ts'
 import { trpcPathIn } from '../../../commands/record/trpc-path.ts'
 import type { JourneysResult } from '../../../checks/journey-results.ts'
 import { brokenJourneyNotes } from '../../../reports/journeys/notes.ts'
-import { MYSQL } from '../../../servers/databases/mysql/definition.ts'
-import { POSTGRES } from '../../../servers/databases/postgres/definition.ts'
-import { FieldRules } from '../../../services/journeys/import/secrets/field-rules.ts'
-import type { Entry } from '../../../suite/agent/entries/originals.ts'
+import { MYSQL } from '../../../stores/databases/mysql/definition.ts'
+import { POSTGRES } from '../../../stores/databases/postgres/definition.ts'
+import { FieldRules } from '../../../service-checks/journeys/import/secrets/field-rules.ts'
+import type { Entry } from '../../../service-checks/agent/entries/originals.ts'
 
 describe('the files of rows', () => {
   function writer() {

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { loginReader, parseDatabaseUrl, withPassword } from '../../../servers/databases/stores.ts'
+import { loginReader, parseDatabaseUrl, withPassword } from '../../../stores/databases/stores.ts'
 import { databasesOf } from '../../../commands/record/record.ts'
 
 // These tests only parse addresses. Nothing connects to them.

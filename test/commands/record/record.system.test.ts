@@ -6,8 +6,8 @@ import { Client } from 'pg'
 import { describe, expect, test, vi } from 'vitest'
 import { checkJourneys, type Database, mongodb, mysql, postgres } from '../../../runner/testing/index.ts'
 import { endedBy, petrel } from '../../cli/support/petrel.ts'
-import { reportOf, useVerboseReports } from '../../services/script/support.ts'
-import { startPetrel } from '../../suite/support.ts'
+import { reportOf, useVerboseReports } from '../../service-checks/script/support.ts'
+import { startPetrel } from '../../service-checks/in-suite/support.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { MONGODB_BIN, MYSQL_BINS, POSTGRES_BINS } from '../../support/databases.ts'
 import { EXTENDED } from '../../support/extended.ts'
@@ -15,7 +15,7 @@ import { reservePorts } from '../../support/ports.ts'
 import { startMongodb, startMysql, startPostgres } from '../../support/real-databases.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
-const APPS = join(ROOT, 'test/services/journeys/apps')
+const APPS = join(ROOT, 'test/service-checks/journeys/apps')
 const NODE = process.execPath
 
 function journeysIn(folder: string): Record<string, string> {

@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { saveJourneys } from '../../../commands/record/journey-folder.ts'
-import type { Journey, Row } from '../../../services/journeys/format/journey.ts'
-import { readJourneys } from '../../../services/journeys/format/read.ts'
+import type { Journey, Row } from '../../../service-checks/journeys/format/journey.ts'
+import { readJourneys } from '../../../service-checks/journeys/format/read.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
 const journey = (title: string): Journey => ({

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { executeRun, outsidePromises, planRun, type RunPlan, type Scenario } from '../../../index.ts'
-import { tcpStore } from '../../programs/support/tcp-store.ts'
+import { tcpStore } from '../../nodejs/support/tcp-store.ts'
 
 const store = tcpStore('yes')
 const crashing: Scenario = { ...store, faults: { kinds: ['kill', 'power-loss'] } }

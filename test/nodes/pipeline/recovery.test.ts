@@ -5,7 +5,7 @@ import { LOST, type PipelineMessage } from '../../../nodes/pipeline/gateway/mess
 import type { World } from '../../../sim/world.ts'
 import { answers, sales, shops, shopSums } from './support/shop-sums.ts'
 import { gatewayOf, resultOf, sessionsKept, upload, WORKERS, worldOf } from './support/world.ts'
-import { pipelineHealth } from '../../../apps/pipeline/health.ts'
+import { pipelineHealth } from '../../../systems/pipeline/health.ts'
 
 const options = { probeMs: 200 }
 const slowUpload = (atMs = 0) => [[upload(1, { shops, sales }, { rowsPerBatch: 1, atMs })]]

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
-import { searchAccess } from '../../../apps/distrisearch/access/operator.ts'
-import { resourceId } from '../../../apps/distrisearch/files/resource-id.ts'
+import { searchAccess } from '../../../systems/distrisearch/access/operator.ts'
+import { resourceId } from '../../../systems/distrisearch/files/resource-id.ts'
 
 const PAUSE_MS = 200
 

@@ -10,8 +10,8 @@ import { PLAIN } from '../../../reports/text/style.ts'
 import { fullTrace } from '../../../reports/trace/full-trace.ts'
 import { simulation } from '../../../runner/testing/index.ts'
 import type { World } from '../../../sim/world.ts'
-import { runInline } from '../../programs/support/inline-client.ts'
-import { output, project, run, runIn } from '../../programs/support/programs.ts'
+import { runInline } from '../../nodejs/support/inline-client.ts'
+import { output, project, run, runIn } from '../../nodejs/support/programs.ts'
 
 const VIOLATION = { property: 'p', shape: 'in the end', summary: '', because: [], operations: [], atMs: 5000 }
 

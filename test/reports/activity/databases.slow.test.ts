@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { createRequire } from 'node:module'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { postgres, redis, type Simulation, simulation } from '../../../runner/testing/index.ts'
-import { project } from '../../programs/support/programs.ts'
+import { project } from '../../nodejs/support/programs.ts'
 import { POSTGRES_BINS, REDIS_BIN } from '../../support/databases.ts'
 import { failingRun, servicesOf } from '../support/services.ts'
 

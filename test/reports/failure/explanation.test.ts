@@ -11,7 +11,7 @@ import { EXPORTS } from '../../../reports/exports/exports.ts'
 import { failureReport } from '../../../reports/failure/failure.ts'
 import { PLAIN } from '../../../reports/text/style.ts'
 import { secretValues } from '../../../sim/process/secret-variables.ts'
-import { project } from '../../programs/support/programs.ts'
+import { project } from '../../nodejs/support/programs.ts'
 import { failingRun, servicesOf } from '../support/services.ts'
 
 const API = `import { createServer } from 'node:http'

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { petrel } from '../../cli/support/petrel.ts'
-import { paymentArguments, paymentProject } from '../../services/script/project.ts'
+import { paymentArguments, paymentProject } from '../../service-checks/script/project.ts'
 import { spawn, spawnSync } from '../../support/child-process.ts'
 
 const ENV = { PATH: process.env['PATH'], NO_COLOR: '1' }

@@ -2,11 +2,11 @@ import { join } from 'node:path'
 import { planRun } from '../../../explore/plan/plan-run.ts'
 import { fingerprintOf } from '../../../explore/run/fingerprint.ts'
 import { executeRun } from '../../../explore/run/run.ts'
-import { outsidePromises } from '../../../programs/host/microtasks.ts'
+import { outsidePromises } from '../../../nodejs/host/microtasks.ts'
 import { failureReport } from '../../../reports/failure/failure.ts'
 import { PLAIN } from '../../../reports/text/style.ts'
 import { defineSimulation, type ServiceOptions, type SimulationBody } from '../../../runner/testing/index.ts'
-import { project } from '../../programs/support/programs.ts'
+import { project } from '../../nodejs/support/programs.ts'
 
 /** A service for each top-level file: `api.js` runs as `api`. */
 export function servicesOf(

@@ -23,7 +23,7 @@ test('the code hash depends on the contents of user files, but not on their orde
   expect(codeHash(files)).not.toBe(before)
 })
 
-test('an edit in programs/ changes both hashes, one in apps/ only that of recordings, and one in reports/ neither', () => {
+test('an edit in nodejs/ changes both hashes, one in systems/ only that of recordings, and one in reports/ neither', () => {
   const folder = temporaryFolder({ 'package.json': '{ "type": "module" }' })
   cpSync(join(ROOT, 'dist'), folder, { recursive: true, filter: (path) => !path.endsWith('.d.ts') })
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
@@ -39,7 +39,7 @@ test('an edit in programs/ changes both hashes, one in apps/ only that of record
     current = hashes()
     return Object.keys(before).filter((name) => current[name] !== before[name])
   }
-  expect(changedByEditing('programs/machine.js')).toEqual(['token', 'recording'])
-  expect(changedByEditing('apps/raft-kv/system.js')).toEqual(['recording'])
+  expect(changedByEditing('nodejs/machine.js')).toEqual(['token', 'recording'])
+  expect(changedByEditing('systems/raft-kv/system.js')).toEqual(['recording'])
   expect(changedByEditing('reports/summary.js')).toEqual([])
 })

@@ -1,8 +1,0 @@
-import type { Document } from 'bson'
-import type { StoreQuery } from '../../../services/script/service-provider.ts'
-
-/** The user's collections and views, by name. Without `$db`, those of the connection's database. */
-export async function listCollections(query: StoreQuery, $db?: string): Promise<readonly Document[]> {
-  const all = await query<Document[]>('listCollections', [$db === undefined ? {} : { $db }])
-  return all.filter(({ name }) => !name.startsWith('system.')).sort((a, b) => (a['name'] < b['name'] ? -1 : 1))
-}

@@ -1,0 +1,68 @@
+/**
+ * The part of `petrel test` that is loaded into every process and thread of a suite. It only catches requests and
+ * diverts sockets. The search runs in the hub, out of reach of sandboxes and fake timers. bundle.mjs makes it CommonJS.
+ */
+import { syncBuiltinESMExports } from 'node:module'
+import type { AgentSettings, HubMessage } from './protocol.ts'
+import { captureRequests } from './capture.ts'
+import { openChannel, send } from './channel.ts'
+import { METHODS } from './checks.ts'
+import { watchEmbeddedDatabases } from './embedded.ts'
+import { raiseFences } from './fences.ts'
+import { HUB_OBSERVER, release } from './held-requests.ts'
+import { type AnyFunction, nextTick } from './native.ts'
+import { deliver, watchSockets } from './sockets.ts'
+import { releaseHold } from './sqlite/holds.ts'
+import { aimAt } from './sqlite/statements.ts'
+import { state } from './state.ts'
+import { pausedMs, setPaused, watchTimers } from './timers.ts'
+
+let hasHubFinished = false
+
+export function start(settings: AgentSettings): void {
+  const kill = process.kill.bind(process)
+  // If the application throws on one message, the others must still arrive.
+  const receiveLater = (message: HubMessage): void => nextTick(receive, message)
+  // Without its hub, a process has no database, and may be in the middle of a trial.
+  openChannel(settings.hubPath, receiveLater, () => void (hasHubFinished || kill(process.pid, 'SIGKILL')))
+  captureRequests(HUB_OBSERVER, settings.preloadOption, { pausedMs, unknownVersion })
+  watchSockets(settings)
+  watchTimers()
+  raiseFences()
+  watchEmbeddedDatabases({ followsSqlite: true })
+  syncBuiltinESMExports()
+}
+
+function unknownVersion(subject: string): void {
+  state.obstacle ??= { kind: 'unknown version', subject }
+}
+
+function receive(message: HubMessage): void {
+  switch (message.type) {
+    case 'call':
+      return void answer(message)
+    case 'data':
+    case 'end':
+    case 'reset':
+      return deliver(message)
+    case 'release':
+      return release(message.request)
+    case 'pause':
+    case 'resume':
+      return setPaused(message.type === 'pause')
+    case 'aim':
+      return aimAt(message.aim)
+    case 'end hold':
+      return releaseHold()
+    case 'goodbye':
+      hasHubFinished = true
+  }
+}
+
+async function answer({ id, method, argument }: Extract<HubMessage, { type: 'call' }>): Promise<void> {
+  try {
+    send({ type: 'result', id, value: await (METHODS[method] as AnyFunction)(argument) })
+  } catch (error) {
+    send({ type: 'result', id, value: undefined, error: String((error as Error).stack) })
+  }
+}

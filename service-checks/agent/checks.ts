@@ -1,0 +1,94 @@
+/** What the agent does for the hub during a check. */
+import { secretValues } from '../../sim/process/secret-variables.ts'
+import type { AgentMethods } from './protocol.ts'
+import { fenceForCheck } from './fences.ts'
+import { traceLines } from './frames.ts'
+import { admitWaitingRequests, originalOf } from './held-requests.ts'
+import { forgetTrialCalls, takeMockCalls } from './mocks/calls.ts'
+import { setImmediate, wallMs } from './native.ts'
+import { stayInThisSecond } from './one-second.ts'
+import { endPretendedConnections, isConnecting } from './sockets.ts'
+import { databaseOf, dropCopies, leaveCopy } from './sqlite/databases.ts'
+import { aimAt } from './sqlite/statements.ts'
+import { type Origin, origins, state } from './state.ts'
+import { bypassFakeTimers, cancelTrialTimers, nextTimerMs, runIntervals, runNextTimer, waitingJob } from './timers.ts'
+
+type Implementation = {
+  readonly [Name in keyof AgentMethods]: (
+    ...parameters: Parameters<AgentMethods[Name]>
+  ) => ReturnType<AgentMethods[Name]> | Promise<ReturnType<AgentMethods[Name]>>
+}
+
+/** Drivers and frameworks defer their writes by a turn of the event loop each. */
+const MIN_TURNS = 3
+/** Bounds the wait for a program that always has an immediate pending. */
+const MAX_TURNS = 200
+const PENDING_WORK = /^(?:Immediate|FSReq|GetAddrInfo)/
+
+const copies: Origin[] = []
+const undoings: (() => void)[] = []
+let releaseDate: (() => void) | undefined
+
+async function untilIdle(): Promise<void> {
+  const isBusy = (): boolean =>
+    // The running immediate is among them.
+    process.getActiveResourcesInfo().filter((type) => PENDING_WORK.test(type)).length > 1
+  for (let turn = 0; turn < MIN_TURNS || (turn < MAX_TURNS && isBusy()); turn++)
+    await new Promise((resolve) => setImmediate(resolve))
+}
+
+function inTrial<Result>(id: number, original: Origin | undefined, work: () => Result): Result {
+  const implementations = new Map(Array.from(original?.implementations ?? [], ([mock, used]) => [mock, [...used]]))
+  const copy = { id, isTrial: true, isOver: false, implementations }
+  copies.push(copy)
+  return origins.run(copy, work)
+}
+
+export const METHODS: Implementation = {
+  status: async () => {
+    await untilIdle()
+    const { user, system } = process.cpuUsage()
+    return { cpuMs: (user + system) / 1000, isConnecting: isConnecting(), nextTimerMs: nextTimerMs() }
+  },
+  beginCheck: () => {
+    state.isChecking = true
+    undoings.push(fenceForCheck(), bypassFakeTimers())
+    return { obstacle: state.obstacle, scheduler: waitingJob() }
+  },
+  secrets: () => [...secretValues({ ...state.realm.process.env })],
+  endCheck: async () => {
+    endPretendedConnections()
+    await untilIdle()
+    forgetTrialCalls()
+    dropCopies()
+    for (const undo of undoings.splice(0)) undo()
+    state.isChecking = false
+    // The hub must learn of the end before it gets their statements.
+    setImmediate(admitWaitingRequests)
+  },
+  beginTrial: ({ tracesLines, staysInOneSecond }) => {
+    takeMockCalls()
+    traceLines(tracesLines)
+    if (staysInOneSecond) releaseDate = stayInThisSecond(wallMs())
+  },
+  endTrial: () => {
+    traceLines(false)
+    releaseDate?.()
+    releaseDate = undefined
+    aimAt(undefined)
+    cancelTrialTimers()
+    for (const copy of copies.splice(0)) copy.isOver = true
+  },
+  sendCopy: async (order) => {
+    const original = originalOf(order.original)
+    if (original === undefined) return 'the request is too old'
+    return await inTrial(order.id, original, () => original.repeat(order)).catch((error: Error) => error.message)
+  },
+  mockCalls: takeMockCalls,
+  runNextTimer,
+  runIntervals: ({ id }) => inTrial(id, undefined, runIntervals),
+  readSqlite: ({ database, isCopy }) => databaseOf(database).read(isCopy),
+  writeSqliteCopy: ({ database, script }) => databaseOf(database).writeCopy(script),
+  dropSqliteCopy: (database) => databaseOf(database).dropCopy(),
+  leaveSqliteCopy: leaveCopy,
+}

@@ -1,0 +1,113 @@
+/** Applications that tests call as a function from a Request to a Response: Hono, and the route files of Next.js. */
+import { fromBase64, type HttpResponse, toBase64 } from '../protocol.ts'
+import { type AnyFunction, type Arguments, clearTimeout, intercept, isThenable, setTimeout } from '../native.ts'
+import { origins, state } from '../state.ts'
+import { isNewRequest, Original, type RouteContext } from './originals.ts'
+
+interface Hono {
+  readonly router: { match(method: string, path: string): [[[unknown, { method: string; path: string }]][]] }
+}
+
+interface HandlerCall {
+  readonly app: object
+  readonly method: string
+  readonly pattern: string | undefined
+  /** A test may call a route handler without one, or with an object that only resembles one. */
+  readonly request: Request | undefined
+  readonly context?: RouteContext
+  readonly handle: (request: Request | undefined) => unknown
+}
+
+const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
+/** A body that takes longer to read is a stream, which may not end before the test has read some of it. */
+const STREAM_MS = 250
+/** What a server answers if its handler throws. */
+const SERVER_ERROR: HttpResponse = { status: 500, headers: [], body: '' }
+
+export function watchHono(app: Hono): void {
+  intercept(app, 'fetch', (proceed, [request, ...rest]) => {
+    const { method, url } = request as Request
+    const [matches] = app.router.match(method, new URL(url).pathname)
+    const pattern = matches.map(([[, route]]) => route).find((route) => route?.method === method)?.path
+    if (isNewRequest()) return capture({ app, method, pattern, request, handle: (one) => proceed([one, ...rest]) })
+    const origin = origins.getStore()
+    if (origin !== undefined) origin.pattern ??= pattern
+    return proceed()
+  })
+}
+
+/** Returns the exports of a route file with its handlers watched. It is the same object if that can be changed. */
+export function watchRouteFile(exports: Record<string, unknown>, pattern: string): object {
+  const descriptors = Object.getOwnPropertyDescriptors(exports)
+  const methods = METHODS.filter((method) => typeof exports[method] === 'function')
+  const isChangeable = methods.every((method) => descriptors[method]?.configurable === true)
+  for (const method of methods) {
+    const value = new Proxy(exports[method] as AnyFunction, {
+      apply: (handler, self, [request, ...rest]: Arguments) => {
+        const handle = (one: Request | undefined): unknown => handler.call(self, one, ...rest)
+        if (!isNewRequest()) return handle(request)
+        return capture({ app: state.realm, method, pattern, request, context: rest[0] ?? {}, handle })
+      },
+    })
+    descriptors[method] = { value, enumerable: true, configurable: true, writable: true }
+  }
+  return Object.defineProperties(isChangeable ? exports : {}, descriptors)
+}
+
+function capture({ app, method, pattern, request, context, handle }: HandlerCall): unknown {
+  const isReal = typeof request?.clone === 'function'
+  const url = new URL(isReal ? request.url : 'http://localhost')
+  const head = { method, path: url.pathname + url.search, headers: isReal ? [...request.headers] : [] }
+  const requestBody = isReal ? bodyOf(request) : ''
+  const entry = { kind: 'handler', host: url.host, isImitation: !isReal && request !== undefined, context } as const
+  const original = new Original(app, entry, async ({ request: { path, headers, body } }) => {
+    const init = {
+      method: request?.method ?? method,
+      headers: headers.map((field) => [...field]),
+      body: body === '' ? null : fromBase64(body),
+    }
+    const copy = isReal ? new (request.constructor as typeof Request)(url.origin + path, init) : request
+    return (await responseOf(new Promise((resolve) => resolve(handle(copy))))) ?? SERVER_ERROR
+  })
+  original.pattern = pattern
+  const report = async (result: unknown): Promise<void> => {
+    const [body, response] = await Promise.all([requestBody, responseOf(result)])
+    // A synchronous result cannot be kept from the test.
+    const isHeld = isThenable(result) && body !== undefined && response !== undefined
+    await original.answered({
+      request: { ...head, body: body ?? '' },
+      response: response ?? { ...SERVER_ERROR, status: 200 },
+      clientPort: undefined,
+      obstacle: isHeld ? undefined : { kind: 'stream' },
+    })
+  }
+  let result: unknown
+  try {
+    result = original.start(() => handle(request))
+  } finally {
+    if (!isThenable(result)) void report(result)
+  }
+  return isThenable(result) ? report(result).then(() => result) : result
+}
+
+/** Undefined for a stream. The caller of the handler still gets its error. */
+async function responseOf(result: unknown): Promise<HttpResponse | undefined> {
+  const [settled] = await Promise.allSettled([result as Response | undefined])
+  if (settled.status === 'rejected' || settled.value?.status === undefined) return SERVER_ERROR
+  const { status, headers, clone } = settled.value
+  if (typeof clone !== 'function') return { status, headers: [], body: '' }
+  const body = await bodyOf(settled.value)
+  return body === undefined ? undefined : { status, headers: [...headers], body }
+}
+
+/** Undefined if the body is a stream, or fails. Its real reader then sees the failure. */
+function bodyOf(message: Request | Response): Promise<string | undefined> {
+  if (message.bodyUsed) return Promise.resolve('')
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, STREAM_MS, undefined)
+    void Promise.allSettled([message.clone().arrayBuffer()]).then(([read]) => {
+      clearTimeout(timer)
+      return resolve(read.status === 'fulfilled' ? toBase64(new Uint8Array(read.value)) : undefined)
+    })
+  })
+}

@@ -1,0 +1,76 @@
+/** Procedures that tests call through a tRPC caller. They are presented as the requests that a client would send. */
+import { STATUS_CODES } from 'node:http'
+import { fromBase64, type HttpResponse, toBase64 } from '../protocol.ts'
+import { state } from '../state.ts'
+import { isNewRequest, Original, type Transformer } from './originals.ts'
+
+/** Version 10 has `rawInput`, and version 11 `getRawInput`. */
+interface ProcedureCall {
+  readonly path: string
+  readonly type: string
+  readonly rawInput?: unknown
+  readonly getRawInput?: () => Promise<unknown>
+}
+
+type Procedure = (call: ProcedureCall) => Promise<unknown>
+
+const JSON_HEADERS = [['content-type', 'application/json']] as const
+/** The codes of tRPC's errors are the names of HTTP statuses. */
+const STATUSES = new Map([
+  ...Object.entries(STATUS_CODES).map(
+    ([status, name]) => [name!.toUpperCase().replaceAll(' ', '_'), Number(status)] as const,
+  ),
+  ['UNPROCESSABLE_CONTENT', 422],
+  ['PARSE_ERROR', 400],
+])
+
+/** That of the router for which a caller was last made. A procedure does not know its own. */
+let transformer: Transformer | undefined
+
+export function watchRouter(router: { readonly _def?: { readonly _config?: { transformer?: Transformer } } }): void {
+  transformer = router._def?._config?.transformer
+}
+
+/** Returns undefined if the procedure should run as it is. */
+export function watchProcedure(procedure: Procedure, call: ProcedureCall | undefined): Promise<unknown> | undefined {
+  const isRequest = call?.type === 'mutation' || call?.type === 'query'
+  return isRequest && isNewRequest() ? capture(procedure, call) : undefined
+}
+
+async function capture(procedure: Procedure, call: ProcedureCall): Promise<unknown> {
+  const input = (await call.getRawInput?.()) ?? call.rawInput
+  const body = jsonOf(input)
+  const original = new Original(state.realm, { kind: 'procedure', input, transformer }, ({ request }) => {
+    // The original input may have dates and other values that JSON loses.
+    if (request.body === body) return responseOf(procedure(call))
+    const rawInput: unknown = JSON.parse(fromBase64(request.body).toString())
+    return responseOf(procedure({ ...call, rawInput, getRawInput: async () => rawInput }))
+  })
+  const path = (original.pattern = `/${call.path}`)
+  const result = original.start(() => procedure(call))
+  const request = { method: call.type === 'query' ? 'GET' : 'POST', path, headers: JSON_HEADERS, body }
+  await original.answered({ request, response: await responseOf(result), clientPort: undefined, obstacle: undefined })
+  return await result
+}
+
+function jsonOf(value: unknown): string {
+  try {
+    return toBase64(
+      JSON.stringify(value, (_key, item: unknown) => (typeof item === 'bigint' ? String(item) : item)) ?? '',
+    )
+  } catch {
+    // A caller can pass a value that refers to itself.
+    return ''
+  }
+}
+
+function responseOf(result: Promise<unknown>): Promise<HttpResponse> {
+  return result.then(
+    (value) => ({ status: 200, headers: JSON_HEADERS, body: jsonOf(value) }),
+    (error) => ({
+      status: STATUSES.get(error?.code) ?? 500,
+      headers: JSON_HEADERS,
+      body: jsonOf({ message: error?.message }),
+    }),
+  )
+}

@@ -1,0 +1,79 @@
+/** Makes every Node process of a command load an agent: that of `petrel test` or that of `petrel record`. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, delimiter, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type { AgentSettings } from './protocol.ts'
+
+export interface AgentEnvironment<Settings> {
+  /** What the agent's `start` is given. */
+  readonly settings: Settings
+  readonly variables: NodeJS.ProcessEnv
+  remove(): void
+}
+
+export type SuiteEnvironment = AgentEnvironment<AgentSettings> & Pick<AgentSettings, 'hubPath'>
+
+/** Made by bundle.mjs. */
+const AGENT_FILES = { test: 'agent.cjs', record: 'recorder.cjs' }
+
+const IS_WINDOWS = process.platform === 'win32'
+/** The path of a Unix socket has at most 103 bytes on macOS, of which Petrel's own part takes 23. */
+const MAX_TEMPORARY_PATH_BYTES = 80
+
+/** A task runner must not answer from its cache or hand the work to a daemon, and no tool should call home. */
+const TOOL_SETTINGS = {
+  TURBO_FORCE: 'true',
+  TURBO_DAEMON: 'false',
+  NX_SKIP_NX_CACHE: 'true',
+  NX_DAEMON: 'false',
+  npm_config_update_notifier: 'false',
+  CHECKPOINT_DISABLE: '1',
+}
+
+function shellLiteral(text: string): string {
+  return `'${text.replaceAll("'", "'\\''")}'`
+}
+
+/** A script such as `NODE_OPTIONS=--experimental-vm-modules jest` replaces the variable, so `node` puts the agent back. */
+function nodeShim(folder: string, preloadOption: string): string {
+  return `#!/bin/sh
+preload=${shellLiteral(preloadOption)}
+case "$NODE_OPTIONS" in *"$preload"*) ;; *) export NODE_OPTIONS="$preload $NODE_OPTIONS" ;; esac
+rest=\${PATH##*${shellLiteral(folder)}:}
+exec "$(PATH=$rest command -v node || echo ${shellLiteral(process.execPath)})" "$@"
+`
+}
+
+export function prepareEnvironment(allowsRemoteDatabase: boolean): SuiteEnvironment {
+  const environment = prepareAgent('test', (folder, preloadOption): AgentSettings => {
+    const hubPath = IS_WINDOWS ? `\\\\.\\pipe\\${basename(folder)}` : join(folder, 'hub')
+    return { hubPath, preloadOption, allowsRemoteDatabase }
+  })
+  return { ...environment, hubPath: environment.settings.hubPath }
+}
+
+/** `settingsOf` is given a temporary folder that only its owner can open. */
+export function prepareAgent<Settings>(
+  command: keyof typeof AGENT_FILES,
+  settingsOf: (folder: string, preloadOption: string) => Settings,
+): AgentEnvironment<Settings> {
+  const parent = IS_WINDOWS || Buffer.byteLength(tmpdir()) <= MAX_TEMPORARY_PATH_BYTES ? tmpdir() : '/tmp'
+  const folder = mkdtempSync(join(parent, `petrel-${command}-`))
+  const [preload, shims] = [join(folder, 'preload.cjs'), join(folder, 'bin')]
+  // Unlike --import, --require leaves the loading of the entry file as it is, which tools such as ts-node depend on.
+  const preloadOption = `--require ${JSON.stringify(preload)}`
+  // The settings are in the file, because Turborepo passes on NODE_OPTIONS but few other variables.
+  const settings = settingsOf(folder, preloadOption)
+  const agent = fileURLToPath(new URL(AGENT_FILES[command], import.meta.url))
+  writeFileSync(preload, `require(${JSON.stringify(agent)}).start(${JSON.stringify(settings)})\n`)
+  mkdirSync(shims)
+  writeFileSync(join(shims, 'node'), nodeShim(shims, preloadOption), { mode: 0o755 })
+  const variables = {
+    ...process.env,
+    ...TOOL_SETTINGS,
+    NODE_OPTIONS: `${preloadOption} ${process.env['NODE_OPTIONS'] ?? ''}`,
+    ...(!IS_WINDOWS && { PATH: shims + delimiter + (process.env['PATH'] ?? '') }),
+  }
+  return { settings, variables, remove: () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }) }
+}

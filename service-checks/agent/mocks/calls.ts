@@ -1,0 +1,49 @@
+/** Gives each copy of a request what the mocks gave the original, counts its calls, and hides them from the tests. */
+import { basename } from 'node:path'
+import type { MockCalls } from '../protocol.ts'
+import { ownFramesOf, stackHolder } from '../frames.ts'
+import type { AnyFunction } from '../native.ts'
+import { origins } from '../state.ts'
+
+interface UsedMock extends Omit<MockCalls, 'calls'> {
+  calls: number
+  readonly forget: () => void
+}
+
+/** What the libraries call a mock that has no name. */
+const ANONYMOUS = new Set(['', 'jest.fn()', 'vi.fn()', 'spy', 'stub', 'fake'])
+
+const used = new Map<object, UsedMock>()
+
+export function noteOriginalCall(mock: object, name: string, implementation: AnyFunction | undefined): void {
+  const origin = origins.getStore()
+  if (origin === undefined || origin.isOver) return
+  origin.onMockCall?.(mock, ANONYMOUS.has(name) ? '' : name)
+  if (!origin.implementations.has(mock)) origin.implementations.set(mock, [])
+  origin.implementations.get(mock)!.push(implementation)
+}
+
+/** `save` is called once in a check, and returns the function that makes the mock forget its later calls. */
+export function noteTrialCall(mock: object, name: string, save: () => () => void): AnyFunction | undefined {
+  if (!used.has(mock)) {
+    const [caller] = ownFramesOf(stackHolder())
+    const shownName = ANONYMOUS.has(name) ? `mock in ${basename(caller?.file ?? 'a package').split('.')[0]}` : name
+    used.set(mock, { id: used.size, name: shownName, caller, calls: 0, forget: save() })
+  }
+  used.get(mock)!.calls++
+  // A retry calls a mock more often than the original did.
+  const left = origins.getStore()!.implementations.get(mock) ?? []
+  return left.length > 1 ? left.shift() : left[0]
+}
+
+/** The calls since this was last asked. */
+export function takeMockCalls(): readonly MockCalls[] {
+  const counts = Array.from(used.values(), ({ id, name, caller, calls }) => ({ id, name, caller, calls }))
+  for (const mock of used.values()) mock.calls = 0
+  return counts
+}
+
+export function forgetTrialCalls(): void {
+  for (const { forget } of used.values()) forget()
+  used.clear()
+}

@@ -1,0 +1,219 @@
+/** What `petrel test` (the hub) and the agent in each process of a suite send each other, as lines of JSON. */
+import type { StoreKind } from '../../checks/finding-cause.ts'
+import type { Obstacle } from '../../checks/suite-results.ts'
+import type { SqliteDump } from '../../stores/databases/sqlite/dump.ts'
+import type { HttpHeaders } from '../../sim/protocols/http.ts'
+import type { StepRequest } from '../../sim/protocols/steps.ts'
+
+/** The name of the application in reports. */
+export const API = 'api'
+
+export type Base64 = string
+
+export interface AgentSettings {
+  /** The Unix socket or named pipe of the hub. */
+  readonly hubPath: string
+  /** The part of NODE_OPTIONS that loads the agent. */
+  readonly preloadOption: string
+  readonly allowsRemoteDatabase: boolean
+}
+
+export interface HttpRequest {
+  readonly method: string
+  /** With its query. */
+  readonly path: string
+  readonly headers: HttpHeaders
+  readonly body: Base64
+}
+
+export interface HttpResponse {
+  readonly status: number
+  readonly headers: HttpHeaders
+  readonly body: Base64
+}
+
+/** A request of the tests, once the application has answered it. */
+export interface CapturedRequest {
+  readonly id: number
+  /** Equal for the requests to one application object. */
+  readonly app: number
+  readonly request: HttpRequest
+  readonly response: HttpResponse
+  /** The pattern that the framework has matched, in its own syntax. */
+  readonly pattern: string | undefined
+  readonly clientPort: number | undefined
+  /** Set if it cannot be repeated. */
+  readonly obstacle: Obstacle | undefined
+}
+
+/** The request that has led to some work: one of the tests, or a copy that a trial has sent. */
+export interface OriginId {
+  readonly id: number
+  readonly isTrial: boolean
+}
+
+export interface Frame {
+  /** An absolute path. */
+  readonly file: string
+  readonly line: number
+}
+
+/** The server of an outgoing connection. `host` is a path if `port` is 0. */
+export interface Peer {
+  readonly host: string
+  readonly port: number
+  /** The address that the host has resolved to. */
+  readonly address: string
+  readonly protocol: StoreKind | 'sqlite' | 'http' | 'smtp' | 'other'
+  /** True for a store whose connections all go through the hub. */
+  readonly isRelayed: boolean
+  /** What a store has sent before the client's first bytes. */
+  readonly greeting?: Base64 | undefined
+  /** Why a store is not relayed. */
+  readonly obstacle?: Obstacle | undefined
+}
+
+export interface AgentStatus {
+  readonly cpuMs: number
+  /** True while a current request opens a connection. */
+  readonly isConnecting: boolean
+  /** The delay of the next timer that the application's own code has set for a current request. */
+  readonly nextTimerMs: number | undefined
+}
+
+export interface MockCalls {
+  readonly id: number
+  readonly name: string
+  readonly caller: Frame | undefined
+  readonly calls: number
+}
+
+export interface CopyOrder {
+  /** The id of its origin. */
+  readonly id: number
+  readonly original: number
+  readonly request: HttpRequest
+  /** Replaces the client's address, so that a rate limit does not count the trials against the tests. */
+  readonly clientAddress: string | undefined
+}
+
+export type SqliteReading = { readonly dump: SqliteDump } | { readonly obstacle: Obstacle }
+
+/** A statement of a synchronous SQLite driver, without its parameters. */
+export interface ExecutedStatement {
+  readonly sql: string
+  readonly step: StepRequest
+  /** The rows before it, if it is the first write since a request of the tests has begun. */
+  readonly before: SqliteReading | undefined
+  /** Afterwards. */
+  readonly isInTransaction: boolean
+  /** True if the trial's `Aim` has failed it, or holds its request after it. */
+  readonly isHit: boolean
+  readonly error?: { readonly message: string; readonly code: string | undefined }
+  readonly rows?: number
+  readonly changedRows?: number
+}
+
+/** What a trial does to a step, if that is an `ExecutedStatement`. */
+export interface Aim {
+  readonly action: 'hold' | 'fail'
+  /** The id of the step. Undefined for the first. */
+  readonly step: string | undefined
+  readonly occurrence: number
+  /** The names that step ids have for the SQLite databases, by their number. */
+  readonly services: Readonly<Record<number, string>>
+}
+
+/** What the hub can ask an agent to do. */
+export interface AgentMethods {
+  /** Answers once the process has handled everything that it has received. */
+  status(): AgentStatus
+  /** From now on, nothing leaves the process. `scheduler` is where a job waits that Petrel cannot run. */
+  beginCheck(): { readonly obstacle?: Obstacle | undefined; readonly scheduler?: Frame | undefined }
+  /** The values of the secret variables, each with its name. */
+  secrets(): readonly (readonly [value: string, name: string])[]
+  endCheck(): void
+  beginTrial(options: { readonly tracesLines: boolean; readonly staysInOneSecond: boolean }): void
+  endTrial(): void
+  /** Returns the response, or the message of an error. */
+  sendCopy(order: CopyOrder): HttpResponse | string
+  mockCalls(): readonly MockCalls[]
+  /** Fires the timer of `nextTimerMs` now. */
+  runNextTimer(): void
+  /** Runs each interval of the application's own code once. Returns where the first was set. */
+  runIntervals(origin: { readonly id: number }): Frame | undefined
+  readSqlite(source: { readonly database: number; readonly isCopy: boolean }): SqliteReading
+  /** Creates an empty copy if there is none. */
+  writeSqliteCopy(order: { readonly database: number; readonly script: string }): Obstacle | undefined
+  dropSqliteCopy(database: number): void
+  /** Rolls back what the connection has open on the copy. Returns whether it still has a transaction. */
+  leaveSqliteCopy(connection: number): boolean
+}
+
+export interface AgentCaller {
+  call<Name extends keyof AgentMethods>(
+    method: Name,
+    ...argument: Parameters<AgentMethods[Name]>
+  ): Promise<ReturnType<AgentMethods[Name]>>
+}
+
+export type HubMessage =
+  | { readonly type: 'call'; readonly id: number; readonly method: keyof AgentMethods; readonly argument: unknown }
+  | { readonly type: 'data'; readonly socket: number; readonly bytes: Base64 }
+  | { readonly type: 'end' | 'reset'; readonly socket: number }
+  | { readonly type: 'release'; readonly request: number }
+  /** A statement of another process, which delays the suite as one of this process does. */
+  | { readonly type: 'relaying' | 'relayed'; readonly statement: number }
+  | { readonly type: 'aim'; readonly aim: Aim | undefined }
+  | { readonly type: 'pause' | 'resume' | 'goodbye' | 'end hold' }
+
+export interface Written {
+  readonly socket: number
+  readonly bytes: Base64
+  readonly origin: OriginId | undefined
+  readonly frames?: readonly Frame[] | undefined
+}
+
+export type AgentMessage =
+  | { readonly type: 'hashed'; readonly socket: number; readonly inputs: readonly Base64[] }
+  | { readonly type: 'result'; readonly id: number; readonly value: unknown; readonly error?: string }
+  | { readonly type: 'listening'; readonly port: number }
+  /** Sent once, at the first call to a server that no current request has made. */
+  | { readonly type: 'calls in background' }
+  | { readonly type: 'began'; readonly request: number }
+  | { readonly type: 'answered'; readonly captured: CapturedRequest }
+  | { readonly type: 'upgrade'; readonly path: string }
+  /** `localPort` is undefined if no real connection was made. */
+  | { readonly type: 'open'; readonly socket: number; readonly peer: Peer; readonly localPort: number | undefined }
+  /** Bytes that the hub gets instead of the server. */
+  | ({ readonly type: 'diverted' } & Written)
+  /** A copy of bytes that a request of the tests has really exchanged. */
+  | ({ readonly type: 'observed'; readonly side: 'client' | 'server' } & Written)
+  /** Its bytes are an `ExecutedStatement`, and its `socket` is the negated number of the connection. */
+  | ({ readonly type: 'executed'; readonly database: number } & Written)
+  | { readonly type: 'close'; readonly socket: number }
+  | { readonly type: 'obstacle'; readonly obstacle: Obstacle; readonly origin: OriginId | undefined }
+  | { readonly type: 'crash'; readonly message: string; readonly frame: Frame | undefined }
+
+export function stepIdOf(kind: 'request' | 'response', service: string, key: string): string {
+  return `${API}${kind === 'request' ? '>' : '<'}${service} ${key}`
+}
+
+export function toBase64(bytes: Uint8Array | string): Base64 {
+  return Buffer.from(bytes).toString('base64')
+}
+
+export function fromBase64(text: Base64): Buffer {
+  return Buffer.from(text, 'base64')
+}
+
+/** Returns a listener for the text of a stream. */
+export function messageReader<Message>(receive: (message: Message) => void): (text: string) => void {
+  let rest = ''
+  return (text) => {
+    const lines = text.split('\n')
+    lines[0] = rest + lines[0]!
+    rest = lines.pop()!
+    for (const line of lines) receive(JSON.parse(line) as Message)
+  }
+}

@@ -1,0 +1,83 @@
+/** Chooses what to check when a request has been answered. It applies the rules of journeys to the test so far. */
+import { conflictsOf } from '../../journeys/check/effects.ts'
+import { outlineOf, shapeOf } from '../../journeys/check/stops.ts'
+import { boundariesOf, writingRefusalsOf } from '../../journeys/rivals/boundaries.ts'
+import type { ObservedRequest, SavedState } from '../hub/requests.ts'
+import type { Send, Sendable } from '../trials/calls.ts'
+
+/** One search: the races and faults of a request, or the races of two. */
+export interface Goal {
+  /** Equal for goals of which one is enough. */
+  readonly key: string
+  readonly requests: readonly [Sendable] | readonly [Sendable, Sendable]
+  /** The first in which all requests succeed is used. */
+  readonly states: readonly SavedState[]
+  /** True if no test has seen these requests write in these states. If they do not, nothing is missing. */
+  readonly isGuess: boolean
+  /** Gives the second request. What it sends for that becomes a part of the state. */
+  readonly buildRival?: (send: Send) => Promise<Sendable | undefined>
+}
+
+/** Each rival costs a search, and the later a write, the more likely it is to concern the same rows. */
+const MAX_RIVALS = 4
+
+export function isWriting({ isOk, writes }: ObservedRequest): boolean {
+  return isOk && writes.length > 0
+}
+
+export function asSent(original: ObservedRequest): Sendable {
+  return { original, request: original.captured.request, redirect: original.redirect }
+}
+
+function isSameRequest(a: ObservedRequest, b: ObservedRequest): boolean {
+  // supertest has another port for each request.
+  const textOf = ({ captured: { request } }: ObservedRequest): string =>
+    JSON.stringify({ ...request, headers: request.headers.filter(([name]) => name !== 'host') })
+  return textOf(a) === textOf(b)
+}
+
+/** A database that only the other request uses is as that one found it. */
+function stateBefore(request: ObservedRequest, other: ObservedRequest): SavedState {
+  return new Map([...other.before, ...request.before])
+}
+
+/** `test` ends with the request. `kinds` has one request of each kind that the suite has sent so far. */
+export function goalsFor(test: readonly ObservedRequest[], kinds: readonly ObservedRequest[]): Goal[] {
+  const request = test.at(-1)!
+  return [...ownGoals(request, kinds), ...boundaryGoals(test), ...pairGoals(test)]
+}
+
+function ownGoals(request: ObservedRequest, kinds: readonly ObservedRequest[]): Goal[] {
+  const { route, writes, status, before, isOk, isRead, mayWriteUnseen } = request
+  const alone = { key: shapeOf(route, writes), requests: [asSent(request)], states: [before] } as const
+  if (isWriting(request)) return [{ ...alone, isGuess: false }]
+  if (isOk) return mayWriteUnseen && !isRead ? [{ ...alone, isGuess: true }] : []
+  if (!writingRefusalsOf([...kinds, request]).includes(request)) return []
+  const refusal = { ...asSent(request), expectedStatus: status }
+  return [{ ...alone, key: JSON.stringify([alone.key, status]), requests: [refusal], isGuess: true }]
+}
+
+/** The last success races with the refusal that follows it, in the state in which only one of them should succeed. */
+function boundaryGoals(test: readonly ObservedRequest[]): Goal[] {
+  const boundaries = boundariesOf([test], isWriting).filter(({ refused }) => refused === test.at(-1))
+  return boundaries.map(({ last, refused, identity }) => {
+    const rival = { ...asSent(refused), redirect: last.route === refused.route ? last.redirect : undefined }
+    const requests = isSameRequest(last, refused) ? ([asSent(last)] as const) : ([asSent(last), rival] as const)
+    return { key: identity, requests, states: [stateBefore(last, refused)], isGuess: true }
+  })
+}
+
+function pairGoals(test: readonly ObservedRequest[]): Goal[] {
+  const request = test.at(-1)!
+  if (!isWriting(request)) return []
+  const rivals = test.slice(0, -1).filter((other) => isWriting(other) && !isSameRequest(other, request))
+  return rivals
+    .filter((other) => conflictsOf([other, request]).length > 0)
+    .slice(-MAX_RIVALS)
+    .reverse()
+    .map((other) => {
+      const outlines = [other, request].map(({ route, writtenTables }) => outlineOf(route, writtenTables))
+      const states = [stateBefore(other, request), stateBefore(request, other)]
+      return { key: JSON.stringify(outlines.sort()), requests: [asSent(other), asSent(request)], states, isGuess: true }
+    })
+}

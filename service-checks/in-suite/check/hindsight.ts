@@ -1,0 +1,68 @@
+/** What only the whole suite shows about a finding: whether any request reads its log, and whether its index holds. */
+import type { OperationFinding, WarningReason } from '../../../checks/operation-results.ts'
+import type { TableImage } from '../../../stores/databases/data/table-copy.ts'
+import { distinct } from '../../search/data/lists.ts'
+import {
+  isHistory,
+  isOnlySortKey,
+  routesLoggingTo,
+  type RouteTableUse,
+  usesOfRoute,
+} from '../../search/data/table-use.ts'
+import { entryForErrors } from '../../search/explain/known.ts'
+import { withTestedIndex } from '../../search/explain/unique-index.ts'
+import type { ObservedRequest } from '../hub/requests.ts'
+
+/** Bounds the memory for a long suite. The images of a table share their unchanged rows. */
+const MAX_IMAGES_PER_TABLE = 500
+
+export class Hindsight {
+  private readonly uses = new Map<string, RouteTableUse>()
+  private readonly images = new Map<string, Set<TableImage>>()
+
+  add(request: Pick<ObservedRequest, 'route' | 'isRead' | 'taken' | 'before' | 'after'>): void {
+    const { route, isRead, taken, before, after } = request
+    const steps = taken.map(({ service, key, access }) => ({ ...access(), to: service, key }))
+    for (const use of usesOfRoute(route, isRead, steps)) this.uses.set(JSON.stringify(use), use)
+    for (const { service, image } of [...before.values(), ...after.values()])
+      for (const [name, table] of image.tables) {
+        const images = this.images.get(`${service}/${name}`) ?? new Set()
+        if (images.size < MAX_IMAGES_PER_TABLE) this.images.set(`${service}/${name}`, images.add(table))
+      }
+  }
+
+  review(finding: OperationFinding): OperationFinding {
+    const cause = withTestedIndex(finding.cause, (table) =>
+      Array.from(this.images.get(table) ?? [], ({ entries }) => entries.flatMap(({ rows }) => rows)),
+    )
+    const reasons = (finding.warningReasons ?? []).map((reason) =>
+      this.stands(reason) ? reason : this.asHistory(reason),
+    )
+    if (reasons.every((reason) => reason !== undefined)) return { ...finding, cause, warningReasons: distinct(reasons) }
+    return {
+      ...finding,
+      cause,
+      severity: 'error',
+      // Rows that only tell of a request still rank last, even if they are read.
+      damage: finding.warningReasons?.some(({ kind }) => kind === 'sort key') === true ? 'data' : finding.damage,
+      warningReasons: [],
+      failsCheck: true,
+      isPossiblyHarmless: false,
+      hints: [],
+      known: finding.known.map(entryForErrors),
+    }
+  }
+
+  private asHistory(reason: WarningReason): WarningReason | undefined {
+    const isShown =
+      reason.kind === 'log' && reason.mayBeShown === true && isHistory(reason.table, [...this.uses.values()])
+    return isShown ? { kind: 'history', table: reason.table } : undefined
+  }
+
+  private stands(reason: WarningReason): boolean {
+    if (reason.kind === 'sort key') return isOnlySortKey(reason.table, reason.column, [...this.uses.values()])
+    if (reason.kind !== 'log') return true
+    const routes = routesLoggingTo(reason.table, [...this.uses.values()])
+    return routes.length >= (reason.evidence === 'shared log' ? 2 : 1)
+  }
+}

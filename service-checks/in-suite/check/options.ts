@@ -1,0 +1,87 @@
+import type { Spec } from '../../search/data/spec.ts'
+import { specOf } from '../../search/options.ts'
+import type { OperationsSetup } from '../../search/types.ts'
+import { namesRoute } from '../../journeys/format/routes.ts'
+import { isEntryForWarnings } from '../../search/explain/known.ts'
+import { API } from '../hub/link.ts'
+import type { Sendable } from '../trials/calls.ts'
+import { MOCKS } from '../trials/mock-effects.ts'
+
+/** The options of `checkOperations` that are plain data, and apply to a running suite. */
+export const RULE_NAMES = [
+  'ignore',
+  'strict',
+  'atLeastOnce',
+  'idempotencyKeys',
+  'failureStates',
+  'compensations',
+  'deriveArguments',
+  'known',
+  'prune',
+  'failOn',
+] as const
+
+export interface SuiteRules extends Pick<OperationsSetup<unknown>, (typeof RULE_NAMES)[number]> {
+  /** These three are patterns of routes. */
+  readonly routes?: readonly string[] | undefined
+  readonly exclude?: readonly string[] | undefined
+  readonly retryable?: readonly string[] | undefined
+  /** False if no timer or job repairs what a failed request leaves, so that such damage is a finding. */
+  readonly timersRepair?: boolean | undefined
+}
+
+export function isExcluded({ routes, exclude = [] }: SuiteRules, route: string): boolean {
+  const isIn = (patterns: readonly string[]): boolean => patterns.some((pattern) => namesRoute(pattern, route))
+  return isIn(exclude) || (routes !== undefined && !isIn(routes))
+}
+
+export function labelled(requests: readonly Sendable[]): Map<string, Sendable> {
+  const isAlternative = ({ original }: Sendable, index: number): boolean =>
+    index > 0 && original.route === requests[0]!.original.route
+  return new Map(
+    requests.map((one, index) => [one.original.route + (isAlternative(one, index) ? ' (alternative 1)' : ''), one]),
+  )
+}
+
+/** The search reads only what kind of service each is. It leaves starting and calling them to its executor. */
+export function specFor(
+  rules: SuiteRules,
+  requests: ReadonlyMap<string, Sendable>,
+  databases: readonly string[],
+): Spec {
+  const providers = [...requests.values()].flatMap(({ original }) => original.taken.filter(({ isCall }) => isCall))
+  const fakes = [...new Set([MOCKS, ...providers.map(({ service }) => service)])]
+  const unused = (): never => {
+    throw new TypeError('A running suite has its own services.')
+  }
+  const services = Object.fromEntries([
+    ...[API, ...fakes].map((name) => [name, { run: name }]),
+    ...databases.map((name) => [name, { machine: unused, state: unused }]),
+  ])
+  const [first, second] = requests.keys()
+  const operations = Array.from(requests, ([label, { original, request, expectedStatus }]) => {
+    const hasKey = request.headers.some(([name]) => /^(?:x-)?idempotency-key$/.test(name))
+    const isRetryable = hasKey || (rules.retryable ?? []).some((pattern) => namesRoute(pattern, original.route))
+    const derivesArguments = rules.deriveArguments !== false && second === undefined && expectedStatus === undefined
+    return [
+      label,
+      {
+        name: original.route,
+        run: unused,
+        isRead: false,
+        isOrderFree: false,
+        isRetryable,
+        derivesArguments,
+        expectedStatus,
+      },
+    ] as const
+  })
+  return {
+    ...specOf({ failOn: 'error', ...rules, services, fakes, operations: {} }),
+    // A later request may turn a warning into an error, so the ledger applies the entries for warnings.
+    known: (rules.known ?? []).filter((entry) => !isEntryForWarnings(entry)),
+    tableUses: 'later',
+    operations: Object.fromEntries(operations),
+    ...(second !== undefined && { scope: { alone: [], pairs: [[first!, second] as const] } }),
+  }
+}

@@ -1,0 +1,106 @@
+/** Accepts the agents of one run of a suite, and has what they share. */
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+import type { RelayedServer } from '../../../stores/databases/relay.ts'
+import { isLoopback, STORES } from '../../../stores/databases/stores.ts'
+import type { Peer } from '../../agent/protocol.ts'
+import type { RecordedCall } from './providers.ts'
+import { type Controller, SuiteProcess } from './suite-process.ts'
+
+export class Hub {
+  readonly processes = new Set<SuiteProcess>()
+  readonly listeningPorts = new Set<number>()
+  /** The servers other than stores that any process has talked to. */
+  readonly outsidePeers: Peer[] = []
+  /** The local ports of the connections on which a request is waiting for a provider. */
+  readonly callingPorts = new Set<number>()
+  /** The latest successful call of each kind, for a trial that takes another path than its original. */
+  readonly recordedCalls = new Map<string, RecordedCall>()
+  /** True if a request has done something that cannot be replayed, such as starting a process. */
+  hasUnknownEffects = false
+  /** The processes whose timers must not count the time that the relays take. */
+  readonly backgroundCallers = new Set<SuiteProcess>()
+  private readonly servers = new Map<string, Promise<RelayedServer>>()
+  private readonly listener = createServer()
+  private pauses = 0
+  private lastStatement = 0
+  private lastTurn: Promise<unknown> = Promise.resolve()
+
+  async listen(path: string, watcherFor: (process: SuiteProcess) => Controller): Promise<void> {
+    this.listener.on('connection', (socket) => {
+      const process = new SuiteProcess(socket, async (link) => (await this.serverOf(link.peer)).relay(link))
+      process.watcher = watcherFor(process)
+      this.processes.add(process)
+      if (this.isPaused) process.send({ type: 'pause' })
+    })
+    await once(this.listener.listen(path), 'listening')
+  }
+
+  get isPaused(): boolean {
+    return this.pauses > 0
+  }
+
+  /** Whether another run would repeat a call to something that the suite has not started itself. */
+  get hasCalledOutside(): boolean {
+    const isOwn = ({ address, port }: Peer): boolean => isLoopback(address) && this.listeningPorts.has(port)
+    return this.hasUnknownEffects || this.outsidePeers.some((peer) => !isOwn(peer))
+  }
+
+  /** The timeouts of all processes wait meanwhile. */
+  async whilePaused<Result>(work: () => Promise<Result>): Promise<Result> {
+    if (this.pauses++ === 0) for (const process of this.processes) process.send({ type: 'pause' })
+    try {
+      return await work()
+    } finally {
+      if (--this.pauses === 0) for (const process of this.processes) process.send({ type: 'resume' })
+    }
+  }
+
+  /** The timers of a server would otherwise count the delay in the statements of its tests, which run in another process. */
+  async whileRelaying(sender: SuiteProcess, work: () => Promise<void>): Promise<void> {
+    const statement = ++this.lastStatement
+    const others = [...this.backgroundCallers].filter((process) => process !== sender)
+    for (const process of others) process.send({ type: 'relaying', statement })
+    try {
+      await work()
+    } finally {
+      for (const process of others) process.send({ type: 'relayed', statement })
+    }
+  }
+
+  /** Workers may share a database, and so its copy. */
+  inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.lastTurn.then(work)
+    this.lastTurn = Promise.allSettled([result])
+    return result
+  }
+
+  async dropUnusedCopies(): Promise<void> {
+    // `close` reports a server that has gone, as that of a test container does.
+    await Promise.allSettled(Array.from(this.servers.values(), async (server) => (await server).dropUnusedCopies()))
+  }
+
+  /** Returns why a copy could not be removed. */
+  async close(): Promise<readonly string[]> {
+    this.listener.close()
+    await Promise.all(Array.from(this.processes, (process) => process.dismiss()))
+    await this.lastTurn
+    const results = await Promise.allSettled(
+      Array.from(this.servers.values(), async (server) => (await server).close()),
+    )
+    const errors = results.flatMap((result): NodeJS.ErrnoException[] =>
+      result.status === 'rejected' ? [result.reason] : [],
+    )
+    // A server that the suite has stopped has taken its copies with it.
+    return errors.filter(({ syscall }) => syscall !== 'connect').map(({ message }) => message)
+  }
+
+  private serverOf({ protocol, address, port }: Peer): Promise<RelayedServer> {
+    // `localhost` resolves to either family.
+    const key = JSON.stringify([protocol, address === '::1' ? '127.0.0.1' : address, port])
+    const load = (): Promise<RelayedServer> => STORES[protocol as keyof typeof STORES].relay!({ host: address, port })
+    // On a busy machine, loading a store's code outlasts the connection timeout of a pool.
+    if (!this.servers.has(key)) this.servers.set(key, this.whilePaused(load))
+    return this.servers.get(key)!
+  }
+}

@@ -1,0 +1,128 @@
+/** A request of the tests, with what it did. */
+import type { Obstacle } from '../../../checks/suite-results.ts'
+import type { TableImage } from '../../../stores/databases/data/table-copy.ts'
+import type { DatabaseImage, SuiteDatabase } from '../../../stores/databases/relay.ts'
+import type { ChangedRow, Footprint } from '../../journeys/check/effects.ts'
+import { isDeclaredRead, PARAMETER, redirectOf, routeNameOf } from '../../journeys/format/routes.ts'
+import type { SeenRequest } from '../../journeys/rivals/boundaries.ts'
+import { groupBy, unique } from '../../search/data/lists.ts'
+import { parsedIfJson } from '../../search/data/values.ts'
+import { defaultOutcome } from '../../search/run/calls.ts'
+import { differenceOf } from '../../../stores/contract/change-tracker.ts'
+import { type DataAccess, unionOf } from '../../../stores/contract/data-access.ts'
+import type { TableChanges } from '../../search/data/trial.ts'
+import { headerOf } from '../../../sim/protocols/http.ts'
+import { isWrite, withoutIds } from '../../../sim/protocols/steps.ts'
+import { type CapturedRequest, fromBase64, type HttpResponse } from '../../agent/protocol.ts'
+import type { RecordedCall } from './providers.ts'
+
+export interface SavedDatabase {
+  readonly service: string
+  readonly image: DatabaseImage
+}
+
+/** The contents of the databases that some requests use. */
+export type SavedState = ReadonlyMap<SuiteDatabase, SavedDatabase>
+
+export interface TakenStep {
+  readonly service: string
+  readonly key: string
+  readonly isCall: boolean
+  /** Exact only once the catalog has been read. */
+  readonly access: () => DataAccess
+}
+
+export interface Activity {
+  readonly captured: CapturedRequest
+  readonly taken: readonly TakenStep[]
+  readonly calls: readonly RecordedCall[]
+  readonly before: SavedState
+  readonly after: SavedState
+  /** True if it has left a timer, or if something has written meanwhile whose origin is unknown. */
+  readonly mayWriteUnseen: boolean
+  readonly obstacle: Obstacle | undefined
+}
+
+export interface ObservedRequest extends Activity, SeenRequest, Footprint {
+  readonly status: number
+  readonly redirect: string | undefined
+  readonly answeredAtMs: number
+}
+
+/** Such a pattern stands for many routes, as that of a mounted library does. */
+const WILDCARD = /\*|\.\.\.|\(\.|\{\//
+
+export function bodyOf({ body }: Pick<HttpResponse, 'body'>): unknown {
+  return parsedIfJson(fromBase64(body).toString())
+}
+
+export function redirectIn({ status, headers }: HttpResponse): string | undefined {
+  return redirectOf(status, headerOf(headers, 'location'))
+}
+
+export function routeOf({ request, pattern }: CapturedRequest): Pick<SeenRequest, 'route' | 'isRead'> {
+  const { method } = request
+  const path = pattern === undefined || WILDCARD.test(pattern) ? request.path.split('?')[0]! : pattern
+  // The pattern of Express lacks the parameters of its router's prefix.
+  const segments = path
+    .split('/')
+    .map((segment) => (/^[:[]/.test(segment) ? PARAMETER : withoutIds(segment, PARAMETER)))
+  const message = { method, path, route: segments.join('/').replace(/(?<=.)\/$/, ''), json: bodyOf(request) }
+  return { route: routeNameOf(message), isRead: isDeclaredRead(message) }
+}
+
+export function describeRequest(activity: Activity): ObservedRequest {
+  const { captured, taken } = activity
+  const { status } = captured.response
+  const rows = changedRows(activity)
+  const idsOf = (steps: readonly TakenStep[]): string[] =>
+    unique(steps.map(({ service, key }) => `${service} ${key}`)).sort()
+  const byService = groupBy(taken, ({ service }) => service)
+  const access = new Map(
+    Array.from(byService, ([service, steps]) => [service, unionOf(steps.map((step) => step.access()))]),
+  )
+  const tablesOf = (side: 'reads' | 'writes'): string[] =>
+    [...access].flatMap(([service, { [side]: tables }]) =>
+      (tables === 'all' ? [''] : tables).map((table) => `${service}/${table.toLowerCase()}`),
+    )
+  const hasWritten = (step: TakenStep): boolean =>
+    isWrite(step.access()) && (step.isCall || rows.some(({ service }) => service === step.service))
+  return {
+    ...activity,
+    ...routeOf(captured),
+    status,
+    isOk: defaultOutcome({ status, body: bodyOf(captured.response) }) === 'ok',
+    redirect: redirectIn(captured.response),
+    answeredAtMs: Date.now(),
+    steps: idsOf(taken),
+    writes: idsOf(taken.filter(hasWritten)),
+    writtenTables: tablesOf('writes'),
+    usedTables: unique([...tablesOf('writes'), ...tablesOf('reads')]),
+    rows,
+    access,
+  }
+}
+
+function changedRows({ before, after }: Activity): ChangedRow[] {
+  return [...after].flatMap(([database, { service, image }]) => {
+    const [earlier, later] = [before.get(database)!.image.tables, image.tables]
+    return [...new Map([...earlier, ...later])].flatMap(([table, { key }]): ChangedRow[] => {
+      const [old, now] = [earlier.get(table), later.get(table)]
+      if (old === now) return []
+      return asChangedRows(service, table, { key, ...differenceOf(rowsNotIn(old, now), rowsNotIn(now, old)) })
+    })
+  })
+}
+
+function asChangedRows(service: string, table: string, { key, removed, added }: TableChanges): ChangedRow[] {
+  return [
+    ...removed.map((row) => ({ service, table, key, row, identity: JSON.stringify([service, table, row]) })),
+    ...added.map((row) => ({ service, table, key, row, identity: undefined })),
+  ]
+}
+
+/** Most entries of a large table are the same objects in both images. */
+function rowsNotIn(table: TableImage | undefined, other: TableImage | undefined): ChangedRow['row'][] {
+  const shared = new Set(other?.entries)
+  return table?.entries.filter((entry) => !shared.has(entry)).flatMap(({ rows }) => rows) ?? []
+}

@@ -1,0 +1,219 @@
+/** Lets the requests of one process run on the suite's own data, and notes what each does and what it has found there. */
+import { setTimeout as delay } from 'node:timers/promises'
+import { type Obstacle, Obstructed } from '../../../checks/suite-results.ts'
+import type { SuiteDatabase } from '../../../stores/databases/relay.ts'
+import { isWrite } from '../../../sim/protocols/steps.ts'
+import type { AgentMessage, CapturedRequest, OriginId } from '../../agent/protocol.ts'
+import type { Hub } from './hub.ts'
+import { accessOf, type Exchange, serviceNameOf } from './link.ts'
+import { type Caller, OutsideCalls } from './outside-calls.ts'
+import { describeRequest, type ObservedRequest, routeOf, type SavedDatabase } from './requests.ts'
+import { type Controller, obstacleOf, type SuiteProcess } from './suite-process.ts'
+
+export interface RequestListener {
+  /** False once no request will be checked any more. Saving rows is then only a delay. */
+  readonly needsRows: boolean
+  /** The test gets its response when this resolves. */
+  answered(request: ObservedRequest, watcher: Watcher): Promise<void>
+  /** Something other than a request has written, as between two tests. */
+  dataChanged(): void
+  /** A request of the tests, or of a trial, has written after Petrel had taken it for finished. */
+  wroteLate(origin: OriginId, step: string): void
+  /** A request to this application has come from another request, so it may be the fake of a provider. */
+  calledByRequest(captured: CapturedRequest, hasWritten: boolean): void
+  upgraded(path: string): void
+}
+
+interface Running extends Caller {
+  readonly beganMs: number
+  /** The names of the databases that it has used. */
+  readonly databases: Map<SuiteDatabase, string>
+  /** Each is saved just before the first write to it, so a read costs nothing. */
+  readonly before: Map<SuiteDatabase, Promise<SavedDatabase>>
+  isAnswered: boolean
+  mayWriteUnseen: boolean
+}
+
+const POLL_MS = 5
+/** The longest wait for the work that follows a response. */
+const SETTLE_MS = 3000
+/** A request's own timer is awaited up to this length, because it may flush a buffer that trials would add to. */
+const AWAITED_TIMER_MS = 1000
+/** A request that has run for longer is waiting for an event. */
+const LONG_POLL_MS = 10_000
+/** A pause restarts timeouts, so a shorter delay is left to count against the test. */
+const UNNOTICED_MS = 100
+
+export class Watcher implements Controller {
+  readonly hub: Hub
+  readonly process: SuiteProcess
+  hasUsedStore = false
+  private readonly listener: RequestListener
+  private readonly outside: OutsideCalls
+  private readonly running = new Map<number, Running>()
+  private lastAnswer: Promise<void> = Promise.resolve()
+
+  constructor(hub: Hub, process: SuiteProcess, listener: RequestListener) {
+    this.hub = hub
+    this.process = process
+    this.listener = listener
+    this.outside = new OutsideCalls(hub)
+  }
+
+  receive(message: AgentMessage): void {
+    if (message.type === 'listening') this.hub.listeningPorts.add(message.port)
+    else if (message.type === 'calls in background') this.hub.backgroundCallers.add(this.process)
+    else if (message.type === 'open') this.outside.opened(message)
+    else if (message.type === 'observed') this.outside.observed(message, this.runningOf(message.origin))
+    else if (message.type === 'close') this.outside.closed(message.socket)
+    else if (message.type === 'obstacle') this.obstructed(message.obstacle, message)
+    else if (message.type === 'upgrade') this.listener.upgraded(message.path)
+    else if (message.type === 'answered') this.answered(message.captured)
+    else if (message.type === 'began') {
+      const lists = { taken: [], calls: [], databases: new Map(), before: new Map() }
+      this.running.set(message.request, {
+        ...lists,
+        beganMs: performance.now(),
+        obstacle: undefined,
+        isAnswered: false,
+        mayWriteUnseen: false,
+      })
+    }
+  }
+
+  obstructed(obstacle: Obstacle, { origin }: Pick<Exchange, 'origin'>): void {
+    const own = this.runningOf(origin)
+    if (own !== undefined) own.obstacle ??= obstacle
+    if (origin?.isTrial === false && obstacle.kind !== 'file') this.hub.hasUnknownEffects = true
+  }
+
+  handle(exchange: Exchange): Promise<void> {
+    return this.hub.whileRelaying(this.process, () => this.relay(exchange))
+  }
+
+  /** Throws unless trials can begin: nothing of the tests may be in progress, since it would continue on the copy. */
+  async untilAtRest(awaitsTimers: boolean): Promise<void> {
+    const isActive = ({ isAnswered, beganMs }: Running): boolean =>
+      !isAnswered && performance.now() - beganMs < LONG_POLL_MS
+    const isDone = (): boolean => ![...this.running.values()].some(isActive)
+    if (!(await this.untilQuiet(isDone, awaitsTimers))) throw new Obstructed('busy')
+    if (this.process.hasOpenTransaction) throw new Obstructed('open transaction')
+  }
+
+  private async relay(exchange: Exchange): Promise<void> {
+    const { link, request, step, origin } = exchange
+    const { database } = request
+    const service = serviceNameOf(link.peer)
+    const own = this.runningOf(origin)
+    const writes = step !== undefined && isWrite(accessOf(exchange))
+    this.hasUsedStore ||= link.peer.isRelayed
+    if (own !== undefined && step !== undefined && database !== undefined) {
+      own.databases.set(database, service)
+      own.taken.push({ service, key: step.key, isCall: false, access: () => accessOf(exchange) })
+    }
+    // What a trial has left behind must not reach the suite's data.
+    const fails = writes && origin?.isTrial === true
+    if (writes && own === undefined) this.wroteOutsideRequest(exchange, `${service} ${step.key}`)
+    if (writes && !fails && database !== undefined && this.listener.needsRows)
+      await this.saveBeforeWrite(database, service)
+    link.send(await request.execute({ usesCopy: false, fails }))
+  }
+
+  private runningOf(origin: OriginId | undefined): Running | undefined {
+    return origin?.isTrial === false ? this.running.get(origin.id) : undefined
+  }
+
+  private wroteOutsideRequest({ origin }: Exchange, step: string): void {
+    const unanswered = [...this.running.values()].filter(({ isAnswered }) => !isAnswered)
+    for (const one of unanswered) one.mayWriteUnseen = true
+    if (origin === undefined) this.listener.dataChanged()
+    else if (origin.isTrial || unanswered.length === 0) this.listener.wroteLate(origin, step)
+  }
+
+  private async saveBeforeWrite(database: SuiteDatabase, service: string): Promise<void> {
+    let saving: Promise<SavedDatabase> | undefined
+    for (const { before } of this.running.values())
+      if (!before.has(database)) before.set(database, (saving ??= this.save(database, service)))
+    // A failure concerns the check of these requests, and not the statement.
+    await Promise.allSettled(Array.from(this.running.values(), ({ before }) => before.get(database)))
+  }
+
+  private async save(database: SuiteDatabase, service: string): Promise<SavedDatabase> {
+    return { service, image: await this.pausingIfSlow(database.image()) }
+  }
+
+  private async pausingIfSlow<Result>(work: Promise<Result>): Promise<Result> {
+    const timer = setTimeout(() => void this.hub.whilePaused(() => Promise.allSettled([work])), UNNOTICED_MS)
+    return await work.finally(() => clearTimeout(timer))
+  }
+
+  private answered(captured: CapturedRequest): void {
+    const own = this.running.get(captured.id)
+    // Its client has given up while it was waiting for the end of a check.
+    if (own === undefined) return this.process.send({ type: 'release', request: captured.id })
+    own.isAnswered = true
+    const release = (): void => {
+      this.running.delete(captured.id)
+      this.process.send({ type: 'release', request: captured.id })
+    }
+    const hasWritten = own.taken.some((step) => isWrite(step.access()))
+    if (this.hub.callingPorts.has(captured.clientPort ?? -1)) {
+      this.listener.calledByRequest(captured, hasWritten)
+      return release()
+    }
+    const isPlainRead = routeOf(captured).isRead && !hasWritten && this.process.busyLinks.length === 0
+    const report = async (): Promise<void> =>
+      await this.listener.answered(await this.observe(own, captured, isPlainRead), this)
+    this.lastAnswer = this.lastAnswer.then(report).finally(release)
+  }
+
+  private async observe(own: Running, captured: CapturedRequest, isPlainRead: boolean): Promise<ObservedRequest> {
+    const [before, after] = [new Map<SuiteDatabase, SavedDatabase>(), new Map<SuiteDatabase, SavedDatabase>()]
+    try {
+      if (!isPlainRead && this.listener.needsRows) {
+        const isAlone = (): boolean => [...this.running.values()].every(({ isAnswered }) => isAnswered)
+        await this.pausingIfSlow(
+          this.untilQuiet(
+            () => true,
+            false,
+            () => !isAlone(),
+          ),
+        )
+        own.mayWriteUnseen ||= (await this.process.call('status')).nextTimerMs !== undefined
+        for (const { database, peer } of own.mayWriteUnseen ? this.process.links.values() : [])
+          if (database !== undefined) own.databases.set(database, serviceNameOf(peer))
+        for (const [database, service] of own.databases) {
+          const now = await this.save(database, service)
+          before.set(database, (await own.before.get(database)) ?? now)
+          after.set(database, now)
+          if (before.get(database)!.image.structure !== now.image.structure) throw new Obstructed('schema change')
+        }
+        // Its writes may not be committed, and so not be seen.
+        if (own.before.size > 0 && isAlone() && this.process.hasOpenTransaction)
+          throw new Obstructed('open transaction')
+      }
+    } catch (error) {
+      own.obstacle ??= obstacleOf(error)
+    }
+    return describeRequest({ ...own, captured, before, after })
+  }
+
+  /** Returns false if the process stays busy. */
+  private async untilQuiet(
+    isDone: () => boolean,
+    awaitsTimers: boolean,
+    givesUp = (): boolean => false,
+  ): Promise<boolean> {
+    const { process } = this
+    for (const dueMs = performance.now() + SETTLE_MS; !givesUp(); await delay(POLL_MS)) {
+      const { activity } = process
+      const { nextTimerMs = Infinity, isConnecting } = await process.call('status')
+      const isLate = performance.now() > dueMs
+      const mayContinue = isConnecting || (awaitsTimers && nextTimerMs <= AWAITED_TIMER_MS)
+      const isQuiet =
+        process.activity === activity && process.busyLinks.length === 0 && !this.outside.isWaiting && isDone()
+      if (isLate || (isQuiet && !mayContinue)) return isQuiet
+    }
+    return false
+  }
+}

@@ -1,0 +1,109 @@
+/** The copies on which the trials of one state run. */
+import { Obstructed } from '../../../checks/suite-results.ts'
+import type { TableImage } from '../../../stores/databases/data/table-copy.ts'
+import type { DatabaseCopy, SuiteDatabase } from '../../../stores/databases/relay.ts'
+import { ID_RANGES } from '../../search/data/masks.ts'
+import type { TableChanges } from '../../search/data/trial.ts'
+import { valuesIn } from '../../search/data/values.ts'
+import type { ChangeTracker } from '../../../stores/contract/service-provider.ts'
+import type { SavedDatabase, SavedState } from '../hub/requests.ts'
+import { SqliteDatabase } from '../hub/sqlite.ts'
+import type { Aim } from '../../agent/protocol.ts'
+
+interface Copy extends SavedDatabase {
+  readonly copy: DatabaseCopy
+  image: SavedDatabase['image']
+  tracker?: ChangeTracker
+}
+
+/** Keeps the ids of a prepared state apart from those of the tests, and from those that trials issue. */
+const PREPARATION_ID_OFFSET = 5000 - ID_RANGES.firstId / 2
+
+/** A large table is mostly the same in all states of a suite. */
+const valuesOfTable = new WeakMap<TableImage, ReadonlySet<string>>()
+
+export class TrialDatabases {
+  private readonly copies = new Map<SuiteDatabase, Copy>()
+  /** Undefined if a statement may have changed something since they were read. */
+  private knownChanges: Record<string, TableChanges> | undefined
+  private isDirty = false
+  private hasUsedIds = false
+  private idOffset: number | undefined
+
+  get services(): readonly string[] {
+    return Array.from(this.copies.values(), ({ service }) => service)
+  }
+
+  get sqliteServices(): Aim['services'] {
+    const named = [...this.copies].flatMap(([one, { service }]) =>
+      one instanceof SqliteDatabase ? [[one.id, service]] : [],
+    )
+    return Object.fromEntries(named)
+  }
+
+  async add(state: SavedState): Promise<void> {
+    for (const [database, { service, image }] of state) {
+      const alike = this.services.filter((name) => name.startsWith(service)).length
+      this.copies.set(database, {
+        service: alike === 0 ? service : `${service}${alike + 1}`,
+        image,
+        copy: await database.copy(),
+      })
+    }
+  }
+
+  /** Throws for a database that has no copy in this state. */
+  serviceOf(database: SuiteDatabase): string {
+    const service = this.copies.get(database)?.service
+    if (service === undefined) throw new Obstructed('unrecorded call', 'another database')
+    return service
+  }
+
+  /** Call this for every statement that may write. */
+  touch(): void {
+    this.isDirty = this.hasUsedIds = true
+    this.knownChanges = undefined
+  }
+
+  /** Brings back the rows and the id counters, as in a new world. */
+  async load(idOffset: number): Promise<void> {
+    if (!this.hasUsedIds && idOffset === this.idOffset) return
+    const { firstId, spacing, count } = ID_RANGES
+    for (const one of this.copies.values())
+      one.tracker = await one.copy.load(one.image, firstId + idOffset, spacing, count)
+    this.isDirty = this.hasUsedIds = false
+    this.idOffset = idOffset
+    this.knownChanges = {}
+  }
+
+  /** What `work` writes becomes a part of the state. */
+  async extendState<Result>(work: () => Promise<Result>): Promise<Result> {
+    await this.load(PREPARATION_ID_OFFSET)
+    const result = await work()
+    for (const one of this.copies.values()) one.image = { ...one.image, tables: await one.copy.tables() }
+    return result
+  }
+
+  async reset(): Promise<void> {
+    if (this.isDirty) for (const { tracker } of this.copies.values()) await tracker!.reset()
+    this.isDirty = false
+    this.knownChanges = {}
+  }
+
+  async changes(): Promise<Readonly<Record<string, TableChanges>>> {
+    if (this.knownChanges !== undefined) return this.knownChanges
+    const tables: Record<string, TableChanges> = (this.knownChanges = {})
+    for (const { service, tracker } of this.copies.values())
+      for (const [name, { expires, ...table }] of Object.entries((await tracker!.changes()).tables))
+        tables[`${service}/${name}`] = { ...table, canExpire: expires !== undefined }
+    return tables
+  }
+
+  /** The values within `data` that the state has too. */
+  oldValuesIn(data: unknown): string[] {
+    const tables = [...this.copies.values()].flatMap(({ image }) => [...image.tables.values()])
+    for (const table of tables)
+      if (!valuesOfTable.has(table)) valuesOfTable.set(table, valuesIn(table.entries.flatMap(({ rows }) => rows)))
+    return [...valuesIn(data)].filter((value) => tables.some((table) => valuesOfTable.get(table)!.has(value)))
+  }
+}

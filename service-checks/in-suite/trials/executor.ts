@@ -1,0 +1,180 @@
+/** Carries out the experiments of a search inside a running suite. A world is the same application on restored rows. */
+import { randomInt } from 'node:crypto'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { Capability, OperationFinding } from '../../../checks/operation-results.ts'
+import { type Obstacle, Obstructed } from '../../../checks/suite-results.ts'
+import { judgeConfirmation } from '../../search/confirm.ts'
+import type { Executor, ExperimentAnswer, ExperimentRequest, Planning } from '../../search/data/executor.ts'
+import type { Origin } from '../../search/data/masks.ts'
+import { type Spec, withDerivations } from '../../search/data/spec.ts'
+import {
+  type Experiment,
+  type ExperimentResult,
+  type SentRequest,
+  serialTrial,
+  type Trial,
+  type TrialResult,
+} from '../../search/data/trial.ts'
+import type { Frame } from '../../agent/protocol.ts'
+import type { Send, Sendable } from './calls.ts'
+import { MockEffects } from './mock-effects.ts'
+import type { Stage } from './traffic.ts'
+import { SuiteTrial } from './trial.ts'
+
+export interface ExecutorOptions extends Stage {
+  readonly spec: Spec
+  /** By label. */
+  readonly requests: Map<string, Sendable>
+  readonly setupRequests: readonly SentRequest[]
+  readonly injectsFaults: boolean
+  readonly knownOrigins: readonly Origin[] | undefined
+  readonly keepOrigins: (origins: readonly Origin[]) => void
+  readonly isStopping: () => boolean
+  readonly onTrial: (trial: Trial) => void
+}
+
+export interface ConfirmedFinding {
+  readonly finding: OperationFinding
+  readonly routes: readonly string[]
+  readonly result: TrialResult
+  /** Set if its trial has made a call that could not be answered. */
+  readonly obstacle: Obstacle | undefined
+}
+
+/** A real clock cannot be shifted. Its twin waits until even a time in whole seconds differs. */
+const CLOCK_TWIN_MS = 1000
+const START = { canReset: true, digest: 0, setupEvents: 0, replicas: [] }
+
+export class SuiteExecutor implements Executor {
+  readonly seed = 0
+  readonly hasRealClock = true
+  readonly capabilities: readonly Capability[]
+  readonly knownOrigins: ExecutorOptions['knownOrigins']
+  readonly keepOrigins: ExecutorOptions['keepOrigins']
+  readonly findings: ConfirmedFinding[] = []
+  /** Whether each trial seems to come from another client. A session may be bound to its address, though. */
+  variesAddress = true
+  hasInjectedFaults = false
+  /** The shortest timer that has outlasted a trial. */
+  laterTimerMs: number | undefined
+  private readonly options: ExecutorOptions
+  private readonly mocks = new MockEffects()
+  private beganWallMs = Date.now()
+  private lastPlainRunMs = 0
+  private usualRepeats = 0
+
+  constructor(options: ExecutorOptions) {
+    this.options = options
+    this.knownOrigins = options.knownOrigins
+    this.keepOrigins = options.keepOrigins
+    this.capabilities = options.injectsFaults ? ['hold commits', 'fail steps', 'answer errors'] : ['hold commits']
+  }
+
+  async complete<Result>(search: Planning<Result>): Promise<Result> {
+    let batch = search.next([])
+    while (batch.done !== true) {
+      const answers: ExperimentAnswer[] = []
+      for (const request of batch.value) answers.push(await this.answer(request))
+      batch = search.next(answers)
+    }
+    return batch.value
+  }
+
+  /** Replaces the request with this label by the one that `build` returns. Returns false if there is none. */
+  async rebuild(label: string, build: (send: Send) => Promise<Sendable | undefined>): Promise<boolean> {
+    const send: Send = (request) => this.trialFor({ idleMs: 0, trials: [] }, serialTrial()).prepare(request)
+    const request = await this.options.databases.extendState(() => build(send))
+    this.beganWallMs = Date.now()
+    if (request !== undefined) this.options.requests.set(label, request)
+    return request !== undefined
+  }
+
+  /** Sends one request in a new world. The search does not reuse this run, which may do work that later ones have debounced. */
+  async tryAlone(label: string): Promise<TrialResult> {
+    await this.options.databases.load(0)
+    const trial = this.trialFor({ idleMs: 0, trials: [] }, serialTrial(label))
+    const result = await trial.execute()
+    const [obstacle] = trial.traffic.obstacles
+    if (obstacle !== undefined) throw new Obstructed(obstacle.kind, obstacle.subject)
+    this.usualRepeats = Math.max(this.usualRepeats, trial.traffic.log.mostRepeats(0))
+    this.laterTimerMs ??= result.timers[0]?.delayMs
+    return result
+  }
+
+  /** Lets the intervals flush what trials have left in memory, and shows which data they work on. */
+  async runIntervals(): Promise<{ frame: Frame | undefined; steps: TrialResult['steps'] }> {
+    const trial = this.trialFor({ idleMs: 0, trials: [] }, serialTrial())
+    return { frame: await trial.runIntervals(), steps: trial.traffic.log.steps() }
+  }
+
+  private async answer({ experiment, evidence, isSkippable }: ExperimentRequest): Promise<ExperimentAnswer> {
+    const { databases, isStopping } = this.options
+    const { trials, checks = [], variation, confirms } = experiment
+    // Durations differ in every real run, so the other twins show them too.
+    if (variation?.elapsed !== undefined && variation.random === undefined)
+      return { status: 'done', result: { start: undefined, results: [], checks: [], costs: [] } }
+    if (variation?.clock !== undefined)
+      await delay(Math.max(0, this.lastPlainRunMs + CLOCK_TWIN_MS - performance.now()))
+    await databases.load(variation?.ids ?? 0)
+    const results: TrialResult[] = []
+    let judged: Pick<ExperimentResult, 'finding' | 'isConfirmed'> = {}
+    for (const planned of [...trials, ...checks]) {
+      if (isSkippable && isStopping()) return { status: 'skipped' }
+      await databases.reset()
+      const trial = this.trialFor(experiment, planned)
+      const result = this.mocks.addTo(await trial.execute(), trial.mockCalls)
+      this.refuseIfUnsound(result, trial.traffic.obstacles)
+      results.push(result)
+      if (confirms === undefined) continue
+      judged = judgeConfirmation(this.specFor(experiment), confirms, evidence!, result)
+      if (judged.isConfirmed === true) this.keep(judged.finding!, experiment, trial, result)
+    }
+    if (variation === undefined) this.lastPlainRunMs = performance.now()
+    const result = {
+      start: { ...START, setupRequests: this.options.setupRequests },
+      results: results.slice(0, trials.length),
+      checks: results.slice(trials.length),
+      costs: [],
+    }
+    return { status: 'done', result: { ...result, ...judged } }
+  }
+
+  /** A call that nobody answers is only a further fault. Anything else means that the trial has not run as planned. */
+  private refuseIfUnsound({ trial, calls: [first] }: TrialResult, obstacles: readonly Obstacle[]): void {
+    const obstacle = obstacles.find(({ kind }) => kind !== 'unrecorded call')
+    if (obstacle !== undefined) throw new Obstructed(obstacle.kind, obstacle.subject)
+    const hasWorkedBefore = trial.kind === 'serial' && first !== undefined && this.options.requests.has(first.operation)
+    if (hasWorkedBefore && first.outcome !== 'ok') throw new Obstructed('not repeatable', first.text)
+  }
+
+  private keep(found: OperationFinding, experiment: Experiment, { traffic }: SuiteTrial, result: TrialResult): void {
+    const cause = found.cause && { ...found.cause, steps: found.cause.steps.map((step) => traffic.log.withReply(step)) }
+    const routes = result.trial.operations.map((label) => this.specFor(experiment).operations[label]!.name)
+    const keepsConnection = result.trial.kind === 'lose' && traffic.hit?.exchange.request.database !== undefined
+    const finding = { ...found, cause, trial: { ...found.trial, keepsConnection } }
+    this.findings.push({ finding, routes, result, obstacle: traffic.obstacles[0] })
+  }
+
+  private specFor({ derivations, settleMs = this.options.spec.settleMs }: Experiment): Spec {
+    return withDerivations({ ...this.options.spec, settleMs }, derivations)
+  }
+
+  private trialFor(experiment: Experiment, trial: Trial): SuiteTrial {
+    const { trials, variation, derivations, confirms } = experiment
+    // Numbers of equal length keep the shape of a stored address.
+    const octets = Array.from({ length: 3 }, () => randomInt(100, 255))
+    this.hasInjectedFaults ||= trial.kind === 'lose'
+    this.options.onTrial(trial)
+    const setting = {
+      ...this.options,
+      spec: this.specFor(experiment),
+      requestOf: (label: string) => this.options.requests.get(derivations?.[label]?.from ?? label)!,
+      setupPeriods: [[performance.timeOrigin, this.beganWallMs] as const],
+      clientAddress: this.variesAddress ? `127.${octets.join('.')}` : undefined,
+      keepsJournal: trials.length === 1 && variation === undefined,
+      tracesLines: confirms !== undefined,
+      usualRepeats: this.usualRepeats,
+    }
+    return new SuiteTrial(setting, trial)
+  }
+}

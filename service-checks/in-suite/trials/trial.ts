@@ -1,0 +1,227 @@
+/** Carries out one trial on the application of a running suite. */
+import { setTimeout as delay } from 'node:timers/promises'
+import { Obstructed } from '../../../checks/suite-results.ts'
+import type { Period } from '../../search/data/instants.ts'
+import type { Operation, Spec } from '../../search/data/spec.ts'
+import type { CallResult, Changes, SentRequest, Trial, TrialResult } from '../../search/data/trial.ts'
+import { type Caller, callInTurn, followUp, retry } from '../../search/run/calls.ts'
+import { SET_COOKIE, WRITE_MS, writesIn } from '../../search/run/observations.ts'
+import { API } from '../hub/link.ts'
+import type { Frame, MockCalls } from '../../agent/protocol.ts'
+import { classify, copyOf, parsed, type Send, type Sendable } from './calls.ts'
+import { describeHit } from './log.ts'
+import { type Stage, TrialTraffic } from './traffic.ts'
+import { type Rest, type Wait, waitFor } from './waiting.ts'
+
+export interface TrialSetting extends Stage {
+  readonly spec: Spec
+  readonly requestOf: (label: string) => Sendable
+  readonly setupPeriods: readonly Period[]
+  readonly clientAddress: string | undefined
+  readonly keepsJournal: boolean
+  readonly tracesLines: boolean
+  /** How often any call repeats a step when it runs alone. */
+  readonly usualRepeats: number
+}
+
+/** A rival that is silent for this long, and uses no CPU time, waits for the held call in memory. */
+const STUCK_MS = 200
+/** Answering the hub's polls takes less than this share of a core, and hashing a password more, even on a busy machine. */
+const IDLE_CPU_SHARE = 0.08
+/** A longer hold would run into the application's timeouts, which makes it a fault rather than a race. */
+const MAX_SILENCE_MS = 1500
+/** A rival that repeats a step this much more often than usual polls for a lock. */
+const POLLING_REPEATS = 3
+/** Bounds the work for a timer that always sets another. */
+const MAX_TIMERS = 20
+/** A call that is silent for this long hangs. It exceeds the backoff of common retries. */
+const HANG_MS = 8000
+
+const SECOND_MS = 1000
+
+async function untilNextSecond(): Promise<void> {
+  const nextMs = (Math.floor(Date.now() / SECOND_MS) + 1) * SECOND_MS
+  while (Date.now() < nextMs) await delay(nextMs - Date.now())
+}
+
+export class SuiteTrial implements Caller {
+  readonly traffic: TrialTraffic
+  /** Until the state was read. */
+  mockCalls: readonly MockCalls[] = []
+  private readonly setting: TrialSetting
+  private readonly trial: Trial
+  private readonly beganWallMs = Date.now()
+  private readonly requests: SentRequest[] = []
+  /** When each call ended, on the clock of the log. */
+  private readonly endsMs: number[] = []
+  private laterTimerMs: number | undefined
+  private setsCookie = false
+
+  constructor(setting: TrialSetting, trial: Trial) {
+    this.setting = setting
+    this.trial = trial
+    this.traffic = new TrialTraffic(setting, trial)
+  }
+
+  execute(): Promise<TrialResult> {
+    return this.inControl(async () => {
+      const { trial, traffic, setting } = this
+      const calls = await this.act()
+      await this.settle()
+      const changes = await this.readChanges(calls)
+      const holdsLock = setting.process.hasOpenTransaction
+      const steps = traffic.log.steps()
+      const order = writesIn(steps, this.endsMs.at(-1) ?? 0)
+      const timers = this.laterTimerMs === undefined ? [] : [{ service: API, delayMs: this.laterTimerMs, count: 1 }]
+      this.mockCalls = await setting.process.call('mockCalls')
+      traffic.disarm()
+      traffic.isFollowUp = true
+      // A call behind an open transaction would only wait for it.
+      const later = holdsLock && calls.length > 0 ? undefined : await followUp(this, trial, calls, changes)
+      const hit = trial.target && traffic.hit
+      const isDetailed = trial.kind === 'serial' && calls.length < 2
+      return {
+        ...order,
+        trial,
+        calls,
+        changes,
+        later,
+        holdsLock,
+        timers,
+        steps: isDetailed ? steps : [],
+        requests: isDetailed ? this.requests : [],
+        setsCookie: this.setsCookie,
+        crashes: [...traffic.crashes],
+        hit: hit && describeHit(hit, hit.atMs > this.endsMs[0]!),
+        journal: setting.keepsJournal ? traffic.log.journal(hit, trial.kind === 'lose') : undefined,
+      }
+    })
+  }
+
+  /** Runs the application's intervals instead of a call. Returns where the first was set. */
+  runIntervals(): Promise<Frame | undefined> {
+    return this.inControl(() => this.setting.process.call('runIntervals', { id: this.traffic.addCall([]) }))
+  }
+
+  /** Sends a request that prepares the state, instead of the trial's calls. */
+  prepare(sendable: Sendable): ReturnType<Send> {
+    return this.inControl(() => this.send(sendable, undefined))
+  }
+
+  async call(operation: string): Promise<CallResult> {
+    const { spec, requestOf } = this.setting
+    if (this.trial.seconds === 'different' && this.endsMs.length > 0) await untilNextSecond()
+    const beganMs = this.endsMs.at(-1) ?? 0
+    const response = await this.send(requestOf(operation), spec.operations[operation]!.edit)
+    return { operation, durationMs: this.traffic.elapsedMs - beganMs, ...classify(requestOf(operation), response) }
+  }
+
+  private async send(sendable: Sendable, edit: Operation['edit']): ReturnType<Send> {
+    const { traffic } = this
+    const { process, clientAddress } = this.setting
+    const request = copyOf(sendable.request, edit)
+    this.requests.push(parsed(request))
+    const crashes = traffic.crashes.length
+    const id = traffic.addCall(sendable.original.calls)
+    const answer = process.call('sendCopy', { id, original: sendable.original.captured.id, request, clientAddress })
+    // The process would have ended, and with it the connection.
+    const hasCrashed = (): boolean => traffic.crashes.length > crashes && traffic.heldLink === undefined
+    const rest = await this.wait({
+      until: answer,
+      isEnough: ({ idleMs }) => idleMs > (hasCrashed() ? STUCK_MS : HANG_MS),
+    })
+    if (rest !== undefined && !hasCrashed()) throw new Obstructed('hang')
+    const response = rest === undefined ? await answer : 'socket hang up'
+    this.setsCookie ||=
+      typeof response === 'object' && response.headers.some((field) => SET_COOKIE.test(field.join(': ')))
+    this.endsMs.push(traffic.elapsedMs)
+    return response
+  }
+
+  /** Time cannot be skipped, but the timers of the trial's own calls can fire early. */
+  async pause(ms: number): Promise<void> {
+    for (let [leftMs, timers] = [ms, 0]; ; timers++) {
+      const { nextTimerMs } = (await this.wait({ isEnough: () => true }))!
+      this.laterTimerMs = nextTimerMs
+      if (nextTimerMs === undefined || nextTimerMs > leftMs || timers === MAX_TIMERS) return
+      leftMs -= nextTimerMs
+      this.traffic.skippedMs += nextTimerMs
+      await this.setting.process.call('runNextTimer')
+    }
+  }
+
+  async settle(): Promise<void> {
+    await this.pause(this.setting.spec.settleMs)
+  }
+
+  async readChanges(calls: readonly CallResult[] = []): Promise<Changes> {
+    const { databases, spec, setupPeriods } = this.setting
+    const period = [this.beganWallMs, Date.now() + WRITE_MS] as const
+    const tables = { ...(await databases.changes()), ...(await this.traffic.log.effects(spec.idempotencyKeys)) }
+    return { tables, oldValues: databases.oldValuesIn([tables, calls.map(({ body }) => body)]), period, setupPeriods }
+  }
+
+  private async inControl<Result>(work: () => Promise<Result>): Promise<Result> {
+    const { process, tracesLines } = this.setting
+    process.trial = this.traffic
+    const staysInOneSecond = this.trial.seconds === 'same'
+    // The clock of a database cannot be stopped, so the calls get as much of a second as possible.
+    if (staysInOneSecond) await untilNextSecond()
+    await process.call('beginTrial', { tracesLines, staysInOneSecond })
+    this.traffic.arm()
+    try {
+      const result = await work()
+      // The remaining timers may clean up memory. What else they do comes too late to matter.
+      const { length } = this.traffic.obstacles
+      await this.pause(Infinity)
+      this.traffic.obstacles.length = length
+      return result
+    } finally {
+      this.traffic.release()
+      await process.call('endTrial')
+      for (const { relay } of process.links.values()) if (relay?.isInTransaction === true) await relay.leaveCopy()
+    }
+  }
+
+  private async act(): Promise<readonly CallResult[]> {
+    const { spec } = this.setting
+    const { kind, operations, target } = this.trial
+    if (kind === 'race' || kind === 'delay') return await this.holdFirstCall()
+    const calls = await callInTurn(this, this.trial)
+    const isRetried = target !== undefined && spec.operations[operations[0]!]!.isRetryable
+    return isRetried ? await retry(this, calls, spec.settleMs) : calls
+  }
+
+  /** Holds the first call at the target, and meanwhile lets the second get as far as it can. */
+  private async holdFirstCall(): Promise<readonly CallResult[]> {
+    const { traffic } = this
+    const { operations, target, gapMs = 0 } = this.trial
+    const calls = [this.call(operations[0]!)]
+    await Promise.race([traffic.holding.fired, calls[0]])
+    // The target may follow the response.
+    if (traffic.hit === undefined) await this.settle()
+    traffic.disarm()
+    if (operations.length > 1) {
+      const ended = this.endsMs.length
+      calls.push(this.call(operations[1]!))
+      const until = Promise.race([calls[1], ...(target === undefined ? [traffic.rivalBegan.fired] : [])])
+      await this.wait({ until, isEnough: (rest) => this.isRivalStuck(rest, gapMs) })
+      // While the first call is still open, its pending timers are timeouts.
+      if (target !== undefined && this.endsMs.length > ended)
+        await this.pause(ended > 0 ? this.setting.spec.settleMs : 0)
+    } else await this.pause(0)
+    traffic.release()
+    return await Promise.all(calls)
+  }
+
+  private isRivalStuck({ isBlocked, idleMs, idleCpuMs }: Rest, gapMs: number): boolean {
+    const isPolling = this.traffic.log.mostRepeats(1) >= this.setting.usualRepeats + POLLING_REPEATS
+    const isWaiting =
+      idleMs > Math.max(STUCK_MS, Math.min(gapMs, MAX_SILENCE_MS)) && idleCpuMs < IDLE_CPU_SHARE * idleMs
+    return isBlocked || isPolling || isWaiting || idleMs > Math.max(MAX_SILENCE_MS, gapMs)
+  }
+
+  private wait(wait: Omit<Wait, 'held'>): Promise<Rest | undefined> {
+    return waitFor(this.setting.process, { ...wait, held: () => this.traffic.heldLink })
+  }
+}

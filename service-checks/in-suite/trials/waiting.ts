@@ -1,0 +1,70 @@
+/** Decides from what a process does, and not from how long it takes, when it has nothing more to do. */
+import { Obstructed } from '../../../checks/suite-results.ts'
+import type { Link } from '../hub/link.ts'
+import type { SuiteProcess } from '../hub/suite-process.ts'
+import type { AgentStatus } from '../../agent/protocol.ts'
+
+export interface Rest extends AgentStatus {
+  /** True if a statement waits for a lock. */
+  readonly isBlocked: boolean
+  /** How long nothing has been sent, and how much CPU time the process has used meanwhile. */
+  readonly idleMs: number
+  readonly idleCpuMs: number
+}
+
+const FIRST_POLL_MS = 8
+const MAX_POLL_MS = 120
+/** Outlasts the timeouts of common pools and clients, even on a busy machine. */
+const LIMIT_MS = 20_000
+
+/** Resolves with true if `work` settles within that time. */
+export function settlesWithin(work: Promise<unknown>, limitMs: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, limitMs, false)
+    void Promise.allSettled([work]).then(() => {
+      clearTimeout(timer)
+      return resolve(true)
+    })
+  })
+}
+
+/** Waits until `work` has settled, or its statement waits for another client. */
+export async function untilDoneOrBlocked(work: Promise<unknown>, { relay }: Link): Promise<void> {
+  for (let pollMs = FIRST_POLL_MS; !(await settlesWithin(work, pollMs)); pollMs = Math.min(2 * pollMs, MAX_POLL_MS))
+    if (await relay!.isBlocked()) return
+}
+
+export interface Wait {
+  /** Ends the wait at once. */
+  readonly until?: Promise<unknown>
+  /** Is asked whenever the process has nothing to do. */
+  readonly isEnough: (rest: Rest) => boolean
+  /** The connection whose step is held. */
+  readonly held: () => Link | undefined
+}
+
+/** Returns undefined if `until` has ended the wait. Throws if the process never comes to rest. */
+export async function waitFor(process: SuiteProcess, { until, isEnough, held }: Wait): Promise<Rest | undefined> {
+  const dueMs = performance.now() + LIMIT_MS
+  const ending = until ?? new Promise(() => {})
+  let since: { readonly activity: number; readonly atMs: number; readonly cpuMs: number } | undefined
+  if (until !== undefined && (await settlesWithin(until, 2 * FIRST_POLL_MS))) return undefined
+  for (let pollMs = FIRST_POLL_MS; performance.now() < dueMs; pollMs = Math.min(2 * pollMs, MAX_POLL_MS)) {
+    const { activity } = process
+    const status = await process.call('status')
+    const busy = process.busyLinks.filter((link) => link !== held())
+    const blocked = await Promise.all(busy.map(({ relay }) => relay?.isBlocked()))
+    if (process.activity === activity && !status.isConnecting && blocked.every(Boolean)) {
+      if (since?.activity !== activity) since = { activity, atMs: performance.now(), cpuMs: status.cpuMs }
+      const rest = {
+        ...status,
+        isBlocked: busy.length > 0,
+        idleMs: performance.now() - since.atMs,
+        idleCpuMs: status.cpuMs - since.cpuMs,
+      }
+      if (isEnough(rest)) return rest
+    }
+    if (await settlesWithin(ending, pollMs)) return undefined
+  }
+  throw new Obstructed('hang')
+}

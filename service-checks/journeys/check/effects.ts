@@ -1,0 +1,123 @@
+/** What requests do in one state, and which of them are worth racing. */
+import { groupBy } from '../../search/data/lists.ts'
+import { type DataAccess, mayTouch } from '../../../stores/contract/data-access.ts'
+import type { StoredRow } from '../../../stores/contract/service-provider.ts'
+import type { Message } from '../format/journey.ts'
+import { fieldsNamingRows } from '../rivals/values.ts'
+import type { Choice } from './catalogue.ts'
+import type { Purpose } from './proposals.ts'
+import { type State, stateKey } from './stops.ts'
+
+/** A request that gets its expected answer and writes in a state. */
+export interface Option {
+  readonly choice: Choice
+  readonly route: string
+  readonly shape: string
+  readonly outline: string
+  /** Whether it succeeds a second time. A coupon with one use left makes another kind of write than one with two. */
+  readonly isRepeatable: boolean | undefined
+  /** Where its response leads. */
+  readonly redirect: string | undefined
+  /** True if it is only here for its pairs. */
+  readonly isOnlyRival?: boolean
+  /** True if it could not be tried beforehand, and no test has sent it here. If it fails, nothing is missing. */
+  readonly isGuess?: boolean
+}
+
+/** Two options by their indexes. They change the same row, or else one may use a row that the other changes. */
+export interface Conflict {
+  readonly options: readonly [number, number]
+  readonly isOnSameRow: boolean
+  /** Set if they were proposed as a pair. */
+  readonly purpose?: Purpose
+  /** True if they have no row in common after all. */
+  readonly isDisjoint?: boolean
+}
+
+export interface ExploredState extends State {
+  readonly options: readonly Option[]
+  readonly conflicts: readonly Conflict[]
+}
+
+export interface ChangedRow {
+  readonly service: string
+  readonly table: string
+  /** The columns of the table's key. */
+  readonly key: readonly string[]
+  readonly row: StoredRow
+  /** Set for a row that existed before. */
+  readonly identity: string | undefined
+}
+
+export interface Footprint {
+  readonly rows: readonly ChangedRow[]
+  /** By service. */
+  readonly access: ReadonlyMap<string, DataAccess>
+}
+
+export function isOnSameRow(a: Footprint, b: Footprint): boolean {
+  const identities = new Set(a.rows.map(({ identity }) => identity))
+  return b.rows.some(({ identity }) => identity !== undefined && identities.has(identity))
+}
+
+function mayAffect({ rows }: Footprint, { access }: Footprint): boolean {
+  return rows.some(({ service, table, row }) => access.has(service) && mayTouch(access.get(service)!, table, row))
+}
+
+function mayConflict(a: Footprint, b: Footprint): boolean {
+  return isOnSameRow(a, b) || mayAffect(a, b) || mayAffect(b, a)
+}
+
+export function conflictsOf(footprints: readonly Footprint[]): Conflict[] {
+  return footprints.flatMap((a, first) =>
+    footprints.flatMap((b, second): Conflict[] =>
+      first < second && mayConflict(a, b) ? [{ options: [first, second], isOnSameRow: isOnSameRow(a, b) }] : [],
+    ),
+  )
+}
+
+/** Undefined if racing the two would not serve the purpose. */
+export function conflictFor(purpose: Purpose, a: Footprint, b: Footprint): Conflict | undefined {
+  const conflict = { options: [0, 1], purpose, isOnSameRow: isOnSameRow(a, b), isDisjoint: !mayConflict(a, b) } as const
+  if (purpose.kind === 'boundary' || purpose.kind === 'two users') return conflict
+  const isWorthwhile = purpose.kind === 'refusal' ? conflict.isOnSameRow : !conflict.isDisjoint
+  return isWorthwhile ? conflict : undefined
+}
+
+/** Joins what is known about equal states, so that each is learned once. */
+export function mergedStates(states: readonly ExploredState[]): ExploredState[] {
+  const keyOf = ({ choice }: Option): string => JSON.stringify(choice)
+  return Array.from(groupBy(states, stateKey).values(), (same) => {
+    const byChoice = groupBy(
+      same.flatMap(({ options }) => options),
+      keyOf,
+    )
+    const keys = [...byChoice.keys()]
+    const options = Array.from(
+      byChoice.values(),
+      (equal) => equal.find(({ isOnlyRival }) => isOnlyRival !== true) ?? equal[0]!,
+    )
+    const conflicts = same.flatMap((state) => {
+      const moved = (index: number): number => keys.indexOf(keyOf(state.options[index]!))
+      return state.conflicts.map((one): Conflict => ({
+        ...one,
+        options: [moved(one.options[0]), moved(one.options[1])],
+      }))
+    })
+    return { ...same[0]!, options, conflicts }
+  })
+}
+
+/** The request with the two rows exchanged that it names and updates, as for a transfer in the other direction. */
+export function reversalOf(choice: Choice, message: Message, rows: readonly ChangedRow[]): Choice | undefined {
+  const updated = rows.filter(({ identity }) => identity !== undefined)
+  for (const same of groupBy(updated, ({ service, table }) => `${service}/${table}`).values()) {
+    const fields = fieldsNamingRows(
+      message,
+      same.map(({ row }) => row),
+      same[0]!.key,
+    )
+    if (fields !== undefined) return { ...choice, variation: { kind: 'reversed', fields } }
+  }
+  return undefined
+}

@@ -1,0 +1,43 @@
+/** Applies `failureStates` and `compensations`, with which a test says what a failed operation may leave behind. */
+import type { StoredRow } from '../../../stores/contract/service-provider.ts'
+import { namedBy } from '../data/paths.ts'
+import type { Rules } from '../data/spec.ts'
+import type { Changes, TableChanges } from '../data/trial.ts'
+import { forEachLeaf } from '../data/values.ts'
+
+/** The changes without the rows in a failure state, and without the calls that cancel each other. */
+export function withoutDeclaredFailures(changes: Changes, { failureStates, compensations }: Rules): Changes {
+  const tables = new Map(Object.entries(changes.tables))
+  for (const [entry, values] of Object.entries(failureStates)) {
+    const isDeclared = namedBy([entry])
+    const texts = new Set([values].flat().map(String))
+    for (const [table, rows] of tables) {
+      const hasFailed = (row: StoredRow): boolean => {
+        let found = false
+        forEachLeaf(row, table, (leaf, path) => (found ||= texts.has(String(leaf)) && isDeclared(path)))
+        return found
+      }
+      tables.set(table, withoutRows(rows, rows.added.filter(hasFailed)))
+    }
+  }
+  for (const entries of Object.entries(compensations)) {
+    const pair = entries.map((entry) => [...tables].find(([table]) => namedBy([entry])(table)))
+    const count = Math.min(...pair.map((found) => found?.[1].added.length ?? 0))
+    if (count === 0) continue
+    for (const [table, rows] of pair.map((found) => found!))
+      tables.set(table, withoutRows(rows, rows.added.slice(0, count)))
+  }
+  return { ...changes, tables: Object.fromEntries(tables) }
+}
+
+/** Undoes the changes that have led to these rows. */
+function withoutRows(changes: TableChanges, rows: readonly StoredRow[]): TableChanges {
+  const { key, added, removed } = changes
+  const isSameRow = (one: StoredRow, other: StoredRow): boolean =>
+    key.length > 0 && key.every((column) => JSON.stringify(one[column]) === JSON.stringify(other[column]))
+  return {
+    ...changes,
+    added: added.filter((row) => !rows.includes(row)),
+    removed: removed.filter((old) => !rows.some((row) => isSameRow(old, row))),
+  }
+}

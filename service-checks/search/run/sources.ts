@@ -1,0 +1,107 @@
+/** Chooses the line of the application that a report shows for a statement. */
+import { join } from 'node:path'
+import type { SourceLocation } from '../../../checks/finding-cause.ts'
+import { linesOf } from '../../../nodejs/host/source-files.ts'
+import { isPackageFrame, packageOfFrame } from '../../../sim/process/stack.ts'
+import { isWrite, type StepRequest } from '../../../sim/protocols/steps.ts'
+import { groupBy } from '../data/lists.ts'
+
+/** A longer line is generated code. */
+const MAX_CODE_LENGTH = 300
+/** A formatter puts a long statement on the line after the call, or on the one after that. */
+const LINES_OF_A_CALL = 3
+/** Enough for a verb and a table, and ends before the first value that a driver fills in. */
+const TELLING_LENGTH = 18
+/** The arguments of a query follow its first line. */
+const FRAME = { linesBefore: 1, linesAfter: 6 }
+/** A call of an ORM sends a few statements. A line that sends this many hands the whole request to a framework. */
+const STATEMENTS_OF_A_FRAMEWORK = 7
+
+export type Line = Pick<SourceLocation, 'file' | 'line'>
+
+export interface SentStatement {
+  readonly request: StepRequest
+  /** The application's lines that led to it, innermost first. */
+  readonly lines: () => readonly Line[]
+}
+
+export function lineOf({ file, line }: Line): string {
+  return `${file}:${line}`
+}
+
+/** The paths of the lines start at `root`. */
+export function sourceOf(
+  { request, lines }: SentStatement,
+  helpers: ReadonlySet<string>,
+  root: string | undefined,
+): SourceLocation | undefined {
+  const codeFrom = ({ file, line }: Line, count: number): readonly string[] =>
+    root === undefined ? [] : linesOf(join(root, file)).slice(line - 1, line - 1 + count)
+  // This shows the caller of a helper that has sent nothing else.
+  const spellsOutRequest = (line: Line): boolean =>
+    codeFrom(line, LINES_OF_A_CALL).join(' ').replaceAll(/\s+/g, ' ').includes(request.label.slice(0, TELLING_LENGTH))
+  const callers = lines().filter((one) => !helpers.has(lineOf(one)))
+  const chosen = callers.find(spellsOutRequest) ?? callers[0] ?? lines()[0]
+  if (chosen === undefined) return undefined
+  const { file, line } = chosen
+  const [own = '', ...after] = codeFrom(chosen, 1 + FRAME.linesAfter)
+  if (own.trim() === '' || own.length > MAX_CODE_LENGTH) return { file, line, code: undefined }
+  const firstLine = Math.max(1, line - FRAME.linesBefore)
+  const before = codeFrom({ file, line: firstLine }, line - firstLine)
+  const shown = (text: string): string => (text.length > MAX_CODE_LENGTH ? '…' : text)
+  return {
+    file,
+    line,
+    code: own.trim(),
+    indent: /^\s*/.exec(own)![0],
+    before: before.map(shown),
+    after: after.map(shown),
+  }
+}
+
+/**
+ * The lines of helpers such as `query(sql)`, whose callers say more. Such a line sends different statements for different
+ * callers. A line that makes an ORM send several has the same caller for all of them.
+ */
+export function helperLines(entries: readonly SentStatement[]): ReadonlySet<string> {
+  const uses = entries.flatMap((entry) => {
+    const lines = entry.lines().map(lineOf)
+    return lines.slice(0, -1).map((line, depth) => ({ line, caller: lines[depth + 1]!, key: entry.request.key }))
+  })
+  const isHelper = (own: typeof uses): boolean => {
+    const keysByCaller = [...groupBy(own, ({ caller }) => caller).values()].map(
+      (all) => new Set(all.map(({ key }) => key)),
+    )
+    return keysByCaller.some((keys) => keysByCaller.some((others) => ![...keys].some((key) => others.has(key))))
+  }
+  return new Set([...groupBy(uses, ({ line }) => line)].filter(([, own]) => isHelper(own)).map(([line]) => line))
+}
+
+/**
+ * If the application is itself a package, one line leads to its reads and writes alike: that of its query builder, or
+ * the one that mounts it. This replaces that line by the first frame in which the statements differ.
+ */
+export function withTellingLines<Entry extends SentStatement>(
+  entries: readonly Entry[],
+  stackOf: (entry: Entry) => readonly Line[],
+): Entry[] {
+  const keyOf = (entry: Entry): string => entry.lines().map(lineOf).join()
+  const byLines = groupBy(entries, keyOf)
+  return entries.map((entry) => {
+    const [own] = entry.lines()
+    if (own === undefined) return entry
+    const alike = byLines.get(keyOf(entry))!
+    const opposite = alike.filter(({ request }) => isWrite(request) !== isWrite(entry.request))
+    const isInPackage = isPackageFrame(own)
+    const isFramework =
+      isInPackage || new Set(alike.map(({ request }) => request.key)).size >= STATEMENTS_OF_A_FRAMEWORK
+    if (opposite.length === 0 || !isFramework) return entry
+    const stack = stackOf(entry)
+    const shared = new Set(opposite.flatMap(stackOf).map(lineOf))
+    const outer = isInPackage ? stack.slice(stack.map(lineOf).indexOf(lineOf(own)) + 1) : stack
+    const telling = outer.find(
+      (line) => !shared.has(lineOf(line)) && packageOfFrame(line) !== packageOfFrame(stack[0]!),
+    )
+    return telling === undefined ? entry : { ...entry, lines: () => [telling] }
+  })
+}

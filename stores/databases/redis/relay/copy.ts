@@ -1,0 +1,105 @@
+/** A copy of a suite's keys, in a numbered database that was empty. */
+import { Obstructed } from '../../../../checks/suite-results.ts'
+import type { ChangeTracker, StoreQuery } from '../../../contract/service-provider.ts'
+import { type Connection, type DatabaseAddress, prepared } from '../../definition.ts'
+import type { DatabaseCopy, DatabaseImage } from '../../relay.ts'
+import { hasNoLocalOwner, newCopyName } from '../../relaying/copy-names.ts'
+import { withConnection } from '../../relaying/own-connection.ts'
+import { connect } from '../client.ts'
+import type { Knowledge } from '../knowledge.ts'
+import { type Lifetimes, RedisState } from '../state.ts'
+import { MARKER } from './containment.ts'
+
+/** Bounds the search on a server that accepts any number. */
+const MAX_DATABASES = 256
+/** Outlasts a trial. A key with less time left would survive a serial run, and expire while a race holds a step. */
+const MIN_LIFETIME_MS = 30_000
+/** The arguments are the owner and the numbers to avoid. Suites count their databases up, so this counts down. */
+const CLAIM = `local avoided = {}
+  for at = 2, #ARGV do avoided[ARGV[at]] = true end
+  for db = ${MAX_DATABASES - 1}, 1, -1 do
+    if not avoided[tostring(db)] and redis.pcall('SELECT', db).ok and redis.call('DBSIZE') == 0 then
+      redis.call('HSET', '${MARKER}', 'owner', ARGV[1])
+      return tostring(db)
+    end
+  end`
+const OWNER = `redis.call('SELECT', ARGV[1]) local owner = redis.pcall('HGET', '${MARKER}', 'owner')`
+const READ_OWNER = `${OWNER} return type(owner) == 'string' and owner or ''`
+const RELEASE = `${OWNER} if owner == ARGV[2] then redis.call('FLUSHDB') end`
+
+async function selectedDatabases(query: StoreQuery): Promise<string[]> {
+  return (await query<string>('CLIENT LIST')).match(/(?<= db=)\d+/g) ?? []
+}
+
+/** A live run always has a connection with the name of its copy. */
+export async function dropCopiesOfKilledRuns(query: StoreQuery): Promise<void> {
+  for (const number of (await query<string>('INFO keyspace')).match(/(?<=^db)\d+/gm) ?? []) {
+    const owner = await query<string>('EVAL', [READ_OWNER, 0, number])
+    if (hasNoLocalOwner(owner) && !(await query<string>('CLIENT LIST')).includes(` name=${owner} `))
+      await query('EVAL', [RELEASE, 0, number, owner])
+  }
+}
+
+export class RedisCopy extends RedisState implements DatabaseCopy {
+  readonly address: DatabaseAddress
+  readonly connection: Connection
+  /** Counts how often the keys have been restored. */
+  generation = 0
+  private readonly owner: string
+
+  private constructor(knowledge: Knowledge, address: DatabaseAddress, connection: Connection, owner: string) {
+    super(knowledge, connection, 'database')
+    this.address = address
+    this.connection = connection
+    this.owner = owner
+  }
+
+  static async claim(knowledge: Knowledge, original: DatabaseAddress, avoided: Iterable<string>): Promise<RedisCopy> {
+    const connection = await connect(original, 'latin1')
+    const { query } = connection
+    return await prepared(connection, async () => {
+      const owner = newCopyName()
+      await query('CLIENT SETNAME', [owner])
+      const selected = await selectedDatabases(query)
+      const database = await query<string | null>('EVAL', [CLAIM, 0, owner, ...avoided, ...selected])
+      if (database === null) throw new Error('Redis has no empty numbered database for a copy')
+      await query('SELECT', [database])
+      return new RedisCopy(knowledge, { ...original, database }, connection, owner)
+    })
+  }
+
+  load({ tables, idCounters }: DatabaseImage): Promise<ChangeTracker> {
+    const { ttlsMs, expiries }: Lifetimes = JSON.parse(idCounters)
+    const lasting = ttlsMs.map(([id, ttlMs]) => [id, Math.max(ttlMs, MIN_LIFETIME_MS)] as const)
+    return this.trackFrom(tables, { ttlsMs: lasting, expiries })
+  }
+
+  tables(): Promise<DatabaseImage['tables']> {
+    return this.image()
+  }
+
+  /** Throws if the database is no longer this run's, or if a script has tried to leave it. */
+  async verify(): Promise<void> {
+    const [owner, refused] = await this.connection.query<(string | null)[]>('HMGET', [MARKER, 'owner', 'refused'])
+    if (owner !== this.owner) throw new Error('another client has emptied the copy in Redis')
+    if (refused !== null) throw new Obstructed('server-wide', refused)
+  }
+
+  async drop(): Promise<void> {
+    const { address, owner } = this
+    await this.connection.close()
+    await withConnection(connect(address, 'utf8'), (query) => query('EVAL', [RELEASE, 0, address.database, owner]))
+  }
+
+  protected override async refresh(): Promise<number> {
+    const held = await super.refresh()
+    this.copies.delete(MARKER)
+    await this.verify()
+    return held
+  }
+
+  protected override restore(): Promise<void> {
+    this.generation++
+    return super.restore()
+  }
+}

@@ -1,0 +1,84 @@
+/** Reads a whole SQLite database with plain SQL, so that it works through any driver. */
+import { Obstructed } from '../../../checks/suite-results.ts'
+import { jsonOf, quoted } from '../../../nodejs/builtins/addons/sqlite/expressions.ts'
+
+/** Returns the first column of each row. */
+export type TextQuery = (sql: string) => string[]
+
+export interface SchemaObject {
+  readonly type: 'table' | 'index' | 'view' | 'trigger'
+  readonly name: string
+  readonly sql: string
+}
+
+export interface TableShape {
+  readonly name: string
+  /** Without the generated ones. */
+  readonly columns: readonly string[]
+  readonly key: readonly string[]
+  /** - `key`: the row id is the primary key. `hidden`: no column shows it. `none`: the table is WITHOUT ROWID. */
+  readonly rowId: 'key' | 'hidden' | 'none'
+}
+
+export interface SqliteSchema {
+  readonly objects: readonly SchemaObject[]
+  readonly tables: readonly TableShape[]
+}
+
+/** `id` and `literals` are SQL. `values` is in the order of the columns. */
+export type DumpedRow = readonly [id: string, literals: string, values: readonly unknown[]]
+
+export interface SqliteDump {
+  readonly schema: SqliteSchema
+  /** In the order of the schema's tables. */
+  readonly rows: readonly (readonly DumpedRow[])[]
+  /** The highest id that each table with AUTOINCREMENT has issued. */
+  readonly lastIds: readonly (readonly [table: string, id: number])[]
+}
+
+const OBJECTS = `SELECT json_object('type', type, 'name', name, 'sql', sql) FROM main.sqlite_schema
+  WHERE sql IS NOT NULL AND name NOT GLOB 'sqlite_*' ORDER BY rowid`
+const VIRTUAL_TABLES = "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'virtual'"
+/** SQLite makes an index for every primary key other than the row id. */
+const TABLES = `SELECT json_object('name', t.name,
+    'columns', json((SELECT json_group_array(name) FROM pragma_table_info(t.name))),
+    'key', json((SELECT json_group_array(name) FROM pragma_table_info(t.name) WHERE pk)),
+    'rowId', CASE WHEN t.wr THEN 'none'
+      WHEN EXISTS (SELECT 1 FROM pragma_table_info(t.name) WHERE pk)
+        AND NOT EXISTS (SELECT 1 FROM pragma_index_list(t.name) WHERE origin = 'pk') THEN 'key'
+      ELSE 'hidden' END)
+  FROM pragma_table_list t WHERE t.schema = 'main' AND t.type = 'table' AND t.name NOT GLOB 'sqlite_*' ORDER BY t.name`
+const HAS_COUNTERS = "SELECT name FROM main.sqlite_schema WHERE name = 'sqlite_sequence'"
+const COUNTERS = 'SELECT json_array(name, seq) FROM main.sqlite_sequence'
+
+/** The columns that the `literals` of a row are for. */
+export function storedColumns({ columns, rowId }: TableShape): readonly string[] {
+  return [...(rowId === 'hidden' ? ['_rowid_'] : []), ...columns.map(quoted)]
+}
+
+export function dumpOf(query: TextQuery): SqliteDump {
+  const select = <Value>(sql: string): Value[] => query(sql).map((text) => JSON.parse(text) as Value)
+  const [virtualTable] = query(VIRTUAL_TABLES)
+  if (virtualTable !== undefined) throw new Obstructed('embedded database', `the virtual table ${virtualTable}`)
+  const tables = select<TableShape>(TABLES)
+  return {
+    schema: { objects: select<SchemaObject>(OBJECTS), tables },
+    rows: tables.map((table) => select<DumpedRow>(rowsQuery(table))),
+    lastIds: query(HAS_COUNTERS).length === 0 ? [] : select(COUNTERS),
+  }
+}
+
+function rowsQuery(table: TableShape): string {
+  const joined = (parts: readonly string[]): string => parts.join(" || ',' || ")
+  const id = joined(table.rowId === 'none' ? table.key.map((column) => literalOf(quoted(column))) : ['quote(_rowid_)'])
+  const literals = joined(storedColumns(table).map(literalOf))
+  const values = `'[' || ${joined(table.columns.map(jsonOf))} || ']'`
+  return `SELECT json_array(${id}, ${literals}, json(${values})) FROM main.${quoted(table.name)}`
+}
+
+/** `quote` ends a text at its first NUL. */
+function literalOf(column: string): string {
+  const bytes = `CAST(${column} AS BLOB)`
+  return `CASE WHEN typeof(${column}) = 'text' AND instr(${bytes}, x'00') THEN 'CAST(' || quote(${bytes}) || ' AS TEXT)'
+    ELSE quote(${column}) END`
+}

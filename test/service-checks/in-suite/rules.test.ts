@@ -1,0 +1,176 @@
+import type { Socket } from 'node:net'
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { summarize, withError } from '../../../stores/databases/postgres/relay/messages.ts'
+import { statementsIn } from '../../../stores/databases/postgres/relay/session-state.ts'
+import type { TrialResult } from '../../../service-checks/search/data/trial.ts'
+import { editSource } from '../../../service-checks/agent/loading/edits.ts'
+import { recognisePeer } from '../../../service-checks/agent/peers.ts'
+import { doubtAbout } from '../../../service-checks/in-suite/check/doubts.ts'
+import { counterInMemory } from '../../../service-checks/in-suite/check/memory.ts'
+import { routeOf } from '../../../service-checks/in-suite/hub/requests.ts'
+import { isTelemetry } from '../../../service-checks/in-suite/hub/telemetry.ts'
+import {
+  type AgentSettings,
+  type CapturedRequest,
+  messageReader,
+  toBase64,
+} from '../../../service-checks/agent/protocol.ts'
+import { MockEffects } from '../../../service-checks/in-suite/trials/mock-effects.ts'
+
+const STARTUP = Buffer.from('\0\0\0\x10\0\x03\0\0user\0a\0\0')
+
+function peerAt(remoteAddress: string, bytes: Buffer, allowsRemoteDatabase = false) {
+  return recognisePeer({ host: 'db', port: 1 }, { remoteAddress } as Socket, 'client', bytes, {
+    allowsRemoteDatabase,
+  } as AgentSettings)
+}
+
+describe('connections', () => {
+  test('a database is relayed only on loopback, or with consent', () => {
+    expect(peerAt('127.0.0.1', STARTUP)).toMatchObject({ protocol: 'postgres', isRelayed: true })
+    expect(peerAt('192.0.2.1', STARTUP)).toMatchObject({ isRelayed: false, obstacle: { kind: 'remote database' } })
+    expect(peerAt('192.0.2.1', STARTUP, true).isRelayed).toBe(true)
+  })
+
+  test('a connection that asks for TLS is left alone, with its cause', () => {
+    expect(peerAt('::1', Buffer.from('0000000804d2162f', 'hex'))).toMatchObject({
+      isRelayed: false,
+      obstacle: { kind: 'encrypted database' },
+    })
+  })
+
+  test('any bytes can be recognised, failed and summarized', () => {
+    const message = fc
+      .tuple(fc.constantFrom(...'TDCEZ1'), fc.uint8Array())
+      .map(([type, body]) => Buffer.from([type.charCodeAt(0), 0, 0, 0, body.length + 4, ...body]))
+    fc.assert(
+      fc.property(fc.array(fc.oneof(message, fc.uint8Array())), (parts) => {
+        const bytes = Buffer.concat(parts)
+        expect(() => [peerAt('::1', bytes), summarize(bytes), summarize(withError(bytes))]).not.toThrow()
+      }),
+    )
+  })
+
+  test('a semicolon in a literal or a comment does not end a statement', () => {
+    fc.assert(
+      fc.property(fc.string({ unit: fc.constantFrom(...`;'"-/*a\n`) }), (text) => {
+        const statements = [`SELECT '${text.replaceAll("'", "''")}'`, `DO $x$${text}$x$`]
+        expect(statementsIn(statements.join('; -- ;\n'))).toEqual(statements)
+      }),
+    )
+  })
+
+  test('messages arrive whole, wherever the text is cut', () => {
+    fc.assert(
+      fc.property(fc.array(fc.string()), fc.nat(50), (messages, at) => {
+        const [text, received] = [messages.map((one) => `${JSON.stringify(one)}\n`).join(''), [] as unknown[]]
+        const read = messageReader((one) => received.push(one))
+        for (const part of [text.slice(0, at), text.slice(at)]) read(part)
+        expect(received).toEqual(messages)
+      }),
+    )
+  })
+})
+
+describe('edits of packages', () => {
+  const HONO = '/app/node_modules/hono/dist/hono.js'
+
+  test('an edit keeps the lines of its file', () => {
+    const edited = editSource(HONO, 'class Hono extends Base {\nconstructor(options) { super(options); }\n}')
+    expect(edited.split('\n')).toEqual([expect.anything(), expect.stringContaining('watchHono'), '}'])
+  })
+
+  test.each([
+    ['lacks the pattern', 'export function Hono() {}'],
+    ['would no longer parse', 'class Hono extends Base { constructor(a) { if (a) super(a); else super() } }'],
+  ])('a version that %s stays as it is, and is reported', (_, source) => {
+    const [first, added] = editSource(HONO, source).split('\n')
+    expect([first, added]).toEqual([source, expect.stringContaining('unknownVersion("hono")')])
+  })
+})
+
+test.each([
+  ['/users/17/', undefined, '', 'POST /users/:id'],
+  ['/teams/4/users/ann', '/teams/4/users/:name', '', 'POST /teams/:id/users/:id'],
+  ['/auth/sign-in?next=1', '/auth/*', '', 'POST /auth/sign-in'],
+  ['/', '/drinks/[drink]', '', 'POST /drinks/:id'],
+  ['/graphql', undefined, '{"query":"mutation { pay }"}', 'POST /graphql pay'],
+])('%s with the pattern %s has the right route', (path, pattern, body, route) => {
+  expect(routeOf({ pattern, request: { method: 'POST', path, body: toBase64(body) } } as CapturedRequest).route).toBe(
+    route,
+  )
+})
+
+test.each([
+  ['a counter', [9, 8, 7, 6, 5], 'db/t.n'],
+  ['a constant', [9, 9], undefined],
+  ['a duration', [9, 8, 7, 9, 8], undefined],
+])('%s is told from state in memory', async (_, numbers, path) => {
+  const runs = numbers.map((n) => ({ changes: { tables: { 'db/t': { added: [{ n }] } } } }) as unknown as TrialResult)
+  expect(await counterInMemory(runs.shift()!, async () => runs.shift()!)).toBe(path)
+})
+
+test.each([
+  ['more often than serially', [1, 1, 2], ['mocks/pay']],
+  ['as often as serially', [1, 2, 2], []],
+  ['only when something fails', [0, 0, 1], []],
+])('a mock that a race calls %s', (_, counts, tables) => {
+  const effects = new MockEffects()
+  const trials = [
+    { kind: 'serial', operations: ['a'] },
+    ...['serial', 'race'].map((kind) => ({ kind, operations: ['a', 'a'] })),
+  ]
+  const results = trials.map((trial, at) =>
+    effects.addTo({ trial, changes: { tables: {} } } as never, [
+      { id: 0, name: 'pay', caller: undefined, calls: counts[at]! },
+    ]),
+  )
+  expect(Object.keys(results[2]!.changes.tables)).toEqual(tables)
+})
+
+describe('doubts about a half-done write', () => {
+  const frame = { file: '/app/jobs.js', line: 3 }
+  const polls = (table: string) => ({ intervals: { frame, steps: [{ to: 'db', reads: [table], writes: [] }] } })
+
+  test.each([
+    ['nothing else runs', {}, {}, undefined],
+    ['an interval reads another table', {}, polls('sessions'), undefined],
+    ['an interval reads its table', {}, polls('orders'), 'timer'],
+    ['a job could not be run', {}, { scheduler: frame }, 'timer'],
+    ['it has left a long timer', { timers: [{}] }, {}, 'timer'],
+    ['no timer repairs, and a job could not be run', {}, { scheduler: frame, timersRepair: false }, undefined],
+    ['no timer repairs, and it has left one', { timers: [{}] }, { timersRepair: false }, undefined],
+    [
+      'no timer repairs, and its retry is refused',
+      { calls: [{ outcome: 'unknown' }, { outcome: 'refused' }] },
+      { timersRepair: false },
+      'lease',
+    ],
+    ['its retry is refused', { calls: [{ outcome: 'unknown' }, { outcome: 'refused' }] }, {}, 'lease'],
+    ['its retry succeeds', { calls: [{ outcome: 'unknown' }, { outcome: 'ok' }] }, {}, undefined],
+  ])('%s', (_, facts, background, kind) => {
+    const result = {
+      trial: { kind: 'lose' },
+      calls: [{}],
+      timers: [],
+      changes: { tables: { 'db/orders': {} } },
+      ...facts,
+    }
+    const found = { finding: { symptom: { kind: 'half done' } }, result }
+    const { timersRepair, ...work } = background as { timersRepair?: boolean }
+    const doubt = doubtAbout(found as never, { intervals: { steps: [] }, ...work } as never, { timersRepair })
+    expect(doubt?.kind).toBe(kind)
+  })
+})
+
+test.each([
+  ['/push', '{"streams":[{"stream":{},"values":[]}]}', true],
+  ['/otlp', '{"resourceMetrics":[{}]}', true],
+  ['/api/7/envelope/?sentry_version=7', '{}\n{}', true],
+  ['/broadcasts', '{"streams":[{"title":"live"}]}', false],
+  ['/v1/logs', '{"hours":8}', false],
+  ['/charges', 'cents=500', false],
+])('a call of %s with %s is telemetry: %s', (path, body, expected) => {
+  expect(isTelemetry({ path, headers: [], body: Buffer.from(body) })).toBe(expected)
+})
