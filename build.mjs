@@ -1,12 +1,38 @@
 /**
- * Builds `dist/`. It compiles and bundles in a temporary folder and then swaps the two, so a failed build keeps the
- * previous output and a successful one leaves no stale files.
+ * Builds `dist/`, without checking types: `npm run typecheck` does that.
+ *
+ * Usage: node build.mjs [--if-changed] [--no-declarations]
  */
 import { execFileSync } from 'node:child_process'
-import { cpSync, renameSync, rmSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { createRequire } from 'node:module'
-import { dirname, join } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { parseArgs } from 'node:util'
+
+const ROOT = dirname(fileURLToPath(import.meta.url))
+const DIST = join(ROOT, 'dist')
+const CONFIG = join(ROOT, 'tsconfig.build.json')
+const SETTINGS = ['build.mjs', 'bundle.mjs', 'package-lock.json', 'tsconfig.base.json', 'tsconfig.build.json']
+/** The same output as `tsconfig.base.json` asks of tsc. */
+const TRANSFORM_OPTIONS = {
+  target: 'es2022',
+  tsconfig: false,
+  typescript: { onlyRemoveTypeImports: true, rewriteImportExtensions: 'rewrite' },
+}
+
+const require = createRequire(import.meta.url)
 
 // Skip the build when npx links this project into its cache: it is already built, and another petrel may be running. A
 // failure at that point would also break npx for this folder permanently.
@@ -14,24 +40,71 @@ const { npm_command: command, npm_lifecycle_event: event } = process.env
 if (command !== 'exec' || event !== 'prepare') await build()
 
 async function build() {
-  const root = dirname(fileURLToPath(import.meta.url))
-  const dist = join(root, 'dist')
-  const fresh = join(root, `dist.${process.pid}`)
   try {
-    const compiler = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin', 'tsc')
-    const options = ['-p', join(root, 'tsconfig.build.json'), '--outDir', fresh]
-    execFileSync(process.execPath, [compiler, ...options], { stdio: 'inherit' })
-    const { bundle } = await import('./bundle.mjs')
-    await bundle(fresh)
-    // Users need only this data folder, which includes its license, and not the PDF library around it.
-    const cmaps = join(dirname(createRequire(import.meta.url).resolve('pdf.js-extract')), 'cmaps')
-    cpSync(cmaps, join(fresh, 'vendor', 'cmaps'), { recursive: true })
-    rmSync(dist, { recursive: true, force: true })
-    renameSync(fresh, dist)
+    const options = { 'if-changed': { type: 'boolean' }, 'no-declarations': { type: 'boolean' } }
+    const flags = parseArgs({ options }).values
+    const { include } = JSON.parse(readFileSync(CONFIG, 'utf8'))
+    const sources = include.flatMap((place) => listPaths(join(ROOT, place)))
+    if (!flags['if-changed'] || isOutdated(sources)) await buildCode(sources)
+    if (!flags['no-declarations'] && !existsSync(join(DIST, 'index.d.ts'))) buildDeclarations()
   } catch (error) {
     process.stderr.write(`The build failed: ${error.message}\n`)
     process.exitCode = 1
+  }
+}
+
+/** Lists folders too, because a folder's time changes when one of its files is deleted. */
+function listPaths(place) {
+  if (!statSync(place).isDirectory()) return [place]
+  return [place, ...readdirSync(place, { recursive: true }).map((name) => join(place, name))]
+}
+
+function isOutdated(sources) {
+  const builtAtMs = statSync(join(DIST, 'cli.js'), { throwIfNoEntry: false })?.mtimeMs ?? 0
+  const inputs = [...sources, ...SETTINGS.map((name) => join(ROOT, name))]
+  return inputs.some((path) => statSync(path).mtimeMs > builtAtMs)
+}
+
+/** Works in a temporary folder, so a failed build keeps the previous output and a successful one leaves no stale files. */
+async function buildCode(sources) {
+  const startedAt = new Date()
+  const fresh = join(ROOT, `dist.${process.pid}`)
+  try {
+    await compile(sources, fresh)
+    const { bundle } = await import('./bundle.mjs')
+    await bundle(fresh)
+    // Users need only this data folder, which includes its license, and not the PDF library around it.
+    const cmaps = join(dirname(require.resolve('pdf.js-extract')), 'cmaps')
+    cpSync(cmaps, join(fresh, 'vendor', 'cmaps'), { recursive: true })
+    // A file that was saved during the build must count as newer than the build.
+    utimesSync(join(fresh, 'cli.js'), startedAt, startedAt)
+    rmSync(DIST, { recursive: true, force: true })
+    renameSync(fresh, DIST)
   } finally {
     rmSync(fresh, { recursive: true, force: true })
+  }
+}
+
+async function compile(sources, outputFolder) {
+  const { transformSync } = await import('rolldown/utils')
+  for (const source of sources) {
+    if (!source.endsWith('.ts') || source.endsWith('.d.ts')) continue
+    const { code, errors } = transformSync(source, readFileSync(source, 'utf8'), TRANSFORM_OPTIONS)
+    if (errors.length > 0) throw new Error(`${source}: ${errors[0].message}`)
+    const output = join(outputFolder, relative(ROOT, source).replace(/\.ts$/, '.js'))
+    mkdirSync(dirname(output), { recursive: true })
+    writeFileSync(output, code)
+  }
+}
+
+function buildDeclarations() {
+  const compiler = join(dirname(require.resolve('typescript/package.json')), 'bin', 'tsc')
+  try {
+    // Several threads repeat each other's work here, and end no sooner.
+    execFileSync(process.execPath, [compiler, '-p', CONFIG, '--singleThreaded'], { stdio: 'inherit' })
+  } catch (error) {
+    // The next build takes this file as proof that all declarations exist.
+    rmSync(join(DIST, 'index.d.ts'), { force: true })
+    throw error
   }
 }
