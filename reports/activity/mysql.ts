@@ -1,8 +1,7 @@
 import type { Decoded } from '../../sim/protocols/decoder.ts'
 import {
   columnOf,
-  MYSQL_TYPES,
-  INTEGER_BYTES,
+  formatMysqlValue,
   type MysqlColumn,
   type MysqlValue,
   rowOf,
@@ -14,7 +13,6 @@ import { type Exchange, type Part, payloadText, spanOf } from './exchange.ts'
 type Message = Decoded<MysqlMessage>
 
 const MAX_ROWS = 50
-const UNQUOTED_TYPES = new Set<number>([MYSQL_TYPES.float, MYSQL_TYPES.double, MYSQL_TYPES.decimal, MYSQL_TYPES.json])
 /** What drivers and ORMs send when they connect. */
 const INTROSPECTION =
   /\bfrom\s+`?information_schema\b|^\s*(?:set (?:names|time_zone)\b|select (?:1;?$|1\+1|version\(\)|database\(\)|@@))/i
@@ -86,7 +84,5 @@ function rowTexts(result: MysqlResult, isBinary: boolean): readonly string[] {
 }
 
 function cellText(value: MysqlValue, { name, type }: MysqlColumn): string {
-  if (value === null || typeof value === 'string') return `${name}: ${value}`
-  const text = payloadText(value)
-  return `${name}: ${INTEGER_BYTES.has(type) || UNQUOTED_TYPES.has(type) ? text : JSON.stringify(text)}`
+  return `${name}: ${formatMysqlValue(value, type, payloadText)}`
 }

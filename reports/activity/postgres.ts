@@ -1,16 +1,21 @@
-import { type Decoded, textOf } from '../../sim/protocols/decoder.ts'
+import type { Decoded } from '../../sim/protocols/decoder.ts'
+import {
+  formatPostgresValue,
+  type PostgresColumn,
+  readBindParameters,
+  readCommandTag,
+  readDataRow,
+  readNotice,
+  readRowDescription,
+} from '../../sim/protocols/postgres-messages.ts'
 import { Fields, type PostgresMessage } from '../../sim/protocols/postgres.ts'
 import { plural } from '../text/words.ts'
 import { type Exchange, type Part, payloadText, spanOf } from './exchange.ts'
 import type { Secrets } from './secrets.ts'
 
 type Message = Decoded<PostgresMessage>
-type Column = { readonly name: string; readonly type: number }
 
 const MAX_ROWS = 50
-const BOOLEAN_TYPE = 16
-/** The OIDs of the numeric and JSON types, whose text needs no quotes. */
-const UNQUOTED_TYPES = new Set([20, 21, 23, 26, 114, 700, 701, 1700, 3802])
 const IDLE = 'I'.charCodeAt(0)
 /** What drivers and ORMs ask about the server itself. */
 const INTROSPECTION =
@@ -24,7 +29,7 @@ export function postgresExchanges(messages: readonly Message[], secrets: Secrets
   for (const { type, body } of sent)
     if (type === 'p' && body.indexOf(0) === body.length - 1) secrets.mask(new Fields(body).string())
   const replies = splitAfter(received, ['Z'])
-  const columns = new Map<string | undefined, readonly Column[]>()
+  const columns = new Map<string | undefined, readonly PostgresColumn[]>()
   const statements = splitAfter(sent, ['startup', 'Q', 'S']).flatMap((batch, index) =>
     statementsOf(batch, replies[index] ?? [], columns),
   )
@@ -52,11 +57,11 @@ function splitAfter(messages: readonly Message[], types: readonly string[]): rea
 function statementsOf(
   batch: readonly Message[],
   reply: readonly Message[],
-  columns: Map<string | undefined, readonly Column[]>,
+  columns: Map<string | undefined, readonly PostgresColumn[]>,
 ): readonly Exchange[] {
   const described = batch.filter(({ type }) => type === 'D')
   for (const [index, { body }] of reply.filter(({ type }) => type === 'T' || type === 'n').entries())
-    columns.set(described[index]?.sql, columnsOf(body))
+    columns.set(described[index]?.sql, readRowDescription(body))
   const last = reply.at(-1)
   const transaction = last?.type === 'Z' ? { inTransaction: last.body[0] !== IDLE } : {}
   const executions = splitAfter(batch, ['E', 'Q', 'startup', 'cancel'])
@@ -93,7 +98,7 @@ function statementsOf(
   })
 }
 
-function resultOf(messages: readonly Message[], described: readonly Column[]): Part | undefined {
+function resultOf(messages: readonly Message[], described: readonly PostgresColumn[]): Part | undefined {
   const ends = messages.filter(({ type }) => ['C', 'E', 'I', 's'].includes(type))
   const last = ends.at(-1)
   if (last === undefined) return undefined
@@ -103,12 +108,12 @@ function resultOf(messages: readonly Message[], described: readonly Column[]): P
   let columns = described
   let total = 0
   for (const { type, body } of messages) {
-    if (type === 'T') columns = columnsOf(body)
+    if (type === 'T') columns = readRowDescription(body)
     else if (type === 'D' && total++ < MAX_ROWS) rows.push(rowOf(body, columns))
   }
-  const tags = ends.map(({ body }) => new Fields(body).string()).join('; ')
-  const affected = /^[A-Z]+(?: 0)? (\d+)$/.exec(tags)?.[1]
-  const summary = affected === undefined ? tags : plural(Number(affected), 'row')
+  const tags = ends.map(({ body }) => readCommandTag(body).text).join('; ')
+  const { rowCount } = readCommandTag(last.body)
+  const summary = ends.length > 1 || rowCount === undefined ? tags : plural(rowCount, 'row')
   const more = total > MAX_ROWS ? [`and ${plural(total - MAX_ROWS, 'more row')}`] : []
   return {
     ...spanOf(last),
@@ -125,52 +130,27 @@ function resultOf(messages: readonly Message[], described: readonly Column[]): P
 
 /** An ErrorResponse or a NoticeResponse. */
 function errorOf(message: Message): Part {
-  const fields = new Map(
-    textOf(message.body)
-      .split('\0')
-      .map((field) => [field[0], field.slice(1)]),
-  )
-  const title = `${fields.get('S')} ${fields.get('C')}: ${fields.get('M')}`
+  const notice = readNotice(message.body)
+  const title = `${notice.S} ${notice.C}: ${notice.M}`
   return {
     ...spanOf(message),
     title,
     isError: true,
-    errorCode: fields.get('C'),
-    details: [['Error', `${title}\n${fields.get('D') ?? ''}`.trim()]],
+    errorCode: notice.C,
+    details: [['Error', `${title}\n${notice.D ?? ''}`.trim()]],
   }
 }
 
-function columnsOf(body: Uint8Array): readonly Column[] {
-  const fields = new Fields(body)
-  return fields.list(() => {
-    const name = fields.string()
-    fields.bytes(6)
-    const type = fields.integer(4)
-    fields.bytes(8)
-    return { name, type }
-  })
-}
-
-function rowOf(body: Uint8Array, columns: readonly Column[]): string {
-  const fields = new Fields(body)
-  const cells = fields.list((index) => {
-    const { name = `column${index + 1}`, type = 0 } = columns[index] ?? {}
-    const value = fields.value()
-    const text = value && payloadText(value)
-    if (type === BOOLEAN_TYPE && (text === 't' || text === 'f')) return `${name}: ${text === 't'}`
-    return `${name}: ${UNQUOTED_TYPES.has(type) ? text : JSON.stringify(text)}`
+function rowOf(body: Uint8Array, columns: readonly PostgresColumn[]): string {
+  const cells = readDataRow(body).map((value, index) => {
+    const { name = `column${index + 1}`, typeOid } = columns[index] ?? {}
+    return `${name}: ${formatPostgresValue(value && payloadText(value), typeOid)}`
   })
   return `{${cells.join(', ')}}`
 }
 
 function parametersOf({ body }: Message): readonly string[] {
-  const fields = new Fields(body)
-  // The names of the portal and the statement, and the format codes.
-  fields.string()
-  fields.string()
-  fields.bytes(2 * fields.integer(2))
-  return fields.list(() => {
-    const value = fields.value()
+  return readBindParameters(body).map(({ value }) => {
     const text = value === null ? 'NULL' : payloadText(value)
     return value === null || /^-?\d+(?:\.\d+)?$/.test(text) ? text : `'${text}'`
   })

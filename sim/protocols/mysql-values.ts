@@ -118,3 +118,12 @@ export function rowOf(packet: Uint8Array, columns: readonly MysqlColumn[], isBin
     return null
   })
 }
+
+const UNQUOTED_TYPES = new Set<number>([MYSQL_TYPES.float, MYSQL_TYPES.double, MYSQL_TYPES.decimal, MYSQL_TYPES.json])
+
+/** A value of a row, as reports show it. */
+export function formatMysqlValue(value: MysqlValue, type: number, decode: (bytes: Uint8Array) => string): string {
+  if (value === null || typeof value === 'string') return String(value)
+  const text = decode(value)
+  return INTEGER_BYTES.has(type) || UNQUOTED_TYPES.has(type) ? text : JSON.stringify(text)
+}

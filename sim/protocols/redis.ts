@@ -1,4 +1,5 @@
-import { asciiCase, Decoder, type Input, type Parsing, textOf } from './decoder.ts'
+import { asciiCase, Decoder, textOf } from './decoder.ts'
+import { readResp, type RespBuilder } from './resp.ts'
 
 /** Bulk strings are bytes. Sets are arrays, and maps are arrays of alternating keys and values. */
 export type RedisValue =
@@ -18,14 +19,13 @@ export interface RedisMessage {
   readonly isPush?: boolean | undefined
 }
 
-const MAX_DEPTH = 128
 const PUSH = '>'.charCodeAt(0)
 
 /** Decodes RESP2 and RESP3. Inline commands are not supported, because any line of text would be one. */
 export function redisDecoder(): Decoder<RedisMessage> {
   return new Decoder<RedisMessage>(function* (input, from) {
     const isPush = input.unread[0] === PUSH
-    const value = yield* readValue(input, 0)
+    const value = yield* readResp(input, PLAIN_VALUES)
     if (from === 'server') return { value, isPush }
     const name: unknown = Array.isArray(value) ? value[0] : undefined
     if (!ArrayBuffer.isView(name)) throw new SyntaxError('invalid command')
@@ -33,24 +33,19 @@ export function redisDecoder(): Decoder<RedisMessage> {
   })
 }
 
-function* readValue(input: Input, depth: number): Parsing<RedisValue> {
-  const line = yield* input.line()
-  const [type, text] = [line.charAt(0), line.slice(1)]
-  if (type === '+' || type === '(' || type === ',') return text
-  if (type === '-') return { error: text }
-  if (type === ':') return Number.isSafeInteger(Number(text)) ? Number(text) : text
-  if (type === '#') return text === 't'
-  if (line === '_' || line === '$-1' || line === '*-1') return null
-  if (!/^[$!=*~>%|]\d+$/.test(line) || depth > MAX_DEPTH) throw new SyntaxError('invalid value')
-  if ('$!='.includes(type)) {
-    const bytes = yield* input.bytes(Number(text))
-    yield* input.bytes(2)
+const PLAIN_VALUES: RespBuilder<RedisValue> = {
+  line(type, text) {
+    if (type === '+' || type === '(' || type === ',') return text
+    if (type === '-') return { error: text }
+    if (type === ':') return Number.isSafeInteger(Number(text)) ? Number(text) : text
+    if (type === '#') return text === 't'
+    if (['_', '$-1', '*-1'].includes(type + text)) return null
+    throw new SyntaxError('invalid value')
+  },
+  bulk(type, bytes) {
+    if (type === '!') return { error: textOf(bytes) }
     // A verbatim string starts with its format, such as "txt:".
-    return type === '!' ? { error: textOf(bytes) } : bytes.subarray(type === '=' ? 4 : 0)
-  }
-  const items: RedisValue[] = []
-  const length = Number(text) * ('%|'.includes(type) ? 2 : 1)
-  while (items.length < length) items.push(yield* readValue(input, depth + 1))
-  // Attributes only annotate the value that follows.
-  return type === '|' ? yield* readValue(input, depth + 1) : items
+    return type === '=' ? bytes.subarray(4) : bytes
+  },
+  aggregate: (_type, items) => items,
 }

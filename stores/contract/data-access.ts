@@ -16,6 +16,24 @@ export interface DataAccess {
   readonly changed: readonly string[] | undefined
   /** Narrows some of the tables in `reads` and `writes` to rows. In the others it may touch any row. */
   readonly rows?: readonly RowAccess[] | undefined
+  /** One for each of its statements. Undefined if the store has no tables, or the statements are not visible. */
+  readonly outlines?: readonly StatementOutline[] | undefined
+}
+
+/** What a statement itself names, without what it reaches through foreign keys or triggers. Names are in lower case. */
+export interface StatementOutline {
+  /** `isInsert` is true if the statement only inserts into that table. */
+  readonly tables: readonly { readonly name: string; readonly isInsert: boolean }[]
+  readonly columns: ColumnUse
+  /** True for a read that locks its rows against other writers. */
+  readonly isLocking?: boolean
+}
+
+export interface ColumnUse {
+  /** The columns whose stored values can decide its result, or `'all'` if it does not name them. */
+  readonly values: readonly string[] | 'all'
+  /** The columns by which it sorts, with a later one that breaks ties. */
+  readonly sortKeys: readonly string[]
 }
 
 /** A request to a server that Petrel can ask what the request did. */
@@ -26,6 +44,7 @@ export interface StoreRequest extends StepRequest {
   readonly isIsolated?: () => boolean
   /** What its text says, for the explanation of a finding. */
   readonly describe?: () => Statement
+  readonly outline?: () => StatementOutline
   /** Set for an autocommit statement that can be held between its execution and its commit. */
   readonly holdCommit?: () => CommitHold
   /** Set with `holdCommit`: whether the statement depends on rows that it does not lock. */
@@ -33,7 +52,9 @@ export interface StoreRequest extends StepRequest {
 }
 
 export function accessOfRequests(requests: readonly StepRequest[]): DataAccess {
-  return unionOf(requests.map(accessOfRequest))
+  const access = unionOf(requests.map(accessOfRequest))
+  const outlines = requests.flatMap((request: Partial<StoreRequest>) => request.outline?.() ?? [])
+  return outlines.length === 0 ? access : { ...access, outlines }
 }
 
 function accessOfRequest({ access, effect, tables }: StepRequest & Partial<StoreRequest>): DataAccess {

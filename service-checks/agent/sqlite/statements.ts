@@ -1,6 +1,7 @@
 /** Runs a statement where it belongs, and reports it. It cannot wait for the hub, so the agent applies a trial's aim. */
 import { sqlSteps } from '../../../stores/databases/sql/step-keys.ts'
 import type { StepRequest } from '../../../sim/protocols/steps.ts'
+import { SqliteText } from '../../../stores/databases/sqlite/text.ts'
 import { type Aim, type ExecutedStatement, stepIdOf, toBase64 } from '../protocol.ts'
 import { isConnected, send } from '../channel.ts'
 import { guard } from '../fences.ts'
@@ -38,9 +39,10 @@ export function runStatement(connection: Connection, sql: string, method: string
   const origin = origins.getStore()
   const twin = twinFor(connection)
   const step = stepOf(connection, sql)
-  const isFirstWrite = twin === undefined && step.effect !== 'read' && database.requestsAtLastRead < state.begunRequests
-  if (isFirstWrite && step.effect !== 'routine') database.requestsAtLastRead = state.begunRequests
-  const before = isFirstWrite && step.effect !== 'routine' ? database.read(false) : undefined
+  const isFirstWrite =
+    twin === undefined && database.requestsAtLastRead < state.begunRequests && new SqliteText(sql).mayWrite
+  if (isFirstWrite) database.requestsAtLastRead = state.begunRequests
+  const before = isFirstWrite ? database.read(false) : undefined
   const action = step.effect === 'routine' ? undefined : actionAt(connection, step)
   if (isHeld(origin))
     send({ type: 'obstacle', obstacle: { kind: 'callback', subject: step.key }, origin: idOf(origin) })
@@ -81,7 +83,7 @@ function twinFor(connection: Connection): Native | undefined {
 }
 
 function stepOf(connection: Connection, sql: string): StepRequest {
-  if (/^\s*pragma\b[^;]*;?\s*$/i.test(sql)) return { label: 'PRAGMA', key: 'PRAGMA', effect: 'routine', tables: [] }
+  if (new SqliteText(sql).isPragma) return { label: 'PRAGMA', key: 'PRAGMA', effect: 'routine', tables: [] }
   if (!readers.has(connection)) readers.set(connection, sqlSteps())
   return readers.get(connection)!(sql)
 }

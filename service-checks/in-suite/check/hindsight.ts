@@ -22,7 +22,7 @@ export class Hindsight {
 
   add(request: Pick<ObservedRequest, 'route' | 'isRead' | 'taken' | 'before' | 'after'>): void {
     const { route, isRead, taken, before, after } = request
-    const steps = taken.map(({ service, key, access }) => ({ ...access(), to: service, key }))
+    const steps = taken.map(({ service, access }) => ({ ...access(), to: service }))
     for (const use of usesOfRoute(route, isRead, steps)) this.uses.set(JSON.stringify(use), use)
     for (const { service, image } of [...before.values(), ...after.values()])
       for (const [name, table] of image.tables) {

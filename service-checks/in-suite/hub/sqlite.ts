@@ -5,17 +5,15 @@ import { READS_EVERYTHING, WRITES_EVERYTHING } from '../../../stores/databases/d
 import type { DatabaseCopy, DatabaseImage, Relay, SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { Transactions } from '../../../stores/databases/sql/requests.ts'
 import type { Boundary } from '../../../stores/databases/sql/script.ts'
-import { describeSql } from '../../../stores/databases/sql/statement.ts'
 import type { SqliteDump } from '../../../stores/databases/sqlite/dump.ts'
 import type { StatementCompiler } from '../../../stores/databases/sqlite/programs.ts'
 import { copyScript, SqliteState } from '../../../stores/databases/sqlite/state.ts'
 import type { DataAccess, StoreRequest } from '../../../stores/contract/data-access.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
+import { SqliteText } from '../../../stores/databases/sqlite/text.ts'
 import type { AgentCaller, ExecutedStatement, SqliteReading } from '../../agent/protocol.ts'
 import type { LinkRequest } from './link.ts'
 
-/** Named and numbered parameters, and the quoted text in which their signs mean nothing. */
-const PARAMETER_OR_QUOTED = /'[^']*'|"[^"]*"|`[^`]*`|([?:@$]\w+)/g
 const NO_BYTES = Buffer.alloc(0)
 
 function dumpIn(reading: SqliteReading): SqliteDump {
@@ -76,8 +74,8 @@ export class SqliteDatabase implements SuiteDatabase {
     }
   }
 
-  accessOf({ sql, step }: ExecutedStatement): DataAccess {
-    return this.compiler?.accessOf(sql) ?? (step.effect === 'read' ? READS_EVERYTHING : WRITES_EVERYTHING)
+  accessOf({ sql }: ExecutedStatement): DataAccess {
+    return this.compiler?.accessOf(sql) ?? (new SqliteText(sql).mayWrite ? WRITES_EVERYTHING : READS_EVERYTHING)
   }
 
   private read(isCopy: boolean): Promise<SqliteReading> {
@@ -138,17 +136,17 @@ export class SqliteRelay implements Relay {
   private stepOf(statement: ExecutedStatement): StoreRequest {
     const { sql, step } = statement
     const access = this.transactions.add(this.boundariesOf(statement), () => this.database.accessOf(statement))
-    const unnamed = sql.replaceAll(PARAMETER_OR_QUOTED, (text, parameter) => (parameter === undefined ? text : '?'))
-    // Like SQLite, MySQL has backquotes and question marks.
-    return { ...step, access, describe: () => ({ ...describeSql(unnamed, 'mysql', []), store: 'sqlite' }) }
+    const text = new SqliteText(sql)
+    return { ...step, access, describe: () => text.describe(), outline: () => text.outline() }
   }
 
   /** SQLite tells whether a transaction is open, however it has begun or ended. */
   private boundariesOf({ sql, isInTransaction, error }: ExecutedStatement): readonly Boundary[] {
-    const isCommit = /^\s*(?:commit|end)\b/i.test(sql)
+    const [boundary] = new SqliteText(sql).boundaries
+    const isCommit = boundary === 'commit'
     if (isInTransaction) return isCommit ? ['commit', 'begin'] : this.isInTransaction ? [] : ['begin']
     if (!this.isInTransaction) return []
-    return isCommit || (error === undefined && !/^\s*rollback\b/i.test(sql)) ? ['commit'] : ['rollback']
+    return isCommit || (error === undefined && boundary !== 'rollback') ? ['commit'] : ['rollback']
   }
 }
 

@@ -107,7 +107,7 @@ export class ActivityWatcher {
     return {
       readsBeforeWriting,
       steps: unique(relevant.map(({ id }) => id)).sort(),
-      tableUses: tableUsesOf(relevant.map((step) => ({ ...accessOf(step), to: storeOf(step), key: step.request.key }))),
+      tableUses: tableUsesOf(relevant.map((step) => ({ ...accessOf(step), to: storeOf(step) }))),
       writesOneTableTwice: unique(tables).length < tables.length,
       writes: unique(writes.map(({ id }) => id))
         .filter((id) => !this.idleWrites.includes(id))
@@ -123,7 +123,7 @@ export class ActivityWatcher {
 }
 
 function isUnlockedReadOf(step: Step, write: Step): boolean {
-  const [{ effect, reads }, { writes }] = [accessOf(step), accessOf(write)]
-  if (effect !== 'read' || step.to !== write.to || /\bfor (?:no key )?update\b/i.test(step.request.label)) return false
+  const [{ effect, reads, outlines = [] }, { writes }] = [accessOf(step), accessOf(write)]
+  if (effect !== 'read' || step.to !== write.to || outlines.some(({ isLocking }) => isLocking)) return false
   return reads === 'all' || writes === 'all' || reads.some((table) => writes.includes(table))
 }

@@ -1,6 +1,6 @@
 /** How the requests of an application use its tables. A log is a table that they only insert into. */
 import { isWrite } from '../../../sim/protocols/steps.ts'
-import type { DataAccess } from '../../../stores/contract/data-access.ts'
+import type { ColumnUse, DataAccess } from '../../../stores/contract/data-access.ts'
 import { distinct } from './lists.ts'
 
 export interface TableUse {
@@ -8,8 +8,8 @@ export interface TableUse {
   /** Undefined for a read that may be of any table. */
   readonly table: string | undefined
   readonly isInsert: boolean
-  /** The key of the step: its text without values, in which `…` stands for omissions. */
-  readonly key: string
+  /** Undefined if any column may be used. */
+  readonly columns?: ColumnUse | undefined
 }
 
 export interface RouteTableUse extends TableUse {
@@ -21,7 +21,6 @@ export interface RouteTableUse extends TableUse {
 
 interface UsingStep extends DataAccess {
   readonly to: string
-  readonly key: string
 }
 
 /** The rows of a table that only two routes write may be what those are for, as when either can place an order. */
@@ -41,20 +40,18 @@ export function usesOfRoute(route: string, isRead: boolean, steps: readonly Usin
   return tableUsesOf(steps).map((use) => ({ ...use, route, isForDisplay }))
 }
 
-function usesOfStep({ to: service, key, effect, reads, writes }: UsingStep): TableUse[] {
-  if (effect === 'read' && reads === 'all') return [{ service, table: undefined, key, isInsert: false }]
-  const tables = [reads, writes].flatMap((set) => (set === 'all' ? [] : set.map(withoutSchema)))
-  if (!isWrite({ effect })) return tables.map((table) => ({ service, table, key, isInsert: false }))
-  // A write also lists the tables that its foreign keys reach, and a commit those of its transaction.
-  const words = wordsOf(key)
-  const sources = words.includes('from') ? words.slice(words.indexOf('from')) : []
-  return tables
-    .filter((table) => words[0] !== 'commit' && words.includes(table))
-    .map((table) => ({ service, table, key, isInsert: words[0] === 'insert' && !sources.includes(table) }))
-}
-
-function wordsOf(key: string): readonly string[] {
-  return key.toLowerCase().split(/[\s.,()=<>+]+/)
+function usesOfStep({ to: service, effect, reads, writes, outlines }: UsingStep): TableUse[] {
+  if (effect === 'read' && reads === 'all') return [{ service, table: undefined, isInsert: false }]
+  const reached = [reads, writes].flatMap((set) => (set === 'all' ? [] : set.map(withoutSchema)))
+  return reached.flatMap((table): TableUse[] => {
+    const named = (outlines ?? []).flatMap(({ tables, columns }) =>
+      tables.filter(({ name }) => name === table).map(({ isInsert }) => ({ service, table, isInsert, columns })),
+    )
+    if (named.length > 0) return named
+    // A write also reaches tables through foreign keys, and a commit those of its transaction.
+    if (outlines !== undefined && isWrite({ effect })) return []
+    return [{ service, table, isInsert: false }]
+  })
 }
 
 function usesOf(path: string, uses: readonly RouteTableUse[]): readonly RouteTableUse[] {
@@ -80,18 +77,11 @@ export function isHistory(path: string, uses: readonly RouteTableUse[]): boolean
 /** Whether queries only sort by a column, with another that breaks ties, so that no client can see two equal values. */
 export function isOnlySortKey(path: string, column: string, uses: readonly RouteTableUse[]): boolean {
   const name = column.toLowerCase()
-  const statements = usesOf(path, uses).filter(({ key }) => wordsOf(key)[0] !== 'insert')
-  const roles = statements.map(({ table, key }) => {
-    const [body = '', order = ''] = key
-      .toLowerCase()
-      .replaceAll(`max(${name})`, '')
-      .replaceAll('count(*)', '')
-      .split(' order by ')
-    const mayHideColumn =
-      table === undefined || body.includes('*') || (/^(?:select|with)/.test(body) && key.includes('…'))
-    const sortsBy = order.split(',').map((term) => wordsOf(term).includes(name))
-    if (mayHideColumn || wordsOf(body).includes(name) || sortsBy.at(-1) === true) return 'value'
-    return sortsBy.includes(true) ? 'sort key' : 'unused'
-  })
-  return roles.includes('sort key') && roles.every((role) => role !== 'value')
+  let isSortKey = false
+  for (const { isInsert, columns } of usesOf(path, uses)) {
+    if (isInsert) continue
+    if (columns === undefined || columns.values === 'all' || columns.values.includes(name)) return false
+    isSortKey ||= columns.sortKeys.includes(name)
+  }
+  return isSortKey
 }

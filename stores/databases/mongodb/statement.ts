@@ -1,6 +1,7 @@
 /** Describes one MongoDB command for the explanation of a finding. */
 import type { Document } from 'bson'
 import type { Statement } from '../../../checks/finding-cause.ts'
+import type { StatementOutline } from '../../contract/data-access.ts'
 import { isDocument } from './filters.ts'
 
 const READS = new Set(['find', 'count', 'distinct', 'aggregate'])
@@ -19,6 +20,12 @@ export function describeCommand(name: string, body: Document): Statement {
     overwrites: isDocument(assigned) ? Object.keys(assigned) : undefined,
     isAggregate: READS.has(name) && name !== 'find',
   }
+}
+
+export function outlineCommand(name: string, body: Document): StatementOutline {
+  const collection: unknown = body[name]
+  const tables = typeof collection === 'string' ? [{ name: collection.toLowerCase(), isInsert: name === 'insert' }] : []
+  return { tables, columns: { values: 'all', sortKeys: [] } }
 }
 
 function verbOf(name: string, body: Document): Statement['verb'] {

@@ -5,7 +5,7 @@ import { type DataAccess, type StoreRequest, unionOf } from '../../contract/data
 import { committing, NO_ACCESS, uncommitted, WRITES_EVERYTHING } from '../data/access.ts'
 import type { DatabaseSteps } from '../engine/step-conversation.ts'
 import { Knowledge } from './knowledge.ts'
-import { describeCommand } from './statement.ts'
+import { describeCommand, outlineCommand } from './statement.ts'
 
 interface Pending {
   readonly step: StepRequest
@@ -43,8 +43,11 @@ export class MongodbSteps implements DatabaseSteps {
       const [body, reply] = [document(), { decode: (): Document => ({}) }]
       const named = this.stepOf(body)
       const describe: StoreRequest['describe'] = () => describeCommand(commandOf(body).name, body)
+      const outline: StoreRequest['outline'] = () => outlineCommand(commandOf(body).name, body)
       const step: StepRequest | StoreRequest =
-        named.effect === 'routine' ? named : { ...named, access: this.accessOf(body, () => reply.decode()), describe }
+        named.effect === 'routine'
+          ? named
+          : { ...named, access: this.accessOf(body, () => reply.decode()), describe, outline }
       if (!moreToCome) this.pending.set(id, { step, reply })
       return step
     })

@@ -104,7 +104,12 @@ export class MysqlSteps implements DatabaseSteps {
     // BEGIN commits the open transaction.
     const commitsFirst = boundaries[0] === 'begin' && !keywords.has('set')
     let access = this.transactions.add(commitsFirst ? ['commit', ...boundaries] : boundaries, alone)
-    const step: StoreRequest = { ...this.namesOf(sql), access: () => access(), describe: () => request.describe() }
+    const step: StoreRequest = {
+      ...this.namesOf(sql),
+      access: () => access(),
+      describe: () => request.describe(),
+      outline: () => request.outline(),
+    }
     const commit = (): void => void (access = this.transactions.add(['commit'], alone))
     const pending: Pending = { step, ...(boundaries.length === 0 && { commit }) }
     return pending

@@ -1,6 +1,6 @@
 import { types } from 'node:util'
-import { textOf } from '../../../sim/protocols/decoder.ts'
-import { Fields, postgresDecoder } from '../../../sim/protocols/postgres.ts'
+import { readDataRow, readNotice, readRowDescription } from '../../../sim/protocols/postgres-messages.ts'
+import { postgresDecoder } from '../../../sim/protocols/postgres.ts'
 import type { Outcome, QueryCodec } from '../engine/driver.ts'
 import type { Account } from '../engine/migration.ts'
 
@@ -78,7 +78,7 @@ export function int32(value: number): Buffer {
   return Buffer.of(value >> 24, value >> 16, value >> 8, value)
 }
 
-export function message(type: string, ...parts: readonly (string | Buffer)[]): Buffer {
+export function message(type: string, ...parts: readonly (string | Uint8Array)[]): Buffer {
   const body = Buffer.concat(parts.map((part) => Buffer.from(part)))
   return Buffer.concat([Buffer.from(type), int32(body.length + 4), body])
 }
@@ -132,18 +132,9 @@ function queryMessages(sql: string, parameters: readonly unknown[]): readonly Bu
 }
 
 function errorOf(body: Uint8Array): PostgresError & { readonly severity: string | undefined } {
-  const fields = new Map(
-    textOf(body)
-      .split('\0')
-      .map((field) => [field[0], field.slice(1)]),
-  )
-  const position = fields.has('P') ? Number(fields.get('P')) : undefined
-  return Object.assign(new Error(fields.get('M')), {
-    code: fields.get('C'),
-    severity: fields.get('V'),
-    detail: fields.get('D'),
-    position,
-  })
+  const notice = readNotice(body)
+  const position = notice.P === undefined ? undefined : Number(notice.P)
+  return Object.assign(new Error(notice.M), { code: notice.C, severity: notice.V, detail: notice.D, position })
 }
 
 /** A query with several statements gives the rows of the last one that returns rows. */
@@ -155,13 +146,11 @@ export function postgresCodec(isReadOnly: boolean, account?: Account): QueryCode
   let rows: object[] = []
   let error: Error | undefined
   const read = (type: string, body: Uint8Array): Outcome | undefined => {
-    const fields = new Fields(body)
     if (type === 'T') {
       rows = []
-      // Of the 18 bytes after a column's name, four are its type.
-      columns = fields.list(() => [fields.string(), parserOf(Buffer.from(fields.bytes(18)).readUInt32BE(6))])
+      columns = readRowDescription(body).map(({ name, typeOid }) => [name, parserOf(typeOid)])
     } else if (type === 'D') {
-      const values = fields.list(() => fields.value())
+      const values = readDataRow(body)
       rows.push(
         Object.fromEntries(
           columns.map(([name, parse], index) => [name, values[index] && parse(Buffer.from(values[index]).toString())]),

@@ -1,3 +1,4 @@
+import { readBindParameters } from '../../../sim/protocols/postgres-messages.ts'
 import { Fields, postgresDecoder, type PostgresMessage } from '../../../sim/protocols/postgres.ts'
 import type { StepReader, StepRequest } from '../../../sim/protocols/steps.ts'
 import type { StoreRequest } from '../../contract/data-access.ts'
@@ -29,14 +30,7 @@ function databaseOf(startup: Uint8Array): string {
 
 /** The parameters of a Bind message. Those in binary format are unknown. */
 function parametersOf(bind: Uint8Array | undefined): readonly Parameter[] {
-  const fields = new Fields(bind ?? new Uint8Array(0))
-  // The portal and the statement.
-  fields.string()
-  fields.string()
-  const formats = fields.list(() => fields.integer(2))
-  return fields.list((at) => {
-    const value = fields.value()
-    const isText = (formats[formats.length === 1 ? 0 : at] ?? 0) === 0
+  return readBindParameters(bind ?? new Uint8Array(0)).map(({ value, isText }) => {
     return value === null ? null : isText ? Buffer.from(value).toString() : undefined
   })
 }
@@ -72,6 +66,7 @@ export function postgresSteps(knowledge = new Knowledge(false, []), socket = 0, 
       isIsolated: () => knowledge.isIsolated(database, request),
       ...(holdCommit && { holdCommit, usesSnapshot: () => knowledge.usesSnapshot(database, request) }),
       describe: () => request.describe(),
+      outline: () => request.outline(),
     }
     return { step, observed }
   }

@@ -31,9 +31,7 @@ export function countOf(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`
 }
 
-export function summaryOfRow(cells: readonly (readonly [name: string, text: string])[]): CauseStep['reply'] {
-  const shown = cells.map(
-    ([name, text]) => `${name}: ${/^(?:-?[\d.]+|null)$/.test(text) ? text : JSON.stringify(text)}`,
-  )
+export function summaryOfRow(cells: readonly (readonly [name: string, formatted: string])[]): CauseStep['reply'] {
+  const shown = cells.map(([name, formatted]) => `${name}: ${formatted}`)
   return { text: `{ ${shown.join(', ')} }`, rows: 1 }
 }

@@ -91,6 +91,8 @@ class Scanner {
     const isCall = tokens[end]?.text === '(' && tokens[end].kind === 'group'
     const isInsertTarget = this.expectsTable && this.verb === 'insert'
     if ((isCall && !isInsertTarget) || wordOf(tokens[at - 1]) === 'call') found.calls.add(path.at(-1)!.toLowerCase())
+    // SQLite has INSERT OR IGNORE, UPDATE OR REPLACE and so on.
+    if (this.expectsTable && word === 'or') return end + 1
     if (!this.expectsTable || NOT_TABLES.has(word) || word === 'from') {
       found.keywords.add(word)
       this.expectsTable = false

@@ -1,8 +1,9 @@
 import type { Statement } from '../../../checks/finding-cause.ts'
-import { type DataAccess, unionOf } from '../../contract/data-access.ts'
+import { type DataAccess, type StatementOutline, unionOf } from '../../contract/data-access.ts'
 import { accessTo, committing, type Filters, READS_EVERYTHING, uncommitted, WRITES_EVERYTHING } from '../data/access.ts'
 import type { Catalog } from './catalog.ts'
 import type { Parameter } from './known-values.ts'
+import { outlineSql } from './outline.ts'
 import { Reach } from './reach.ts'
 import { type Boundary, parseRequest, type Script } from './script.ts'
 import { describeSql } from './statement.ts'
@@ -31,6 +32,10 @@ export class SqlRequest {
 
   describe(): Statement {
     return describeSql(this.sql, this.dialect, this.parameters())
+  }
+
+  outline(): StatementOutline {
+    return outlineSql(this.sql, this.dialect)
   }
 
   reach(catalog: Catalog): Reach {

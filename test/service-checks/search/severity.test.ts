@@ -10,6 +10,7 @@ import { SideEffects } from '../../../service-checks/search/explain/side-effects
 import { judge } from '../../../service-checks/search/judge/judge.ts'
 import { SerialRuns } from '../../../service-checks/search/judge/serial-runs.ts'
 import { Hindsight } from '../../../service-checks/in-suite/check/hindsight.ts'
+import { outlineSql } from '../../../stores/databases/sql/outline.ts'
 import {
   cached,
   exchange,
@@ -36,14 +37,14 @@ const logged = (...rows: Record<string, unknown>[]): Tables => ({ ...PAID, 'db/l
 const mailed = (...rows: Record<string, unknown>[]): Tables => ({ ...PAID, 'bank/mails': insert(...rows) })
 const once = (tables: Tables, more = {}) => serial(['a'], tables, { steps: LOGS, ...more })
 const use = (isInsert: boolean): Partial<Spec> => ({
-  tableUses: [{ route: 'b', service: 'db', table: 'log', key: '', isInsert }],
+  tableUses: [{ route: 'b', service: 'db', table: 'log', isInsert }],
 })
 
 /** The routes b and c insert into the log too, and d reads it. */
 const shown = (isForDisplay = true, writers = ['b', 'c']): Partial<Spec> => ({
   tableUses: [
-    ...writers.map((route) => ({ route, service: 'db', table: 'log', key: '', isInsert: true })),
-    { route: 'd', service: 'db', table: 'log', key: '', isInsert: false, isForDisplay },
+    ...writers.map((route) => ({ route, service: 'db', table: 'log', isInsert: true })),
+    { route: 'd', service: 'db', table: 'log', isInsert: false, isForDisplay },
   ],
 })
 
@@ -133,13 +134,19 @@ test.each([
   ['SELECT label FROM desks ORDER BY place', 'error'],
   ['SELECT place FROM desks ORDER BY place, id', 'error'],
   ['SELECT * FROM desks ORDER BY place, id', 'error'],
-  ['SELECT … FROM desks ORDER BY place, id', 'error'],
+  ['SELECT label, description, created_at, place, owner FROM desks ORDER BY place, id', 'error'],
+  ['SELECT label, description, created_at, owner FROM desks ORDER BY "desks"."place" DESC, id', 'sort key'],
+  ['SELECT label FROM desks ORDER BY coalesce(place, 0)', 'error'],
+  ['SELECT label FROM desks ORDER BY place LIMIT 5, 10', 'error'],
+  ['SELECT rank() OVER (PARTITION BY a ORDER BY place), label FROM desks', 'error'],
   ['SELECT label FROM desks', 'error'],
-])('two rows with one number, and the query %s, count as: %s', (key, expected) => {
+])('two rows with one number, and the query %s, count as: %s', (sql, expected) => {
   const desks = (...places: number[]) => ({
     'db/desks': { ...insert(...places.map((place, id) => ({ id, place }))), key: ['id'] },
   })
-  const tableUses = [{ route: 'b', service: 'db', table: 'desks', key, isInsert: false }]
+  const tableUses = [
+    { route: 'b', service: 'db', table: 'desks', columns: outlineSql(sql, 'postgres').columns, isInsert: false },
+  ]
   const { warning } = graded(
     recorded('race', ['a', 'a'], desks(2, 2)),
     [once(desks(2)), serial(['a', 'a'], desks(2, 3))],

@@ -62,5 +62,5 @@ export function summarize(bytes: Buffer): CauseStep['reply'] {
   if (documents.length !== 1) return { text: countOf(documents.length, 'document'), rows: documents.length }
   // Nested fields are left out, as their names would not be found when credentials are masked.
   const fields = Object.entries(JSON.parse(JSON.stringify(documents[0])))
-  return summaryOfRow(fields.map(([name, value]) => [name, value instanceof Object ? '…' : String(value)]))
+  return summaryOfRow(fields.map(([name, value]) => [name, JSON.stringify(value instanceof Object ? '…' : value)]))
 }

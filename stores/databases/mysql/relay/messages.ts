@@ -1,7 +1,7 @@
 /** Reads and writes the packets of a relayed connection. */
 import type { CauseStep } from '../../../../checks/finding-cause.ts'
-import { Decoder } from '../../../../sim/protocols/decoder.ts'
-import { columnOf, rowOf } from '../../../../sim/protocols/mysql-values.ts'
+import { Decoder, textOf } from '../../../../sim/protocols/decoder.ts'
+import { columnOf, formatMysqlValue, rowOf } from '../../../../sim/protocols/mysql-values.ts'
 import { ERROR, mysqlPacket, type MysqlResponse } from '../../../../sim/protocols/mysql.ts'
 import { countOf, INJECTED_MESSAGE, summaryOfRow } from '../../relaying/requests.ts'
 import { packetOf } from '../codec.ts'
@@ -57,5 +57,5 @@ export function summarize({ results, error }: MysqlResponse, isBinary: boolean):
   if (rows.length !== 1) return { text: countOf(rows.length || affectedRows, 'row'), rows: rows.length }
   const columns = definitions.map(columnOf)
   const values = rowOf(rows[0]!, columns, isBinary)
-  return summaryOfRow(columns.map(({ name }, at) => [name, Buffer.from(values[at] ?? 'null').toString()]))
+  return summaryOfRow(columns.map(({ name, type }, at) => [name, formatMysqlValue(values[at] ?? null, type, textOf)]))
 }

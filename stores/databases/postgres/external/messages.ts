@@ -1,4 +1,5 @@
 /** Whole messages of PostgreSQL's protocol, each with its type and length. */
+import { type Notice, readDataRow, readNotice } from '../../../../sim/protocols/postgres-messages.ts'
 import { Fields } from '../../../../sim/protocols/postgres.ts'
 import { int32, message } from '../codec.ts'
 
@@ -29,14 +30,12 @@ export function namedQueries(statements: readonly string[]): readonly Buffer[] {
   return [...statements.flatMap((sql) => [message('P', name, sql, '\0\0\0'), ...run]), SYNC]
 }
 
-/** The fields of an error or a notice, by their letter: C is the code, and M the text. */
-export function noticeFields(bytes: Buffer): Record<string, string> {
-  const fields = bytes.toString('utf8', HEAD_BYTES).split('\0').filter(Boolean)
-  return Object.fromEntries(fields.map((field) => [field[0], field.slice(1)]))
+export function noticeFields(bytes: Buffer): Notice {
+  return readNotice(bytes.subarray(HEAD_BYTES))
 }
 
 export function isNotice(bytes: Buffer, code: string): boolean {
-  return typeOf(bytes) === 'N' && bytes.includes(`\0C${code}\0`)
+  return typeOf(bytes) === 'N' && noticeFields(bytes).C === code
 }
 
 export function noticeMessage(type: string, fields: Readonly<Record<string, string>>): Buffer {
@@ -48,8 +47,7 @@ export function errorMessage(severity: 'ERROR' | 'FATAL', code: string, text: st
 }
 
 export function rowValues(row: Buffer): readonly (Buffer | null)[] {
-  const fields = bodyOf(row)
-  return fields.list(() => fields.value() as Buffer | null)
+  return readDataRow(row.subarray(HEAD_BYTES)) as readonly (Buffer | null)[]
 }
 
 export function rowMessage(values: readonly (Buffer | null)[]): Buffer {

@@ -1,22 +1,17 @@
 /** Removes from the server's replies what differs between runs, or from the native engine. */
+import { readRowDescription } from '../../../../sim/protocols/postgres-messages.ts'
 import { HEAD_BYTES, noticeFields, noticeMessage, rowMessage, rowValues, typeOf } from './messages.ts'
 import type { Names } from './names.ts'
 import { originalPosition } from './rewrite.ts'
 import type { Edit } from './statement.ts'
 import { withoutSubstitutes } from './substitutes.ts'
 
-/** In a RowDescription, after the name. The id of the column's table comes first. */
-const COLUMN_BYTES = 18
 const DAY_MS = 86_400_000
 
 export function normalized(reply: Buffer, names: Names, edits: readonly Edit[]): Buffer {
   const type = typeOf(reply)
   const original = (text: string): string => names.original(withoutSubstitutes(text))
-  if (type === 'T')
-    for (let at = HEAD_BYTES + 2; at < reply.length; at += COLUMN_BYTES) {
-      at = reply.indexOf(0, at) + 1
-      reply.writeUInt32BE(0, at)
-    }
+  if (type === 'T') for (const { tableOid } of readRowDescription(reply.subarray(HEAD_BYTES))) tableOid.fill(0)
   if (type === 'D' && reply.includes('petrel'))
     return rowMessage(
       rowValues(reply).map((value) => {

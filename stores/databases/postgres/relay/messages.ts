@@ -1,13 +1,18 @@
 /** Writes and reads messages of PostgreSQL's protocol. */
 import type { CauseStep } from '../../../../checks/finding-cause.ts'
 import { textOf } from '../../../../sim/protocols/decoder.ts'
-import { Fields, postgresDecoder, type PostgresMessage } from '../../../../sim/protocols/postgres.ts'
+import {
+  formatPostgresValue,
+  readCommandTag,
+  readDataRow,
+  readNotice,
+  readRowDescription,
+} from '../../../../sim/protocols/postgres-messages.ts'
+import { postgresDecoder, type PostgresMessage } from '../../../../sim/protocols/postgres.ts'
 import { countOf, summaryOfRow } from '../../relaying/requests.ts'
+import { int32, message as encodeMessage } from '../codec.ts'
 
 export type Message = PostgresMessage
-
-/** The bytes that follow the name in the description of a column. */
-const COLUMN_DETAILS_BYTES = 18
 
 export function message(type: string, body: string | Uint8Array = ''): Message {
   return { type, body: Buffer.from(body) }
@@ -17,11 +22,7 @@ export function query(sql: string): Message {
   return message('Q', `${sql}\0`)
 }
 
-export function int32(value: number): Buffer {
-  const bytes = Buffer.alloc(4)
-  bytes.writeUInt32BE(value)
-  return bytes
-}
+export { int32 }
 
 export const SYNC = message('S')
 export const FLUSH = message('H')
@@ -29,9 +30,7 @@ export const FLUSH = message('H')
 export const INJECTED_ERROR = message('E', 'SERROR\0VERROR\0C08006\0Mconnection failure (injected)\0\0')
 
 export function encode(messages: readonly Message[]): Buffer {
-  return Buffer.concat(
-    messages.flatMap(({ type, body }) => [Buffer.from(type.length === 1 ? type : ''), int32(body.length + 4), body]),
-  )
+  return Buffer.concat(messages.map(({ type, body }) => encodeMessage(type.length === 1 ? type : '', body)))
 }
 
 export function decodeReply(bytes: Buffer): readonly Message[] {
@@ -43,10 +42,7 @@ export function isStatement({ type }: Message): boolean {
 }
 
 export function errorFieldOf({ body }: Message, code: 'C' | 'M'): string | undefined {
-  return textOf(body)
-    .split('\0')
-    .find((field) => field.startsWith(code))
-    ?.slice(1)
+  return readNotice(body)[code]
 }
 
 /** An error takes the place of the result. What the server has prepared stays prepared, so the client still learns that. */
@@ -63,17 +59,16 @@ export function summarize(reply: Buffer): CauseStep['reply'] {
   const all = (wanted: string): readonly Message[] => messages.filter(({ type }) => type === wanted)
   const [[error], [description], rows, [tag]] = [all('E'), all('T'), all('D'), all('C')]
   if (error !== undefined) {
-    const errorCode = errorFieldOf(error, 'C')
-    return { text: `ERROR ${errorCode}: ${errorFieldOf(error, 'M')}`, errorCode }
+    const notice = readNotice(error.body)
+    return { text: `ERROR ${notice.C}: ${notice.M}`, errorCode: notice.C }
   }
   if (rows.length !== 1) {
-    const text = new Fields(tag?.body ?? Buffer.alloc(0)).string()
-    const count = /\d+$/.exec(text)?.[0]
-    return { text: count === undefined ? text : countOf(Number(count), 'row'), rows: rows.length }
+    const { text, rowCount } = readCommandTag(tag?.body ?? Buffer.alloc(0))
+    return { text: rowCount === undefined ? text : countOf(rowCount, 'row'), rows: rows.length }
   }
-  const [head, row] = [new Fields(description?.body ?? Buffer.alloc(0)), new Fields(rows[0]!.body)]
-  const names = head.list(() => [head.string(), head.bytes(COLUMN_DETAILS_BYTES)][0])
+  const columns = readRowDescription(description?.body ?? Buffer.alloc(0))
   // Without their names, credentials among the values could not be masked.
-  if (names.length === 0) return { text: '1 row', rows: 1 }
-  return summaryOfRow(row.list((at) => [String(names[at]), textOf(row.value() ?? Buffer.from('null'))] as const))
+  if (columns.length === 0) return { text: '1 row', rows: 1 }
+  const texts = readDataRow(rows[0]!.body).map((value) => value && textOf(value))
+  return summaryOfRow(columns.map(({ name, typeOid }, at) => [name, formatPostgresValue(texts[at] ?? null, typeOid)]))
 }

@@ -1,5 +1,6 @@
 /** RESP values that keep their exact types, so that a reply can be edited and sent on. Texts have one character for each byte. */
-import { Decoder, type Input, type Parsing } from '../../../../sim/protocols/decoder.ts'
+import { Decoder } from '../../../../sim/protocols/decoder.ts'
+import { readResp, type RespBuilder } from '../../../../sim/protocols/resp.ts'
 
 export interface Value {
   readonly type: string
@@ -8,8 +9,6 @@ export interface Value {
   readonly isBulk?: boolean
   readonly items?: readonly Value[]
 }
-
-const MAX_DEPTH = 128
 
 export const bulk = (text: string): Value => ({ type: '$', text, isBulk: true })
 export const integer = (value: number): Value => ({ type: ':', text: String(value) })
@@ -35,19 +34,11 @@ export function encode({ type, text, isBulk, items }: Value): string {
 }
 
 export function valueDecoder(): Decoder<Value> {
-  return new Decoder<Value>((input) => readValue(input, 0))
+  return new Decoder<Value>((input) => readResp(input, EXACT_VALUES))
 }
 
-function* readValue(input: Input, depth: number): Parsing<Value> {
-  const line = yield* input.line()
-  const [type, text] = [line.charAt(0), asBytes(line.slice(1))]
-  if (!/^[$!=*~>%]\d+$/.test(line)) return { type, text }
-  if (depth > MAX_DEPTH) throw new SyntaxError('too deeply nested')
-  if ('$!='.includes(type)) {
-    const bytes = yield* input.bytes(Number(text) + 2)
-    return { type, text: Buffer.from(bytes).toString('latin1', 0, Number(text)), isBulk: true }
-  }
-  const items: Value[] = []
-  while (items.length < Number(text) * (type === '%' ? 2 : 1)) items.push(yield* readValue(input, depth + 1))
-  return { type, text: '', items }
+const EXACT_VALUES: RespBuilder<Value> = {
+  line: (type, text) => ({ type, text: asBytes(text) }),
+  bulk: (type, bytes) => ({ type, text: Buffer.from(bytes).toString('latin1'), isBulk: true }),
+  aggregate: (type, items) => ({ type, text: '', items }),
 }

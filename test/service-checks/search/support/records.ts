@@ -14,6 +14,7 @@ import { type Observations, Profile } from '../../../../service-checks/search/le
 import { specOf } from '../../../../service-checks/search/options.ts'
 import type { OperationOptions, OperationsSetup } from '../../../../service-checks/search/types.ts'
 import type { StoredRow } from '../../../../stores/contract/service-provider.ts'
+import { outlineSql } from '../../../../stores/databases/sql/outline.ts'
 
 export const NOW = Date.UTC(2023, 10, 14, 22, 13, 20)
 export const [SECOND, MINUTE, HOUR] = [1000, 60_000, 3_600_000]
@@ -118,6 +119,7 @@ export function exchange(text: string, more: Partial<SeenStep> = {}): SeenStep[]
     reads: tables,
     writes: isWrite ? tables : [],
     changed: undefined,
+    outlines: to === 'db' ? [outlineSql(more.key ?? '', 'postgres')] : undefined,
     connection: 0,
     sizeBytes: 10,
     atMs: 5,
