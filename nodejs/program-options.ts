@@ -10,7 +10,7 @@ import { UsageError } from '../explore/usage-error.ts'
 import type { ProgramSpec } from './host/program-spec.ts'
 import { ProjectFiles } from './host/project-files.ts'
 import { decodeText } from './modules/decode-text.ts'
-import { HOME, isInside, Place } from './modules/place.ts'
+import { HOME, isInside, Place } from './helpers/place.ts'
 import { isInPackage, resolveFile } from './modules/resolve-file.ts'
 
 /** A `URL`, declared structurally for projects without DOM or Node.js types. */

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, join, posix, relative, resolve, sep } from 'node:path'
 import { UsageError } from '../../explore/usage-error.ts'
-import { isInside, Place } from '../../nodejs/modules/place.ts'
+import { isInside, Place } from '../../nodejs/helpers/place.ts'
 import { resolveFile } from '../../nodejs/modules/resolve-file.ts'
 import { type NodeProgramOptions, readEnvFile } from '../../nodejs/program-options.ts'
 import { type Container, readCompose } from './compose.ts'

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { preloadsIn, shellWords } from '../../nodejs/host/command-line.ts'
+import { preloadsIn, shellWords } from '../../nodejs/helpers/command-line.ts'
 import { resolveFile } from '../../nodejs/modules/resolve-file.ts'
 import { installed, readPackage } from './package-file.ts'
 

@@ -1,4 +1,4 @@
-import type { Place } from '../modules/place.ts'
+import type { Place } from '../helpers/place.ts'
 import { withRealPaths } from './stacks.ts'
 import { isPackageFrame, parseStack, positionOf } from '../../sim/process/stack.ts'
 

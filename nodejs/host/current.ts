@@ -1,5 +1,5 @@
 import type { StackOf } from './stacks.ts'
-import type { Place } from '../modules/place.ts'
+import type { Place } from '../helpers/place.ts'
 
 /** The default locale and the time zone of a program. */
 export interface Region {

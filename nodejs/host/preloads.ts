@@ -1,5 +1,5 @@
 import type { Preload } from '../modules/preload.ts'
-import { preloadsIn, shellWords } from './command-line.ts'
+import { preloadsIn, shellWords } from '../helpers/command-line.ts'
 import type { ProgramSpec } from './program-spec.ts'
 
 /** The modules to import before the main one. As in Node, those of `NODE_OPTIONS` come first. */

@@ -1,6 +1,6 @@
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 import type { ProjectFiles } from './project-files.ts'
-import type { Place } from '../modules/place.ts'
+import type { Place } from '../helpers/place.ts'
 
 /** What a program is started with. */
 export interface ProgramSpec {

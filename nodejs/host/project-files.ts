@@ -3,7 +3,7 @@ import { createRequire } from 'node:module'
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
 import type { Ignore } from 'ignore'
 import { decodeText } from '../modules/decode-text.ts'
-import { HOME, isInside, type Place } from '../modules/place.ts'
+import { HOME, isInside, type Place } from '../helpers/place.ts'
 
 type Kind = 'file' | 'folder'
 

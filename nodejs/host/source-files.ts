@@ -1,25 +1,16 @@
-import { readFileSync } from 'node:fs'
 import { basename, isAbsolute, relative, sep } from 'node:path'
 import { hex } from '../../sim/events/run-record.ts'
 import type { StackFrame } from '../../sim/process/stack.ts'
 import { mixText } from '../../sim/random/mix.ts'
-import type { Place } from '../modules/place.ts'
+import type { Place } from '../helpers/place.ts'
+import { readSourceLines } from '../helpers/source-lines.ts'
 import { asPetrel } from './inline-client.ts'
 
 const MINIFIED_LINE_LENGTH = 500
 
-const files = new Map<string, readonly string[]>()
-
-/** The lines of a source file. Generated code has none. */
+/** Reads from the real disk, also while a simulated program runs. */
 export function linesOf(path: string): readonly string[] {
-  if (!files.has(path)) {
-    try {
-      files.set(path, asPetrel(() => readFileSync(path, 'utf8')).split(/\r\n?|\n/))
-    } catch {
-      files.set(path, [])
-    }
-  }
-  return files.get(path)!
+  return asPetrel(() => readSourceLines(path))
 }
 
 /** A path of this host as reports show it. */

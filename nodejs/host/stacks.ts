@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url'
-import type { Place } from '../modules/place.ts'
+import type { Place } from '../helpers/place.ts'
 import { originalPosition } from '../modules/source-maps.ts'
 import { frameText, parseFrame } from '../../sim/process/stack.ts'
 

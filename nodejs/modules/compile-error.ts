@@ -1,4 +1,4 @@
-import type { Place } from './place.ts'
+import type { Place } from '../helpers/place.ts'
 import { originalPosition } from './source-maps.ts'
 
 /** A module that does not compile. Its stack points at the offending line. */

@@ -4,7 +4,7 @@ import fs from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { UsageError } from '../../sim/validation/usage-error.ts'
-import { Place } from './place.ts'
+import { Place } from '../helpers/place.ts'
 
 const COMPILER_OPTIONS = ['-std=gnu11', '-O1', '-U_FORTIFY_SOURCE', '-Wall', '-Wextra', '-Wno-unused-parameter']
 

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { dirname, join, relative, resolve } from 'node:path'
 import { decodeText } from './decode-text.ts'
-import { isInside, Place } from './place.ts'
+import { isInside, Place } from '../helpers/place.ts'
 import { resolveFile } from './resolve-file.ts'
 import { tsconfigOf } from './tsconfig.ts'
 

@@ -1,5 +1,5 @@
 /** Commands for the user to copy: for PowerShell on Windows, and otherwise for a POSIX shell. */
-import { shellWords } from '../../nodejs/host/command-line.ts'
+import { shellWords } from '../../nodejs/helpers/command-line.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 
 export type Shell = 'posix' | 'powershell'

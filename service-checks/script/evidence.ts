@@ -2,8 +2,8 @@ import { type FactKind, factKey } from '../../explore/coverage.ts'
 import { processOf } from '../../nodejs/machine.ts'
 import { isWrite } from '../../sim/protocols/steps.ts'
 import type { RunParts } from './candidates.ts'
-import { TEST_NODE } from './service-plan.ts'
 import { type Step, stepName } from './step.ts'
+import { TEST_NODE } from './test-node.ts'
 
 const MAX_REASON_LENGTH = 160
 /** A timer longer than this is assumed to be a scheduled job rather than a retry. */

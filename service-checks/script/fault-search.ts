@@ -5,7 +5,7 @@ import { isWrite } from '../../sim/protocols/steps.ts'
 import { draw, mixText, UNIT } from '../../sim/random/mix.ts'
 import { drawDurationMs, pickWeighted, STALLS_MS } from './candidates.ts'
 import type { FaultPoint, PossibleFault } from './fault-points.ts'
-import { TEST_NODE } from './service-plan.ts'
+import { TEST_NODE } from './test-node.ts'
 
 /** What a run tells the search. */
 export interface Lesson {

@@ -4,7 +4,7 @@ import { Kind } from '../../sim/events/trace.ts'
 import type { Fault, FaultNow } from '../../sim/faults/faults.ts'
 import { mix, mixText } from '../../sim/random/mix.ts'
 import type { World } from '../../sim/world.ts'
-import { TEST_NODE } from './service-plan.ts'
+import { TEST_NODE } from './test-node.ts'
 
 export const GRACE_MS = 10_000
 /** The first id of injected faults, which is above those of planned faults and of `World.inject`. */

@@ -6,8 +6,9 @@ import { toMs } from './duration.ts'
 import { BODY_PROPERTY } from './failures.ts'
 import { searchFaults } from './fault-search.ts'
 import { ScriptRun } from './script-run.ts'
-import { planServices, TEST_NODE } from './service-plan.ts'
+import { planServices } from './service-plan.ts'
 import { type Script, testMachine } from './test-machine.ts'
+import { TEST_NODE } from './test-node.ts'
 import type { SimulationSetup } from './types.ts'
 
 /** A script ends its own run, so the planned end must never come first. */

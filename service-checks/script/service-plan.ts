@@ -7,15 +7,14 @@ import type { AnyMachine, NodeId } from '../../sim/machine/machine.ts'
 import { aFlag, type Check, fits, listOf, mustPass, oneOf, record } from '../../sim/validation/checked.ts'
 import { machineOf } from '../../nodejs/machine.ts'
 import type { ProgramSpec } from '../../nodejs/host/program-spec.ts'
-import { Place } from '../../nodejs/modules/place.ts'
+import { Place } from '../../nodejs/helpers/place.ts'
 import { resolveFile } from '../../nodejs/modules/resolve-file.ts'
 import { type NodeProgramOptions, specOf } from '../../nodejs/program-options.ts'
-import { fakeMachine, isInlineFake } from './fake-service.ts'
+import { fakeMachine } from './fake-machine.ts'
+import { isInlineFake } from './fake-service.ts'
 import type { ServiceProvider } from '../../stores/contract/service-provider.ts'
+import { TEST_NODE } from './test-node.ts'
 import type { ServiceOptions, SimulationSetup } from './types.ts'
-
-/** The node on which the body runs. */
-export const TEST_NODE = 'test'
 
 /** A validated service. */
 export interface ServicePlan extends Pick<ServiceOptions, 'ready' | 'restartOnCrash'> {

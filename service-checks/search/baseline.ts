@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
 import { UsageError } from '../../explore/usage-error.ts'
-import { Place } from '../../nodejs/modules/place.ts'
+import { Place } from '../../nodejs/helpers/place.ts'
 import { isTree } from './data/values.ts'
 
 export const BASELINE_FILE = 'petrel-baseline.json'

@@ -13,11 +13,12 @@ import {
   oneOf,
   record,
 } from '../../sim/validation/checked.ts'
+import type { ServiceProvider } from '../../stores/contract/service-provider.ts'
 import { toMs } from '../script/duration.ts'
 import { withInlineFakes } from '../script/fake-service.ts'
 import { aPattern } from '../script/step.ts'
-import type { Duration } from '../script/types.ts'
-import { isProgram, type Operation, type Spec } from './data/spec.ts'
+import type { Duration, ServiceOptions } from '../script/types.ts'
+import { isProgram, type Operation, type ServiceTraits, type Spec } from './data/spec.ts'
 import { isTree } from './data/values.ts'
 import type { OperationOptions, OperationsSetup } from './types.ts'
 
@@ -73,16 +74,27 @@ export function specOf(setup: OperationsSetup<unknown>): Spec {
   const operations = Object.entries(setup.operations).flatMap(([name, given]) =>
     requestsOf(name, typeof given === 'function' ? { run: given } : given, deriveArguments),
   )
+  const services = Object.entries(setup.services).map(([name, service]) => [name, describeService(service)])
   const lists = { fakes, ignore, strict, atLeastOnce, known, idempotencyKeys }
   return {
     ...setup,
     ...lists,
+    services: Object.fromEntries(services),
     prune,
     failureStates,
     compensations,
     operations: Object.fromEntries(operations),
     settleMs: toMs(settle),
   }
+}
+
+/** The definition may not have been validated yet. */
+function describeService(definition: unknown): ServiceTraits {
+  const service: Partial<ServiceOptions & ServiceProvider> = Object(definition)
+  const { replicas, faults } = service
+  if ('run' in service) return { kind: 'program', replicas, faults }
+  if ('replicaOf' in service) return { kind: 'read replica', faults }
+  return { kind: service.state === undefined ? 'opaque' : 'store', faults }
 }
 
 /** Call this once the services have been validated. */

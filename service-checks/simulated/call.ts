@@ -50,7 +50,7 @@ export async function callOperation(
   const beganMs = run.world.nowMs
   const send = async (): Promise<OperationResponse | string> => {
     try {
-      const result = await spec.operations[operation]!.run(context)
+      const result = await spec.operations[operation]!.run!(context)
       const { sentMs, receivedMs, status } = run.traffic.testHttp
       const response = await responseOf(result)
       if (response.status !== undefined || sentMs < beganMs) return response

@@ -1,12 +1,13 @@
 /** Records which call led to each statement of a trial, and where the application sent it. Findings are explained from this. */
+import { asPetrel } from '../../nodejs/host/inline-client.ts'
 import { processOf } from '../../nodejs/machine.ts'
 import type { Flow } from '../../sim/delivery/connection.ts'
 import type { SourceLine } from '../../sim/machine/kernel.ts'
 import { isLibraryFrame } from '../../sim/process/stack.ts'
 import type { StoreRequest } from '../../stores/contract/data-access.ts'
 import type { EventListener, ScriptRun } from '../script/script-run.ts'
-import { TEST_NODE } from '../script/service-plan.ts'
 import { accessOf, type Step } from '../script/step.ts'
+import { TEST_NODE } from '../script/test-node.ts'
 import type { Call, Link } from '../script/traffic.ts'
 import type { JournalStep } from '../search/data/journal.ts'
 import { unique } from '../search/data/lists.ts'
@@ -128,7 +129,7 @@ export class Journal implements EventListener {
         isLost: isLost && step === hit,
         statement: (request as Partial<StoreRequest>).describe?.(),
         sent: { node: link.client, event: request.events[1], position: alike.indexOf(request) },
-        source: sourceOf({ request, lines }, helpers, root),
+        source: asPetrel(() => sourceOf({ request, lines }, helpers, root)),
       }
     })
   }

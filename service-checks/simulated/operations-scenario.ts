@@ -27,7 +27,7 @@ import type { OperationsSetup } from '../search/types.ts'
 /** Relative paths start at `testFile`. */
 export function operationsScenario(name: string, setup: OperationsSetup<unknown>, testFile: string): Scenario {
   const spec = specOf(withAccepted(setup, name, testFile))
-  const userCode = Object.values(spec.operations)[0]!.run
+  const userCode = Object.values(spec.operations)[0]!.run!
   const body = async (sim: Simulation, run: ScriptRun): Promise<void> => {
     const experiment = experimentFor(spec, run)
     const { lesson, finding } = await runTrials(spec, experiment, sim, run)
@@ -35,7 +35,7 @@ export function operationsScenario(name: string, setup: OperationsSetup<unknown>
     run.lesson = lesson
     run.isOver = true
   }
-  const base = scriptScenario(name, { services: spec.services }, body, testFile, userCode)
+  const base = scriptScenario(name, { services: setup.services }, body, testFile, userCode)
   checkFakes(spec)
   const scenario: Scenario = {
     ...base,

@@ -3,7 +3,7 @@ import type { ArgumentEdit } from '../../checks/operation-results.ts'
 import type { Flow } from '../../sim/delivery/connection.ts'
 import { headerOf, httpDecoder, type HttpMessage } from '../../sim/protocols/http.ts'
 import type { ScriptRun } from '../script/script-run.ts'
-import { TEST_NODE } from '../script/service-plan.ts'
+import { TEST_NODE } from '../script/test-node.ts'
 import { withEdit } from '../search/data/arguments.ts'
 
 type Request = Extract<HttpMessage, { type: 'request' }>

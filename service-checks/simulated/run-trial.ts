@@ -7,8 +7,8 @@ import type { Interception } from '../script/fault-window.ts'
 import { beginLag, readReplicas } from '../script/replication.ts'
 import type { ScriptRun } from '../script/script-run.ts'
 import { DRAIN_MS } from '../script/service-handle.ts'
-import { TEST_NODE } from '../script/service-plan.ts'
 import { type Step, stepName } from '../script/step.ts'
+import { TEST_NODE } from '../script/test-node.ts'
 import {
   type CallResult,
   type Changes,

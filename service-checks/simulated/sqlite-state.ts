@@ -1,7 +1,7 @@
 import type { SimulatedNode } from '../../sim/node/node.ts'
 import type { StoredRow, StoredTable, StoreSnapshot, StoreState } from '../../stores/contract/service-provider.ts'
 import { copyOf } from '../../nodejs/builtins/addons/sqlite/copy.ts'
-import { jsonOf, quoted } from '../../nodejs/builtins/addons/sqlite/expressions.ts'
+import { jsonOf, quoted } from '../../nodejs/helpers/sqlite-expressions.ts'
 import { databasesOn, writersOn } from '../../nodejs/builtins/addons/sqlite/files.ts'
 
 /** Of the tables behind a full-text index, only the one with the text is independent of the order of writes. */

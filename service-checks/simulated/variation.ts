@@ -1,6 +1,6 @@
 /** Changes one source of values in a world and leaves the others alone, to reveal the data that depends on it. */
 import type { ScriptRun } from '../script/script-run.ts'
-import { TEST_NODE } from '../script/service-plan.ts'
+import { TEST_NODE } from '../script/test-node.ts'
 import type { Variation } from '../search/data/trial.ts'
 import { SHORT_CLOCK_SHIFTS_MS } from '../search/data/variation.ts'
 

@@ -32,6 +32,12 @@ test('the CLI loads only its argument parser and option definitions at startup',
   expect(others.length).toBeLessThan(30)
 })
 
+test('petrel test does not load the simulated Node.js', () => {
+  const files = [...loadedBy('commands/test/test.js').files]
+  expect(files).toContain('service-checks/search/search.js')
+  expect(files.filter((path) => path.startsWith('nodejs/') && !path.startsWith('nodejs/helpers/'))).toEqual([])
+})
+
 test('petrel bench loads benchmarks lazily', () => {
   expect(loadedBy('bench/command.js').files).toContain('bench/index.js')
   expect([...loadedBy('bench/command.js').files].filter((path) => /^(nodes|checks)\//.test(path))).toEqual([])

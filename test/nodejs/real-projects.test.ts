@@ -9,7 +9,7 @@ import { spawn } from '../support/child-process.ts'
 import { outcomes } from './support/outcomes.ts'
 import { output, project, runIn } from './support/programs.ts'
 import fc from 'fast-check'
-import { shellWords } from '../../nodejs/host/command-line.ts'
+import { shellWords } from '../../nodejs/helpers/command-line.ts'
 
 /** Runs the first file. Returns what it printed, followed by the findings. */
 async function start(files: Record<string, string>, options: NodeProgramOptions = {}) {

@@ -74,7 +74,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
     node: true,
   },
   'service-checks/script': serviceCheck(['nodejs', 'service-checks/script']),
-  'service-checks/search': serviceCheck(['nodejs', ...SEARCH]),
+  'service-checks/search': serviceCheck(['nodejs/helpers', ...SEARCH]),
   'service-checks/simulated': serviceCheck(['nodejs', ...SEARCH, 'service-checks/simulated']),
   'service-checks/journeys': serviceCheck(['nodejs', ...SEARCH, 'service-checks/simulated', 'service-checks/journeys']),
   'service-checks/agent': {

@@ -40,13 +40,8 @@ describe('the project is tidy', () => {
     expect(importCycles(sources)).toEqual([])
   })
 
-  test('no command imports the module that loads it', () => {
-    expect(lazyImportCycles(library.filter(({ path }) => /^(?:commands|bench)\//.test(path)))).toEqual([])
-  })
-
-  test('no lazily imported module forms an import cycle with an entry point', () => {
-    const entryPoint = /(?:^| )(?:index|core|runner\/testing\/index)\.ts/
-    expect(lazyImportCycles(library).filter((cycle) => entryPoint.test(cycle))).toEqual([])
+  test('no lazily imported module forms an import cycle', () => {
+    expect(lazyImportCycles(library)).toEqual([])
   })
 
   test('there are no import cycles between sibling folders', () => {

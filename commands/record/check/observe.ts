@@ -1,7 +1,7 @@
 /** Turns what a recording has seen of a service into the settings with which `petrel init` would start it. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { Place } from '../../../nodejs/modules/place.ts'
+import { Place } from '../../../nodejs/helpers/place.ts'
 import { resolveFile } from '../../../nodejs/modules/resolve-file.ts'
 import { readEnvFile } from '../../../nodejs/program-options.ts'
 import type { FieldRules } from '../../../service-checks/journeys/import/secrets/field-rules.ts'

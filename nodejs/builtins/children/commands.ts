@@ -1,6 +1,6 @@
 import type { SpawnOptions } from 'node:child_process'
 import { posix } from 'node:path'
-import { shellWords } from '../../host/command-line.ts'
+import { shellWords } from '../../helpers/command-line.ts'
 import { refusal } from '../../host/errors.ts'
 import type { Program } from '../../host/program.ts'
 import type { Launch } from './launch.ts'

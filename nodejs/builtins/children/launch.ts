@@ -3,7 +3,7 @@ import { Readable, Writable } from 'node:stream'
 import { refusal } from '../../host/errors.ts'
 import type { Ending } from '../../host/family.ts'
 import type { Member, Program } from '../../host/program.ts'
-import { preloadsIn } from '../../host/command-line.ts'
+import { preloadsIn } from '../../helpers/command-line.ts'
 import { posixPathOf } from '../../modules/file-urls.ts'
 import type { StandardInput } from '../process/standard-streams.ts'
 

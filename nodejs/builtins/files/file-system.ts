@@ -5,7 +5,7 @@ import type { File } from '../../../sim/node/file.ts'
 import { finish, mixText } from '../../../sim/random/mix.ts'
 import type { Program } from '../../host/program.ts'
 import { ProjectFiles } from '../../host/project-files.ts'
-import { HOME } from '../../modules/place.ts'
+import { HOME } from '../../helpers/place.ts'
 import { Failure } from './failure.ts'
 
 export type Kind = 'file' | 'folder' | 'link' | 'device'

@@ -51,12 +51,9 @@ export function specFor(
 ): Spec {
   const providers = [...requests.values()].flatMap(({ original }) => original.taken.filter(({ isCall }) => isCall))
   const fakes = [...new Set([MOCKS, ...providers.map(({ service }) => service)])]
-  const unused = (): never => {
-    throw new TypeError('A running suite has its own services.')
-  }
   const services = Object.fromEntries([
-    ...[API, ...fakes].map((name) => [name, { run: name }]),
-    ...databases.map((name) => [name, { machine: unused, state: unused }]),
+    ...[API, ...fakes].map((name) => [name, { kind: 'program' }]),
+    ...databases.map((name) => [name, { kind: 'store' }]),
   ])
   const [first, second] = requests.keys()
   const operations = Array.from(requests, ([label, { original, request, expectedStatus }]) => {
@@ -67,7 +64,6 @@ export function specFor(
       label,
       {
         name: original.route,
-        run: unused,
         isRead: false,
         isOrderFree: false,
         isRetryable,
@@ -77,7 +73,8 @@ export function specFor(
     ] as const
   })
   return {
-    ...specOf({ failOn: 'error', ...rules, services, fakes, operations: {} }),
+    ...specOf({ failOn: 'error', ...rules, services: {}, fakes, operations: {} }),
+    services,
     // A later request may turn a warning into an error, so the ledger applies the entries for warnings.
     known: (rules.known ?? []).filter((entry) => !isEntryForWarnings(entry)),
     tableUses: 'later',

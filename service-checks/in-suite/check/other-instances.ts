@@ -1,9 +1,9 @@
 /** Races a write with the same write of a second user, or on a second row. The test is read as a journey for that. */
 import { Catalogue, type Variation } from '../../journeys/check/catalogue.ts'
 import { reversalOf } from '../../journeys/check/effects.ts'
+import { encodeMessage } from '../../journeys/check/encode-message.ts'
 import { RequestBuilder, type SendCopy } from '../../journeys/check/request-builder.ts'
 import { Unresolved } from '../../journeys/check/secrets.ts'
-import { encodeMessage } from '../../journeys/check/send.ts'
 import { outlineOf } from '../../journeys/check/stops.ts'
 import type { Message } from '../../journeys/format/journey.ts'
 import { responseValues } from '../../journeys/format/response-values.ts'

@@ -1,11 +1,11 @@
 /** Observes what the services do during one request. */
 import { messageOf } from '../../../nodejs/client-errors.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
+import { TEST_NODE } from '../../script/test-node.ts'
 import { unique } from '../../search/data/lists.ts'
 import { type TableUse, tableUsesOf } from '../../search/data/table-use.ts'
 import { type DataAccess, unionOf } from '../../../stores/contract/data-access.ts'
 import type { ScriptRun } from '../../script/script-run.ts'
-import { TEST_NODE } from '../../script/service-plan.ts'
 import { accessOf, type Step } from '../../script/step.ts'
 import { schemaErrorIn } from './schema-error.ts'
 

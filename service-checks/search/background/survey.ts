@@ -1,6 +1,5 @@
 /** Looks days ahead once, to find out whether a service has background work that the ordinary trials do not cover. */
 import type { Omission } from '../../../checks/operation-results.ts'
-import type { ServiceOptions } from '../../script/types.ts'
 import { distinct, groupBy } from '../data/lists.ts'
 import { type Preparation, serialTrial, type TrialResult } from '../data/trial.ts'
 import { AFTER_SETUP_MS, succeeded } from '../learn/alone.ts'
@@ -126,7 +125,7 @@ function hasBrokenDown({ crashes, outage }: TrialResult): boolean {
 }
 
 function isReplicated({ spec }: Profile, service: string): boolean {
-  const { replicas = 1, faults } = (spec.services[service] ?? {}) as Partial<ServiceOptions>
+  const { replicas = 1, faults } = spec.services[service] ?? {}
   return replicas > 1 && faults !== false && !spec.fakes.includes(service)
 }
 

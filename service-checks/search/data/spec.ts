@@ -8,7 +8,8 @@ type Options = Required<OperationsSetup<unknown>>
 export interface Operation {
   /** The name that the test gave to the operation, which all its requests share. */
   readonly name: string
-  readonly run: (context: unknown) => unknown
+  /** Undefined if the executor sends the request itself. */
+  readonly run?: (context: unknown) => unknown
   /** Set for a refusal that writes. That status counts as its success, and it gets races but no faults. */
   readonly expectedStatus?: number | undefined
   readonly isRead: boolean
@@ -19,6 +20,15 @@ export interface Operation {
   readonly edit?: ArgumentEdit | undefined
 }
 
+/** All that the search knows about a service. Starting and calling it is left to the executor. */
+export interface ServiceTraits {
+  /** The data of an `opaque` service cannot be read. */
+  readonly kind: 'program' | 'store' | 'read replica' | 'opaque'
+  readonly replicas?: number | undefined
+  /** False if it must not be killed. */
+  readonly faults?: boolean | undefined
+}
+
 /** The options that decide how states are compared. */
 export type Rules = Pick<Options, 'ignore' | 'strict' | 'atLeastOnce' | 'failureStates' | 'compensations'>
 
@@ -26,8 +36,9 @@ export type Rules = Pick<Options, 'ignore' | 'strict' | 'atLeastOnce' | 'failure
 export interface Spec
   extends
     Rules,
-    Pick<OperationsSetup<unknown>, 'services' | 'setup' | 'observe' | 'outcome' | 'failOn'>,
+    Pick<OperationsSetup<unknown>, 'setup' | 'observe' | 'outcome' | 'failOn'>,
     Pick<Options, 'fakes' | 'known' | 'idempotencyKeys' | 'prune'> {
+  readonly services: Readonly<Record<string, ServiceTraits>>
   /** By the label that trials use. The first request of an operation has the operation's name as its label. */
   readonly operations: Readonly<Record<string, Operation>>
   readonly settleMs: number
@@ -55,9 +66,9 @@ export function withDerivations(spec: Spec, derivations: Derivations = {}): Spec
 
 /** Whether a service is a Node.js program, rather than a database or another provider. */
 export function isProgram({ services }: Pick<Spec, 'services'>, service: string): boolean {
-  return 'run' in (services[service] ?? {})
+  return services[service]?.kind === 'program'
 }
 
 export function isReadReplica({ services }: Pick<Spec, 'services'>, service: string): boolean {
-  return 'replicaOf' in (services[service] ?? {})
+  return services[service]?.kind === 'read replica'
 }

@@ -1,11 +1,9 @@
 /** Lists what a check did not compare or try, so that a pass never hides it. */
 import type { Omission } from '../../../checks/operation-results.ts'
-import type { ServiceProvider } from '../../../stores/contract/service-provider.ts'
 import { listArguments } from '../data/arguments.ts'
 import { distinct } from '../data/lists.ts'
 import { allOrigins, type Masks } from '../data/masks.ts'
 import { coveredBy, namedBy, shortPath } from '../data/paths.ts'
-import { isProgram, isReadReplica } from '../data/spec.ts'
 import type { FoundDifference } from '../judge/comparer.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
 import { updatedColumns } from '../learn/derive.ts'
@@ -76,10 +74,9 @@ function excusedData({ profile, masks: { excuses }, serial, excused }: Checked):
 }
 
 function unseenState({ spec }: Profile): Omission[] {
-  return Object.entries(spec.services).flatMap(([service, definition]): Omission[] => {
-    if (isReadReplica(spec, service)) return []
-    if (!isProgram(spec, service))
-      return (definition as ServiceProvider).state !== undefined ? [] : [{ kind: 'opaque service', service }]
+  return Object.entries(spec.services).flatMap(([service, { kind }]): Omission[] => {
+    if (kind === 'opaque') return [{ kind: 'opaque service', service }]
+    if (kind !== 'program') return []
     return spec.observe === undefined && !spec.fakes.includes(service) ? [{ kind: 'memory', service }] : []
   })
 }

@@ -1,6 +1,6 @@
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import type { TableSet } from '../../../stores/contract/data-access.ts'
-import { TEST_NODE } from '../../script/service-plan.ts'
+import { TEST_NODE } from '../../script/test-node.ts'
 import { groupBy, unique } from '../data/lists.ts'
 import { serviceOf } from '../data/paths.ts'
 import { isProgram, type Spec } from '../data/spec.ts'

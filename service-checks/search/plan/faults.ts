@@ -1,6 +1,6 @@
 /** Plans the faults of one operation. */
 import { isWrite } from '../../../sim/protocols/steps.ts'
-import { TEST_NODE } from '../../script/service-plan.ts'
+import { TEST_NODE } from '../../script/test-node.ts'
 import { unique } from '../data/lists.ts'
 import { isProgram } from '../data/spec.ts'
 import type { Target, Trial } from '../data/trial.ts'

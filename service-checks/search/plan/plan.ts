@@ -1,4 +1,3 @@
-import type { ServiceOptions } from '../../script/types.ts'
 import { distinct } from '../data/lists.ts'
 import type { Origin } from '../data/masks.ts'
 import type { Derivations } from '../data/spec.ts'
@@ -33,7 +32,7 @@ export function planTrials(
 ): Plan {
   const { spec, observations } = profile
   const own = profile.labels.filter((label) => derivations[label] === undefined)
-  const hasReplicas = Object.values(spec.services).some((service) => ((service as ServiceOptions).replicas ?? 1) > 1)
+  const hasReplicas = Object.values(spec.services).some((service) => (service.replicas ?? 1) > 1)
 
   const originalOf = (label: string): string => derivations[label]?.from ?? label
   const racesOf = ([a, b]: Pair, conflicts: Conflicts, knownMemory: Memory): readonly Trial[] => {

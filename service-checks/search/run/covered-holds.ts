@@ -2,8 +2,8 @@
  * Finds the races that another one has already shown. If a held transaction makes the second call wait for a lock, the
  * second call waits at the same statement wherever the rest of that transaction is held.
  */
-import { TEST_NODE } from '../../script/service-plan.ts'
 import { accessOf, isIsolated, type Step } from '../../script/step.ts'
+import { TEST_NODE } from '../../script/test-node.ts'
 import type { Target, Trial, TrialResult } from '../data/trial.ts'
 
 export interface TimedStep {

@@ -1,7 +1,7 @@
 /** Chooses the line of the application that a report shows for a statement. */
 import { join } from 'node:path'
 import type { SourceLocation } from '../../../checks/finding-cause.ts'
-import { linesOf } from '../../../nodejs/host/source-files.ts'
+import { readSourceLines } from '../../../nodejs/helpers/source-lines.ts'
 import { isPackageFrame, packageOfFrame } from '../../../sim/process/stack.ts'
 import { isWrite, type StepRequest } from '../../../sim/protocols/steps.ts'
 import { groupBy } from '../data/lists.ts'
@@ -36,7 +36,7 @@ export function sourceOf(
   root: string | undefined,
 ): SourceLocation | undefined {
   const codeFrom = ({ file, line }: Line, count: number): readonly string[] =>
-    root === undefined ? [] : linesOf(join(root, file)).slice(line - 1, line - 1 + count)
+    root === undefined ? [] : readSourceLines(join(root, file)).slice(line - 1, line - 1 + count)
   // This shows the caller of a helper that has sent nothing else.
   const spellsOutRequest = (line: Line): boolean =>
     codeFrom(line, LINES_OF_A_CALL).join(' ').replaceAll(/\s+/g, ' ').includes(request.label.slice(0, TELLING_LENGTH))

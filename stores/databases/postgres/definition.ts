@@ -1,15 +1,8 @@
 import type { SessionReader, StoreDefinition } from '../definition.ts'
+import { startupParameters } from './startup.ts'
 
 const PROTOCOL_VERSION = 3
 const SSL_REQUEST = Buffer.from('0000000804d2162f', 'hex')
-
-/** The settings of a startup message, from the bytes after its length. */
-export function startupParameters(body: Uint8Array): ReadonlyMap<string, string> {
-  const pairs = Buffer.from(body.subarray(4))
-    .toString()
-    .matchAll(/([^\0]+)\0([^\0]*)\0/gy)
-  return new Map(Array.from(pairs, ([, name, value]) => [name!.toLowerCase(), value!]))
-}
 
 /** The first bytes of a startup message, a password and Terminate. */
 const NOT_STATEMENTS = Buffer.from('\0pX')

@@ -5,10 +5,10 @@ import type { StoreRequest } from '../../contract/data-access.ts'
 import type { Parameter } from '../sql/known-values.ts'
 import { SqlRequest, Transactions } from '../sql/requests.ts'
 import { sqlSteps } from '../sql/step-keys.ts'
-import { startupParameters } from './definition.ts'
 import { commitHoldFor } from './commit-hold.ts'
 import { Knowledge } from './knowledge.ts'
 import type { Access } from './reports.ts'
+import { startupParameters } from './startup.ts'
 
 const READY_FOR_QUERY = Buffer.from('Z\0\0\0\x05')
 const NOTIFICATION = 'A'.charCodeAt(0)

@@ -1,6 +1,6 @@
 /** Reads a whole SQLite database with plain SQL, so that it works through any driver. */
 import { Obstructed } from '../../../checks/suite-results.ts'
-import { jsonOf, quoted } from '../../../nodejs/builtins/addons/sqlite/expressions.ts'
+import { jsonOf, quoted } from '../../../nodejs/helpers/sqlite-expressions.ts'
 
 /** Returns the first column of each row. */
 export type TextQuery = (sql: string) => string[]

@@ -1,4 +1,4 @@
-import { quoted } from '../../../nodejs/builtins/addons/sqlite/expressions.ts'
+import { quoted } from '../../../nodejs/helpers/sqlite-expressions.ts'
 import { type IdRanges, spreadId } from '../data/id-counters.ts'
 import { MirroredState } from '../data/mirrored-state.ts'
 import type { Entry } from '../data/table-copy.ts'

@@ -1,7 +1,7 @@
 /** Answers a client's first messages, and finds a backend for it. */
 import { unsupported } from '../../external/host.ts'
 import { int32, message } from '../codec.ts'
-import { startupParameters } from '../definition.ts'
+import { startupParameters } from '../startup.ts'
 import type { Backend, Settings } from './backend.ts'
 import { type ClientSocket, Disconnected, type Steps } from './client-socket.ts'
 import { bodyOf, errorMessage } from './messages.ts'
