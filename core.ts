@@ -102,7 +102,12 @@ export { outsidePromises } from './nodejs/host/microtasks.ts'
 
 // Scenarios and properties.
 export { defineScenario } from './explore/scenario/define-scenario.ts'
-export type { ClientSetup, ScenarioDefinition, ServerSetup } from './explore/scenario/define-scenario.ts'
+export type {
+  ClientSetup,
+  ScenarioDefinition,
+  ServersOnlyDefinition,
+  ServerSetup,
+} from './explore/scenario/define-scenario.ts'
 export type {
   Control,
   FaultBounds,
@@ -187,5 +192,5 @@ export { SweepMerge, sweepSeeds } from './explore/sweep/sweep.ts'
 export type { RawFailure, SweepOrder, SweepPart, SweepRequest, SweepTotals } from './explore/sweep/sweep.ts'
 export { readToken, TokenError } from './explore/run/token.ts'
 export type { TokenContent } from './explore/run/token.ts'
-export type { Failure, RunPlan, RunResult, Shrunk, SecondPass, SweepSummary } from './explore/result.ts'
+export type { Failure, RunPlan, RunResult, Shrunk, SecondPass, SweepSummary, ThirdPass } from './explore/result.ts'
 export { UsageError } from './explore/usage-error.ts'

@@ -112,6 +112,11 @@ export interface EventuallyProperty<Memory = any> {
    * request is pending". Work in flight at the end may finish within the scenario's `maxRecoveryMs`.
    */
   readonly atEnd?: boolean
+  /**
+   * Returns a message while `check` holds only for lack of evidence, such as too few failures to rule out chance. The
+   * recovery is then extended. A run that is still undecided after `maxRecoveryMs` is UNKNOWN.
+   */
+  readonly undecided?: (view: ClusterView, history: History) => string | undefined
   /** Returns undefined if the property holds, or a message that says what is still missing. */
   readonly check: (view: ClusterView, history: History, memory: Memory) => string | undefined
 }
@@ -158,7 +163,7 @@ export function always<Memory = undefined>(
 export function eventually<Memory = undefined>(
   name: string,
   check: (view: ClusterView, history: History, memory: Memory) => string | undefined,
-  options: Pick<EventuallyProperty<Memory>, 'atEnd' | 'clientVisible' | 'memory'> = {},
+  options: Pick<EventuallyProperty<Memory>, 'atEnd' | 'clientVisible' | 'memory' | 'undecided'> = {},
 ): EventuallyProperty<Memory> {
   return { kind: 'eventually', name, check, ...options }
 }

@@ -176,8 +176,8 @@ export interface Failure {
   /** The seed of the reported run, which is not always the first that failed. */
   readonly seed: number
   readonly run: number
-  /** Set if the seed fails under this strategy, as in the second pass of a sweep, and not under the default one. */
-  readonly strategy?: 'messages' | undefined
+  /** Set if the seed fails under this strategy, as in a later pass of a sweep, and not under the default one. */
+  readonly strategy?: 'messages' | 'aftermath' | undefined
   /** The first failing seed, if it differs from `seed`. */
   readonly firstSeed?: number | undefined
   readonly violation: Violation
@@ -226,8 +226,9 @@ export interface SweepSummary {
   readonly failures: readonly Failure[]
   /** The seeds that behaved differently when they ran again. */
   readonly diverged?: readonly DivergedSeed[]
-  /** The verdict, `failures` and `diverged` cover both passes. All other totals are those of the first. */
+  /** The verdict, `failures` and `diverged` cover all passes. All other totals are those of the first. */
   readonly secondPass?: SecondPass | undefined
+  readonly thirdPass?: ThirdPass | undefined
 }
 
 /** The totals of running a sweep's seeds again, with faults aimed at messages. */
@@ -236,6 +237,11 @@ export interface SecondPass extends Pick<
   'runs' | 'events' | 'messages' | 'virtualMs' | 'wallMs' | 'traceHash' | 'operations' | 'faults' | 'unknown'
 > {
   readonly strategy: 'messages'
+}
+
+/** The totals of running a sweep's first seeds again, with a node interrupted at a rare event. */
+export interface ThirdPass extends Omit<SecondPass, 'strategy'> {
+  readonly strategy: 'aftermath'
 }
 
 /** Latencies of successful operations in virtual milliseconds, rounded up to two significant digits. */

@@ -24,13 +24,15 @@ export const STREAMS_BACK_WITHIN_MS = 4_000
 
 /** The simulated network also loses messages after the faults end, so fewer failures than this can be chance. */
 const MIN_SIMULATED_FAILURES = 3
-/** If other kinds of operations succeed, more failures are needed to rule out chance. */
+/** If a kind of operation has succeeded before and other kinds still do, more failures are needed to rule out chance. */
 const MIN_FAILURES_PER_KIND = 8
+/** Clients that start nothing for this many response times have run out of operations. */
+const IDLE_AFTER_ANSWERS = 2
 
 /**
  * Clients are served in the recovery phase (the calm): some operation succeeds, and the run does not end with a streak
- * of failures longer than the allowed recovery or response time. The property holds trivially until clients have tried
- * for long enough, so it is checked at the end of the run.
+ * of failures longer than the allowed recovery or response time. A shorter streak leaves the property undecided
+ * for as long as clients keep trying.
  */
 export function clientsServedIn(service: ServiceInTheCalm): EventuallyProperty {
   const check: EventuallyProperty['check'] = (view, history) => {
@@ -40,7 +42,29 @@ export function clientsServedIn(service: ServiceInTheCalm): EventuallyProperty {
     // A real host can stall at any time, so skip the stricter checks there.
     return isReal(view) ? undefined : (stoppedAgain(service, failed) ?? starvedKind(service, history, view))
   }
-  return eventually('clients are served in the calm', check, { atEnd: true, clientVisible: true })
+  const undecided: EventuallyProperty['undecided'] = (view, history) => describeDoubt(service, history, view)
+  return eventually('clients are served in the calm', check, { atEnd: true, clientVisible: true, undecided })
+}
+
+/** Names a kind of operation whose latest attempts have not succeeded, if a longer run can show more. */
+function describeDoubt(service: ServiceInTheCalm, history: History, view: ClusterView): string | undefined {
+  const { calmAtMs, answersWithinMs, isAsked, kindOf, isPossible } = service
+  const lastInvokedAtMs = history.at(-1)?.invokedAtMs ?? 0
+  const areClientsTrying = view.nowMs - lastInvokedAtMs <= IDLE_AFTER_ANSWERS * answersWithinMs
+  const servedKinds = new Set<string>()
+  const awaitedKinds = new Set<string>()
+  for (let index = history.length - 1; index >= 0; index--) {
+    const { input, outcome, invokedAtMs, returnedAtEvent, reason } = history[index]!
+    const isPending = returnedAtEvent === undefined && reason === undefined
+    if ((invokedAtMs < calmAtMs && !isPending) || !isAsked(input)) continue
+    const kind = kindOf?.(input) ?? service.word
+    if (outcome === 'ok') servedKinds.add(kind)
+    if (servedKinds.has(kind) || isPossible?.(input, view) === false) continue
+    if (isPending && view.nowMs - invokedAtMs <= answersWithinMs) awaitedKinds.add(kind)
+    else if (isPending || areClientsTrying) return `the latest ${kind} have not succeeded`
+  }
+  const unserved = [...awaitedKinds].find((kind) => !servedKinds.has(kind))
+  return unserved === undefined ? undefined : `no ${unserved} have succeeded since the faults ended`
 }
 
 /** Returns the recovery phase's operations since the last successful one, newest first. */
@@ -80,8 +104,10 @@ function starvedKind(service: ServiceInTheCalm, history: History, view: ClusterV
   const duringRecovery = history.filter(({ invokedAtMs, input }) => invokedAtMs >= service.calmAtMs && isAsked(input))
   for (const kind of new Set(duringRecovery.map(({ input }) => kindOf(input)))) {
     const ofKind = duringRecovery.filter(({ input }) => kindOf(input) === kind)
-    const failed = possible(service, sinceLastServed(service, ofKind).unserved, view)
-    if (isLastingFailure(service, failed, MIN_FAILURES_PER_KIND))
+    const { unserved, wasServed } = sinceLastServed(service, ofKind)
+    const failed = possible(service, unserved, view)
+    const isNeverServed = !wasServed && neverServed(service, failed, view) !== undefined
+    if (isLastingFailure(service, failed, isNeverServed ? MIN_SIMULATED_FAILURES : MIN_FAILURES_PER_KIND))
       return `others are served in the calm, but none of the last ${failed.length} ${kind} has ended ok`
   }
   return undefined

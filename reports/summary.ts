@@ -9,6 +9,7 @@ import { violationTitle } from './text/violation-words.ts'
 import { readableViolation } from './failure/readable-story.ts'
 import { coverageLines } from './coverage.ts'
 import { undeclaredLines } from './undeclared.ts'
+import { countPassRuns, LATER_PASSES, type LaterPass } from '../explore/sweep/later-passes.ts'
 
 /**
  * The text summary of a sweep: its size, injected faults, coverage and verdict. At most 100 columns wide, except for a
@@ -26,7 +27,7 @@ export function sweepSummary(summary: SweepSummary, style: Style, exitCode = EXI
     metricLines(summary, style),
     summary.coverage ? coverageLines(summary.coverage, style) : faultTable(summary.faults, style),
     sometimesLines(summary, style),
-    secondPassLines(summary, style),
+    LATER_PASSES.flatMap((pass) => laterPassLines(summary, pass, style)),
     failureLines(summary, style),
     (summary.warnings ?? [])
       .flatMap((warning) => wrap(safe(`  warning     ${warning}`, style), COLUMNS, 14))
@@ -107,21 +108,27 @@ function sometimesLines({ sometimes, neverSeen, runs }: SweepSummary, style: Sty
   return lines.map((line) => heading(line, style))
 }
 
-function secondPassLines({ secondPass, runs: seeds, failures }: SweepSummary, style: Style): readonly string[] {
-  if (secondPass === undefined) return []
-  const { runs, wallMs, operations } = secondPass
-  const totals = `${plural(runs, 'run')} with --strategy messages in ${duration(wallMs)}, ${plural(operations.ok, 'operation')} ok`
-  const missing = `no time was left for ${plural(seeds - runs, 'seed')}: run them with --strategy messages`
-  const parts = [...(runs > 0 ? [totals] : []), ...(runs < seeds && failures.length === 0 ? [missing] : [])]
-  return wrap(`  second pass ${parts.join('; ')}`, COLUMNS, 14).map((line) => heading(line, style))
+function laterPassLines(summary: SweepSummary, pass: LaterPass, style: Style): readonly string[] {
+  const totals = summary[pass.field]
+  if (totals === undefined) return []
+  const { runs, wallMs, operations, strategy } = totals
+  const missingRuns = countPassRuns(pass, summary.runs) - runs
+  const parts: string[] = []
+  if (runs > 0)
+    parts.push(
+      `${plural(runs, 'run')} with --strategy ${strategy} in ${duration(wallMs)}, ${plural(operations.ok, 'operation')} ok`,
+    )
+  if (missingRuns > 0 && summary.failures.length === 0)
+    parts.push(`no time was left for ${plural(missingRuns, 'seed')}: run them with --strategy ${strategy}`)
+  return wrap(`  ${pass.title.padEnd(12)}${parts.join('; ')}`, COLUMNS, 14).map((line) => heading(line, style))
 }
 
 const MAX_FAILURES = 20
 
 function failureLines(summary: SweepSummary, style: Style): readonly string[] {
-  const { failures, secondPass } = summary
-  const { runs } = secondPass ?? summary
-  const unknown = summary.unknown + (secondPass?.unknown ?? 0)
+  const { failures, secondPass, thirdPass } = summary
+  const { runs } = thirdPass ?? secondPass ?? summary
+  const unknown = summary.unknown + (secondPass?.unknown ?? 0) + (thirdPass?.unknown ?? 0)
   const failing = failures.reduce((sum, failure) => sum + failure.count, 0)
   const lines: string[] = []
   if (failures.length > 0) {

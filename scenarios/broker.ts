@@ -19,6 +19,8 @@ import { worker } from '../nodes/broker/trial/worker.ts'
 import { clientsServedIn } from '../nodes/clients-served.ts'
 import type { Random } from '../sim/machine/machine.ts'
 import { type BugOption, describeBugs } from '../nodes/planted-bug.ts'
+import { reportedBrokerBugs } from './reported-bugs/broker.ts'
+import { plantReportedBug } from './reported-bugs/reported-bug.ts'
 
 const CALM_AT = 0.3
 /** Publishing stops at this fraction of the run, so that the workers can drain the queues. */
@@ -48,6 +50,10 @@ function workload(
   })
 }
 
+function createServer(configuration: BrokerConfiguration & BugOption): ReturnType<typeof messageBrokerWithBug> {
+  return plantReportedBug(messageBrokerWithBug(configuration), reportedBrokerBugs, configuration.bug)
+}
+
 function topology({ settings, operations, choose, timeoutFactor = 1 }: ScenarioInput): Topology {
   const options: BrokerConfiguration & BugOption = {
     segmentBytes: choose('segment', [3_000, 12_000, 1_000_000]),
@@ -67,8 +73,8 @@ function topology({ settings, operations, choose, timeoutFactor = 1 }: ScenarioI
       {
         id: BROKER,
         role: BROKER_ROLE,
-        machine: () => messageBrokerWithBug(options),
-        upgraded: () => messageBrokerWithBug({ ...options, segmentBytes: 2_000, memoryBytes: 20_000 }),
+        machine: () => createServer(options),
+        upgraded: () => createServer({ ...options, segmentBytes: 2_000, memoryBytes: 20_000 }),
       },
       ...WORKERS.map((id): NodeSpec => ({ id, role: WORKER_ROLE, machine: () => worker(BROKER, workerOptions) })),
       ...Array.from({ length: settings.clients }, (_, place): NodeSpec => {
@@ -86,7 +92,7 @@ export const broker: Scenario = {
   defaults: { nodes: 1, clients: 3, operations: 120, durationMs: 20_000 },
   network: { latencyMs: [1, 10], loss: 0.01, duplication: 0.01 },
   calmAt: CALM_AT,
-  bugs: describeBugs(brokerBugs),
+  bugs: describeBugs([...brokerBugs, ...reportedBrokerBugs]),
   workload,
   topology,
   faults: {

@@ -22,6 +22,8 @@ import { describeBugs } from '../nodes/planted-bug.ts'
 import { dhtNodeWords } from './summaries/dht.ts'
 import { suspicionProperties } from '../nodes/dht/properties/suspicion.ts'
 import { choicesFor, FINAL_READS_AFTER_MS, withHandoverRaces } from './plans/handover-races.ts'
+import { reportedDhtBugs } from './reported-bugs/dht.ts'
+import { plantReportedBug } from './reported-bugs/reported-bug.ts'
 
 const DEFAULTS = { nodes: 6, clients: 3, operations: 240, durationMs: 16_000 }
 const CALM_AT = 0.45
@@ -98,6 +100,10 @@ function drawRequest(random: Random, writeShare: number, keys: readonly string[]
   return random.chance(DELETES) ? { action: 'delete', key, isBlind } : { action: 'put', key, value, isBlind }
 }
 
+function createServer(configuration: Parameters<typeof dhtNodeWithBug>[0]): ReturnType<typeof dhtNodeWithBug> {
+  return plantReportedBug(dhtNodeWithBug(configuration), reportedDhtBugs, configuration.bug)
+}
+
 /** `changed` overrides the options of all nodes, and `ofJoiners` those of the nodes that are not yet members. */
 export function dhtKvTopology(
   input: ScenarioInput,
@@ -131,9 +137,9 @@ export function dhtKvTopology(
   const node = (id: string): NodeSpec => ({
     id,
     role: 'server',
-    machine: () => dhtNodeWithBug({ ...optionsOf(id), joinsAtStart: disks.has(id), bug: settings.bug }),
+    machine: () => createServer({ ...optionsOf(id), joinsAtStart: disks.has(id), bug: settings.bug }),
     upgraded: () =>
-      dhtNodeWithBug({
+      createServer({
         ...optionsOf(id),
         joinsAtStart: disks.has(id),
         maxItemsPerMessage: 3,
@@ -192,8 +198,9 @@ export const dhtKv: Scenario = {
   network: { latencyMs: [1, 10], loss: 0.01, duplication: 0.01 },
   calmAt: CALM_AT,
   system: 'dht',
-  bugs: describeBugs(dhtBugs),
+  bugs: describeBugs([...dhtBugs, ...reportedDhtBugs]),
   workload,
+  isOperatorCommand: (input) => 'node' in (input as Wish),
   topology: dhtKvTopology,
   adjustPlan: (plan, seed) =>
     Object.entries(DEFAULTS).every(([name, size]) => plan.settings[name as keyof Settings] === size)

@@ -38,6 +38,8 @@ import type { Dictionary } from '../nodes/dictionary/dictionary.ts'
 import { raftKvGoingOn } from './raft-kv-going-on.ts'
 import { type BugOption, describeBugs } from '../nodes/planted-bug.ts'
 import { sessionOrder } from '../nodes/raft/properties/session-order.ts'
+import { reportedRaftBugs } from './reported-bugs/raft.ts'
+import { plantReportedBug } from './reported-bugs/reported-bug.ts'
 
 const CALM_AT = 0.65
 const KEYS = ['x', 'y', 'z', 'u', 'v']
@@ -210,6 +212,12 @@ function timesOf(timeoutFactor: number): Pick<RaftOptions, 'electionTimeoutMs' |
   }
 }
 
+function createServer(
+  configuration: RaftServerConfiguration<Dictionary> & BugOption,
+): ReturnType<typeof raftServerWithBug> {
+  return plantReportedBug(raftServerWithBug(configuration), reportedRaftBugs, configuration.bug)
+}
+
 /** The upgraded version sends smaller batches and faster heartbeats, which is compatible with the original. */
 function server(id: string, configuration: RaftServerConfiguration<Dictionary> & BugOption): NodeSpec {
   // Not `* 0.8`: V8 would store the product as a double and deoptimize all of Raft at the first upgrade.
@@ -217,8 +225,8 @@ function server(id: string, configuration: RaftServerConfiguration<Dictionary> &
   return {
     id,
     role: 'server',
-    machine: () => raftServerWithBug(configuration),
-    upgraded: () => raftServerWithBug(extended(configuration, { maxEntriesPerMessage: 8, heartbeatMs })),
+    machine: () => createServer(configuration),
+    upgraded: () => createServer(extended(configuration, { maxEntriesPerMessage: 8, heartbeatMs })),
     disk: formatServer(id),
   }
 }
@@ -251,13 +259,14 @@ export const raftKv: Scenario = {
   network: { latencyMs: [1, 10], loss: 0.01, duplication: 0.01 },
   calmAt: CALM_AT,
   system: 'raft',
-  bugs: describeBugs(raftBugs),
+  bugs: describeBugs([...raftBugs, ...reportedRaftBugs]),
   controls: raftControls.map(({ id, about, nodes }) => ({
     id,
     about,
     ...(nodes === undefined ? {} : { settings: { nodes } }),
   })),
   workload,
+  isOperatorCommand: (input) => isClusterChange(input as object),
   topology: raftKvTopology,
   // A server that has lost its disk stays down. Servers never get an old disk, because Raft cannot tolerate forgotten
   // votes and entries.

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { STRATEGY_NAMES, type StrategyName } from '../../explore/strategies/names.ts'
+import { isLaterStrategy, STRATEGY_NAMES, type StrategyName } from '../../explore/strategies/names.ts'
 import { parseCount, parseDuration, parseNemesis, parseProgram, parseSeed } from '../../runner/terminal/arguments.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { configOption, HOUR_MS, jsonOption, examples } from '../shared-options.ts'
@@ -47,7 +47,7 @@ export function addChaos(program: Command): Command {
     .addOption(
       new Option('--strategy <name>', 'How to choose the kinds, times and targets of injected faults')
         // Faults on real sockets cannot select message types.
-        .choices(STRATEGY_NAMES.filter((name) => name !== 'messages'))
+        .choices(STRATEGY_NAMES.filter((name) => !isLaterStrategy(name)))
         .default('cycles'),
     )
     .option(

@@ -14,7 +14,8 @@ import { checkOutputFile } from '../../runner/terminal/output-file.ts'
 import { reportRun } from './run-reports.ts'
 import { outcomeOf } from './run-scenario.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import type { SweepPass } from '../../runner/sweep/sweep.ts'
+import type { FinishedPass } from '../../runner/sweep/sweep.ts'
+import { endsSweep, LATER_PASSES, type LaterPass } from '../../explore/sweep/later-passes.ts'
 
 export type MergeOptions = Pick<
   RunOptions,
@@ -70,23 +71,32 @@ function mergeScenario(catalogue: Catalogue, files: readonly ShardFile[], index:
     if (bailed) break
   }
   const wallMs = Math.max(...files.map(({ shard }) => shard.scenarios[index]!.wallMs))
-  const { failures, diverged } = merge.part()
-  // A single process would not have started a second pass after a failure.
-  const second = failures.length + diverged.length > 0 ? undefined : mergeSecondPass(scenario, files, index)
-  return { scenario, request, passes: { merge, wallMs, second }, isOwnCode: code === here }
+  const later: FinishedPass[] = []
+  for (const pass of LATER_PASSES) {
+    // A single process would not have started another pass after a failure.
+    if (endsSweep((later.at(-1)?.merge ?? merge).part())) break
+    const merged = mergeLaterPass(scenario, pass, files, index)
+    if (merged !== undefined) later.push(merged)
+  }
+  return { scenario, request, passes: { merge, wallMs, later }, isOwnCode: code === here }
 }
 
 /** A shard may have run out of time during this pass, which the summary then says. */
-function mergeSecondPass(scenario: Scenario, files: readonly ShardFile[], index: number): SweepPass | undefined {
+function mergeLaterPass(
+  scenario: Scenario,
+  pass: LaterPass,
+  files: readonly ShardFile[],
+  index: number,
+): FinishedPass | undefined {
   const { settings, bail } = files[0]!.shard.scenarios[index]!.order
-  const passes = files.flatMap(({ shard }) => shard.scenarios[index]!.secondPass ?? [])
+  const passes = files.flatMap(({ shard }) => shard.scenarios[index]![pass.field] ?? [])
   if (passes.length === 0) return undefined
   const merge = new SweepMerge(scenario, settings)
   for (const { part } of passes) {
     merge.add(part)
     if (bail === true && part.failures.length > 0) break
   }
-  return { merge, wallMs: Math.max(...passes.map(({ wallMs }) => wallMs)) }
+  return { pass, merge, wallMs: Math.max(...passes.map(({ wallMs }) => wallMs)) }
 }
 
 /** A check of operations decides its own number of runs, and says at its end what it has left untried. */

@@ -29,6 +29,7 @@ import { reportText } from '../../reports/findings/text.ts'
 import { sarifDocument } from '../../reports/documents/sarif.ts'
 import { saveRecord, sourceOfScenario } from '../../runner/project/check-records.ts'
 import { operationsReportOf, outcomeOnPage, recordOfOutcome, storiesOf, withFindings } from './operations-report.ts'
+import { isLaterStrategy } from '../../explore/strategies/names.ts'
 
 /** The number of distinct failures per scenario that get a full report. The summary lists the rest. */
 const MAX_REPORTS = 3
@@ -145,13 +146,13 @@ function shardRecord(
     of,
     firstSeed,
     runs: Number.isFinite(runs) ? runs : null,
-    scenarios: outcomes.map(({ scenario, request, part, secondPass, summary }) => ({
+    scenarios: outcomes.map(({ scenario, request, part, laterPasses, summary }) => ({
       scenario: scenario.name,
       code: codeOf(catalogue, scenario),
       order: request,
       wallMs: summary.wallMs,
       part,
-      secondPass,
+      ...laterPasses,
     })),
   }
 }
@@ -209,11 +210,12 @@ const MAX_DIVERGED = 10
 
 function divergenceLines(
   catalogue: Catalogue,
-  { diverged, scenario, request, secondPass }: ScenarioOutcome,
+  { diverged, scenario, request, summary }: ScenarioOutcome,
 ): readonly string[] {
   if (diverged.length === 0) return []
   const config = configOption(catalogue, scenario)
-  const strategy = secondPass !== undefined || request.strategy === 'messages' ? ' --strategy messages' : ''
+  const lastPass = summary.thirdPass ?? summary.secondPass ?? request
+  const strategy = isLaterStrategy(lastPass.strategy) ? ` --strategy ${lastPass.strategy}` : ''
   const lines = diverged
     .slice(0, MAX_DIVERGED)
     .map(

@@ -8,7 +8,7 @@ import { warn } from '../../runner/terminal/output.ts'
 import { unknownName } from '../../runner/terminal/suggest.ts'
 import type { SweepRange } from '../../runner/sweep/sweep.ts'
 import type { RunOptions } from './run-options.ts'
-import { MIN_RUNS_FOR_SECOND_PASS } from '../../explore/sweep/second-pass.ts'
+import { MIN_RUNS_FOR_LATER_PASSES } from '../../explore/sweep/later-passes.ts'
 
 const DEFAULT_RUNS = 1000
 /** A fixed default, so that everyone who runs the same code gets the same results. */
@@ -47,8 +47,8 @@ export function rangeOf({ seed, runs, timeLimit }: Pick<RunOptions, 'seed' | 'ru
 }
 
 /** The size of the whole sweep decides, so that its shards together do what one process would. */
-export function wantsSecondPass(options: Pick<RunOptions, 'seed' | 'runs' | 'timeLimit' | 'strategy'>): boolean {
-  return options.strategy === undefined && rangeOf(options).runs >= MIN_RUNS_FOR_SECOND_PASS
+export function wantsLaterPasses(options: Pick<RunOptions, 'seed' | 'runs' | 'timeLimit' | 'strategy'>): boolean {
+  return options.strategy === undefined && rangeOf(options).runs >= MIN_RUNS_FOR_LATER_PASSES
 }
 
 function checked(range: SweepRange, asked: number): SweepRange {

@@ -13,10 +13,10 @@ import { sweep, type SweepPasses, type SweepRange } from '../../runner/sweep/swe
 import type { OpenRunner } from '../../runner/sweep/task.ts'
 import type { RunOptions } from './run-options.ts'
 import type { ScenarioOutcome } from './scenario-outcome.ts'
-import { requestOf, wantsSecondPass } from './run-request.ts'
+import { rangeOf, requestOf, wantsLaterPasses } from './run-request.ts'
 import { VANISHED } from '../../reports/divergence.ts'
 import { hasVanished } from '../../explore/run/corpus.ts'
-import { secondRequest, withSecondPass } from '../../explore/sweep/second-pass.ts'
+import { addLaterPass } from '../../explore/sweep/later-passes.ts'
 
 /** The sweep of one scenario, run locally or on a fleet. */
 export interface ScenarioJob {
@@ -27,7 +27,7 @@ export interface ScenarioJob {
   readonly openRunner: OpenRunner
   /** Runs the seeds instead of `openRunner`, which then only shrinks. */
   readonly openSweepRunner?: OpenRunner | undefined
-  readonly wantsSecondPass?: boolean
+  readonly laterSeeds?: SweepRange | undefined
   readonly shrink: boolean
   /** Whether to analyse the cause of a program's failure, which JSON output includes. */
   readonly analyse?: boolean
@@ -60,7 +60,7 @@ export async function runScenarios(
         request: requestOf(scenario, options),
         shrink: options.shrink,
         analyse,
-        wantsSecondPass: wantsSecondPass(options),
+        laterSeeds: wantsLaterPasses(options) ? rangeOf(options) : undefined,
       }),
     )
   }
@@ -71,6 +71,7 @@ export async function runScenarios(
 async function runScenario(job: ScenarioJob): Promise<ScenarioOutcome> {
   let startedMs = performance.now()
   let label = ''
+  let { range } = job
   const progress = new ProgressLine()
   const passes = await sweep({
     ...job,
@@ -79,14 +80,15 @@ async function runScenario(job: ScenarioJob): Promise<ScenarioOutcome> {
       progress.clear()
       warn(safe(`${job.scenario.name}: ${text}`, styleFor(process.stderr)))
     },
-    onSecondPass: () => {
+    onLaterPass: ({ title }, passRange) => {
       startedMs = performance.now()
-      label = 'second pass  '
+      label = `${title}  `
+      range = passRange
     },
     onProgress: (soFar, text) =>
       progress.draw(
         (style, columns) =>
-          text ?? label + lineOf(soFar(), job.range, performance.now() - startedMs, style, columns - label.length),
+          text ?? label + lineOf(soFar(), range, performance.now() - startedMs, style, columns - label.length),
       ),
   })
   const outcome = await outcomeOf(job, passes, progress, job.range.runs === 1 && job.range.wholeFirstSeed === undefined)
@@ -97,19 +99,21 @@ async function runScenario(job: ScenarioJob): Promise<ScenarioOutcome> {
 /** Shrinks the failures of a merged sweep and creates their tokens. */
 export async function outcomeOf(
   job: Omit<ScenarioJob, 'range'>,
-  { merge, wallMs, second }: SweepPasses,
+  { merge, wallMs, later }: SweepPasses,
   progress: ProgressLine,
   isSingleSeed = false,
 ): Promise<ScenarioOutcome> {
   const { catalogue, scenario, request } = job
-  const totals =
-    second === undefined ? merge.totals() : withSecondPass(merge.totals(), second.merge.totals(), second.wallMs)
+  let totals = merge.totals()
+  for (const one of later) totals = addLaterPass(totals, one.pass, one.merge.totals(), one.wallMs)
+  if (job.signal.aborted && totals.verdict === 'ok')
+    totals = { ...totals, verdict: 'unknown', reason: 'the sweep was interrupted' }
   const part = merge.part()
   const failures = await describeFailures(
     {
       ...job,
-      // A second pass follows only a first without failures.
-      request: second === undefined ? request : secondRequest(request),
+      // Only the last pass can have failures.
+      request: { ...request, strategy: later.at(-1)?.pass.strategy ?? request.strategy },
       firstSeed: totals.firstSeed,
       onProgress: (shrunk, of) => progress.draw(() => `shrinking: ${shrunk} of ${of} done`),
     },
@@ -128,7 +132,9 @@ export async function outcomeOf(
     scenario,
     request,
     part,
-    secondPass: second && { part: second.merge.part(), wallMs: second.wallMs },
+    laterPasses: Object.fromEntries(
+      later.map((one) => [one.pass.field, { part: one.merge.part(), wallMs: one.wallMs }]),
+    ),
     failures,
     diverged,
     summary: {

@@ -12,6 +12,7 @@ import type { NetworkOptions, Scenario, Settings } from '../scenario/scenario.ts
 import type { StrategyName } from '../strategies/names.ts'
 import { planOperations, subjectOf } from '../scenario/topology.ts'
 import { aimedAtMessages } from './message-plan.ts'
+import { planAftermath } from './aftermath-plan.ts'
 
 export { planOperations, subjectOf, topologyOf } from '../scenario/topology.ts'
 
@@ -45,6 +46,10 @@ export function planRun(scenario: Scenario, seed: number, settings: Settings, ch
   if (scenario.search !== undefined) {
     const recipe = choice.recipes?.[seed] ?? { ...freshRecipe(scenario, seed, settings, {}), script: { random: true } }
     return planOf(scenario, recipe, settings)
+  }
+  if (choice.strategy === 'aftermath') {
+    const { nemesis } = choice
+    return planAftermath(scenario, seed, (one) => planRun(scenario, one, settings, { nemesis }), nemesis)
   }
   if (choice.strategy === 'messages') {
     const quiet = expanded(scenario, freshRecipe(scenario, seed, settings, { nemesis: [] }), settings)

@@ -9,6 +9,8 @@ export interface Open {
   missing: string
   /** Whether it has held during the recovery phase, and only needs its final check. */
   hasHeld: boolean
+  /** Whether the last check found too little evidence, as opposed to a violation. */
+  isUndecided: boolean
 }
 
 /** Tracks the liveness properties during the recovery phase. */
@@ -21,7 +23,13 @@ export class Awaited {
       memory: property.memory?.() as unknown,
       missing: 'it was never looked at',
       hasHeld: false,
+      isUndecided: false,
     }))
+  }
+
+  /** Whether every property held at its last check. */
+  get hasRecovered(): boolean {
+    return this.open.every(({ hasHeld }) => hasHeld)
   }
 
   /**
@@ -30,12 +38,14 @@ export class Awaited {
   look(view: ClusterView, history: History, isEnd: boolean): readonly Wrong[] {
     const thrown: Wrong[] = []
     this.open = this.open.filter((one) => {
-      const { name, check, atEnd } = one.property
-      if (one.hasHeld && !isEnd) return true
+      const { name, check, undecided, atEnd } = one.property
       try {
-        const missing = check(view, history, one.memory)
-        if (missing === undefined) one.hasHeld = true
-        else one.missing = sentenceOf(name, missing)
+        if (one.hasHeld && !isEnd && undecided?.(view, history) === undefined) return true
+        const violation = check(view, history, one.memory)
+        const missing = violation === undefined ? undecided?.(view, history) : violation
+        one.isUndecided = violation === undefined && missing !== undefined
+        one.hasHeld = missing === undefined
+        if (missing !== undefined) one.missing = sentenceOf(name, missing)
         return missing !== undefined || (atEnd === true && !isEnd)
       } catch (error) {
         thrown.push(thrownBy(name, error))

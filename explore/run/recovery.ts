@@ -3,6 +3,7 @@ import { inWords } from '../../checks/plain.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import type { RunPlan } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import type { PlainData } from '../../sim/machine/machine.ts'
 
 const DEFAULT_MAX_RECOVERY_MS = 30_000
 const MAX_LISTED_OPERATIONS = 12
@@ -12,6 +13,22 @@ export function recoveryDeadlineMs({ maxRecoveryMs, defaults, calmAt }: Scenario
   if (maxRecoveryMs !== undefined) return Math.max(plan.endMs, Math.ceil(plan.calmAtMs + maxRecoveryMs))
   const recoveryMs = Math.max(DEFAULT_MAX_RECOVERY_MS, defaults.durationMs * (2 - calmAt))
   return Math.max(2 * plan.endMs, Math.round(plan.calmAtMs + recoveryMs))
+}
+
+/** The interval at which liveness properties are checked during the recovery phase. */
+export const EVENTUALLY_EVERY_MS = 100
+
+/** Finds the first failed liveness check that was directly followed by an operator's command, which may have helped. */
+export function findOperatorHelp(
+  { isOperatorCommand }: Scenario,
+  history: History,
+  failedChecksMs: readonly number[],
+): number | undefined {
+  if (isOperatorCommand === undefined || failedChecksMs.length === 0) return undefined
+  const commands = history.filter(({ input, outcome }) => outcome !== 'fail' && isOperatorCommand(input as PlainData))
+  return failedChecksMs.find((checkMs) =>
+    commands.some(({ invokedAtMs }) => invokedAtMs > checkMs && invokedAtMs <= checkMs + EVENTUALLY_EVERY_MS),
+  )
 }
 
 /**

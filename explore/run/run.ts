@@ -19,14 +19,12 @@ import { Savepoint } from './savepoint.ts'
 import { Watch } from './watch.ts'
 import { WorldView } from './world-view.ts'
 import { ProgramExits } from './program-exits.ts'
-import { atEndOfTrace, recoveryDeadlineMs, seconds } from './recovery.ts'
+import { atEndOfTrace, EVENTUALLY_EVERY_MS, findOperatorHelp, recoveryDeadlineMs, seconds } from './recovery.ts'
 import { maskedViolation } from './masked.ts'
+import { createWorldOptions } from '../plan/world-options.ts'
+import { dropOperatorCommands } from '../plan/operator-commands.ts'
 
 export type { RunObserver, RunMode } from './mode.ts'
-
-/** The interval at which liveness properties are checked during the recovery phase. */
-const EVENTUALLY_EVERY_MS = 100
-const SUPERVISE_MS = [30, 150] as const
 
 /** Builds the world for a plan without running it, so that you can step through it. */
 export function worldOf(
@@ -47,26 +45,13 @@ function buildWorld(
   checkScenario(scenario)
   const topology = topologyOf(scenario, plan.seed, plan.settings, plan.operations)
   const world = new World({
-    seed: plan.luck,
-    protocol: topology.protocol,
-    nodes: topology.nodes,
-    history: topology.history?.(),
-    network: plan.network,
-    syncMs: plan.syncMs,
-    faults: plan.faults,
-    forks: plan.forks,
-    scheduling: plan.scheduling,
-    ...(scenario.scripted === true ? {} : { calmAtMs: plan.calmAtMs }),
-    superviseMs: SUPERVISE_MS,
-    ...(topology.spawn === undefined ? {} : { spawn: topology.spawn }),
-    ...(topology.changeMembers === undefined ? {} : { changeMembers: topology.changeMembers }),
+    ...createWorldOptions(scenario, plan, topology),
     ...watch,
     // A run that confirms a finding needs its source lines, by which findings are grouped.
     trace: mode.trace === true || plan.script?.role === 'locate' || plan.script?.cached !== undefined,
     verify: mode.verify === true,
     recordFates: mode.recordFates === true,
     wire: mode.wire === true,
-    relatedStreams: plan.relatedStreams === true,
   })
   world.faultDriver.rejectUnknownNodes(knownNames(scenario, plan.seed, plan.settings))
   const { refusals } = world.delivery
@@ -136,6 +121,8 @@ class Run {
   /** The pending liveness properties, and when they were last checked. */
   private awaited: Awaited | undefined
   private lastPolledMs: number | undefined
+  /** The times at which some liveness property did not hold. */
+  private readonly failedChecksMs: number[] = []
   private clientVisible: Violation | undefined
   private unknown: string | undefined
   private readonly exits = new ProgramExits()
@@ -210,6 +197,7 @@ class Run {
     if (this.isOverLimit()) return
     // A liveness violation leaves the history complete, and a wrong response in it matters more.
     if (this.violations.length === 0 || keepsGoing || open !== undefined) this.checkHistory(recovered)
+    if (open !== undefined && this.violations.length === 0) yield* this.recoverWithoutOperator()
   }
 
   private isOverLimit(): boolean {
@@ -265,6 +253,7 @@ class Run {
       this.lastPolledMs = world.nowMs
       const isEnd = world.nowMs >= Math.floor(plan.settings.durationMs)
       for (const thrown of this.awaited.look(this.view, this.history, isEnd)) this.violate(thrown, [])
+      if (!this.awaited.hasRecovered) this.failedChecksMs.push(world.nowMs)
     }
     return this.awaited.open
   }
@@ -274,7 +263,37 @@ class Run {
    * so that this one ends where its plan says, with the trace that its token names. Returns the longer run if it recovered.
    */
   private *extendRecovery(open: readonly Open[]): Generator<void, Run | undefined> {
-    const { scenario, plan } = this
+    const { plan } = this
+    const { longer, stuck } = yield* this.repeatUntilRecovered(plan.endMs)
+    this.extendedToMs = longer.world.nowMs
+    for (const violation of longer.violations)
+      if (violation.atMs > plan.endMs) this.violations.push(this.takenFrom(longer, violation))
+    this.unknown = longer.unknown
+    if (longer.isOverLimit()) return undefined
+    for (const { property, missing, isUndecided } of open) {
+      const still = stuck.find((one) => one.property.name === property.name)
+      if (still !== undefined) this.neverCame(still, isUndecided ? still.missing : missing)
+    }
+    return stuck.length === 0 && longer.violations.length === 0 ? longer : undefined
+  }
+
+  /** A recovery that followed an operator's command counts only if it also happens without the command. */
+  private *recoverWithoutOperator(): Generator<void, void> {
+    const helpedAtMs = findOperatorHelp(this.scenario, this.history, this.failedChecksMs)
+    if (helpedAtMs === undefined) return
+    const { longer, stuck } = yield* this.repeatUntilRecovered(helpedAtMs)
+    this.unknown ??= longer.unknown
+    if (longer.isOverLimit()) return
+    const help = `The system recovered only with an operator's help. This result is from the same run without the operator's commands after ${seconds(helpedAtMs)}.`
+    for (const still of stuck) this.neverCame(still, still.missing, [help])
+  }
+
+  /** Repeats the run until its liveness properties hold or the limit for recovery is reached. */
+  private *repeatUntilRecovered(
+    operatorLeavesAtMs: number,
+  ): Generator<void, { readonly longer: Run; readonly stuck: readonly Open[] }> {
+    const { scenario } = this
+    const plan = dropOperatorCommands(scenario, this.plan, this.history, operatorLeavesAtMs)
     const endMs = recoveryDeadlineMs(scenario, plan)
     const mode = { wire: this.mode.wire === true, trace: this.mode.trace === true && this.observer === undefined }
     const longer = new Run(scenario, { ...plan, endMs }, mode, this.eventsPerTurn)
@@ -283,16 +302,7 @@ class Run {
     const stuck = yield* longer.lookAgainAndAgain(hasEnded)
     longer.world.kernels.dispose()
     longer.takeFindings()
-    this.extendedToMs = longer.world.nowMs
-    for (const violation of longer.violations)
-      if (violation.atMs > plan.endMs) this.violations.push(this.takenFrom(longer, violation))
-    this.unknown = longer.unknown
-    if (longer.isOverLimit()) return undefined
-    for (const { property, missing } of open) {
-      const still = stuck.find((one) => one.property.name === property.name)
-      if (still !== undefined) this.neverCame(property, missing, still.missing)
-    }
-    return stuck.length === 0 && longer.violations.length === 0 ? longer : undefined
+    return { longer, stuck }
   }
 
   private takenFrom(longer: Run, violation: Violation): Violation {
@@ -300,13 +310,20 @@ class Run {
     return atEndOfTrace(violation, longer.history, this.world.nowMs, this.world.hash.events)
   }
 
-  private neverCame(property: EventuallyProperty, missing: string, missingAtDeadline: string): void {
+  private neverCame(atDeadline: Open, missing: string, context: readonly string[] = []): void {
+    const { property, missing: missingAtDeadline } = atDeadline
+    if (atDeadline.isUndecided) {
+      this.unknown ??= `"${property.name}" was undecided at the limit for recovery (maxRecoveryMs): ${missingAtDeadline}`
+      return
+    }
+    const deadlineMs = recoveryDeadlineMs(this.scenario, this.plan)
     const violation: Violation = {
       property: property.name,
       shape: 'never in the calm',
       summary: missing,
       because: [
-        `The faults ended at ${seconds(this.plan.calmAtMs)}. At ${seconds(this.extendedToMs!)}, the limit for recovery (maxRecoveryMs), the property still did not hold${missingAtDeadline === missing ? '.' : `: ${missingAtDeadline}`}`,
+        ...context,
+        `The faults ended at ${seconds(this.plan.calmAtMs)}. At ${seconds(deadlineMs)}, the limit for recovery (maxRecoveryMs), the property still did not hold${missingAtDeadline === missing ? '.' : `: ${missingAtDeadline}`}`,
       ],
       operations: [],
       atMs: this.world.nowMs,

@@ -95,6 +95,7 @@ const common: Fields = {
   system: aText,
   prepare: aFunction,
   maxRecoveryMs: aDuration,
+  isOperatorCommand: aFunction,
 }
 
 /** Validates the argument of `defineScenario`. */

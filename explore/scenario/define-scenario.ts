@@ -16,6 +16,7 @@ import type {
   ScenarioInput,
   Settings,
 } from './scenario.ts'
+import { UsageError } from '../usage-error.ts'
 
 /** The arguments for creating a server. */
 export interface ServerSetup {
@@ -82,6 +83,11 @@ export interface ScenarioDefinition {
    * 30 virtual seconds, and at least until twice the duration has passed.
    */
   readonly maxRecoveryMs?: number
+  /**
+   * Selects the operations that are an operator's commands, such as a transfer of leadership. The system must recover
+   * without them.
+   */
+  readonly isOperatorCommand?: (input: PlainData) => boolean
   /** The fraction of operations that must succeed in the median run. 0 disables all evidence checks. Default: 0.5. */
   readonly evidence?: number
   /**
@@ -90,6 +96,11 @@ export interface ScenarioDefinition {
   readonly hiddenState?: boolean
   /** Asynchronous setup outside the simulation. It is awaited before the first run in each thread, and may be repeated. */
   readonly prepare?: () => unknown
+}
+
+/** Describes a scenario that has only servers, such as an election. */
+export interface ServersOnlyDefinition extends Omit<ScenarioDefinition, 'client' | 'operation' | 'defaults'> {
+  readonly defaults: Partial<Settings> & { readonly clients: 0 }
 }
 
 const DEFAULTS: Settings = { nodes: 3, clients: 2, operations: 60, durationMs: 5000 }
@@ -101,7 +112,10 @@ const LAST_OPERATION_AT = 0.8
  * Creates a scenario with defaults. For other node types, joining nodes, initial disk contents or custom operation
  * times, write a {@link Scenario} directly.
  */
-export function defineScenario(definition: ScenarioDefinition): Scenario {
+export function defineScenario(definition: ServersOnlyDefinition): Scenario
+export function defineScenario(definition: ScenarioDefinition): Scenario
+export function defineScenario(given: ScenarioDefinition | ServersOnlyDefinition): Scenario {
+  const definition = given?.defaults?.clients === 0 ? withoutClients(given) : (given as ScenarioDefinition)
   mustPass(scenarioDefinition, definition, 'bad-scenario', `defineScenario(${definition?.name ?? ''})`)
   const { properties } = definition
   return {
@@ -113,6 +127,7 @@ export function defineScenario(definition: ScenarioDefinition): Scenario {
     evidence: definition.evidence ?? 0.5,
     faults: { quorumRole: 'server', ...definition.faults },
     ...(definition.maxRecoveryMs === undefined ? {} : { maxRecoveryMs: definition.maxRecoveryMs }),
+    ...(definition.isOperatorCommand === undefined ? {} : { isOperatorCommand: definition.isOperatorCommand }),
     ...(definition.hiddenState === undefined ? {} : { hiddenState: definition.hiddenState }),
     ...(definition.prepare === undefined ? {} : { prepare: definition.prepare }),
     ...(definition.system === undefined ? {} : { system: definition.system }),
@@ -127,6 +142,14 @@ export function defineScenario(definition: ScenarioDefinition): Scenario {
       nodes: nodesOf(definition, input),
     }),
   }
+}
+
+function withoutClients(definition: ScenarioDefinition | ServersOnlyDefinition): ScenarioDefinition {
+  const refuse = (): never => {
+    throw new UsageError('bad-scenario', `${definition.name} needs "client" and "operation" to run with clients.`)
+  }
+  const workload = 'operation' in definition ? {} : { operations: 0 }
+  return { client: refuse, operation: refuse, ...definition, defaults: { ...workload, ...definition.defaults } }
 }
 
 function evenlySpread(definition: ScenarioDefinition): Scenario['workload'] {

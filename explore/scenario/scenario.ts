@@ -220,6 +220,11 @@ export interface Scenario {
    * 30 virtual seconds, and at least until twice the duration has passed.
    */
   readonly maxRecoveryMs?: number
+  /**
+   * Selects the operations that are an operator's commands, such as a transfer of leadership. The system must recover
+   * without them.
+   */
+  readonly isOperatorCommand?: (input: PlainData) => boolean
   /** The system name that planted bugs are listed under, such as `raft`. Default: the scenario's name. */
   readonly system?: string
   readonly bugs?: readonly PlantedBug[]

@@ -5,14 +5,14 @@ import { churn } from './churn.ts'
 import { crashes } from './crashes.ts'
 import { cycles } from './cycles.ts'
 import { moments } from './moments.ts'
-import type { StrategyName } from './names.ts'
+import { isLaterStrategy, type LaterStrategy, type StrategyName } from './names.ts'
 import { pairs, suitsPairs } from './pairs/pairs.ts'
 import { priorities } from './priorities.ts'
 import type { Strategy } from './strategy.ts'
 import { swarm } from './swarm.ts'
 import { uniform } from './uniform.ts'
 
-type Single = Exclude<StrategyName, 'default' | 'guided' | 'mixed' | 'messages'>
+type Single = Exclude<StrategyName, 'default' | 'guided' | 'mixed' | LaterStrategy>
 
 /** The fault generation strategies, by name. */
 export const STRATEGIES: { readonly [Name in Single]: Strategy } = {
@@ -47,7 +47,7 @@ const MIX: readonly Single[] = [
 
 /** The strategy of one run. `guided` draws its fresh plans as the default does, as does `messages` if it saw none. */
 export function strategyOf(name: StrategyName, random: Random, subject: PlanSubject): Strategy {
-  if (name !== 'default' && name !== 'guided' && name !== 'mixed' && name !== 'messages') return STRATEGIES[name]
+  if (name !== 'default' && name !== 'guided' && name !== 'mixed' && !isLaterStrategy(name)) return STRATEGIES[name]
   const other = STRATEGIES[random.pick(MIX)]
   return name !== 'mixed' && random.chance(SHARE_OF_PAIRS) && suitsPairs(subject) ? pairs : other
 }

@@ -13,6 +13,16 @@ export const STRATEGY_NAMES = [
   'pos',
   'guided',
   'messages',
+  'aftermath',
 ] as const
 
 export type StrategyName = (typeof STRATEGY_NAMES)[number]
+
+/** The strategies of a sweep's later passes, in order. They plan from what they observe in simulated runs. */
+export const LATER_STRATEGIES = ['messages', 'aftermath'] as const
+
+export type LaterStrategy = (typeof LATER_STRATEGIES)[number]
+
+export function isLaterStrategy(name: StrategyName | undefined): name is LaterStrategy {
+  return LATER_STRATEGIES.some((later) => later === name)
+}

@@ -5,6 +5,7 @@ import {
   type Failure,
   type RunResult,
   type SecondPass,
+  type ThirdPass,
   type Shrunk,
   type SweepSummary,
 } from '../../explore/result.ts'
@@ -31,8 +32,8 @@ export interface FailureEntry {
   readonly seed: string
   /** The first failing seed, if a different seed's run is reported. */
   readonly firstSeed?: string
-  /** Present if the seed fails with `--strategy messages`, as in the second pass. */
-  readonly strategy?: 'messages'
+  /** Present if the seed fails with this `--strategy`, as in a later pass. */
+  readonly strategy?: 'messages' | 'aftermath'
   readonly property: string
   /** Present if the property is a rule of this implementation rather than a safety property. */
   readonly implementationRule?: true
@@ -82,8 +83,9 @@ interface SweepFields {
   /** The number of messages sent to each unknown node name, if any. */
   readonly unknownNodes?: { readonly [node: string]: number } | undefined
   readonly unknown: number
-  /** The totals above are those of the first pass. The verdict and the failures cover both. */
+  /** The totals above are those of the first pass. The verdict and the failures cover all passes. */
   readonly secondPass?: Omit<SecondPass, 'wallMs'>
+  readonly thirdPass?: Omit<ThirdPass, 'wallMs'>
   readonly faults: { readonly [kind: string]: number }
 }
 
@@ -121,7 +123,7 @@ export function worstVerdict(verdicts: readonly VerdictName[]): VerdictName {
 }
 
 function sweepFields(summary: SweepSummary): SweepFields {
-  const { firstSeed, failures, secondPass, diverged: _diverged, reason: _reason, ...rest } = summary
+  const { firstSeed, failures, secondPass, thirdPass, diverged: _diverged, reason: _reason, ...rest } = summary
   // A non-deterministic sweep cannot pass, but its violations still count.
   const isNoAnswer = isDiverged(summary) && summary.verdict === 'ok'
   const verdict = isNoAnswer ? 'unknown' : summary.verdict
@@ -133,11 +135,15 @@ function sweepFields(summary: SweepSummary): SweepFields {
     firstSeed: seedText(firstSeed),
     failures: failures.map(failureEntry),
     ...(secondPass === undefined ? {} : { secondPass: withoutWallTime(secondPass) }),
+    ...(thirdPass === undefined ? {} : { thirdPass: withoutWallTime(thirdPass) }),
   }
 }
 
 /** Programs that compare two documents remove only the sweep's own `wallMs`. */
-function withoutWallTime({ wallMs: _wallMs, ...totals }: SecondPass): Omit<SecondPass, 'wallMs'> {
+function withoutWallTime<Pass extends SecondPass | ThirdPass>({
+  wallMs: _wallMs,
+  ...totals
+}: Pass): Omit<Pass, 'wallMs'> {
   return totals
 }
 

@@ -12,6 +12,7 @@ import type { OpenRunner } from './task.ts'
 import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { hasVanished } from '../../explore/run/corpus.ts'
 import { withBaseline } from '../../explore/causes/baseline.ts'
+import { isLaterStrategy } from '../../explore/strategies/names.ts'
 
 /** A failure with the run that shows it best: the shrunk one if there is one. */
 export interface TracedFailure {
@@ -81,7 +82,7 @@ function traced(job: FailureJob, raw: RawFailure, shrunk: Failure['shrunk']): Tr
       seed: plan.seed,
       ...(raw.recipes !== undefined || raw.seed === plan.seed ? {} : { firstSeed: raw.seed }),
       run: (raw.recipes === undefined ? plan.seed : raw.seed) - job.firstSeed + 1,
-      ...(request.strategy === 'messages' && { strategy: request.strategy }),
+      ...(isLaterStrategy(request.strategy) && { strategy: request.strategy }),
       violation: result.violations[0] ?? raw.violation,
       fingerprint: raw.fingerprint,
       count: raw.count,

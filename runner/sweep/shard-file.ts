@@ -29,6 +29,7 @@ export interface ScenarioShard {
   readonly wallMs: number
   readonly part: SweepPart
   readonly secondPass?: { readonly part: SweepPart; readonly wallMs: number } | undefined
+  readonly thirdPass?: ScenarioShard['secondPass']
 }
 
 export interface ShardFile {
@@ -37,6 +38,7 @@ export interface ShardFile {
 }
 
 const count = z.int().min(0)
+const laterPassSchema = z.object({ part: sweepPartSchema, wallMs: z.number().min(0) }).optional()
 
 const documentSchema = z.object({
   schema: z.literal(1),
@@ -55,7 +57,8 @@ const documentSchema = z.object({
             order: sweepRequestSchema,
             wallMs: z.number().min(0),
             part: sweepPartSchema,
-            secondPass: z.object({ part: sweepPartSchema, wallMs: z.number().min(0) }).optional(),
+            secondPass: laterPassSchema,
+            thirdPass: laterPassSchema,
           }),
         )
         .min(1),

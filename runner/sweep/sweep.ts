@@ -7,7 +7,7 @@ import { aborted } from '../terminal/interruption.ts'
 import type { OpenRunner, Runner, TaskResults, Tasks } from './task.ts'
 import { directedSweep, type SweepRange } from './directed.ts'
 import { finiteSweep } from './finite.ts'
-import { secondPassOf } from '../../explore/sweep/second-pass.ts'
+import { chooseLaterPasses, countPassRuns, endsSweep, type LaterPass } from '../../explore/sweep/later-passes.ts'
 
 export type { SweepRange }
 
@@ -16,13 +16,13 @@ export interface SweepJob {
   readonly request: SweepRequest
   readonly range: SweepRange
   readonly openRunner: OpenRunner
-  /** Whether a second pass follows, if the scenario suits one and the first finds nothing. */
-  readonly wantsSecondPass?: boolean
+  /** The seeds of the whole sweep, across all shards. Set this to let later passes follow a first that finds nothing. */
+  readonly laterSeeds?: SweepRange | undefined
   /** Stops early and keeps the partial results. */
   readonly signal: AbortSignal
   /** Called as parts come in. */
   readonly onProgress: (totals: () => SweepTotals, text?: string) => void
-  readonly onSecondPass?: () => void
+  readonly onLaterPass?: (pass: LaterPass, range: SweepRange) => void
   /** Called with each finding of a check of operations, as soon as it is confirmed. */
   readonly onFinding?: (text: string) => void
 }
@@ -32,8 +32,12 @@ export interface SweepPass {
   readonly wallMs: number
 }
 
+export interface FinishedPass extends SweepPass {
+  readonly pass: LaterPass
+}
+
 export interface SweepPasses extends SweepPass {
-  readonly second?: SweepPass | undefined
+  readonly later: readonly FinishedPass[]
 }
 
 /**
@@ -62,16 +66,30 @@ export async function sweep(job: SweepJob): Promise<SweepPasses> {
   )
   try {
     const first = await runPass(job, runner)
-    const continues = job.wantsSecondPass === true && !job.signal.aborted
-    const request = continues ? secondPassOf(job.scenario, job.request, first.merge.totals()) : undefined
-    if (request === undefined) return first
-    job.onSecondPass?.()
-    const { timeLimitMs: limitMs } = job.range
-    const timeLimitMs = limitMs === undefined ? undefined : Math.max(0, limitMs - first.wallMs)
-    return { ...first, second: await runPass({ ...job, request, range: { ...job.range, timeLimitMs } }, runner) }
+    return { ...first, later: await runLaterPasses(job, runner, first) }
   } finally {
     await runner.close()
   }
+}
+
+async function runLaterPasses(job: SweepJob, runner: Runner, first: SweepPass): Promise<readonly FinishedPass[]> {
+  const { laterSeeds, range: own } = job
+  if (laterSeeds === undefined) return []
+  const finished: FinishedPass[] = []
+  let elapsedMs = first.wallMs
+  for (const pass of chooseLaterPasses(job.scenario, job.request, first.merge.totals())) {
+    const endSeed = laterSeeds.firstSeed + countPassRuns(pass, laterSeeds.runs)
+    const runs = Math.min(own.runs, endSeed - own.firstSeed)
+    if (runs <= 0 || job.signal.aborted) continue
+    const timeLimitMs = own.timeLimitMs === undefined ? undefined : Math.max(0, own.timeLimitMs - elapsedMs)
+    const range = { ...own, runs, timeLimitMs }
+    job.onLaterPass?.(pass, range)
+    const result = await runPass({ ...job, request: { ...job.request, strategy: pass.strategy }, range }, runner)
+    finished.push({ ...result, pass })
+    elapsedMs += result.wallMs
+    if (endsSweep(result.merge.part())) break
+  }
+  return finished
 }
 
 async function runPass(job: SweepJob, runner: Runner): Promise<SweepPass> {

@@ -31,7 +31,7 @@ export interface SimulationOptions {
    * Runs the seeds once, with this strategy. Without it, a sweep of 100 runs or more makes a pass with each.
    * `PETREL_STRATEGY` overrides it.
    */
-  readonly strategy?: 'default' | 'messages'
+  readonly strategy?: 'default' | 'messages' | 'aftermath'
 }
 
 export interface SimulationTestOptions extends SimulationOptions {
@@ -68,7 +68,7 @@ const TIMEOUT_MS_PER_RUN = 400
 
 export const someRuns: Check = (value) => (value === 'all' ? undefined : wholeFrom(1)(value))
 
-const aStrategy = oneOf(['default', 'messages'])
+const aStrategy = oneOf(['default', 'messages', 'aftermath'])
 
 const simulationFields: Fields = {
   strategy: aStrategy,

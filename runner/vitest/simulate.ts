@@ -28,7 +28,14 @@ import { seedText } from '../../reports/text/words.ts'
 import { withoutKnown } from '../../explore/sweep/known.ts'
 import { directedSweep } from '../sweep/directed.ts'
 import { TestProgress } from '../terminal/progress.ts'
-import { MIN_RUNS_FOR_SECOND_PASS, secondPassOf, withSecondPass } from '../../explore/sweep/second-pass.ts'
+import {
+  addLaterPass,
+  chooseLaterPasses,
+  countPassRuns,
+  endsSweep,
+  MIN_RUNS_FOR_LATER_PASSES,
+} from '../../explore/sweep/later-passes.ts'
+import { isLaterStrategy } from '../../explore/strategies/names.ts'
 
 /** Yield to the event loop this often, so that vitest's timeout, reporter and other tests can run. */
 const TURN_MS = 50
@@ -91,19 +98,26 @@ export async function simulate(
   await scenario.prepare?.()
   if (scenario.search === undefined && options.runs === 'all')
     throw new UsageError('bad-option', `runs: 'all' applies only to script tests. Give a number for ${scenario.name}.`)
-  const runPass = (planned: SweepRequest): Promise<SweepTotals> =>
-    sweepUntilFailure(scenario, planned, range, turns, options.maxFailures ?? 1)
-  const first = await runPass(request)
-  const firstEndedAt = performance.now()
-  const wantsSecondPass = request.strategy === undefined && range.runs >= MIN_RUNS_FOR_SECOND_PASS
-  const second = wantsSecondPass ? secondPassOf(scenario, request, first) : undefined
-  const totals =
-    second === undefined ? first : withSecondPass(first, await runPass(second), performance.now() - firstEndedAt)
+  const runPass = (planned: SweepRequest, runs: number): Promise<SweepTotals> =>
+    sweepUntilFailure(scenario, planned, { ...range, runs }, turns, options.maxFailures ?? 1)
+  let totals = await runPass(request, range.runs)
+  let lastRequest = request
+  let laterMs = 0
+  const wantsLaterPasses = request.strategy === undefined && range.runs >= MIN_RUNS_FOR_LATER_PASSES
+  for (const pass of wantsLaterPasses ? chooseLaterPasses(scenario, request, totals) : []) {
+    const passStartedAt = performance.now()
+    lastRequest = { ...request, strategy: pass.strategy }
+    const passTotals = await runPass(lastRequest, countPassRuns(pass, totals.runs))
+    const wallMs = performance.now() - passStartedAt
+    totals = addLaterPass(totals, pass, passTotals, wallMs)
+    laterMs += wallMs
+    if (endsSweep(totals)) break
+  }
   const failures = await turns.take(() =>
-    totals.failures.map((failure) => shrunkFailure(scenario, second ?? request, failure, range, code, options.analyse)),
+    totals.failures.map((failure) => shrunkFailure(scenario, lastRequest, failure, range, code, options.analyse)),
   )
   const { diverged: _diverged, ...summary } = totals
-  return { ...summary, failures, wallMs: performance.now() - startedAt - (totals.secondPass?.wallMs ?? 0) }
+  return { ...summary, failures, wallMs: performance.now() - startedAt - laterMs }
 }
 
 function requestOf(scenario: Scenario, options: SearchOptions): SweepRequest {
@@ -235,6 +249,6 @@ function shrunkFailure(
   // Use the shrunk run's violation, since the original's message may mention different values.
   const violation = shrunk.result.violations[0] ?? failure.violation
   const run = failure.seed - range.firstSeed + 1
-  const strategy = request.strategy === 'messages' && { strategy: request.strategy }
+  const strategy = isLaterStrategy(request.strategy) && { strategy: request.strategy }
   return { ...failure, ...strategy, seed: plan.seed, violation, scenario: scenario.name, run, settings, shrunk, token }
 }

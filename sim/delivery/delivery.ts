@@ -26,6 +26,8 @@ export class Delivery implements StreamHost {
   messages = 0
   readonly streams: Streams
   readonly refusals: Refusals
+  /** Observes each message that a node sends. */
+  onSend: ((from: SimulatedNode, type: string) => void) | undefined
   readonly rules = new Rules()
   private readonly host: DeliveryHost
   private readonly protocol: Protocol
@@ -72,6 +74,7 @@ export class Delivery implements StreamHost {
       return
     }
     this.refusals.check(node, target, type, message)
+    this.onSend?.(node, type.name)
     if (type.transport === 'datagram' && !this.datagrams.holds(node, type, message)) {
       this.refuse(node, target, type, message, number, cause)
       return

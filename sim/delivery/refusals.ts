@@ -45,6 +45,8 @@ export class Refusals {
   }
 
   add(reason: RefusalReason, from: SimulatedNode, to: SimulatedNode, { name }: TypeInfo, detail?: string): void {
+    // A program brings its own sockets, so the runtime's rules do not apply to it.
+    if (from.machine?.onKernel !== undefined) return
     // A catch-all protocol, such as Maelstrom's, is not meant for this runtime.
     if ('*' in this.protocol || this.found.some((one) => one.reason === reason && one.type === name)) return
     this.found.push({ reason, type: name, from: from.id, to: to.id, detail })

@@ -7,7 +7,7 @@ import type { RunPlan } from '../../../explore/result.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { readToken, thinCheckpoints, writeToken } from '../../../explore/run/token.ts'
 import type { FaultMenu, Scenario } from '../../../explore/scenario/scenario.ts'
-import { secondPassOf, withSecondPass } from '../../../explore/sweep/second-pass.ts'
+import { addLaterPass, chooseLaterPasses, LATER_PASSES } from '../../../explore/sweep/later-passes.ts'
 import { SweepMerge, sweepSeeds } from '../../../explore/sweep/sweep.ts'
 import { faultWords } from '../../../reports/text/fault-words.ts'
 import { aFault } from '../../../sim/faults/checked-faults.ts'
@@ -133,12 +133,14 @@ describe('the second pass', () => {
   const passed = merge.totals()
 
   test('needs loss or delay', () => {
-    expect(secondPassOf(paxos, request, passed)?.strategy).toBe('messages')
-    expect(secondPassOf(paxos, { ...request, nemesis: ['kill'] }, passed)).toBeUndefined()
+    expect(chooseLaterPasses(paxos, request, passed)[0]?.strategy).toBe('messages')
+    expect(chooseLaterPasses(paxos, { ...request, nemesis: ['kill'] }, passed)).toEqual([])
   })
 
   test('makes the verdict unknown if a run was undecided, but not if few operations succeeded', () => {
-    expect(withSecondPass(passed, { ...passed, verdict: 'unknown', unknown: 1 }, 0).verdict).toBe('unknown')
-    expect(withSecondPass(passed, { ...passed, verdict: 'unknown' }, 0).verdict).toBe('ok')
+    expect(addLaterPass(passed, LATER_PASSES[0]!, { ...passed, verdict: 'unknown', unknown: 1 }, 0).verdict).toBe(
+      'unknown',
+    )
+    expect(addLaterPass(passed, LATER_PASSES[0]!, { ...passed, verdict: 'unknown' }, 0).verdict).toBe('ok')
   })
 })

@@ -1,0 +1,25 @@
+import type { WorldOptions } from '../../sim/world.ts'
+import type { RunPlan } from '../result.ts'
+import type { Scenario, Topology } from '../scenario/scenario.ts'
+
+const SUPERVISE_MS = [30, 150] as const
+
+/** The options that decide what happens in the world of a plan, without those that only observe it. */
+export function createWorldOptions(scenario: Scenario, plan: RunPlan, topology: Topology): WorldOptions {
+  return {
+    seed: plan.luck,
+    protocol: topology.protocol,
+    nodes: topology.nodes,
+    history: topology.history?.(),
+    network: plan.network,
+    syncMs: plan.syncMs,
+    faults: plan.faults,
+    forks: plan.forks,
+    scheduling: plan.scheduling,
+    ...(scenario.scripted === true ? {} : { calmAtMs: plan.calmAtMs }),
+    superviseMs: SUPERVISE_MS,
+    ...(topology.spawn === undefined ? {} : { spawn: topology.spawn }),
+    ...(topology.changeMembers === undefined ? {} : { changeMembers: topology.changeMembers }),
+    relatedStreams: plan.relatedStreams === true,
+  }
+}

@@ -1,0 +1,74 @@
+import type { FaultKind } from '../../sim/faults/faults.ts'
+import { offeredKinds } from '../faults/fault-menu.ts'
+import { programsOf } from '../plan/programs.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import { subjectOf } from '../scenario/topology.ts'
+import type { LaterStrategy } from '../strategies/names.ts'
+import type { SweepRequest, SweepTotals } from './sweep.ts'
+
+/**
+ * A sweep that names no strategy and finds nothing runs its seeds again with other strategies. Each is a pass of its own,
+ * so that seeds keep their default plans, and totals stay comparable between releases.
+ */
+export interface LaterPass {
+  readonly strategy: LaterStrategy
+  readonly title: string
+  /** Where summaries and shard files keep the totals of the pass. */
+  readonly field: 'secondPass' | 'thirdPass'
+  /** The fault model must allow one of these kinds. */
+  readonly needs: readonly FaultKind[]
+  /** The fraction of the sweep's seeds that the pass repeats, counted from the first. */
+  readonly share: number
+}
+
+export const LATER_PASSES: readonly LaterPass[] = [
+  { strategy: 'messages', title: 'second pass', field: 'secondPass', needs: ['loss', 'delay'], share: 1 },
+  // This share adds about a quarter to the time of the other two passes.
+  { strategy: 'aftermath', title: 'third pass', field: 'thirdPass', needs: ['pause', 'partition'], share: 0.3 },
+]
+
+/** The flaws that these passes add show in about one run of a hundred. A shorter sweep is a smoke test. */
+export const MIN_RUNS_FOR_LATER_PASSES = 100
+
+/** The fault model can depend on the seed. These are fixed, so that all shards decide alike. */
+const SAMPLED_SEEDS = [1, 2, 3, 4, 5, 6, 7, 8]
+
+export function countPassRuns({ share }: LaterPass, sweepRuns: number): number {
+  return Math.ceil(share * sweepRuns)
+}
+
+/** Whether a pass has found something, so that no further pass follows. */
+export function endsSweep({ failures, diverged }: Pick<SweepTotals, 'failures' | 'diverged'>): boolean {
+  return failures.length > 0 || diverged.length > 0
+}
+
+/** The passes that suit the scenario and may follow the first. */
+export function chooseLaterPasses(scenario: Scenario, request: SweepRequest, first: SweepTotals): readonly LaterPass[] {
+  const { settings, nemesis } = request
+  if (scenario.scripted === true || scenario.search !== undefined) return []
+  if (endsSweep(first) || first.messages === 0) return []
+  // Programs exchange bytes, which have no message types.
+  if (programsOf(scenario, 1, settings).length > 0) return []
+  const kinds = SAMPLED_SEEDS.flatMap((seed) =>
+    offeredKinds({ menu: subjectOf(scenario, seed, settings).menu, nemesis }),
+  )
+  return LATER_PASSES.filter(({ needs }) => kinds.some((kind) => needs.includes(kind)))
+}
+
+/**
+ * Adds a pass to the verdict of a sweep. The first pass alone supplies the evidence that operations succeed, since the
+ * later ones make clients time out on purpose.
+ */
+export function addLaterPass(before: SweepTotals, pass: LaterPass, totals: SweepTotals, wallMs: number): SweepTotals {
+  const { strategy, field } = pass
+  const { runs, events, messages, virtualMs, traceHash, operations, faults, unknown, failures, diverged } = totals
+  const combined: SweepTotals = {
+    ...before,
+    failures,
+    diverged,
+    [field]: { strategy, runs, events, messages, virtualMs, wallMs, traceHash, operations, faults, unknown },
+  }
+  if (failures.length > 0) return { ...combined, verdict: 'violated', reason: undefined, warnings: undefined }
+  if (unknown === 0 || before.verdict !== 'ok') return combined
+  return { ...combined, verdict: 'unknown', reason: `with the strategy "${strategy}": ${totals.reason}` }
+}

@@ -1,0 +1,73 @@
+import type { RaftMessage } from '../../nodes/raft/messages/messages.ts'
+import { lastIndex } from '../../nodes/raft/state/log.ts'
+import { refuseAsBusy } from '../../nodes/raft/state/replies.ts'
+import type { RaftState } from '../../nodes/raft/state/state.ts'
+import type { ReportedBug } from './reported-bug.ts'
+
+interface BuggyState extends RaftState {
+  isTransferring?: boolean
+  isAwaitingSnapshot?: boolean
+}
+
+function isTransferTargetBehind({ leadership, log }: RaftState): boolean {
+  const target = leadership?.followers.find(({ id }) => id === leadership.transfer?.target)
+  return target !== undefined && target.matchIndex < lastIndex(log)
+}
+
+export const reportedRaftBugs: readonly ReportedBug<BuggyState, RaftMessage>[] = [
+  {
+    id: 'hashicorp-raft-696',
+    source: 'https://github.com/hashicorp/raft/issues/696',
+    about: 'A leader that steps down while its successor catches up refuses all writes when it leads again',
+    violates: 'clients are served in the calm',
+    rarity: 'very rare',
+    intercept: ({ state, ctx, from, message, handle }) => {
+      const isWrite =
+        message?.type === 'OpenSession' || (message?.type === 'ClientRequest' && message.command['action'] !== 'get')
+      if (isWrite && state.isTransferring === true && state.leadership !== null)
+        return refuseAsBusy(ctx, { client: from!, session: message.session, serial: message.serial })
+      const { leadership } = state
+      const wasWaiting = isTransferTargetBehind(state)
+      handle()
+      // A transfer that was given up in the same event has ended properly.
+      if (wasWaiting && state.leadership === null && leadership!.transfer !== null) state.isTransferring = true
+    },
+  },
+  {
+    id: 'openraft-1747',
+    source: 'https://github.com/databendlabs/openraft/issues/1747',
+    about: 'A transfer of leadership has no timeout, so writes stop if the successor never takes over',
+    violates: 'clients are served in the calm',
+    rarity: 'rare',
+    intercept: ({ state: { leadership }, ctx, handle }) => {
+      if (leadership?.transfer) leadership.transfer = { ...leadership.transfer, beganMs: ctx.now }
+      handle()
+    },
+  },
+  {
+    id: 'dgraph-2707',
+    source: 'https://github.com/dgraph-io/dgraph/pull/2707',
+    about: 'The leader never restarts a snapshot for a follower that crashed while receiving it',
+    violates: 'followers catch up',
+    rarity: 'rare',
+    intercept: ({ message, handle }) => {
+      const hasLostChunks =
+        message?.type === 'InstallSnapshotReply' && !message.installed && message.receivedBytes < message.offset
+      if (!hasLostChunks) handle()
+    },
+  },
+  {
+    id: 'nebula-1769',
+    source: 'https://github.com/vesoft-inc/nebula/pull/1769',
+    about: 'A follower that times out while it receives a snapshot can neither campaign nor accept the rest',
+    violates: 'followers catch up',
+    rarity: 'rare',
+    intercept: ({ state, message, timer, handle }) => {
+      const isReceiving = state.role === 'follower' && (state.incoming?.lastIndex ?? 0) > state.commitIndex
+      if (timer === 'election' && isReceiving) state.isAwaitingSnapshot = true
+      if (!isReceiving) state.isAwaitingSnapshot = false
+      const isRefused = timer === 'election' || message?.type === 'InstallSnapshot'
+      if (state.isAwaitingSnapshot !== true || !isRefused) handle()
+    },
+  },
+]

@@ -1,0 +1,46 @@
+import type { BugDescription } from '../../nodes/planted-bug.ts'
+import type { Context, Machine, NodeId, Tagged } from '../../sim/machine/machine.ts'
+
+/** One event of a machine, which a bug may handle in its place. */
+export interface InterceptedEvent<State, Message extends Tagged> {
+  readonly state: State
+  readonly ctx: Context<Message, never>
+  readonly from?: NodeId
+  readonly message?: Message
+  readonly timer?: unknown
+  /** Runs the correct handler. */
+  readonly handle: () => void
+}
+
+/** A bug from another project's public report. It wraps a machine, so the deployed code needs no hook for it. */
+export interface ReportedBug<State, Message extends Tagged> extends BugDescription {
+  /** The address of the report. */
+  readonly source: string
+  readonly intercept?: (event: InterceptedEvent<State, Message>) => void
+  readonly afterStart?: (state: State) => void
+}
+
+/** Wraps a machine in the bug with this id, if it is one of `bugs`. */
+export function plantReportedBug<State extends object, Message extends Tagged, Timer extends string | Tagged>(
+  machine: Machine<State, Message, Timer>,
+  bugs: readonly ReportedBug<State, Message>[],
+  id: string | undefined,
+): Machine<State, Message, Timer> {
+  const bug = bugs.find((one) => one.id === id)
+  if (bug === undefined) return machine
+  const { afterStart, intercept = ({ handle }) => handle() } = bug
+  return {
+    ...machine,
+    start: (ctx) => {
+      const state = machine.start(ctx)
+      afterStart?.(state)
+      return state
+    },
+    onMessage: (state, ctx, from, message) =>
+      intercept({ state, ctx, from, message, handle: () => machine.onMessage(state, ctx, from, message) }),
+    onTimer: (state, ctx, timer) =>
+      intercept({ state, ctx, timer, handle: () => machine.onTimer?.(state, ctx, timer) }),
+    onPeer: (state, ctx, from, status) =>
+      intercept({ state, ctx, from, handle: () => machine.onPeer?.(state, ctx, from, status) }),
+  }
+}
