@@ -260,7 +260,7 @@ export class World implements ContextHost {
   /** The trace so far. Undefined unless the `trace` option is set. */
   get trace(): Trace | undefined {
     const trace = this.recorder?.trace(this.nodes.map(({ id }) => id))
-    return trace && this.io!.withProcesses(trace, this.nodes)
+    return trace && this.io!.withProcesses(trace, this.nodes, () => this.kernels.connections.listHalfOpen())
   }
 
   /** Drops all trace events except the latest, for callers that consume them incrementally. */

@@ -80,7 +80,7 @@ export function changesOf(steps: readonly Step[], otherSteps: readonly Step[]): 
     kind === 'extra' && (step.node === 'test' || step.atUs > (otherSteps.at(-1)?.atUs ?? 0))
   return [...changes('changed', changed.keys()), ...changes('extra', extra), ...changes('missing', missing)]
     .filter((change) => !(isPoll(change) && isLate(change)))
-    .sort((a, b) => isPoll(a) - isPoll(b))
+    .sort((a, b) => isPoll(a) - isPoll(b) || Number(a.step.kind === 'file') - Number(b.step.kind === 'file'))
 }
 
 function byShape(actions: readonly Action[]): readonly (readonly Action[])[] {

@@ -1,6 +1,7 @@
 import { type Decoded, textOf } from '../../sim/protocols/decoder.ts'
 import { plural } from '../text/words.ts'
 import type { Detail } from './step.ts'
+import { describeStructured } from './structured.ts'
 
 /** A protocol message, formatted for display. */
 export type Part = Decoded<{
@@ -43,8 +44,10 @@ export function payloadText(bytes: Uint8Array): string {
   return unprintable * 5 > text.length ? `<${plural(bytes.length, 'byte')}>` : text
 }
 
-/** A whole message of an unknown format: as text if it is text, and otherwise as bytes. */
+/** A whole message of an unknown format: decoded if possible, as text if it is text, and otherwise as bytes. */
 export function payloadOf(bytes: Uint8Array, name: string): Pick<Part, 'preview' | 'details' | 'binary'> {
+  const decoded = describeStructured(bytes)?.slice(0, MAX_PAYLOAD_BYTES)
+  if (decoded !== undefined) return { preview: decoded, details: [[name, decoded]] }
   const start = bytes.subarray(0, MAX_PAYLOAD_BYTES)
   const text = textOf(start)
   const unprintable = text.match(/(?![\t\r\n])[\p{Cc}\ufffd]/gu)?.length ?? 0

@@ -7,6 +7,7 @@ import { moment, plural } from '../text/words.ts'
 import type { Change } from './changes.ts'
 import type { Activity } from './readable.ts'
 import { groupsOf, hasProblem, type Step, withoutColours } from './step.ts'
+import { describeHalfOpen } from './half-open.ts'
 
 /** A part of a report, as plain text for the terminal, the viewer and the HTML page alike. */
 export interface Section {
@@ -31,6 +32,11 @@ export function explanationOf(activity: Activity, violation: Violation): readonl
     ({ kind }) => kind !== 'missing' || violation.property !== 'no machine throws',
   )
   return [
+    {
+      name: 'SOCKETS',
+      about: 'that are half-open at the end of the run',
+      lines: describeHalfOpen(activity.trace.halfOpen ?? []),
+    },
     {
       name: 'CHANGED',
       about: `compared with the run without faults and reorderings, which ends at ${time(activity.baselineEndUs)}`,

@@ -23,6 +23,8 @@ const MIN_BACKGROUND_REPEATS = 3
 const PAUSE_US = 100_000
 const PAUSE_DISTANCE = 6
 const MAX_PROMOTED = 8
+/** Enough for a write, its sync and rename, and what a power loss made of them. */
+const MAX_FILE_ROWS = 6
 const SQL_WRITE = /(?:^|[();/] ?)(?:INSERT|UPDATE|DELETE|MERGE|TRUNCATE) /i
 
 /** The steps up to the violation, ranked by how much they are likely to explain it. */
@@ -98,6 +100,7 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
     ({ kind }) => kind !== 'log',
   )
   promote(live)
+  demoteSurplusFiles(live)
   for (const group of groups) {
     const rank = Math.min(...group.map((row) => row.rank))
     for (const row of group) row.rank = rank
@@ -124,6 +127,19 @@ function promote(rows: readonly Row[]): void {
   const changed = rows.filter(({ change }) => change !== undefined).slice(0, MAX_PROMOTED)
   for (const row of [...first, ...context]) row.rank = Math.min(row.rank, -0.5)
   for (const row of [...changed, ...retries]) row.rank = Math.min(row.rank, 0)
+}
+
+/** A protocol that saves after every message would otherwise fill the trace with its files. */
+function demoteSurplusFiles(rows: readonly Row[]): void {
+  if (!rows.some(({ kind }) => kind === 'message')) return
+  const files = rows.filter(({ kind }) => kind === 'file')
+  files.sort((a, b) => Number(hasProblem(b)) - Number(hasProblem(a)) || a.rank - b.rank)
+  const surplus = new Set(files.slice(MAX_FILE_ROWS))
+  demote(
+    rows,
+    (row) => surplus.has(row),
+    ({ kind }) => kind !== 'log',
+  )
 }
 
 /** Of the messages and statements that differ only in their numbers, all but the best-ranked few. */

@@ -10,6 +10,7 @@ import { outputOf, type Section } from './explanation.ts'
 import { readableTrace } from './readable.ts'
 
 const MAX_ROWS = 32
+const MESSAGE_LINES = 3
 const MAX_LANES = 8
 const MAX_NAME_WIDTH = 12
 const INDENT = '    '
@@ -73,9 +74,16 @@ function textLines(row: Row, width: number, style: Style): readonly string[] {
   const fit = (text: string, room = width - 2): string => clip(safe(text, style), room, ellipsis)
   const paint = row.kind === 'fault' ? colour.yellow : row.kind === 'log' || row.kind === 'phase' ? colour.dim : String
   const title = row.kind === 'phase' ? `${dash}${dash} ${row.title}` : row.title
+  const previewWidth = title.length < width / 3 ? width - title.length - 1 : width - 2
+  // A message has no title of its own, so its payload is all that tells it from the others.
+  const isDecoded = row.kind === 'message' && row.binary === undefined
+  const preview = row.preview ?? ''
+  const previewLines = isDecoded
+    ? wrap(fit(preview, MESSAGE_LINES * previewWidth), previewWidth)
+    : [fit(preview, previewWidth)]
   const parts: (readonly [text: string, paint: (text: string) => string])[] = [
     ...wrap(fit(title, 2 * width - 20), width - 2).map((text) => [text, paint] as const),
-    [fit(row.preview ?? '', title.length < width / 3 ? width - title.length - 1 : width - 2), paint],
+    ...previewLines.map((text) => [text, paint] as const),
     [row.result === undefined ? '' : fit(`${arrow} ${row.result}`), colour.cyan],
     [row.change === undefined ? '' : row.change === 'extra' ? '[extra]' : '[differs]', colour.magenta],
     [row.remark === undefined ? '' : fit(`(${row.remark})`), colour.dim],

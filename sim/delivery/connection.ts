@@ -3,6 +3,7 @@ import type { Choices } from '../machine/choices.ts'
 import type { Interface, KeepAliveProbes, KernelEvent } from '../machine/kernel.ts'
 import type { Endpoint } from '../network/endpoint.ts'
 import type { MessageFate } from './forks.ts'
+import type { ConnectionLoss } from '../events/trace.ts'
 
 /** The parts of the world that TCP connections use. */
 export interface ConnectionHost {
@@ -33,6 +34,10 @@ export interface Socket {
   flows: { readonly out: Flow; readonly into: Flow } | undefined
   /** Its host lost power, so the other end was not told that it is closed. */
   lostPower?: true
+  /** When and why this end, or the path to it, first lost the connection. */
+  loss?: ConnectionLoss
+  /** Whether the other end's close has arrived. */
+  hasSeenEnd?: true
   keepAlive?: KeepAlive | undefined
 }
 

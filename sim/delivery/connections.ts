@@ -21,6 +21,8 @@ import type { ConnectionError, Interface, KeepAliveProbes, KernelEvent } from '.
 import type { Endpoint, Network } from '../network/network.ts'
 import { draw, mix } from '../random/mix.ts'
 import type { Ending } from './streams.ts'
+import type { ConnectionLoss, HalfOpenConnection } from '../events/trace.ts'
+import { findHalfOpen } from './half-open.ts'
 
 type Host = ConnectionHost & { readonly director?: Director | undefined }
 
@@ -226,7 +228,8 @@ export class Connections {
         : kind === 'end'
           ? { kind: 'ended', socket: to.id }
           : { kind: 'failed', socket: to.id, error: 'ECONNRESET' }
-    if (kind === 'reset') this.forget(to)
+    if (kind === 'end') to.hasSeenEnd = true
+    if (kind === 'reset') this.forget(to, 'reset')
     this.host.heard(to.node, from.node, event, number, cause)
   }
 
@@ -323,7 +326,10 @@ export class Connections {
     const dropped = [...this.tableOf(from).sockets.values()].flatMap(({ flows }) =>
       flows?.out.to.node.index === to.index && isIdle(flows.out) && isIdle(flows.into) ? [flows.out, flows.into] : [],
     )
-    for (const flow of dropped) flow.droppedUntilUs = silentUntilUs
+    for (const flow of dropped) {
+      flow.droppedUntilUs = silentUntilUs
+      this.recordLoss(flow.to, 'idle drop')
+    }
     return dropped.length > 0
   }
 
@@ -338,12 +344,12 @@ export class Connections {
   /** Closes a socket as Linux does: with a reset if it has unread data or was never accepted. */
   private closeSocket(socket: Socket, abruptly: boolean, cause: number): void {
     const { flows } = socket
-    this.forget(socket)
+    this.forget(socket, 'closed')
     if (flows === undefined) return
     const { out, into } = flows
     if (socket.id > 0 && out.count === 0) {
       // The client has not completed the handshake, so the server process never sees this connection.
-      this.forget(out.to)
+      this.forget(out.to, 'closed')
       return
     }
     dropUnbuffered(out)
@@ -367,6 +373,11 @@ export class Connections {
     )
     for (const flow of broken) this.break(flow)
     return broken.length > 0
+  }
+
+  listHalfOpen(): readonly HalfOpenConnection[] {
+    const open = [...this.tables.values()].flatMap(({ sockets }) => [...sockets.values()])
+    return findHalfOpen(open, this.host.nowUs)
   }
 
   /** Resets a node's connections to hosts that have lost power since. */
@@ -404,6 +415,7 @@ export class Connections {
     if (table === undefined) return
     table.ports.clear()
     for (const socket of table.sockets.values()) {
+      this.recordLoss(socket, ending === 'without power' ? 'power loss' : 'process ended')
       if (ending !== 'without power') this.closeSocket(socket, false, 0)
       else {
         socket.isOpen = false
@@ -427,7 +439,12 @@ export class Connections {
     flow.awaited = 0
   }
 
-  private forget(socket: Socket): void {
+  private recordLoss(socket: Socket, cause: ConnectionLoss['cause']): void {
+    socket.loss ??= { atUs: this.host.nowUs, cause }
+  }
+
+  private forget(socket: Socket, cause: ConnectionLoss['cause']): void {
+    this.recordLoss(socket, cause)
     socket.isOpen = false
     this.tables.get(socket.node.index)?.sockets.delete(socket.id)
   }
@@ -448,7 +465,7 @@ export class Connections {
     number: number,
     cause: number,
   ): void {
-    if (event.kind === 'failed') this.forget(socket)
+    if (event.kind === 'failed') this.forget(socket, event.error === 'ETIMEDOUT' ? 'timed out' : 'reset')
     // The final ACK of the handshake reaches the server before any data.
     if (event.kind === 'connected') this.put(socket.flows!.out, 'open', cause)
     this.host.heard(socket.node, peer, event, number, cause)

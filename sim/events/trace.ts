@@ -118,6 +118,8 @@ export interface Trace {
   readonly observations?: readonly string[]
   /** The Node.js programs at the end of the run. */
   readonly processes?: readonly ProcessAtEnd[] | undefined
+  /** The half-open connections at the end of a run with programs. */
+  readonly halfOpen?: readonly HalfOpenConnection[] | undefined
   /** The values of their secret variables, each with its name, for reports to mask. */
   readonly secrets?: ReadonlyMap<string, string> | undefined
   /** The same run without its faults, if it was made and passed. */
@@ -132,7 +134,25 @@ export interface ProcessAtEnd {
   readonly awaits: readonly PendingAwait[]
 }
 
+/** Why one end of a TCP connection no longer has it. */
+export interface ConnectionLoss {
+  readonly atUs: number
+  readonly cause: 'power loss' | 'process ended' | 'closed' | 'timed out' | 'reset' | 'idle drop'
+}
+
+/** A TCP connection that `holder` still has open, and has not been told is lost. */
+export interface HalfOpenConnection extends ConnectionLoss {
+  readonly holder: NodeId
+  readonly peer: NodeId
+  /** The server's port. */
+  readonly port: number
+  readonly isClient: boolean
+  readonly hasKeepAlive: boolean
+  readonly hasUndeliveredData: boolean
+}
+
 /** Whether the event used sockets or files of Node.js, or ran a test body. */
 export function isOfProgram({ io, kind, label, node }: TraceEvent): boolean {
-  return io !== undefined || (kind === 'timer' && node === 'test' && label === 'script')
+  const isDatagram = label === 'udp' && (kind === 'deliver' || kind === 'drop')
+  return io !== undefined || isDatagram || (kind === 'timer' && node === 'test' && label === 'script')
 }

@@ -66,7 +66,15 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
   scenarios: { project: ['sim', 'checks', 'explore', 'nodes', 'scenarios'], packages: [] },
   reports: {
     project: ['reports', 'sim', 'checks', 'explore'],
-    packages: ['@noble/hashes/legacy.js', '@noble/hashes/utils.js', 'bson', 'chalk', 'fflate'],
+    packages: [
+      '@noble/hashes/legacy.js',
+      '@noble/hashes/utils.js',
+      '@msgpack/msgpack',
+      'bson',
+      'cborg',
+      'chalk',
+      'fflate',
+    ],
   },
   nodejs: {
     project: ['nodejs', 'scenarios', 'explore', 'checks', 'sim'],
