@@ -58,10 +58,10 @@ export const register = defineScenario({
   protocol: messages,
   defaults: { nodes: 1, clients: 3, operations: 60, durationMs: 5000 },
   server: ({ bug }) => registerServer({ skipsSync: bug === 'skips-sync' }),
-  client: ({ servers, operations }) => workloadClient<Message, Input>({
+  client: ({ servers, operations, timeoutFactor }) => workloadClient<Message, Input>({
     operations,
     servers,
-    timeoutMs: 100,
+    timeoutMs: 100 * timeoutFactor,
     request: ({ id, input }) => ({ type: 'ask', id, input }),
     reply: (message) =>
       message.type === 'answer' ? { operation: message.id, outcome: 'ok', output: message.output } : undefined,

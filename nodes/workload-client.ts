@@ -101,7 +101,7 @@ export function workloadClient<Message extends Tagged, Input extends PlainData =
       } else if (state.attempt < attempts) {
         state.attempt++
         sendRequest(state, ctx)
-      } else {
+      } else if (ctx.history.hasDeadline !== true) {
         ctx.history.info(operation.id, 'no answer in time')
         finish(state, ctx)
       }

@@ -16,6 +16,7 @@ import type { KnownCluster } from '../../runtime/net/known-cluster.ts'
 import { schemaWords } from '../../runtime/schema-words.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
+import { fetchUntil } from '../../systems/cluster/deadline.ts'
 
 const DEFAULT_RETRY_MS = 30_000
 
@@ -38,7 +39,7 @@ interface Contents {
 export function backupWork(
   source: Source,
   [action = '', ...args]: readonly string[],
-): (() => Promise<Shown>) | string | undefined {
+): ((deadline: AbortSignal) => Promise<Shown>) | string | undefined {
   const { system } = source
   if (!hasBackupFiles(system)) return undefined
   const [first = '', second = ''] = args
@@ -50,11 +51,11 @@ export function backupWork(
       : 'Usage: recover SERVER FILE.'
   if (action !== 'backup' && action !== 'verify') return undefined
   if (args.length !== 1) return `Usage: ${action} FILE.`
-  return () =>
+  return (deadline) =>
     attempt(async () =>
       action === 'verify'
         ? verified(first, await readBackup(first, system.name))
-        : save(source, first, await contentsOf(source)),
+        : save(source, first, await contentsOf(source, deadline)),
     )
 }
 
@@ -63,24 +64,24 @@ export function isOffline([action]: readonly string[]): boolean {
   return action === 'verify' || action === 'recover'
 }
 
-async function contentsOf(source: Source): Promise<Contents> {
+async function contentsOf(source: Source, deadline: AbortSignal): Promise<Contents> {
   const { layout, system, client, address, cluster, timeoutMs = DEFAULT_RETRY_MS } = source
   if (system.membership === 'fixed') {
     const { raftEntries } = await import('../../systems/raft-kv/backup.ts')
-    return { entries: raftEntries({ layout, system, client, cluster }, timeoutMs) }
+    return { entries: raftEntries({ layout, system, client, cluster }, timeoutMs, deadline) }
   }
   const { dhtEntries } = await import('../../systems/dht-kv/backup.ts')
   const nodes = address === undefined ? nodesHere(layout, system) : []
   const oneUrl = address === undefined ? ownUrl(system) : nodeUrl(address, system.scheme)
   const urls = nodes.length > 0 ? nodes.map(({ url }) => url) : [oneUrl]
-  const fetch = operatorFetch(system, layout.keyFile, cluster)
+  const fetch = fetchUntil(operatorFetch(system, layout.keyFile, cluster), deadline)
   const views = await Promise.all(urls.map((url) => membersAt(fetch, url)))
   if (cluster?.hasAdmitted === false && cluster.foreign.size > 0) throw new NotDone('no node of this cluster responds')
   // A restored ring has other nodes, so they all get the largest number of tokens.
   const running = views.flatMap((members) => members ?? []).map(({ tokens }) => tokens.length)
   const counts = running.length > 0 ? running : nodes.map(({ tokens }) => tokens)
   const tokens = counts.length > 0 ? Math.max(...counts) : undefined
-  return { entries: dhtEntries({ fetch, retryForMs: timeoutMs }, urls), tokens }
+  return { entries: dhtEntries({ fetch, retryForMs: timeoutMs, deadline }, urls), tokens }
 }
 
 async function save({ layout, system }: Source, file: string, { entries, tokens }: Contents): Promise<Shown> {

@@ -18,6 +18,7 @@ import { tlsFor, withTlsScheme } from '../../systems/cluster/tls.ts'
 import { readClient } from '../../systems/cluster/configuration.ts'
 import { knownClusterOf, refusalOf, withForeign } from '../../systems/cluster/other-cluster.ts'
 import { backupWork, isOffline } from './backups.ts'
+import { describeSilent, runWithDeadline } from '../../systems/cluster/deadline.ts'
 
 export interface ClientOptions {
   readonly directory?: string
@@ -30,7 +31,7 @@ export interface ClientOptions {
   readonly http?: string
 }
 
-type Work = (session: ClientSession) => Promise<Shown>
+type Work = (session: ClientSession, deadline: AbortSignal) => Promise<Shown>
 
 /** The default time that a newly added server may take to start. */
 const DEFAULT_TIMEOUT_MS = 30_000
@@ -65,8 +66,14 @@ export async function clientCommand(name: string, words: readonly string[], opti
   }
   // These need no session, and `verify` and `recover` must work without a configuration.
   const backup = backupWork(place, words)
-  if (typeof backup === 'function')
-    return report(withForeign(await exitingOnSignals(backup), place.cluster), words, options.json === true)
+  if (typeof backup === 'function') {
+    const diagnose = async (): Promise<string | undefined> =>
+      isOffline(words) ? undefined : diagnoseInNewSession(place)
+    const shown = await exitingOnSignals(() =>
+      runWithDeadline({ timeoutMs: place.timeoutMs, diagnose, say: warn }, backup),
+    )
+    return report(withForeign(shown, place.cluster), words, options.json === true)
+  }
   const { signal } = listenForInterruption(['SIGINT', 'SIGTERM', 'SIGHUP'])
   const session = await ClientSession.open(place)
   const done =
@@ -82,23 +89,46 @@ export async function clientCommand(name: string, words: readonly string[], opti
 
 /** Gives up at once if all servers are another cluster's. The session then closes, so the request is never sent. */
 async function runOnce(
-  { layout, system, client, cluster }: SessionOptions,
+  place: SessionOptions,
   session: ClientSession,
   work: Work,
   words: readonly string[],
 ): Promise<Shown> {
+  const { layout, system, client, cluster } = place
   const refusal = refusalOf(cluster, Object.keys(readClient(layout, system, client).servers))
-  return Promise.race([refusal, work(session).then((shown) => withForeign(shown, cluster, words[0] === 'status'))])
+  return Promise.race([
+    refusal,
+    runWork(place, session, work).then((shown) => withForeign(shown, cluster, words[0] === 'status')),
+  ])
+}
+
+function runWork(place: SessionOptions, session: ClientSession, work: Work): Promise<Shown> {
+  const diagnose = (): Promise<string | undefined> => diagnoseCluster(place, session)
+  return runWithDeadline({ timeoutMs: place.timeoutMs, diagnose, say: warn }, (deadline) => work(session, deadline))
+}
+
+async function diagnoseCluster({ system }: SessionOptions, session: ClientSession): Promise<string | undefined> {
+  const { leader, servers, answering } = await session.ask(system.client.members.look)
+  const silent = describeSilent(servers.filter((server) => !answering.includes(server)))
+  if (leader !== null) return silent
+  return silent === undefined ? `${servers.join(', ')} have not elected a leader` : `${silent}, and there is no leader`
+}
+
+async function diagnoseInNewSession(place: SessionOptions): Promise<string | undefined> {
+  const session = await ClientSession.open(place)
+  return diagnoseCluster(place, session).finally(() => session.close())
 }
 
 /** Parses the arguments into an action on a session, or returns an error message. */
 function workOf(place: SessionOptions, words: readonly string[], address?: Address): Work | string {
   const { layout, system, timeoutMs: patienceMs = DEFAULT_TIMEOUT_MS } = place
   const backup = backupWork(place, words)
-  if (backup !== undefined) return backup
+  if (typeof backup === 'string') return backup
+  if (backup !== undefined) return (_session, deadline) => backup(deadline)
   const work = memberWork(words, address)
   if (typeof work === 'string') return work
-  if (work !== undefined) return (session) => work(new Operator({ layout, system, session, patienceMs, say: warn }))
+  if (work !== undefined)
+    return (session, deadline) => work(new Operator({ layout, system, session, deadline, patienceMs, say: warn }))
   const request = system.client.parse(words)
   return typeof request === 'string' ? request : (session) => session.ask(request)
 }
@@ -188,7 +218,7 @@ async function runRequest(
     print(work)
     return ExitCode.usage
   }
-  const shown = withForeign(await work(session), place.cluster, words[0] === 'status')
+  const shown = withForeign(await runWork(place, session, work), place.cluster, words[0] === 'status')
   print(shown.text)
   return exitCodeOf(shown)
 }

@@ -342,7 +342,7 @@ function addClient(program: Command): void {
     .option('--name <client>', 'Name of the client configuration file to use, as written by petrel setup', 'c1')
     .option(
       '--timeout <time>',
-      'Request timeout (default for raft-kv: TIME_TO_RETRY in params.json); for pipelines, the limit for the whole job',
+      'Time limit for the whole command (default for a raft-kv request: TIME_TO_RETRY in params.json)',
       parseDuration('--timeout', 86_400_000),
     )
     .option(

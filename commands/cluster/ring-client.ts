@@ -15,6 +15,8 @@ import { printable } from '../../systems/cluster/printable.ts'
 import { knownClusterOf, withForeign } from '../../systems/cluster/other-cluster.ts'
 import { exitingOnSignals } from '../../runner/terminal/interruption.ts'
 import { backupWork, isOffline } from './backups.ts'
+import { type DeadlineOptions, describeSilent, fetchUntil, runWithDeadline } from '../../systems/cluster/deadline.ts'
+import { findSilentNodes, operatorFetch } from '../../systems/cluster/ring/ring-nodes.ts'
 
 /** A leaving node first hands over its data, which can take a long time. */
 const DEFAULT_TIMEOUT_MS = 120_000
@@ -40,25 +42,45 @@ export async function ringClient(
   const known = isOffline(words) ? undefined : knownClusterOf(layout)
   // An address without a directory may be that of any cluster, whatever is in the default directory.
   const cluster = address === undefined || hasDirectory ? known : undefined
-  const finish = async (work: () => Promise<Shown>): Promise<number> =>
-    show(withForeign(await exitingOnSignals(work), known, words[0] === 'status'), words, json)
+  const diagnose: DeadlineOptions['diagnose'] = async (withinMs, ended) => {
+    if (isOffline(words)) return undefined
+    // The address of `add` and `replace` is that of the new node.
+    const isContacted = address !== undefined && words[0] !== 'add' && words[0] !== 'replace'
+    if (isContacted) return `${nodeUrl(address, system.scheme)} has not finished the request`
+    const [urls, keyFile] = nodesToAsk(layout, system)
+    const silent = await findSilentNodes(fetchUntil(operatorFetch(system, keyFile, known), ended), urls, withinMs)
+    const names = new Map(nodesHere(layout, system).map(({ url, node }) => [url, node]))
+    return describeSilent(silent.map((url) => names.get(url) ?? url))
+  }
+  const finish = async (work: (deadline: AbortSignal) => Promise<Shown>): Promise<number> => {
+    const isEndless = system.client?.isEndless?.(words) === true
+    const shown = await exitingOnSignals(() =>
+      isEndless
+        ? work(new AbortController().signal)
+        : runWithDeadline({ timeoutMs: timeout, diagnose, say: warn }, work),
+    )
+    return show(withForeign(shown, known, words[0] === 'status'), words, json)
+  }
   const backup = backupWork({ layout, system, client: '', timeoutMs: timeout, address, cluster }, words)
   if (typeof backup === 'string') throw new UsageError('bad-request', backup)
   if (backup !== undefined) return finish(backup)
-  const operator = new RingOperator({
-    layout,
-    system,
-    cluster: known,
-    patienceMs: timeout ?? DEFAULT_TIMEOUT_MS,
-    say: warn,
-  })
+  const createOperator = (signal: AbortSignal): RingOperator =>
+    new RingOperator({
+      signal,
+      layout,
+      system,
+      cluster: known,
+      patienceMs: timeout ?? DEFAULT_TIMEOUT_MS,
+      say: warn,
+    })
   const wantsCertificate = system.access === undefined && words.join(' ') === 'certificate'
   const own = wantsCertificate
     ? () => clientCertificate(layout)
     : system.client?.workOf(words, (result) => show(withForeign(result, known), words, json))
-  if (own === undefined) return finish(() => workOf(system, words, operator, address))
-  if (address !== undefined) return finish(() => own([nodeUrl(address, system.scheme)], undefined, cluster))
-  return finish(() => own(...nodesToAsk(layout, system), cluster))
+  if (own === undefined) return finish((deadline) => workOf(system, words, createOperator(deadline), address))
+  if (address !== undefined)
+    return finish((deadline) => own([nodeUrl(address, system.scheme)], undefined, cluster, deadline))
+  return finish((deadline) => own(...nodesToAsk(layout, system), cluster, deadline))
 }
 
 function show({ outcome, text: raw, warning, document }: Shown, words: readonly string[], json: boolean): number {

@@ -15,7 +15,7 @@ import { flagsIn } from '../pipeline-flags.ts'
 import { makeResultsFolder, report } from './report.ts'
 import { fileWarnings, withoutResults } from '../../systems/pipeline/tables/file-warnings.ts'
 import { fetchStatus } from '../../systems/pipeline/client/status.ts'
-import { noGateway } from '../../systems/pipeline/client/patience.ts'
+import { noGateway, scheduleGatewayNotice } from '../../systems/pipeline/client/patience.ts'
 import { UnavailableError } from '../../runner/terminal/unavailable-error.ts'
 import type { PipelineStatus } from '../../nodes/pipeline/gateway/messages.ts'
 import { knownClusterOf } from '../../systems/cluster/other-cluster.ts'
@@ -75,6 +75,7 @@ export async function pipelineClientCommand(
       system,
       ...connection,
       onStatus,
+      timeoutMs: timeout,
       configure: (version: string) => entry.load(settingsOf(version)),
       data,
       files: found.files,
@@ -101,7 +102,8 @@ export async function pipelineClientCommand(
 
 async function statusCommand(system: string, options: PipelineClientOptions): Promise<number> {
   const { gateway, ...access } = gatewayFor(system, options)
-  const status = await fetchStatus(gateway, access, options.timeout ?? 5_000)
+  const notice = scheduleGatewayNotice(gateway, warn, options.timeout)
+  const status = await fetchStatus(gateway, access, options.timeout ?? 5_000).finally(() => clearTimeout(notice))
   if (status === undefined) throw new UnavailableError(noGateway(system, gateway))
   const { sessions, maxSessions, problems, queues, version } = status
   if (options.json === true)

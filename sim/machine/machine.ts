@@ -236,6 +236,8 @@ export interface HistoryRecorder {
   begun(operation: number): boolean
   /** The time since the run started, including the client's downtime. Available only in simulation. */
   elapsedMs?(): Millis
+  /** True under `petrel client --timeout`, which ends the operation itself. The client need not give up earlier. */
+  readonly hasDeadline?: boolean
   /** The client begins an operation; `operation` is its number in the workload. */
   invoke(operation: number, input: AnyPlainData): void
   /** Records that the operation succeeded with this result. */

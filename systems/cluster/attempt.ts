@@ -22,3 +22,10 @@ export async function attempt(change: () => Promise<Shown>): Promise<Shown> {
     return { outcome, text: outcome === 'failed' ? `not done: ${reason}` : reason, document: { reason } }
   }
 }
+
+/** Corrects the result of a command that failed after one of its steps may have changed the cluster. */
+export function markAsUnknown(shown: Shown): Shown {
+  if (shown.outcome === 'yes') return shown
+  const reason = String(shown.document['reason'] ?? shown.text).replace(/\.$/, '')
+  return { ...shown, outcome: 'unknown', text: `${reason}. The command may have taken effect, or may still do so` }
+}

@@ -12,6 +12,8 @@ interface Ring {
   readonly fetch: Fetch
   /** How long each step is retried. */
   readonly retryForMs: number
+  /** Ends the whole backup. */
+  readonly deadline?: AbortSignal
 }
 
 /** Reads every key of a running ring. Each has the values it had at some time during the backup. */
@@ -97,12 +99,17 @@ async function request<Body = Answer>(ring: Ring, member: string, path: string, 
   throw new NotDone(`${member} answered ${response.status}: ${answer.error}`)
 }
 
-async function retry<Result>({ retryForMs }: Ring, step: () => Promise<Result>): Promise<Result> {
+async function retry<Result>({ retryForMs, deadline }: Ring, step: () => Promise<Result>): Promise<Result> {
+  let lastFailure = new NotDone('the backup did not finish in time')
   for (const untilMs = performance.now() + retryForMs; ; await setTimeout(RETRY_MS)) {
     try {
       return await step()
     } catch (error) {
-      if (!(error instanceof NotDone) || performance.now() > untilMs) throw error
+      if (!(error instanceof NotDone)) throw error
+      // A request that the deadline has cut off says nothing about its node.
+      if (deadline?.aborted === true) throw lastFailure
+      if (performance.now() > untilMs) throw error
+      lastFailure = error
     }
   }
 }

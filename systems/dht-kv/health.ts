@@ -3,20 +3,42 @@ import { isSuspected } from '../../nodes/failure-detection/heartbeats.ts'
 import { addGauges } from '../../runtime/host/metrics.ts'
 import { passiveService, type PeerService, type ServiceHost } from '../../runtime/host/services.ts'
 import type { DhtParameters } from './parameters.ts'
+import type { Log } from '../../runtime/log/log.ts'
+import { describeSilent } from '../cluster/deadline.ts'
+
+/** How often a leaving node looks for members that hold it up. */
+const CHECK_LEAVE_EVERY_MS = 1_000
 
 /** Readiness and gauges of a DHT node. */
-export function dhtHealth({ SUSPECT_AFTER }: DhtParameters): PeerService {
+export function dhtHealth({ SUSPECT_AFTER }: DhtParameters, log: Log): PeerService {
   let host: ServiceHost
   const state = (): DhtState => host.state() as DhtState
-  const countReachable = (): number => {
+  const findUnreachable = (): readonly string[] => {
     const { history, identity, severed, heartbeats, gossipedMs } = state()
-    return [...history.members.values()].filter(
-      ({ id, uri }) =>
-        id === identity.id || !(severed.has(uri) || isSuspected(heartbeats, id, gossipedMs, SUSPECT_AFTER)),
-    ).length
+    const others = [...history.members.values()].filter(({ id }) => id !== identity.id)
+    return others
+      .filter(({ id, uri }) => severed.has(uri) || isSuspected(heartbeats, id, gossipedMs, SUSPECT_AFTER))
+      .map(({ uri }) => uri)
+  }
+  const countReachable = (): number => state().history.members.size - findUnreachable().length
+  let timer: NodeJS.Timeout | undefined
+  let lastSilent: string | undefined
+  const explainSlowLeave = (): void => {
+    const isLeaving = host.state() !== undefined && state().standing === 'leaving'
+    const silent = isLeaving ? describeSilent(findUnreachable()) : undefined
+    if (silent !== undefined && silent !== lastSilent)
+      log.warn(
+        {},
+        `Waiting to leave: ${silent}. Start the missing members, or remove them with petrel client dht-kv remove`,
+      )
+    lastSilent = silent
   }
   return {
     ...passiveService,
+    start: async () => {
+      timer = setInterval(explainSlowLeave, CHECK_LEAVE_EVERY_MS).unref()
+    },
+    stop: async () => clearInterval(timer),
     attach: (attached) => {
       host = attached
     },

@@ -30,7 +30,7 @@ export const dhtKvSystem: OpenSystem<DhtParameters> = {
   server,
   membersIn: (state) => ringMembers(state as DhtState),
   journalPath: JOURNAL_PATH,
-  http: (parameters) => ({ ...dhtHttp(parameters), services: { health: dhtHealth(parameters) } }),
+  http: (parameters, { log }) => ({ ...dhtHttp(parameters), services: { health: dhtHealth(parameters, log) } }),
   // All concurrent values of a key travel in one message, so frames can be large.
   limits: { frameBytes: 96 * MiB, outboxBytes: 384 * MiB, frameMs: 30_000 },
   replicated: replicasAsParameters,

@@ -99,10 +99,16 @@ export function backupSource(): PeerService {
 }
 
 /** Fetches the dictionary as of one moment. If a server fails, starts again with the next until `retryForMs` is over. */
-export async function* raftEntries(options: SessionOptions, retryForMs: number): AsyncGenerator<BackupEntry> {
+export async function* raftEntries(
+  options: SessionOptions,
+  retryForMs: number,
+  deadline?: AbortSignal,
+): AsyncGenerator<BackupEntry> {
   const servers = Object.keys(readClient(options.layout, options.system, options.client).servers)
   let host: ServiceHost
   let onPage: ((page: BackupPage) => void) | undefined
+  let cancelPage: (() => void) | undefined
+  deadline?.addEventListener('abort', () => cancelPage?.())
   const service: PeerService = {
     ...passiveService,
     protocol: backupProtocol,
@@ -116,8 +122,13 @@ export async function* raftEntries(options: SessionOptions, retryForMs: number):
   }
   const fetchPage = (request: BackupRequest): Promise<BackupPage['entries']> =>
     new Promise((resolve) => {
+      if (deadline?.aborted === true) return resolve(null)
       const round = 1 + Math.floor(request.attempt / servers.length)
-      const timeout = setTimeout(resolve, Math.min(retryForMs, round * PAGE_TIMEOUT_MS), null)
+      const timeout = setTimeout(resolve, Math.min(retryForMs / servers.length, round * PAGE_TIMEOUT_MS), null)
+      cancelPage = () => {
+        clearTimeout(timeout)
+        resolve(null)
+      }
       onPage = ({ attempt, entries }) => {
         if (attempt !== request.attempt) return
         clearTimeout(timeout)
@@ -136,6 +147,8 @@ export async function* raftEntries(options: SessionOptions, retryForMs: number):
         entries.push(...(page ?? []))
       } while (page?.length)
       if (page !== null) return yield* entries
+      if (deadline?.aborted === true && entries.length > 0) throw new NotDone('the backup did not finish in time')
+      if (deadline?.aborted === true) break
       if (options.cluster?.hasAdmitted === false && options.cluster.foreign.size === servers.length) break
       await sleep(RETRY_MS)
     }

@@ -19,10 +19,17 @@ import type { HistoryRecorder, Millis, PlainData } from '../../../sim/machine/ma
 import { starting } from '../run-node.ts'
 import { layoutFor, readCluster, realTopology, SEED, settingsOf } from './cluster-file.ts'
 import { findOwnScenario } from './find-scenario.ts'
+import { describeSilent, runWithDeadline } from '../../../systems/cluster/deadline.ts'
+import { AwaitedPeers } from './awaited-peers.ts'
 
 /** Only for clients that never give up by themselves. */
 const DEFAULT_TIMEOUT_MS: Millis = 30_000
-const EXIT_CODES = { yes: ExitCode.pass, no: ExitCode.violated, unknown: ExitCode.unknown }
+const EXIT_CODES = {
+  yes: ExitCode.pass,
+  no: ExitCode.violated,
+  unknown: ExitCode.unknown,
+  failed: ExitCode.unavailable,
+}
 
 interface Options {
   readonly config?: string
@@ -34,7 +41,7 @@ interface Options {
 
 type Result =
   | { readonly outcome: 'yes'; readonly output: unknown }
-  | { readonly outcome: 'no' | 'unknown'; readonly reason: string }
+  | { readonly outcome: 'no' | 'unknown' | 'failed'; readonly reason: string }
 
 /** Runs a client machine of the user's scenario with a workload of one operation, and prints its result. */
 export async function scenarioClientCommand(name: string, words: readonly string[], options: Options): Promise<number> {
@@ -43,7 +50,7 @@ export async function scenarioClientCommand(name: string, words: readonly string
   const result = await exitingOnSignals(() => perform(scenario, input, options))
   if (options.json === true) printJson({ schema: 1, command: 'client', request: words, ...result })
   else if (result.outcome === 'yes') print(printable(JSON.stringify(result.output)))
-  else if (result.outcome === 'no') warn(printable(`the operation failed: ${result.reason}`))
+  else if (result.outcome !== 'unknown') warn(printable(`the operation failed: ${result.reason}`))
   else
     warn(
       printable(
@@ -81,32 +88,38 @@ async function perform(scenario: Scenario, input: PlainData, options: Options): 
   const operation = { id: 0, client, atMs: 0, input }
   let finish!: (result: Result) => void
   const finished = new Promise<Result>((resolve) => void (finish = resolve))
+  const peers = new AwaitedPeers()
   const host: HostOptions = {
     self,
     // This runs once the data directory is locked, so two commands cannot take the same id.
     machine: () => {
       operation.id = (scenario.firstOperation ?? 0) + client + clients.length * countOperation(dataDirectory, scenario)
-      return realTopology(scenario, settings, [operation])
+      const machine = realTopology(scenario, settings, [operation])
         .nodes.find(({ id }) => id === self)!
         .machine()
+      return peers.observe(machine)
     },
     protocol,
     peers: cluster.peers,
     listen: [cluster.peers[self] ?? { host: '127.0.0.1', port: 0 }],
     dataDirectory,
     ...(firstDisk && { firstDisk }),
-    history: recorder((id, result) => (id === operation.id ? finish(result) : undefined)),
+    history: {
+      ...recorder((id, result) => (id === operation.id ? finish(result) : undefined)),
+      hasDeadline: options.timeout !== undefined,
+    },
   }
   const node = await starting(host, hostMachine(host))
-  const timer = setTimeout(finish, options.timeout ?? DEFAULT_TIMEOUT_MS, {
-    outcome: 'unknown',
-    reason: 'no answer in time',
-  })
   void node.ended.then(({ reason }) => finish({ outcome: 'unknown', reason }))
-  const result = await finished
-  clearTimeout(timer)
+  const diagnose = async (): Promise<string> => describeSilent([...peers.silent].sort()) ?? `${self} has no result yet`
+  const timeoutMs = options.timeout ?? DEFAULT_TIMEOUT_MS
+  const result = await runWithDeadline({ timeoutMs, diagnose, say: warn }, (deadline) => {
+    deadline.addEventListener('abort', () => finish({ outcome: 'unknown', reason: 'no answer in time' }))
+    return finished
+  })
   await node.stop()
-  return result
+  if (result.outcome !== 'unknown' || peers.contacted.size > 0) return result
+  return { outcome: 'failed', reason: `${result.reason}, and ${self} had sent nothing` }
 }
 
 /** Returns how many operations this client has sent before. Servers may take a repeated id for a retry. */

@@ -4,12 +4,13 @@ import { diskFolderOf } from '../../../runtime/host/data/disk-image.ts'
 import { formatAddress } from '../../../runtime/net/addresses/address-book.ts'
 import { quoted } from '../../../reports/text/quoted.ts'
 import type { Changed, MemberChange, Members, Shown, System } from '../system/system.ts'
-import { attempt, NotDone } from '../attempt.ts'
+import { attempt, markAsUnknown, NotDone } from '../attempt.ts'
 import type { ClientSession } from '../client-session.ts'
 import { configuredHere, type ServerConfiguration } from '../configuration.ts'
 import { dataDirectoryOf, type Layout } from '../layout.ts'
 import { writeMembers, writeServer } from './member-files.ts'
 import { isHere, prepareServer } from './new-server.ts'
+import { aborted } from '../../../runner/terminal/interruption.ts'
 
 export interface OperatorOptions {
   readonly layout: Layout
@@ -17,6 +18,8 @@ export interface OperatorOptions {
   readonly session: ClientSession
   /** How long to wait for a new server to respond, or for a leader to be elected. */
   readonly patienceMs: Millis
+  /** Ends the command. */
+  readonly deadline: AbortSignal
   /** Receives instructions for the user while an operation runs. */
   readonly say: (message: string) => void
 }
@@ -31,14 +34,18 @@ const STARTS_WITHIN_MS: Millis = 3_000
  */
 export class Operator {
   private readonly options: OperatorOptions
+  private readonly deadlinePassed: Promise<unknown>
+  /** Whether the current command has done something that may change the membership. */
+  private mayHaveChanged = false
 
   constructor(options: OperatorOptions) {
     this.options = options
+    this.deadlinePassed = aborted(options.deadline)
   }
 
   /** Prepares a server, waits for it to be started and to catch up, and makes it a voting member. */
   add(name: NodeId, address?: Address): Promise<Shown> {
-    return attempt(async () => {
+    return this.attemptChange(async () => {
       const { layout, system } = this.options
       const members = await this.fetchMembers()
       if (!members.servers.includes(name)) {
@@ -49,7 +56,7 @@ export class Operator {
   }
 
   remove(name: NodeId): Promise<Shown> {
-    return attempt(async () => {
+    return this.attemptChange(async () => {
       await this.removeMember(name)
       return this.done(`${name} is no longer a member`, name)
     })
@@ -60,7 +67,7 @@ export class Operator {
    * until its replacement is a member.
    */
   replace(name: NodeId, address?: Address): Promise<Shown> {
-    return attempt(async () => {
+    return this.attemptChange(async () => {
       const { layout, system } = this.options
       const members = await this.fetchMembers()
       const begun = this.files.find(({ replaces }) => replaces === name)
@@ -75,6 +82,12 @@ export class Operator {
       if (!isLost) await this.removeMember(name)
       return this.done(`${server.node} has replaced ${name}`, server.node)
     })
+  }
+
+  private async attemptChange(change: () => Promise<Shown>): Promise<Shown> {
+    this.mayHaveChanged = false
+    const shown = await attempt(change)
+    return this.mayHaveChanged ? markAsUnknown(shown) : shown
   }
 
   private get files(): readonly ServerConfiguration[] {
@@ -92,12 +105,12 @@ export class Operator {
 
   /** Fetches the leader's view of the membership, waiting for a leader if necessary. */
   private async fetchMembers(): Promise<Members> {
-    const { patienceMs, session, system } = this.options
+    const { patienceMs, deadline, session, system } = this.options
     const untilMs = performance.now() + patienceMs
     for (;;) {
       const members = await session.ask(system.client.members.look)
       if (members.leader !== null) return members
-      if (performance.now() > untilMs) throw new NotDone(explainNoLeader(members, this.options))
+      if (performance.now() > untilMs || deadline.aborted) throw new NotDone(explainNoLeader(members, this.options))
       await pause()
     }
   }
@@ -153,8 +166,13 @@ export class Operator {
     return file?.servers[name] ?? { host: 'localhost', port: 0 }
   }
 
-  private change(change: MemberChange): Promise<Changed> {
-    return this.options.session.ask(this.options.system.client.members.change(change))
+  private async change(change: MemberChange): Promise<Changed> {
+    const { session, system, deadline } = this.options
+    if (deadline.aborted) throw new NotDone('the time ran out. Repeat the command')
+    const timedOut = this.deadlinePassed.then((): Changed => ({ outcome: 'unknown', reason: 'no answer in time' }))
+    const changed = await Promise.race([session.ask(system.client.members.change(change)), timedOut])
+    if (changed.outcome !== 'failed') this.mayHaveChanged = true
+    return changed
   }
 
   private unknown(name: NodeId, { servers }: Members): NotDone {

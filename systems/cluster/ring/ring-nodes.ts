@@ -6,7 +6,7 @@ import { checkedFetch } from '../other-cluster.ts'
 import type { OpenSystem } from '../system/system.ts'
 
 /** A paused node accepts connections but never responds. */
-const REQUEST_TIMEOUT_MS: Millis = 3_000
+export const REQUEST_TIMEOUT_MS: Millis = 3_000
 
 /** A node's HTTP response. */
 export interface HttpReply {
@@ -20,11 +20,12 @@ export async function ask(
   url: string,
   path: string,
   posted?: object | 'nothing',
+  timeoutMs = REQUEST_TIMEOUT_MS,
 ): Promise<HttpReply | undefined> {
   const body = posted === undefined || posted === 'nothing' ? {} : { body: JSON.stringify(posted) }
   try {
     const response = await fetchFrom(`${url}${path}`, {
-      signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
+      signal: AbortSignal.timeout(timeoutMs),
       ...(posted === undefined ? {} : { method: 'POST', ...body }),
     })
     return { status: response.status, body: await response.json() }
@@ -34,20 +35,42 @@ export async function ask(
 }
 
 /** Fetches a node's view of the membership. Undefined if it does not respond or is not a member. */
-export async function membersAt(fetchFrom: Fetch, url: string): Promise<readonly ShownMember[] | undefined> {
-  const reply = await ask(fetchFrom, url, '/ring')
+export async function membersAt(
+  fetchFrom: Fetch,
+  url: string,
+  timeoutMs?: Millis,
+): Promise<readonly ShownMember[] | undefined> {
+  const reply = await ask(fetchFrom, url, '/ring', undefined, timeoutMs)
   if (reply?.status !== 200) return undefined
   const { members } = reply.body as { readonly members: readonly ShownMember[] }
   return members.some(({ isSelf }) => isSelf) ? members : undefined
 }
 
 /** Fetches the ADD events of the current members, including those that are still handing over their data. */
-export async function membersAndLeaversAt(fetchFrom: Fetch, url: string): Promise<readonly ShownEvent[] | undefined> {
-  if ((await membersAt(fetchFrom, url)) === undefined) return undefined
-  const reply = await ask(fetchFrom, url, '/events')
+export async function membersAndLeaversAt(
+  fetchFrom: Fetch,
+  url: string,
+  timeoutMs?: Millis,
+): Promise<readonly ShownEvent[] | undefined> {
+  if ((await membersAt(fetchFrom, url, timeoutMs)) === undefined) return undefined
+  const reply = await ask(fetchFrom, url, '/events', undefined, timeoutMs)
   if (reply?.status !== 200) return undefined
   const last = new Map((reply.body as readonly ShownEvent[]).map((event) => [event.nodeId, event]))
   return [...last.values()].filter(({ type }) => type === 'ADD')
+}
+
+/** The URLs that do not respond, and those of the members that the responding nodes suspect. */
+export async function findSilentNodes(
+  fetchFrom: Fetch,
+  urls: readonly string[],
+  timeoutMs: Millis,
+): Promise<readonly string[]> {
+  const replies = await Promise.all(urls.map((url) => ask(fetchFrom, url, '/ring', undefined, timeoutMs)))
+  const members = replies.flatMap(
+    (reply) => (reply?.body as { members?: readonly ShownMember[] } | undefined)?.members ?? [],
+  )
+  const suspected = members.filter(({ uri, isSuspected }) => isSuspected && !urls.includes(uri)).map(({ uri }) => uri)
+  return [...new Set([...urls.filter((_, index) => replies[index] === undefined), ...suspected])]
 }
 
 export function reasonIn({ body }: HttpReply): string {

@@ -3,11 +3,12 @@ import type { Address, Millis, NodeId } from '../../../sim/machine/machine.ts'
 import type { KnownCluster } from '../../../runtime/net/known-cluster.ts'
 import type { Fetch } from '../../../runtime/tls/node-fetch.ts'
 import type { OpenSystem, Shown } from '../system/system.ts'
-import { attempt, NotDone } from '../attempt.ts'
+import { attempt, markAsUnknown, NotDone } from '../attempt.ts'
 import type { OpenNodeConfiguration } from '../configuration.ts'
 import type { Layout } from '../layout.ts'
 import { nodesHere, removeNode, writeNode } from './node-files.ts'
-import { ask, membersAt, reasonIn, membersAndLeaversAt, operatorFetch } from './ring-nodes.ts'
+import { ask, membersAt, reasonIn, membersAndLeaversAt, operatorFetch, REQUEST_TIMEOUT_MS } from './ring-nodes.ts'
+import { fetchUntil } from '../deadline.ts'
 
 export interface RingOperatorOptions {
   readonly layout: Layout
@@ -18,7 +19,7 @@ export interface RingOperatorOptions {
   readonly patienceMs: Millis
   /** Receives instructions for the user while an operation runs. */
   readonly say: (message: string) => void
-  /** Cancels the wait. */
+  /** Ends the command, including its requests. */
   readonly signal?: AbortSignal
 }
 
@@ -39,19 +40,24 @@ const NO_COORDINATOR =
 export class RingOperator {
   private readonly options: RingOperatorOptions
   private readonly fetch: Fetch
+  /** Whether the current command has done something that may change the membership. */
+  private mayHaveChanged = false
 
   constructor(options: RingOperatorOptions) {
     this.options = options
     const { system, layout, cluster } = options
-    this.fetch = operatorFetch(system, layout.keyFile, cluster)
+    this.fetch = fetchUntil(operatorFetch(system, layout.keyFile, cluster), options.signal)
   }
 
   /** Shows the ring as seen by the first configured node that responds. */
   status(): Promise<Shown> {
     return attempt(async () => {
       // Every node is asked, so that one of another cluster is noticed.
-      const views = await Promise.all(this.files.map(({ url }) => membersAt(this.fetch, url)))
-      const members = views.find((view) => view !== undefined) ?? this.noneResponds()
+      const views = await this.retryWhileSlow(async (timeoutMs) => {
+        const all = await Promise.all(this.files.map(({ url }) => membersAt(this.fetch, url, timeoutMs)))
+        return all.some((view) => view !== undefined) ? all : undefined
+      })
+      const members = views.find((view) => view !== undefined)!
       const lines = members.map(({ nodeId, name, uri, tokens, isSuspected }) =>
         [this.nameOf(uri) ?? '-', name, uri, `${tokens.length} tokens`, isSuspected ? 'silent' : 'up', nodeId].join(
           '  ',
@@ -80,13 +86,13 @@ export class RingOperator {
     for (;;) {
       const heard = await Promise.all(nodes.map(({ url }) => coordinatorAt(this.fetch, url)))
       const coordinator = heard.find((url) => url !== undefined)
-      if (coordinator !== undefined || performance.now() > untilMs) return coordinator ?? null
+      if (coordinator !== undefined || this.isPast(untilMs)) return coordinator ?? null
       await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS))
     }
   }
 
   add(name?: NodeId, address?: Address): Promise<Shown> {
-    return attempt(async () => {
+    return this.attemptChange(async () => {
       const node = await this.addMember(name, address)
       return this.done(`${node.node} is a member`, node.node)
     })
@@ -94,7 +100,7 @@ export class RingOperator {
 
   /** A responsive node hands over its data and leaves. An unresponsive one is removed as dead. */
   remove(name: string): Promise<Shown> {
-    return attempt(async () => {
+    return this.attemptChange(async () => {
       await this.removeMember(name)
       return this.done(`${name} is no longer a member`, name)
     })
@@ -102,7 +108,7 @@ export class RingOperator {
 
   /** Adds the new node before removing the old one, so that the number of replicas never drops. */
   replace(name: string, address?: Address): Promise<Shown> {
-    return attempt(async () => {
+    return this.attemptChange(async () => {
       const members = await this.fetchMembers()
       // A configured node may have been evicted while it was down.
       if (!this.files.some(({ node }) => node === name)) this.find(name, members)
@@ -110,6 +116,12 @@ export class RingOperator {
       await this.removeMember(name)
       return this.done(`${node.node} has replaced ${name}`, node.node)
     })
+  }
+
+  private async attemptChange(change: () => Promise<Shown>): Promise<Shown> {
+    this.mayHaveChanged = false
+    const shown = await attempt(change)
+    return this.mayHaveChanged ? markAsUnknown(shown) : shown
   }
 
   private get files(): readonly OpenNodeConfiguration[] {
@@ -127,18 +139,38 @@ export class RingOperator {
 
   /** Fetches the membership from the first node that responds, skipping the URL `except`. */
   private fetchMembers(except?: string): Promise<readonly ShownMember[]> {
-    return this.askFirst((url) => membersAt(this.fetch, url), except)
+    return this.askFirst((url, timeoutMs) => membersAt(this.fetch, url, timeoutMs), except)
   }
 
-  private async askFirst<Result>(
-    question: (url: string) => Promise<Result | undefined>,
+  private askFirst<Result>(
+    question: (url: string, timeoutMs: Millis) => Promise<Result | undefined>,
     except?: string,
   ): Promise<Result> {
-    for (const { url } of this.files) {
-      const result = url === except ? undefined : await question(url)
+    return this.retryWhileSlow(async (timeoutMs) => {
+      for (const { url } of this.files) {
+        const result = url === except ? undefined : await question(url, timeoutMs)
+        if (result !== undefined) return result
+      }
+      return undefined
+    })
+  }
+
+  /** Gives slow nodes twice as long in each round. Nodes that are down refuse at once, and are not asked again. */
+  private async retryWhileSlow<Result>(askNodes: (timeoutMs: Millis) => Promise<Result | undefined>): Promise<Result> {
+    const { patienceMs } = this.options
+    const untilMs = performance.now() + patienceMs
+    for (let timeoutMs = Math.ceil(Math.min(REQUEST_TIMEOUT_MS, patienceMs / 2)); ; timeoutMs *= 2) {
+      const beganMs = performance.now()
+      const result = await askNodes(timeoutMs)
       if (result !== undefined) return result
+      if (this.isPast(untilMs)) throw new NotDone('no node answered in time')
+      const wasRefused = performance.now() - beganMs < timeoutMs / 2
+      if (wasRefused) return this.noneResponds()
     }
-    return this.noneResponds()
+  }
+
+  private isPast(untilMs: Millis): boolean {
+    return performance.now() > untilMs || this.options.signal?.aborted === true
   }
 
   private noneResponds(): never {
@@ -153,6 +185,8 @@ export class RingOperator {
     await this.fetchMembers()
     const node =
       this.files.find((file) => file.node === name) ?? (await writeNode(layout, system, this.files, name, address))
+    // A configured node joins whenever it starts.
+    this.mayHaveChanged = true
     const beganMs = performance.now()
     let hasShownHint = false
     await this.until(
@@ -203,13 +237,14 @@ export class RingOperator {
         // This is rejected until the node is suspected.
         const reply = await ask(this.fetch, other?.uri ?? uri, '/events', { type: 'REMOVE', nodeId })
         if (reply !== undefined && reply.status !== 200) reason = reasonIn(reply)
+        else this.mayHaveChanged = true
         return false
       },
     )
   }
 
   private fetchMembersAndLeavers(except?: string): Promise<readonly Named[]> {
-    return this.askFirst((url) => membersAndLeaversAt(this.fetch, url), except)
+    return this.askFirst((url, timeoutMs) => membersAndLeaversAt(this.fetch, url, timeoutMs), except)
   }
 
   /** Asks a node to leave the ring. Returns false if it does not respond. */
@@ -217,14 +252,18 @@ export class RingOperator {
     if ((await membersAt(this.fetch, uri)) === undefined) return false
     const reply = await ask(this.fetch, uri, '/shutdown', 'nothing')
     if (reply !== undefined && reply.status !== 200) throw new NotDone(reasonIn(reply))
+    this.mayHaveChanged = true
     return reply !== undefined
   }
 
   private async until(late: string | (() => string), look: () => Promise<boolean>): Promise<void> {
     const untilMs = performance.now() + this.options.patienceMs
-    while (!(await look())) {
-      if (performance.now() > untilMs || this.options.signal?.aborted === true)
-        throw new NotDone(typeof late === 'string' ? late : late())
+    const ignoreDeadline = (error: unknown): false => {
+      if (error instanceof NotDone && this.isPast(untilMs)) return false
+      throw error
+    }
+    while (!(await look().catch(ignoreDeadline))) {
+      if (this.isPast(untilMs)) throw new NotDone(typeof late === 'string' ? late : late())
       await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS))
     }
   }

@@ -109,7 +109,11 @@ export interface OpenSystemClient {
   readonly workOf: (
     words: readonly string[],
     report?: (shown: Shown) => void,
-  ) => ((urls: readonly string[], keyFile?: string, cluster?: KnownCluster) => Promise<Shown>) | undefined
+  ) =>
+    | ((urls: readonly string[], keyFile?: string, cluster?: KnownCluster, deadline?: AbortSignal) => Promise<Shown>)
+    | undefined
+  /** Whether a command runs until it is stopped, and so has no deadline. */
+  readonly isEndless?: (words: readonly string[]) => boolean
 }
 
 /** Operator access to a system with accounts, based on the cluster key. */

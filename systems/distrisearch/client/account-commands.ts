@@ -39,7 +39,11 @@ function logIn(name: string): Work {
   return async (client) => {
     const password = await askPassword(`Password for ${name}: `)
     const body = JSON.stringify({ name, password })
-    const { token } = await client.json<{ token: string }>('/api/auth/login', { method: 'POST', body })
+    const { token } = await client.json<{ token: string }>('/api/auth/login', {
+      method: 'POST',
+      body,
+      isPreparation: true,
+    })
     return { outcome: 'yes', text: token, document: { token } }
   }
 }

@@ -69,6 +69,7 @@ export function saveCheckpoint(path: string): Work {
   return async (client) => {
     const { checkpoint, cluster } = await client.json<{ checkpoint: number; cluster?: string }>('/api/checkpoints', {
       method: 'POST',
+      isPreparation: true,
     })
     const route = `/api/checkpoints/${checkpoint}`
     const totals = new Totals()
@@ -219,7 +220,7 @@ async function restoreFile(
   const file = { ...saved, upload: yieldingUploadId(saved.upload) }
   await forEachChunk(file, async (piece, hash) => {
     const body = (await folder.piece(hash)) as NonNullable<RequestInit['body']>
-    await client.json(`/api/restored/pieces/${piece}`, { method: 'PUT', body })
+    await client.json(`/api/restored/pieces/${piece}`, { method: 'PUT', body, isPreparation: true })
   })
   const url = `/api/restored/files?overwrite=${overwrite}&undelete=${undelete}`
   const { isRestored, isDeleted } = await client.json<{ isRestored: boolean; isDeleted?: boolean }>(url, {

@@ -15,6 +15,7 @@ import { download, upload } from './transfer.ts'
 import { printable } from '../../cluster/printable.ts'
 import { consistencyOf, BAD_CONSISTENCY } from '../http/request-options.ts'
 import { splitOptions } from './options.ts'
+import { markAsUnknown } from '../../cluster/attempt.ts'
 
 export const searchClient: OpenSystemClient = {
   help: `search WORDS [type=pdf] [folder=FOLDER] [limit=50], get NODE/PATH [FILE], put FILE [PATH], delete NODE/PATH, nodes, problems, ${CHECKPOINT_HELP}, authority, ${ACCOUNT_HELP}`,
@@ -22,8 +23,21 @@ export const searchClient: OpenSystemClient = {
     const work = checkpointWork(words, report) ?? workOf(words)
     return work === undefined
       ? undefined
-      : (urls, keyFile, cluster) => work(new NodeClient(urls, keyFile, cluster)).catch(shownReason)
+      : (urls, keyFile, cluster, deadline) => runWork(work, new NodeClient(urls, keyFile, cluster, deadline))
   },
+  isEndless: ([action, ...words]) =>
+    action === 'checkpoint' && splitOptions(words, ['every']).options.every !== undefined,
+}
+
+async function runWork(work: Work, client: NodeClient): Promise<Shown> {
+  try {
+    return await work(client)
+  } catch (error) {
+    const isCutOff =
+      client.deadline?.aborted === true && (error instanceof NotDone || (error as Error).name === 'AbortError')
+    const shown = shownReason(isCutOff ? new NotDone('no answer in time') : error)
+    return client.mayHaveWritten ? markAsUnknown(shown) : shown
+  }
 }
 
 function workOf([action, ...words]: readonly string[]): Work | undefined {

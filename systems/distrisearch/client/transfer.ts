@@ -17,7 +17,11 @@ export async function upload(
 ): Promise<ShownFile> {
   const { size: sizeBytes, mtime } = await stat(localPath)
   const body = JSON.stringify({ path, sizeBytes, modified: mtime.toISOString() })
-  const begun = await client.json<{ upload: string; pieceBytes: number }>('/api/uploads', { method: 'POST', body })
+  const begun = await client.json<{ upload: string; pieceBytes: number }>('/api/uploads', {
+    method: 'POST',
+    body,
+    isPreparation: true,
+  })
   const route = `/api/uploads/${begun.upload}`
   const file = await open(localPath)
   try {
@@ -31,6 +35,7 @@ export async function upload(
           {
             method: 'PUT',
             body: chunk,
+            isPreparation: offset + chunk.length < sizeBytes,
           },
         )
         if (answer.id !== undefined) return answer as ShownFile

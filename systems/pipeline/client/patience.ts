@@ -4,12 +4,13 @@ import { formatAddress } from '../../../runtime/net/addresses/address-book.ts'
 import type { KnownCluster } from '../../../runtime/net/known-cluster.ts'
 import { refusalOf } from '../../cluster/other-cluster.ts'
 import { GATEWAY } from '../deployment.ts'
+import { chooseNoticeDelayMs } from '../../cluster/deadline.ts'
 
 /** How long to wait for the first connection to the gateway. */
 const CONNECT_TIMEOUT_MS: Millis = 5_000
 const RECONNECT_TIMEOUT_MS: Millis = 60_000
 
-/** Times out if the gateway stays unreachable. */
+/** Times out if the gateway stays unreachable, unless the command has a deadline of its own. */
 export class Patience {
   /** Rejects with an `UnavailableError` on timeout. */
   readonly over: Promise<never>
@@ -18,10 +19,14 @@ export class Patience {
   private readonly say: (message: string) => void
   private readonly place: string
   private giveUp!: (error: Error) => void
-  private timer: NodeJS.Timeout
+  private timer: NodeJS.Timeout | undefined
+  private readonly notice: NodeJS.Timeout
+  private readonly hasDeadline: boolean
 
-  constructor(system: string, gateway: Address, say: (message: string) => void) {
+  constructor(system: string, gateway: Address, say: (message: string) => void, timeoutMs?: Millis) {
     this.say = say
+    this.hasDeadline = timeoutMs !== undefined
+    this.notice = scheduleGatewayNotice(gateway, say, timeoutMs)
     this.place = formatAddress(gateway)
     this.over = new Promise((_, reject) => {
       this.giveUp = reject
@@ -36,7 +41,7 @@ export class Patience {
     if (isConnected === this.isConnected) return
     this.isConnected = isConnected
     this.hasConnected = true
-    clearTimeout(this.timer)
+    this.end()
     if (isConnected) return
     this.say('Lost the connection to the gateway. Reconnecting.')
     const message = `The gateway at ${this.place} is still unreachable. Run the same command again to resume.`
@@ -44,12 +49,23 @@ export class Patience {
   }
 
   end(): void {
+    clearTimeout(this.notice)
     clearTimeout(this.timer)
   }
 
-  private wait(delayMs: Millis, message: string): NodeJS.Timeout {
+  private wait(delayMs: Millis, message: string): NodeJS.Timeout | undefined {
+    if (this.hasDeadline) return undefined
     return setTimeout(() => this.giveUp(new UnavailableError(message)), delayMs)
   }
+}
+
+export function scheduleGatewayNotice(
+  gateway: Address,
+  say: (message: string) => void,
+  timeoutMs?: Millis,
+): NodeJS.Timeout {
+  const message = `Waiting: the gateway at ${formatAddress(gateway)} does not respond.`
+  return setTimeout(() => say(message), chooseNoticeDelayMs(timeoutMs))
 }
 
 export function noGateway(system: string, gateway: Address): string {

@@ -34,6 +34,8 @@ export interface SessionRequest extends Pick<HostOptions, 'tls'>, Pick<TableSour
   readonly cancelled: AbortSignal
   /** Stops this client, leaving the session to be resumed. */
   readonly stopped: AbortSignal
+  /** The time after which `stopped` aborts, if the command has a deadline. */
+  readonly timeoutMs?: Millis | undefined
   readonly onProgress: (rows: number, table: string) => void
   /** Receives status messages for the user. */
   readonly say: (message: string) => void
@@ -97,12 +99,12 @@ export async function runSession(request: SessionRequest, attempt = 1): Promise<
  * Returns `taken` if another client resumed the session first.
  */
 async function runUploader(
-  { system, gateway, cluster, say, cancelled, stopped, tls }: SessionRequest,
+  { system, gateway, cluster, say, cancelled, stopped, timeoutMs, tls }: SessionRequest,
   unfinished: Unfinished,
   source: TableSource,
 ): Promise<UploaderState | 'taken' | undefined> {
   const { session, working, isResumed } = unfinished
-  const patience = new Patience(system.name, gateway, say)
+  const patience = new Patience(system.name, gateway, say, timeoutMs)
   let node: HostedMachine | undefined
   try {
     node = await hostMachine({

@@ -52,8 +52,9 @@ test('a request fails definitely when no server responds, because no session was
   const folder = await setUpFolder(1)
   const ask = (...words: readonly string[]): Promise<Outcome> =>
     petrelInProcess(folder, ['client', 'raft-kv', '--directory', folder, '--timeout', '300ms', ...words])
-  expect(await ask('get', 'x')).toMatchObject({ status: 69, stderr: 'not done: no answer in time\n' })
-  expect(await ask('set', 'x', '1')).toMatchObject({ status: 69, stderr: 'not done: no session in time\n' })
+  const waiting = 'petrel: Waiting: n1 does not respond, and there is no leader.\n'
+  expect(await ask('get', 'x')).toMatchObject({ status: 69, stderr: `${waiting}not done: no answer in time\n` })
+  expect(await ask('set', 'x', '1')).toMatchObject({ status: 69, stderr: `${waiting}not done: no session in time\n` })
   expect(await ask('set', 'x')).toMatchObject({ status: 64, stderr: expect.stringContaining('Write set KEY VALUE') })
   expect(await ask('status')).toMatchObject({ status: 1, stdout: 'n1  does not answer\n' })
 })

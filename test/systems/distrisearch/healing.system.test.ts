@@ -26,7 +26,7 @@ async function setUp(count: number, parameters: object) {
 test('status fails and nodes warns without a coordinator, although every node is up', async () => {
   const { start, client } = await setUp(1, { ELECTION_INTERVAL: ['50m', '60m'], REPLACE_AFTER: 'never' })
   await start(0).says(/is member/)
-  expect(await client('status --timeout 1s')).toMatchObject({
+  expect(await client('status --timeout 5s')).toMatchObject({
     status: 1,
     stdout: expect.stringMatching(/ up .*\nno coordinator/),
   })
