@@ -145,7 +145,7 @@ export const chord: Scenario = {
     cutsForGood: false,
     moments: chordMoments,
   },
-  properties: ({ durationMs }) => [
+  properties: ({ durationMs, nodes }) => [
     ...chordInvariants,
     droppedSafely,
     durability,
@@ -155,7 +155,7 @@ export const chord: Scenario = {
     pairsInPlace,
     readsWhatWasWritten,
     readsFindTheLastWrite(settledAtMs(durationMs)),
-    clientsServed(settledAtMs(durationMs)),
+    clientsServed(settledAtMs(durationMs), nodes),
     ...chordSightings,
   ],
   evidence: 120 / 240,

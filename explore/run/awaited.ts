@@ -13,6 +13,9 @@ export interface Open {
   isUndecided: boolean
 }
 
+/** Internal state is unsettled just after the faults in most runs, so repeating all those would nearly double a sweep. */
+const SETTLING_MS = 1_000
+
 /** Tracks the liveness properties during the recovery phase. */
 export class Awaited {
   open: readonly Open[]
@@ -27,9 +30,11 @@ export class Awaited {
     }))
   }
 
-  /** Whether every property held at its last check. */
-  get hasRecovered(): boolean {
-    return this.open.every(({ hasHeld }) => hasHeld)
+  /** Whether a property that should hold this long after the faults did not hold at its last check. */
+  isBehind(recoveryMs: number): boolean {
+    return this.open.some(
+      ({ hasHeld, property }) => !hasHeld && (property.clientVisible === true || recoveryMs >= SETTLING_MS),
+    )
   }
 
   /**

@@ -253,7 +253,7 @@ class Run {
       this.lastPolledMs = world.nowMs
       const isEnd = world.nowMs >= Math.floor(plan.settings.durationMs)
       for (const thrown of this.awaited.look(this.view, this.history, isEnd)) this.violate(thrown, [])
-      if (!this.awaited.hasRecovered) this.failedChecksMs.push(world.nowMs)
+      if (this.awaited.isBehind(world.nowMs - plan.calmAtMs)) this.failedChecksMs.push(world.nowMs)
     }
     return this.awaited.open
   }

@@ -24,7 +24,7 @@ export interface LaterPass {
 export const LATER_PASSES: readonly LaterPass[] = [
   { strategy: 'messages', title: 'second pass', field: 'secondPass', needs: ['loss', 'delay'], share: 1 },
   // This share adds about a quarter to the time of the other two passes.
-  { strategy: 'aftermath', title: 'third pass', field: 'thirdPass', needs: ['pause', 'partition'], share: 0.3 },
+  { strategy: 'aftermath', title: 'third pass', field: 'thirdPass', needs: ['pause', 'partition'], share: 0.25 },
 ]
 
 /** The flaws that these passes add show in about one run of a hundred. A shorter sweep is a smoke test. */

@@ -1,6 +1,13 @@
 import type { BrokerMessage } from '../../nodes/broker/messages.ts'
 import type { BrokerState } from '../../nodes/broker/state/state.ts'
 import type { ReportedBug } from './reported-bug.ts'
+import { ForwardingContext } from '../../nodes/forwarding-context.ts'
+
+class NeverUnblocking extends ForwardingContext<BrokerMessage, never> {
+  override send(to: string, message: BrokerMessage): void {
+    if (message.type !== 'connection.unblocked') super.send(to, message)
+  }
+}
 
 export const reportedBrokerBugs: readonly ReportedBug<BrokerState, BrokerMessage>[] = [
   {
@@ -17,6 +24,25 @@ export const reportedBrokerBugs: readonly ReportedBug<BrokerState, BrokerMessage
         const consumer = delivery && connection?.consumers.get(delivery.consumer)
         if (consumer !== undefined) consumer.unacked++
       }
+      handle()
+    },
+  },
+  {
+    id: 'rabbitmq-362',
+    source: 'https://github.com/rabbitmq/rabbitmq-server/issues/362',
+    about: 'Blocked publishers are not told when a disk alarm ends',
+    violates: 'clients are served in the calm',
+    rarity: 'common',
+    intercept: ({ state, ctx, handle }) => handle(state.alarm === 'disk' ? { ctx: new NeverUnblocking(ctx) } : {}),
+  },
+  {
+    id: 'rabbitmq-11228',
+    source: 'https://github.com/rabbitmq/rabbitmq-server/issues/11228',
+    about: 'Deliveries to a consumer whose connection breaks stay unacknowledged, and are never delivered again',
+    violates: 'no confirmed message is lost',
+    rarity: 'common',
+    intercept: ({ state, from, status, handle }) => {
+      if (status === 'down') state.connections.get(from!)?.unacked.clear()
       handle()
     },
   },

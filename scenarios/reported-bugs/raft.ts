@@ -6,6 +6,7 @@ import type { ReportedBug } from './reported-bug.ts'
 
 interface BuggyState extends RaftState {
   isTransferring?: boolean
+  isAwaitingLeader?: boolean
   isAwaitingSnapshot?: boolean
 }
 
@@ -68,6 +69,44 @@ export const reportedRaftBugs: readonly ReportedBug<BuggyState, RaftMessage>[] =
       if (!isReceiving) state.isAwaitingSnapshot = false
       const isRefused = timer === 'election' || message?.type === 'InstallSnapshot'
       if (state.isAwaitingSnapshot !== true || !isRefused) handle()
+    },
+  },
+  {
+    id: 'camunda-5356',
+    source: 'https://github.com/camunda/camunda/issues/5356',
+    about: 'A follower forgets its vote when it learns who leads, and can vote again in that term',
+    violates: 'election safety',
+    rarity: 'common',
+    clientRarity: 'very rare',
+    intercept: ({ state, message, handle }) => {
+      handle()
+      if (message?.type === 'AppendEntries' && message.term === state.term) state.votedFor = null
+    },
+  },
+  {
+    id: 'etcd-21399',
+    source: 'https://github.com/etcd-io/etcd/pull/21399',
+    about: 'Requests for a read index reuse their id, so a late reply confirms a newer read',
+    violates: 'linearizable',
+    rarity: 'rare',
+    intercept: ({ state, message, handle }) => {
+      if (message?.type !== 'ReadIndexReply') return handle()
+      const serial = state.forwarded.get(message.session)?.serial ?? message.serial
+      handle({ message: { ...message, serial } })
+    },
+  },
+  {
+    id: 'seaweedfs-6067',
+    source: 'https://github.com/seaweedfs/seaweedfs/issues/6067',
+    about: 'A server that restarts from a snapshot does not campaign until it has heard from a leader',
+    violates: 'a leader is known to a majority',
+    rarity: 'common',
+    afterStart: (state) => {
+      state.isAwaitingLeader = state.snapshot !== null
+    },
+    intercept: ({ state, timer, handle }) => {
+      if (state.leaderId !== null) state.isAwaitingLeader = false
+      if (timer !== 'election' || state.isAwaitingLeader !== true) handle()
     },
   },
 ]

@@ -8,8 +8,9 @@ export interface InterceptedEvent<State, Message extends Tagged> {
   readonly from?: NodeId
   readonly message?: Message
   readonly timer?: unknown
-  /** Runs the correct handler. */
-  readonly handle: () => void
+  readonly status?: 'up' | 'down'
+  /** Runs the correct handler, optionally with another context or message. */
+  readonly handle: (changed?: { readonly ctx?: Context<Message, never>; readonly message?: Message }) => void
 }
 
 /** A bug from another project's public report. It wraps a machine, so the deployed code needs no hook for it. */
@@ -37,10 +38,22 @@ export function plantReportedBug<State extends object, Message extends Tagged, T
       return state
     },
     onMessage: (state, ctx, from, message) =>
-      intercept({ state, ctx, from, message, handle: () => machine.onMessage(state, ctx, from, message) }),
+      intercept({
+        state,
+        ctx,
+        from,
+        message,
+        handle: (changed) => machine.onMessage(state, changed?.ctx ?? ctx, from, changed?.message ?? message),
+      }),
     onTimer: (state, ctx, timer) =>
-      intercept({ state, ctx, timer, handle: () => machine.onTimer?.(state, ctx, timer) }),
+      intercept({ state, ctx, timer, handle: (changed) => machine.onTimer?.(state, changed?.ctx ?? ctx, timer) }),
     onPeer: (state, ctx, from, status) =>
-      intercept({ state, ctx, from, handle: () => machine.onPeer?.(state, ctx, from, status) }),
+      intercept({
+        state,
+        ctx,
+        from,
+        status,
+        handle: (changed) => machine.onPeer?.(state, changed?.ctx ?? ctx, from, status),
+      }),
   }
 }

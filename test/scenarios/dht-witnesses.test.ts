@@ -48,7 +48,7 @@ describe('planted bugs of the DHT', () => {
   })
 
   test('are all listed by the scenario', () => {
-    expect(dhtKv.bugs!.map(({ id }) => id).join(" ")).toContain(
+    expect(dhtKv.bugs!.map(({ id }) => id).join(' ')).toContain(
       'D01 D04 D05 D06 D08 as-published-clock as-published-forwarding as-published-ghost as-published-leave as-published-migration as-published-missing as-published-neighbours as-published-one-copy no-read-confirmation',
     )
   })

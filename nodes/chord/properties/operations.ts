@@ -3,11 +3,13 @@ import { clientsServedIn } from '../../clients-served.ts'
 import {
   afterwards,
   type Breach,
+  type ClusterView,
   type EventuallyProperty,
   type HistoryProperty,
   inHistory,
 } from '../../../checks/property.ts'
 import type { ChordCommand } from '../messages/messages.ts'
+import { nodeState } from './node-state.ts'
 
 /** Properties of the client history. */
 
@@ -72,12 +74,19 @@ function missed({ id, input }: HistoryOperation, write: Write, found: number): B
 const GRACE_MS = 1_000
 
 /** Reads and writes succeed once the ring has settled. */
-export function clientsServed(settledAtMs: number): EventuallyProperty {
+export function clientsServed(settledAtMs: number, knownNodes: number): EventuallyProperty {
   return clientsServedIn({
     calmAtMs: settledAtMs,
     settlesWithinMs: 0,
     answersWithinMs: GRACE_MS,
     isAsked: (input) => ['get', 'put'].includes((input as ChordCommand).action),
+    isPossible: (_input, view) => !haveKnownNodesLeft(view, knownNodes),
     word: 'operations',
   })
+}
+
+/** Clients know only the first nodes. If the workload has told those to leave, no client can reach the ring. */
+function haveKnownNodesLeft({ nodes }: ClusterView, knownNodes: number): boolean {
+  const running = nodes.slice(0, knownNodes).flatMap((node) => nodeState(node) ?? [])
+  return running.length > 0 && running.every(({ phase }) => phase === 'outside')
 }

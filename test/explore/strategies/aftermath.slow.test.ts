@@ -1,0 +1,87 @@
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { planRun } from '../../../explore/plan/plan-run.ts'
+import { executeRun } from '../../../explore/run/run.ts'
+import type { Scenario } from '../../../explore/scenario/scenario.ts'
+import { simulate } from '../../../runner/vitest/simulate.ts'
+import { raftKv } from '../../../scenarios/raft-kv.ts'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
+import { ROOT } from '../../support/compiler.ts'
+import { temporaryFolder } from '../../support/temp-folder.ts'
+import { handover as built } from './support/handover/petrel.config.ts'
+import { running } from '../../systems/cluster/support/running.ts'
+
+const handover = built as unknown as Scenario
+const PROJECT = join(ROOT, 'test/explore/strategies/support/handover')
+const SWEEP = 'run --bug stuck --runs 100 --jobs 1'
+
+async function json(command: string, ...more: string[]) {
+  const { status, stdout } = await petrelInProcess(PROJECT, [...command.split(' '), ...more, '--json'])
+  return { status, ...JSON.parse(stdout, (key, value) => (key === 'wallMs' ? undefined : value)) }
+}
+
+const plan = (scenario: Scenario, seed: number) => planRun(scenario, seed, scenario.defaults, { strategy: 'aftermath' })
+
+describe('the third pass, on machines without notes', () => {
+  test('finds what two passes miss, with a seed and a token that fail again', async () => {
+    const result = await json(SWEEP)
+    expect(result).toMatchObject({ status: 1, secondPass: { runs: 100 }, thirdPass: { runs: 25 } })
+    const [{ seed, strategy, token }] = result.failures
+    expect((await json(`run --bug stuck --no-shrink --seed ${seed} --strategy ${strategy}`)).status).toBe(1)
+    expect((await json('replay', token)).status).toBe(1)
+  })
+
+  test('gives the same result in shards', async () => {
+    const folder = temporaryFolder()
+    const files = [1, 2, 3, 4, 5].map((index) => join(folder, `${index}.json`))
+    for (const [index, file] of files.entries())
+      await json(`${SWEEP} --no-shrink --shard ${index + 1}/5 --output-file`, file)
+    expect(await json('merge --no-shrink', ...files)).toEqual(await json(`${SWEEP} --no-shrink`))
+  })
+
+  test('runs in vitest, shrinks, and passes without the bug', async () => {
+    const { failures } = await simulate(handover, { bug: 'stuck', runs: 100 }, '0000000')
+    expect(failures).toMatchObject([{ strategy: 'aftermath' }])
+    expect(failures[0]!.shrunk!.plan.faults.length).toBeLessThanOrEqual(2)
+    expect(await simulate(handover, { runs: 100 }, '0000000')).toMatchObject({ verdict: 'ok', thirdPass: { runs: 25 } })
+  })
+})
+
+describe('an aftermath plan', () => {
+  test.each([2, 3, 4])('repeats the default run of seed %d up to its pause', (seed) => {
+    const aimed = plan(raftKv, seed)
+    const { atMs } = [...aimed.faults].reverse().find(({ kind }) => kind === 'pause')!
+    const [before, after] = [planRun(raftKv, seed, raftKv.defaults), aimed].map(
+      (one) => executeRun(raftKv, { ...one, endMs: atMs - 0.001 }).traceHash,
+    )
+    expect(after).toBe(before)
+  })
+
+  test('keeps to the fault model and to adjustPlan', () => {
+    const bounded: Scenario = {
+      ...handover,
+      faults: { kinds: ['partition'], lostForGood: 0, bounds: { outageMs: 40 } },
+    }
+    const { faults } = plan(bounded, 1)
+    expect(faults.length).toBeGreaterThan(0)
+    expect(faults.filter((fault) => fault.kind !== 'partition' || fault.forMs > 40)).toEqual([])
+    expect(plan({ ...handover, adjustPlan: (drawn) => ({ ...drawn, faults: [] }) }, 1).faults).toEqual([])
+  })
+})
+
+test('an interrupted sweep is not headed PASS', async () => {
+  const folder = temporaryFolder({
+    'petrel.config.ts': `import { defineScenario } from 'petrel'
+      let runs = 0
+      export default { scenarios: [defineScenario({
+        name: 'idle', defaults: { clients: 0 },
+        server: () => ({ start: () => ({}), onMessage: () => {} }),
+        properties: () => (++runs === 500 && console.error('under way'), []),
+      })] }`,
+  })
+  const sweep = running('run --runs 100000000 --jobs 1'.split(' '), folder)
+  await sweep.says(/under way/)
+  sweep.signal('SIGINT')
+  expect(await sweep.closed).toBe(130)
+  expect(sweep.text()).toMatch(/UNKNOWN idle[^]*the sweep was interrupted/)
+})

@@ -1,0 +1,52 @@
+import { describe, expect, test } from 'vitest'
+import { planRun } from '../../explore/plan/plan-run.ts'
+import { executeRun } from '../../explore/run/run.ts'
+import type { Scenario } from '../../explore/scenario/scenario.ts'
+import { raftKv } from '../../scenarios/raft-kv.ts'
+import { reportedBrokerBugs } from '../../scenarios/reported-bugs/broker.ts'
+import { reportedDhtBugs } from '../../scenarios/reported-bugs/dht.ts'
+import { reportedRaftBugs } from '../../scenarios/reported-bugs/raft.ts'
+import { planWitness, type Witness, WITNESSES } from './support/reported-bug-plans.ts'
+
+test.each([...reportedRaftBugs, ...reportedDhtBugs, ...reportedBrokerBugs])(
+  '$id violates $violates under a plan that the correct code passes',
+  ({ id, violates }) => {
+    const witness = WITNESSES[id]!
+    const { scenario } = witness
+    // An internal invariant could end the run before the harm is done.
+    const properties: Scenario['properties'] = (settings) =>
+      scenario.properties(settings).filter(({ name }) => name.startsWith(violates))
+    expect(executeRun(scenario, planWitness(witness))).toMatchObject({ verdict: 'ok', violations: [] })
+    expect(executeRun({ ...scenario, properties }, planWitness(witness, id)).violations[0]?.property).toContain(
+      violates,
+    )
+  },
+)
+
+describe('a leader that refuses writes after an interrupted transfer', () => {
+  const bug = 'hashicorp-raft-696'
+  const settings = { ...raftKv.defaults, bug }
+
+  test('is found by the aftermath of a seed whose default run passes', () => {
+    const run = (strategy: 'default' | 'aftermath') => executeRun(raftKv, planRun(raftKv, 90, settings, { strategy }))
+    expect([run('default').verdict, run('aftermath').verdict]).toEqual(['ok', 'violated'])
+  })
+
+  test.each([
+    ['whose clients fail only a few times', 529, 'default'],
+    ['in which a late transfer moves the role', 152, 'churn'],
+  ] as const)('fails a run %s', (_what, seed, strategy) => {
+    expect(executeRun(raftKv, planRun(raftKv, seed, settings, { strategy })).verdict).toBe('violated')
+  })
+
+  test('is not excused by an operator who moves the role during the recovery', () => {
+    const { scenario, operations, faults } = WITNESSES[bug]!
+    const transfer = [7_000, { action: 'transfer leadership', server: 'n3' }] as const
+    const onTime = operations.filter(([atMs]) => atMs < 3_500 || atMs > 6_800)
+    const helped: Witness = { scenario, faults, operations: [...onTime, transfer] }
+    const plan = planWitness(helped, bug)
+    expect(executeRun({ ...scenario, isOperatorCommand: () => false }, plan).verdict).toBe('ok')
+    expect(executeRun(scenario, plan).violations[0]?.because[0]).toContain("only with an operator's help")
+    expect(executeRun(scenario, planWitness(helped)).verdict).toBe('ok')
+  })
+})

@@ -1,0 +1,173 @@
+import { planRun } from '../../../explore/plan/plan-run.ts'
+import type { RunPlan } from '../../../explore/result.ts'
+import type { Scenario } from '../../../explore/scenario/scenario.ts'
+import { broker } from '../../../scenarios/broker.ts'
+import { dhtKv } from '../../../scenarios/dht-kv.ts'
+import { withChoices } from '../../../scenarios/overlaps/overlap.ts'
+import { raftKv, raftKvTopology } from '../../../scenarios/raft-kv.ts'
+import type { Fault } from '../../../sim/faults/faults.ts'
+import type { PlainData } from '../../../sim/machine/machine.ts'
+
+type Timed = readonly [atMs: number, input: PlainData]
+
+export interface Witness {
+  readonly scenario: Scenario
+  readonly faults: readonly object[]
+  readonly operations: readonly Timed[]
+}
+
+/** One client on lossless 5 ms links. */
+export function planWitness({ scenario, faults, operations }: Witness, bug?: string): RunPlan {
+  return {
+    ...planRun(scenario, 1, { ...scenario.defaults, clients: 1, ...(bug && { bug }) }, { nemesis: [] }),
+    network: { latencyMs: [5, 5], loss: 0, duplication: 0 },
+    syncMs: [1, 1],
+    faults: faults.map((fault, index) => ({ ...fault, id: index + 1 }) as Fault),
+    operations: [...operations].sort(([a], [b]) => a - b).map(([atMs, input], id) => ({ id, client: 0, atMs, input })),
+  }
+}
+
+/** n1 leads if it can, and otherwise n3. */
+const ELECTION_MS: Record<string, number> = { n1: 150, n2: 20_000, n3: 300 }
+
+function threeServers(choices = {}): Scenario {
+  const fixed = {
+    'leader checks': ['both'],
+    'client transport': ['datagram'],
+    'server timeout': [60],
+    'time to retry': [400],
+    'reads from': ['leader'],
+    'session time to live': [Infinity],
+    'snapshot after': [10],
+    'entries behind a snapshot': [0],
+    'bytes of a snapshot at a time': [15],
+    ...choices,
+  }
+  return {
+    ...raftKv,
+    defaults: { ...raftKv.defaults, nodes: 3 },
+    topology: (input) =>
+      raftKvTopology(withChoices(input, fixed), (id) => ({
+        electionTimeoutMs: [ELECTION_MS[id]!, ELECTION_MS[id]!],
+        preVote: false,
+        checkQuorum: false,
+      })),
+  }
+}
+
+function ring(nodes: number): Scenario {
+  const fixed = {
+    quorums: [{ replicas: 3, writeQuorum: 2, readQuorum: 2, ownWrites: 1 }],
+    'first members': [nodes],
+    'transport of contents': ['datagram'],
+  }
+  return {
+    ...dhtKv,
+    defaults: { ...dhtKv.defaults, nodes, durationMs: 24_000 },
+    topology: (input) => dhtKv.topology(withChoices(input, fixed)),
+  }
+}
+
+const repeat = (count: number, everyMs: number, input: (index: number) => PlainData): Timed[] =>
+  Array.from({ length: count }, (_, index) => [400 + index * everyMs, input(index)])
+const set = (index: number) => ({ action: 'set', key: 'x', value: `${index}` })
+const put = (index: number) => ({ action: 'put', key: `key ${index}`, value: `${index}`, isBlind: false })
+const restart = (node: string, atMs: number, restartAfterMs = 5) => ({ kind: 'kill', node, atMs, restartAfterMs })
+const cut = (node: string, others: string[], atMs: number, forMs: number) => ({
+  kind: 'partition',
+  groups: [[node], others],
+  atMs,
+  forMs,
+})
+const lose = (type: string, atMs: number, forMs: number) => ({
+  kind: 'loss',
+  probability: 1,
+  select: { types: [type] },
+  atMs,
+  forMs,
+})
+
+const raft = { scenario: threeServers(), operations: repeat(90, 100, set) }
+const withTransfer: Timed[] = [...raft.operations, [850, { action: 'transfer leadership', server: 'n2' }]]
+const duringSnapshot = { when: { note: 'installing snapshot', occurrence: 1 } }
+const publishing = {
+  scenario: {
+    ...broker,
+    topology: (input) => broker.topology(withChoices(input, { prefetch: [3], thinks: [12] })),
+  } as Scenario,
+  operations: repeat(160, 50, () => ({ action: 'publish', route: 'task', messages: 4, bytes: 50 })),
+}
+
+export const WITNESSES: Record<string, Witness> = {
+  // n1 is replaced while it waits for n2 to catch up, and wins the election after both others restart.
+  'hashicorp-raft-696': {
+    ...raft,
+    operations: withTransfer,
+    faults: [
+      cut('n2', ['n1'], 500, 400),
+      { kind: 'pause', node: 'n1', atMs: 870, forMs: 700, timersLast: true },
+      restart('n2', 3_550),
+      restart('n3', 3_550),
+    ],
+  },
+  'openraft-1747': {
+    ...raft,
+    operations: withTransfer,
+    faults: [{ kind: 'kill', node: 'n2', atMs: 500, forGood: true }],
+  },
+  'dgraph-2707': { ...raft, faults: [restart('n2', 300, 3_000), { ...restart('n2', 15), ...duringSnapshot }] },
+  'nebula-1769': {
+    ...raft,
+    faults: [restart('n3', 300, 3_000), { ...cut('n3', ['n1', 'n2'], 5, 500), ...duringSnapshot }],
+  },
+  // n2 stays behind, so that it can vote for both n1 and n3, which cannot hear each other.
+  'camunda-5356': {
+    ...raft,
+    faults: [
+      restart('n2', 0, 850),
+      restart('n1', 850),
+      restart('n3', 850),
+      cut('n1', ['n3'], 850, 600),
+      lose('AppendEntriesReply', 850, 600),
+    ],
+  },
+  // The client has given up on n2 and written again by the time that n2 gets its read index.
+  'etcd-21399': {
+    scenario: threeServers({ 'reads from': ['any server'], 'server timeout': [400], 'time to retry': [2_000] }),
+    operations: repeat(200, 20, (index) => (index % 2 === 0 ? set(index) : { action: 'get', key: 'x' })),
+    faults: [
+      {
+        kind: 'delay',
+        probability: 1,
+        delay: { shape: 'constant', ms: 700 },
+        from: ['n1'],
+        to: ['n2'],
+        atMs: 500,
+        forMs: 5_000,
+      },
+    ],
+  },
+  'seaweedfs-6067': { ...raft, faults: ['n1', 'n2', 'n3'].map((node) => restart(node, 3_000)) },
+  'riak-kv-847': {
+    scenario: ring(4),
+    operations: repeat(8, 200, put),
+    faults: [restart('n1', 100, 3_000), lose('Handover', 0, 8_000)],
+  },
+  'scylladb-23712': {
+    scenario: ring(3),
+    operations: [
+      [400, put(0)],
+      [600, { action: 'get', key: 'key 0' }],
+      [1_000, { action: 'delete', key: 'key 0', isBlind: false }],
+      [14_000, { action: 'get', key: 'key 0' }],
+    ],
+    faults: [restart('n1', 900, 9_800)],
+  },
+  // The workers ask for some redeliveries by themselves.
+  'pulsar-100': { ...publishing, faults: [] },
+  'rabbitmq-362': { ...publishing, faults: [{ kind: 'disk-full', node: 'broker', atMs: 5_000, forMs: 500 }] },
+  'rabbitmq-11228': {
+    ...publishing,
+    faults: [{ kind: 'pause', node: 'w1', atMs: 1_000, forMs: 200 }, restart('w1', 1_150)],
+  },
+}
