@@ -11,6 +11,12 @@ export interface Obstacle {
     | 'other client'
     | 'session state'
     | 'server-wide'
+    | 'shared object'
+    | 'changed by trial'
+    | 'pooler'
+    | 'standby'
+    | 'row security'
+    | 'memory limit'
     | 'schema change'
     | 'database error'
     | 'process'
@@ -33,6 +39,8 @@ export interface Obstacle {
     | 'process ended'
   /** The server, file, package, response or source line that it concerns. */
   readonly subject?: string | undefined
+  /** Why pg_dump, which would have avoided the obstacle, could not copy the database. */
+  readonly dumpFailure?: string | undefined
   /** The id of a finding that could not be confirmed because of it. */
   readonly finding?: string | undefined
 }
@@ -41,9 +49,9 @@ export interface Obstacle {
 export class Obstructed extends Error {
   readonly obstacle: Obstacle
 
-  constructor(kind: Obstacle['kind'], subject?: string) {
+  constructor(kind: Obstacle['kind'], subject?: string, dumpFailure?: string) {
     super(`${kind}: ${subject ?? ''}`)
-    this.obstacle = { kind, subject }
+    this.obstacle = { kind, subject, dumpFailure }
   }
 }
 

@@ -12,9 +12,17 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
   'encrypted database': (server) => `its connection to ${server} asks for TLS. Turn that off for the tests`,
   'open transaction': () =>
     'a transaction stays open, as in tests that are rolled back. One session cannot race, so let the tests commit',
-  'other client': (session) =>
-    `a program that Petrel cannot see is connected to the database ${session}. Close it. Prisma needs a driver adapter`,
-  'session state': () => 'a session holds a temporary table or an advisory lock, so the database cannot be copied',
+  'other client': (session) => `another program is connected to the database ${session}. Close it`,
+  'session state': (what = 'a lock') => `a session of the tests holds ${what}, which it would lose`,
+  'shared object': (name) => `it changes ${name}, which belongs to the whole server and has no copy. ${SIMULATE}`,
+  'changed by trial': (name) => `${name} changed on the server during a trial. Undo that, and exclude the route`,
+  pooler: (server) =>
+    `${server} is a connection pooler, such as PgBouncer. Let the tests connect to PostgreSQL directly`,
+  standby: (server) =>
+    `${server} is a read-only standby, which cannot hold a copy. Let the tests read from the primary`,
+  'row security': (role) =>
+    `row-level security hides rows from ${role}. Let the tests connect once as a superuser, or run: ALTER ROLE ${role} BYPASSRLS`,
+  'memory limit': () => 'a copy might not fit into the maxmemory of Redis, and could evict your keys. Raise that limit',
   'server-wide': (what) => `it may reach beyond the copy of its database, through ${what}`,
   'schema change': () => 'the schema changes while it runs',
   'database error': (message) => `the database refuses: ${message?.replace(/\.$/, '')}`,
@@ -24,7 +32,7 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
   'unrecorded call': (call) => `a trial needs a reply that no test has received (${call})`,
   'unknown version': (name) => `Petrel does not know this version of ${name}`,
   stream: () => 'its response is streamed, aborted or returned synchronously, so it cannot be held',
-  'large body': () => 'its body is too large to be kept',
+  'large body': () => 'its body is over the limit of 1 MiB. Add a test with a smaller one',
   nested: () => 'only other routes call it. Add a test that calls it directly',
   busy: () => 'its process never comes to rest between the requests of the tests',
   'not repeatable': (response) =>
@@ -44,13 +52,19 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
 /** One scheduled job concerns every route of a service, so this advice is not repeated for each. */
 const TIMER_ADVICE = `If no timer does, set "timersRepair": false in petrel-test.json to see the findings. ${SIMULATE} too`
 
+function describeCause({ kind, subject, dumpFailure }: Obstacle): string {
+  const text = TEXTS[kind](subject)
+  return dumpFailure === undefined ? text : `${text}. A copy by pg_dump would avoid that, but failed: ${dumpFailure}`
+}
+
 /** For the row of one route. */
-export function obstacleText({ kind, subject, finding }: Obstacle): string {
-  return `${finding === undefined ? '' : `"${finding}" is not certain: `}${TEXTS[kind](subject)}`
+export function obstacleText(obstacle: Obstacle): string {
+  const { finding } = obstacle
+  return `${finding === undefined ? '' : `"${finding}" is not certain: `}${describeCause(obstacle)}`
 }
 
 /** For all routes with this obstacle, whichever of their findings it concerns. */
-export function sharedObstacleText({ kind, subject }: Obstacle): string {
-  const text = TEXTS[kind](subject)
-  return kind === 'timer' ? `${text}. ${TIMER_ADVICE}` : text
+export function sharedObstacleText(obstacle: Obstacle): string {
+  const text = describeCause(obstacle)
+  return obstacle.kind === 'timer' ? `${text}. ${TIMER_ADVICE}` : text
 }

@@ -6,7 +6,7 @@ import { type Observer, setObserver } from './entries/originals.ts'
 import { watchProcedure, watchRouter } from './entries/trpc.ts'
 import { editAsLoaded } from './loading/loaders.ts'
 import { beforeSinonCall, nextImplementation, watchNodeMocks } from './mocks/libraries.ts'
-import { origins } from './state.ts'
+import { isInTrial, origins } from './state.ts'
 
 /** What edited packages call, and the two commands answer differently. */
 export interface CommandHooks {
@@ -24,6 +24,7 @@ export function captureRequests(observer: Observer, preloadOption: string, hooks
     nextImplementation,
     beforeSinonCall,
     keepOrigin,
+    isInTrial,
     ...hooks,
   })
   watchHttp()

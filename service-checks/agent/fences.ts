@@ -3,24 +3,33 @@ import childProcess from 'node:child_process'
 import dgram from 'node:dgram'
 import fs from 'node:fs'
 import http2 from 'node:http2'
+import { Socket } from 'node:net'
 import { basename } from 'node:path'
+import { inspect } from 'node:util'
 import workerThreads from 'node:worker_threads'
 import type { Obstacle } from '../../checks/suite-results.ts'
 import { send } from './channel.ts'
-import { nearFrames, ownFramesOf } from './frames.ts'
+import { isOwnFile, nearFrames, ownFramesOf } from './frames.ts'
 import { type Arguments, intercept, nextTick } from './native.ts'
 import { idOf, isInTrial, origins, state } from './state.ts'
 
 const FILE_WRITERS =
-  'appendFile chmod chown copyFile cp link mkdir mkdtemp open rename rm rmdir symlink truncate unlink utimes writeFile'
+  'appendFile chmod chown copyFile cp link mkdir mkdtemp open rename rm rmdir symlink truncate unlink utimes writeFile fchmod fchown ftruncate futimes'
 /** These fill their caches when a request is the first to load a module. */
 const LOADER =
   /[\\/]node_modules[\\/](?:@jest[\\/]transform|ts-jest|tsx|jiti|vitest|vite-node|@babel[\\/]register|caching-transform)[\\/]/
+/** Node asks the thread of module hooks for each import, and passes a worker's output to its parent. */
+const NODE_MESSENGER = /^node:internal\/(?:modules\/|worker\/io)/
+/** The transports of pino. An edit drops the lines of trials before they reach its shared memory. */
+const LOG_THREAD = /[\\/]node_modules[\\/]thread-stream[\\/]/
 const LAST_STANDARD_STREAM = 2
 
 export function raiseFences(): void {
   fenceFiles()
+  fenceOpenFiles()
+  fenceAcceptedSockets()
   fenceProcesses()
+  fenceThreads()
   // Datagrams carry metrics and logs, and may be lost.
   intercept(dgram.Socket.prototype, 'send', (proceed, parameters) =>
     isInTrial() ? callBack(parameters, null) : proceed(),
@@ -47,10 +56,10 @@ export function guard(obstacle: Obstacle): void {
 function guardMethod(
   object: object,
   name: string,
-  obstacleOf: (parameters: Arguments) => Obstacle | undefined,
+  obstacleOf: (parameters: Arguments, self: object) => Obstacle | undefined,
 ): () => void {
-  return intercept(object, name, (proceed, parameters) => {
-    const obstacle = origins.getStore() && obstacleOf(parameters)
+  return intercept(object, name, (proceed, parameters, self) => {
+    const obstacle = origins.getStore() && obstacleOf(parameters, self)
     if (obstacle !== undefined) guard(obstacle)
     return proceed()
   })
@@ -79,15 +88,47 @@ function fenceFiles(): void {
     guardMethod(fs, `${name}Sync`, obstacleOf)
     guardMethod(fs.promises, name, obstacleOf)
   }
-  // A file that was open before the request is a log. It does not get the lines of trials.
+}
+
+function countBytes(data: unknown): number {
+  const parts = [data].flat() as (string | Uint8Array)[]
+  return parts.reduce((sum, part) => sum + Buffer.byteLength(part), 0)
+}
+
+/** A file that was open before the request is a log, which does not get the lines of trials. */
+function fenceOpenFiles(): void {
+  intercept(fs.promises, 'open', (proceed, [path, flags]) => {
+    const opening = proceed() as Promise<object>
+    return isForWriting(flags) ? opening.then((handle) => fenceFileHandle(handle, basename(String(path)))) : opening
+  })
   for (const name of ['write', 'writev', 'writeSync', 'writevSync'])
     intercept(fs, name, (proceed, parameters) => {
       const [descriptor, data] = parameters
       if (!isInTrial() || descriptor <= LAST_STANDARD_STREAM || isLoading()) return proceed()
-      const sizeBytes = [data].flat().reduce((sum: number, part) => sum + Buffer.byteLength(part), 0)
+      const sizeBytes = countBytes(data)
       callBack(parameters, null, sizeBytes, data)
       return sizeBytes
     })
+}
+
+function fenceFileHandle(handle: object, fileName: string): object {
+  for (const name of ['write', 'writev', 'appendFile', 'writeFile'])
+    intercept(handle, name, (proceed, [data]) => {
+      if (!isInTrial() || isLoading()) return proceed()
+      const hasResult = name === 'write' || name === 'writev'
+      return Promise.resolve(hasResult ? { bytesWritten: countBytes(data), buffer: data, buffers: data } : undefined)
+    })
+  for (const name of ['truncate', 'chmod', 'chown', 'utimes'])
+    guardMethod(handle, name, () => ({ kind: 'file', subject: fileName }))
+  return handle
+}
+
+/** A client that listens on a WebSocket or an event stream does not get the events of trials. */
+function fenceAcceptedSockets(): void {
+  for (const name of ['_write', '_writev'])
+    intercept(Socket.prototype, name, (proceed, parameters, socket) =>
+      isInTrial() && Reflect.get(socket, 'server') ? callBack(parameters) : proceed(),
+    )
 }
 
 function isLoading(): boolean {
@@ -105,17 +146,52 @@ function fenceProcesses(): void {
     guard(programOf(file))
     const result = proceed()
     guardMethod(child, 'send', () => programOf(file))
-    if (child.stdin) guardMethod(child.stdin, 'write', () => programOf(file))
+    for (const pipe of child.stdio ?? []) if (pipe) guardMethod(pipe, 'write', () => programOf(file))
     return result
   })
-  // Another thread has an agent of its own, which would take the work for that of the tests.
-  const thread = (): Obstacle | undefined => (isLoading() ? undefined : { kind: 'process', subject: 'a worker thread' })
-  guardMethod(workerThreads.Worker.prototype, 'postMessage', thread)
+  // Runners send their own messages this way.
+  guardMethod(process, 'send', () => (isOwnFile(nearFrames()[0]?.file ?? '') ? programOf('parent') : undefined))
+}
+
+function findThreadObstacle(): Obstacle | undefined {
+  const callers = nearFrames().map(({ file }) => file)
+  const nearest = callers.find((file) => file !== 'node:internal/worker') ?? ''
+  const isHarmless =
+    NODE_MESSENGER.test(nearest) || LOG_THREAD.test(nearest) || callers.some((file) => LOADER.test(file))
+  return isHarmless ? undefined : { kind: 'process', subject: 'a worker thread' }
+}
+
+/** Libraries also use a channel within one thread, to schedule work or to clone a value. */
+function fenceMessagePorts(): void {
+  const otherEnds = new WeakMap<object, object>()
+  const MessageChannel = new Proxy(workerThreads.MessageChannel, {
+    construct: (target, parameters, newTarget) => {
+      const channel = Reflect.construct(target, parameters, newTarget) as workerThreads.MessageChannel
+      otherEnds.set(channel.port1, channel.port2).set(channel.port2, channel.port1)
+      return channel
+    },
+  })
+  for (const owner of [workerThreads, globalThis]) Object.assign(owner, { MessageChannel })
+  guardMethod(workerThreads.MessagePort.prototype, 'postMessage', (_parameters, port) => {
+    // Only its inspection tells whether a port has been transferred.
+    const staysInThread = inspect(otherEnds.get(port), { depth: 0, colors: false }).includes('active: true')
+    return staysInThread ? undefined : findThreadObstacle()
+  })
+}
+
+/** Another thread has an agent of its own, which would take the work of a trial for that of the tests. */
+function fenceThreads(): void {
+  fenceMessagePorts()
+  guardMethod(workerThreads.BroadcastChannel.prototype, 'postMessage', findThreadObstacle)
+  guardMethod(workerThreads, 'postMessageToThread', findThreadObstacle)
+  for (const name of ['notify', 'store']) guardMethod(Atomics, name, findThreadObstacle)
   workerThreads.Worker = new Proxy(workerThreads.Worker, {
     construct: (target, parameters, newTarget) => {
-      const obstacle = origins.getStore() && thread()
+      const obstacle = origins.getStore() && findThreadObstacle()
       if (obstacle !== undefined) guard(obstacle)
-      return Reflect.construct(target, parameters, newTarget) as object
+      const worker = Reflect.construct(target, parameters, newTarget) as workerThreads.Worker
+      if (worker.stdin) guardMethod(worker.stdin, 'write', findThreadObstacle)
+      return worker
     },
   })
 }

@@ -2,6 +2,7 @@
 import { AsyncResource } from 'node:async_hooks'
 import net from 'node:net'
 import tls from 'node:tls'
+import { SSL_REFUSAL, SSL_REQUEST } from '../../stores/databases/postgres/definition.ts'
 import { isLoopback } from '../../stores/databases/stores.ts'
 import type { Side } from '../../sim/protocols/decoder.ts'
 import { type AgentSettings, fromBase64, type HubMessage, type Peer, toBase64 } from './protocol.ts'
@@ -93,6 +94,8 @@ class SocketTap {
   private readonly undoings: (() => void)[] = []
   private peer: Peer | undefined
   private greeting: Buffer | undefined
+  /** With `sslmode=prefer`, only the answer of PostgreSQL tells whether the connection will be encrypted. */
+  private hasAskedForTls = false
   private deliveries = 0
   /** True if the hub has taken the place of the server. */
   private isDetached = false
@@ -165,6 +168,10 @@ class SocketTap {
     if (socket.connecting) return void socket.once('connect', () => this.write(chunks, proceed, done))
     const bytes = (): Buffer => Buffer.concat(chunks.map(({ chunk, encoding }) => bytesOf(chunk, encoding)))
     this.origin = origins.getStore()
+    if (this.peer === undefined && bytes().equals(SSL_REQUEST)) {
+      this.hasAskedForTls = true
+      return void proceed()
+    }
     if (this.peer === undefined) this.recognise('client', bytes())
     if (this.isDetached || isFenced(target)) {
       // The provider takes a kept connection for idle, and may close it in the middle of the trial's call.
@@ -191,6 +198,10 @@ class SocketTap {
   }
 
   private read(chunk: Buffer | null, proceed: () => unknown): unknown {
+    if (chunk !== null && this.peer === undefined && this.hasAskedForTls) {
+      if (chunk.equals(SSL_REFUSAL)) return origins.run(this.origin, proceed)
+      this.recognise('client', SSL_REQUEST)
+    }
     if (chunk !== null && this.peer === undefined && isStoreGreeting(chunk)) {
       this.greeting = chunk
       this.deliveries++

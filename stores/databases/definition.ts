@@ -132,7 +132,10 @@ export interface StoreDefinition {
 export const TIMEOUT_MS = 3000
 
 /** Closes the connection if `prepare` fails, so that it does not keep the process alive. */
-export async function prepared<Result>(connection: Connection, prepare: () => Promise<Result>): Promise<Result> {
+export async function prepared<Result>(
+  connection: Pick<Connection, 'close'>,
+  prepare: () => Promise<Result>,
+): Promise<Result> {
   try {
     return await prepare()
   } catch (error) {

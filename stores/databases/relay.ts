@@ -53,6 +53,16 @@ export interface Relay {
   close(): Promise<void>
 }
 
+/** A version of each object that belongs to the whole server, such as a role, by its name in reports. */
+export type SharedObjects = ReadonlyMap<string, string>
+
+export function findChangedObject(
+  before: SharedObjects = new Map(),
+  after: SharedObjects = new Map(),
+): string | undefined {
+  return [...before.keys(), ...after.keys()].find((name) => before.get(name) !== after.get(name))
+}
+
 /** The committed contents of a database at one moment. Images share the tables that have not changed. */
 export interface DatabaseImage {
   readonly tables: ReadonlyMap<string, TableImage>
@@ -60,11 +70,17 @@ export interface DatabaseImage {
   readonly structure: string
   /** In a form of the store's own. Redis has the lifetimes of its keys instead. */
   readonly idCounters: string
+  /** Left out by a store whose relay can tell from each statement whether it changes any. */
+  readonly sharedObjects?: SharedObjects
 }
 
 export interface DatabaseCopy {
   /** Gives the copy these contents. The tracker compares with them. `firstId` and the rest are as in `spreadIds`. */
   load(image: DatabaseImage, firstId: number, spacing: number, ranges: number): Promise<ChangeTracker>
+  /** Throws `Obstructed` if a trial has reached beyond the copy since `load`. */
+  verify?(): Promise<void>
+  /** Frees what the copy does not need until its next `load`. */
+  release?(): Promise<void>
   /** Its present rows. */
   tables(): Promise<DatabaseImage['tables']>
 }

@@ -53,8 +53,8 @@ const EDITS: readonly Edit[] = [
   },
   {
     name: 'hono',
-    file: /^hono\/dist\/(?:cjs\/)?(?:hono|preset\/\w+)\.js$/,
-    changes: [[/\bsuper\(\w*\);/, `$& ${HOOKS}?.watchHono(this);`]],
+    file: /^hono\/dist\/(?:cjs\/)?hono-base\.js$/,
+    changes: [[/\bObject\.assign\(this, \w+\);/, `$& ${HOOKS}?.watchHono(this);`]],
     requiredIf: 'Hono',
   },
   {
@@ -72,6 +72,12 @@ const EDITS: readonly Edit[] = [
     name: '@trpc/server',
     file: /^@trpc\/server\/dist\//,
     changes: [[/function createCaller(?:Inner)?\((router)\) \{/, `$& ${HOOKS}?.watchRouter($1);`]],
+  },
+  {
+    name: 'thread-stream',
+    file: /^thread-stream\/index\.js$/,
+    changes: [[/^ +write ?\(data\b[^)]*\) \{/m, `$& if (${HOOKS}?.isInTrial()) return true;`]],
+    requiredIf: 'SharedArrayBuffer',
   },
   { name: 'pg', file: /^pg-pool\/index\.js$/, changes: [[/\bconnect ?\((cb)\) \{/, KEEP_ORIGIN]] },
   {

@@ -97,6 +97,7 @@ async function inState(goal: Goal, state: SavedState, options: AttemptOptions): 
   } finally {
     await process.call('endCheck')
     await Promise.all(Array.from(process.links.values(), ({ relay }) => relay?.leaveCopy()))
+    await databases.release()
   }
 }
 

@@ -1,7 +1,7 @@
 /** Lets the requests of one process run on the suite's own data, and notes what each does and what it has found there. */
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Obstacle, Obstructed } from '../../../checks/suite-results.ts'
-import type { SuiteDatabase } from '../../../stores/databases/relay.ts'
+import { findChangedObject, type SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import type { AgentMessage, CapturedRequest, OriginId } from '../../agent/protocol.ts'
 import type { Hub } from './hub.ts'
@@ -186,6 +186,8 @@ export class Watcher implements Controller {
           const now = await this.save(database, service)
           before.set(database, (await own.before.get(database)) ?? now)
           after.set(database, now)
+          const changed = findChangedObject(before.get(database)!.image.sharedObjects, now.image.sharedObjects)
+          if (changed !== undefined) throw new Obstructed('shared object', changed)
           if (before.get(database)!.image.structure !== now.image.structure) throw new Obstructed('schema change')
         }
         // Its writes may not be committed, and so not be seen.

@@ -84,6 +84,15 @@ export class TrialDatabases {
     return result
   }
 
+  /** Throws if a statement since the last reset has reached beyond the copies. */
+  async verify(): Promise<void> {
+    if (this.isDirty) for (const { copy } of this.copies.values()) await copy.verify?.()
+  }
+
+  async release(): Promise<void> {
+    for (const { copy } of this.copies.values()) await copy.release?.()
+  }
+
   async reset(): Promise<void> {
     if (this.isDirty) for (const { tracker } of this.copies.values()) await tracker!.reset()
     this.isDirty = false

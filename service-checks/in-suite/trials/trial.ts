@@ -180,6 +180,7 @@ export class SuiteTrial implements Caller {
       this.traffic.release()
       await process.call('endTrial')
       for (const { relay } of process.links.values()) if (relay?.isInTransaction === true) await relay.leaveCopy()
+      await this.setting.databases.verify()
     }
   }
 

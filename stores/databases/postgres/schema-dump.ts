@@ -14,7 +14,8 @@ const TABLES = `SELECT schemaname AS schema, tablename AS name FROM pg_tables
 const COPIES = `SELECT schemaname AS name FROM pg_tables WHERE schemaname NOT IN ($1, 'public') GROUP BY 1
   HAVING array_agg(tablename) <@ ARRAY(SELECT tablename FROM pg_tables WHERE schemaname = $1)`
 /** A subscription holds the password of another server. */
-const FLAGS = ['--no-password', '--no-owner', '--no-privileges', '--no-subscriptions', '--no-tablespaces']
+const FLAGS = ['--no-password', '--no-subscriptions', '--no-tablespaces']
+const WITHOUT_ROLES = ['--no-owner', '--no-privileges']
 /** These lines differ between two dumps of one schema, or hold the password of another server. */
 const LEFT_OUT = /^(?:\\(?:un)?restrict |-- Dumped (?:from|by) ).*\n|^CREATE USER MAPPING [^]*?;\n/gm
 const MAX_OUTPUT_BYTES = 2 ** 26
@@ -31,9 +32,18 @@ export async function dumpSchema(address: DatabaseAddress, query: StoreQuery): P
   const migrationTables = tables
     .filter(({ schema, name }) => listsMigrations(name) && !copies.includes(schema))
     .map(({ schema, name }) => `--table=${quoted(schema)}.${quoted(name)}`)
-  const parts = [await pgDump(address, ['--schema-only', ...exclusions])]
-  if (migrationTables.length > 0) parts.push(await pgDump(address, ['--data-only', '--inserts', ...migrationTables]))
+  const parts = [await pgDump(address, [...WITHOUT_ROLES, '--schema-only', ...exclusions])]
+  if (migrationTables.length > 0)
+    parts.push(await pgDump(address, [...WITHOUT_ROLES, '--data-only', '--inserts', ...migrationTables]))
   return parts.join('').replaceAll(LEFT_OUT, '')
+}
+
+/** The SQL that rebuilds a database on its own server, with its rows, owners and privileges. */
+export async function dumpDatabase(address: DatabaseAddress): Promise<string> {
+  const dump = await pgDump(address, ['--rows-per-insert=1000'])
+  // Two commands for psql enclose the output. Their random key tells them from a line of data.
+  const key = /^\\restrict (\w+)/m.exec(dump)?.[1]
+  return key === undefined ? dump : dump.replace(`\\restrict ${key}`, '').replace(`\\unrestrict ${key}`, '')
 }
 
 /** pg_dump refuses a server that is newer than itself, so each installation is tried. */

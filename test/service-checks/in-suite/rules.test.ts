@@ -2,7 +2,7 @@ import type { Socket } from 'node:net'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { summarize, withError } from '../../../stores/databases/postgres/relay/messages.ts'
-import { statementsIn } from '../../../stores/databases/postgres/relay/session-state.ts'
+import { splitStatements } from '../../../stores/databases/postgres/relay/statements.ts'
 import type { TrialResult } from '../../../service-checks/search/data/trial.ts'
 import { editSource } from '../../../service-checks/agent/loading/edits.ts'
 import { recognisePeer } from '../../../service-checks/agent/peers.ts'
@@ -56,7 +56,7 @@ describe('connections', () => {
     fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom(...`;'"-/*a\n`) }), (text) => {
         const statements = [`SELECT '${text.replaceAll("'", "''")}'`, `DO $x$${text}$x$`]
-        expect(statementsIn(statements.join('; -- ;\n'))).toEqual(statements)
+        expect(splitStatements(statements.join('; -- ;\n')).map((one) => one.text)).toEqual(statements)
       }),
     )
   })
@@ -74,16 +74,16 @@ describe('connections', () => {
 })
 
 describe('edits of packages', () => {
-  const HONO = '/app/node_modules/hono/dist/hono.js'
+  const HONO = '/app/node_modules/hono/dist/hono-base.js'
 
   test('an edit keeps the lines of its file', () => {
-    const edited = editSource(HONO, 'class Hono extends Base {\nconstructor(options) { super(options); }\n}')
+    const edited = editSource(HONO, 'class Hono extends Base {\nconstructor(options) { Object.assign(this, options); }\n}')
     expect(edited.split('\n')).toEqual([expect.anything(), expect.stringContaining('watchHono'), '}'])
   })
 
   test.each([
     ['lacks the pattern', 'export function Hono() {}'],
-    ['would no longer parse', 'class Hono extends Base { constructor(a) { if (a) super(a); else super() } }'],
+    ['would no longer parse', 'class Hono extends Base { constructor(a) { if (a) Object.assign(this, a); else super() } }'],
   ])('a version that %s stays as it is, and is reported', (_, source) => {
     const [first, added] = editSource(HONO, source).split('\n')
     expect([first, added]).toEqual([source, expect.stringContaining('unknownVersion("hono")')])

@@ -16,6 +16,7 @@ import type { MysqlCopy } from './copy.ts'
 import type { MysqlDatabase } from './database.ts'
 import { type Login, nonceOf, readLogin, threadIdOf } from './login.ts'
 import { COM, INJECTED_ERROR, type Packet, packetDecoder, summarize, withSql } from './messages.ts'
+import { SavedVariables } from './saved-variables.ts'
 import { type Answer, MysqlSession } from './session.ts'
 import { type Prepared, PreparedStatements } from './statements.ts'
 
@@ -59,6 +60,8 @@ export class MysqlRelay implements Relay {
   private defaultDatabase = ''
   private isExecutingOnCopy = false
   private holdsLockOfTests = false
+  /** Undefined until the tests use the connection. What a pool sets up in a trial must stay. */
+  private savedVariables: SavedVariables | undefined
   /** Set while the session works on a copy. */
   private visit: { readonly copy: MysqlCopy; readonly sqlMode: string; holdsLock?: boolean } | undefined
 
@@ -243,6 +246,7 @@ export class MysqlRelay implements Relay {
 
   private async forOriginal(sql: string): Promise<string> {
     await this.useOriginal()
+    this.savedVariables ??= new SavedVariables(this.session)
     return sql.replace(KILLED_THREAD, (id) => String(this.server.threadIds.get(Number(id)) ?? id))
   }
 
@@ -263,7 +267,8 @@ export class MysqlRelay implements Relay {
     }
     if (/\\['"]/.test(sql) && this.visit.sqlMode.includes('NO_BACKSLASH_ESCAPES'))
       throw new Obstructed('server-wide', 'a statement that Petrel cannot read')
-    if (script.calls.has('get_lock') && this.holdsLockOfTests) throw new Obstructed('session state')
+    if (script.calls.has('get_lock') && this.holdsLockOfTests) throw new Obstructed('session state', 'a named lock')
+    await this.savedVariables?.saveBefore(sql)
     return contained
   }
 
@@ -274,6 +279,7 @@ export class MysqlRelay implements Relay {
     await session.run('UNLOCK TABLES')
     if (visit.holdsLock !== undefined && !this.holdsLockOfTests) await session.run('DO RELEASE_ALL_LOCKS()')
     if (defaultDatabase !== '') await session.run(`USE ${quoted(defaultDatabase)}`)
+    await this.savedVariables?.restore()
     visit.copy.knowledge.clients.delete(session)
     this.reader.rolledBack()
     this.visit = undefined

@@ -4,7 +4,8 @@ import { connect, type Socket } from 'node:net'
 import { textOf } from '../../../../sim/protocols/decoder.ts'
 import { Fields, postgresDecoder } from '../../../../sim/protocols/postgres.ts'
 import type { DatabaseAddress } from '../../definition.ts'
-import { encode, int32, type Message, message } from './messages.ts'
+import { encode, errorFieldOf, int32, message, type Message, SYNC } from './messages.ts'
+import type { TypeIds } from './type-ids.ts'
 
 interface Scram {
   readonly mechanism: string
@@ -38,6 +39,8 @@ export class Backend {
   isClosed = false
   /** Gets what the server sends between exchanges, and undefined when it closes the connection. */
   onUnasked: (message: Message | undefined) => void = () => {}
+  /** Set for a session on a copy. */
+  typeIds: TypeIds | undefined
   private readonly socket: Socket
   private readonly closed: Promise<void>
   private readonly inbox: Message[] = []
@@ -53,7 +56,7 @@ export class Backend {
     // 'close' follows every error, and ends the exchange as it would end the client's.
     this.socket = (port === 0 ? connect(host) : connect({ host, port, noDelay: true })).on('error', () => {})
     this.socket.on('data', (bytes: Buffer) => {
-      for (const one of decoder.push('server', bytes)) this.inbox.push(one)
+      for (const one of decoder.push('server', bytes)) this.inbox.push(this.typeIds?.translateReply(one) ?? one)
       this.dispatch()
     })
     this.closed = new Promise((resolve) =>
@@ -103,6 +106,26 @@ export class Backend {
     }
   }
 
+  async logInOrThrow(parameters: ReadonlyMap<string, string>, password: string): Promise<void> {
+    this.throwIfFailed(await this.logIn(parameters, async () => password))
+  }
+
+  /** Runs a statement of Petrel's own, and returns its first value. A simple query would drop the unnamed statement. */
+  async run(sql: string): Promise<string> {
+    const name = 'petrel_own\0'
+    const close = message('C', `S${name}`)
+    const parse = message('P', `${name}${sql}\0\0\0`)
+    const bind = message('B', `${name}${name}\0\0\0\0\0\0`)
+    const answer = await this.exchange([close, parse, bind, message('E', `${name}\0\0\0\0`), close, SYNC])
+    for (const notification of answer.filter(({ type }) => type === 'A')) this.onUnasked(notification)
+    this.throwIfFailed(answer)
+    const row = answer.find(({ type }) => type === 'D')
+    if (row === undefined) return ''
+    const fields = new Fields(row.body)
+    const [value] = fields.list(() => fields.value())
+    return value ? textOf(value) : ''
+  }
+
   /** Returns the whole answer. It is cut short if the server closes the connection. */
   async exchange(messages: readonly Message[]): Promise<Message[]> {
     const last = messages.at(-1)!.type
@@ -131,8 +154,14 @@ export class Backend {
     await this.closed
   }
 
+  private throwIfFailed(answer: readonly Message[]): void {
+    const error = answer.find(({ type }) => type === 'E')
+    if (error !== undefined) throw new Error(errorFieldOf(error, 'M'))
+    if (this.isClosed) throw new Error('PostgreSQL closed the connection.')
+  }
+
   private write(messages: readonly Message[]): void {
-    this.socket.write(encode(messages))
+    this.socket.write(encode(messages.map((one) => this.typeIds?.translateRequest(one) ?? one)))
   }
 
   private async readUntil(isLast: (message: Message) => boolean): Promise<Message[]> {

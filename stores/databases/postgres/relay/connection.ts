@@ -3,15 +3,24 @@ import { Obstructed } from '../../../../checks/suite-results.ts'
 import { textOf } from '../../../../sim/protocols/decoder.ts'
 import { Fields, postgresDecoder } from '../../../../sim/protocols/postgres.ts'
 import type { StepReader } from '../../../../sim/protocols/steps.ts'
-import type { DatabaseAddress } from '../../definition.ts'
+import { type DatabaseAddress, prepared } from '../../definition.ts'
 import type { Execution, Relay, RelayClient, RelayedRequest } from '../../relay.ts'
 import { startupParameters } from '../startup.ts'
+import { SSL_REFUSAL } from '../definition.ts'
 import { postgresSteps } from '../steps.ts'
 import { AUTHENTICATION, Backend } from './backend.ts'
 import type { Client, PostgresDatabase } from './database.ts'
 import { exchangeFailing, exchangeHoldingCommit } from './faults.ts'
-import { encode, errorFieldOf, int32, isStatement, type Message, message, summarize, withError } from './messages.ts'
-import { SessionState, statementsIn } from './session-state.ts'
+import { encode, int32, isStatement, type Message, message, summarize, withError } from './messages.ts'
+import { PreparedStatements } from './prepared-statements.ts'
+import {
+  applySessionState,
+  readSessionState,
+  refuseDifference,
+  refuseUnmovableState,
+  type SessionState,
+} from './session-state.ts'
+import { findServerWideAction, splitStatements } from './statements.ts'
 
 export interface Server extends Pick<DatabaseAddress, 'host' | 'port'> {
   databaseNamed(name: string): PostgresDatabase
@@ -21,16 +30,13 @@ export interface Server extends Pick<DatabaseAddress, 'host' | 'port'> {
 
 /** A client sends more after these, before it waits. */
 const CONTINUED = 'PBDECH'
-/** These reach beyond their database, so a copy does not contain them. */
-const SERVER_WIDE =
-  /^(?:(?:create|drop|alter)\s+(?:database|role|user|group|tablespace|system|subscription)|prepare\s+transaction|copy\b[^]*\b(?:to\s+'|program\b))|\bpg_(?:terminate|cancel)_backend\b/i
 const READY = encode([message('Z', 'I')])
 
 export class PostgresRelay implements Relay, Client {
   private readonly server: Server
   private readonly client: RelayClient
   private readonly decoder = postgresDecoder()
-  private readonly session = new SessionState()
+  private readonly preparedStatements = new PreparedStatements()
   private unsent: Message[] = []
   private parameters: ReadonlyMap<string, string> = new Map()
   private password = ''
@@ -40,6 +46,10 @@ export class PostgresRelay implements Relay, Client {
   private onCopy: Backend | undefined
   private latest: Backend | undefined
   private isUsingOriginal = false
+  /** True for a connection that a trial has opened, until its original session has the settings of that on the copy. */
+  private isSetUpOnCopy = false
+  private leavingCopy: Promise<void> | undefined
+  private suspendedState: SessionState | undefined
   /** Set while the client has been asked for its password. */
   private continueLogin: ((password: string) => Promise<Message[]>) | undefined
 
@@ -71,24 +81,75 @@ export class PostgresRelay implements Relay, Client {
   async leaveCopy(): Promise<void> {
     const { onCopy } = this
     this.onCopy = undefined
-    await onCopy?.close()
+    if (onCopy === undefined) return await this.leavingCopy
+    // A client that sees its connection end is safer than one that continues without its settings.
+    if (this.isSetUpOnCopy) this.leavingCopy = this.adoptSetUp(onCopy).catch(() => this.abandon())
+    await this.leavingCopy
+    await onCopy.close()
+  }
+
+  async prepareToSuspend(): Promise<void> {
+    const { original } = this
+    if (original === undefined || original.isClosed) return
+    await refuseUnmovableState(original)
+    this.suspendedState = await this.readState(original)
+    const rehearsal = await this.reopen(this.suspendedState)
+    await rehearsal.close()
   }
 
   async suspend(): Promise<void> {
-    const { original } = this
-    this.original = undefined
-    await original?.close()
+    await this.original?.close()
   }
 
-  /** A client that only listens would never cause a new session. */
   async resume(): Promise<void> {
-    if (!this.session.isEmpty) await this.backendFor(false)
+    if (this.suspendedState === undefined) return
+    try {
+      this.original = this.forwardUnasked(await this.reopen(this.suspendedState))
+    } catch (error) {
+      await this.abandon()
+      throw error
+    }
   }
 
   async close(): Promise<void> {
     this.database?.clients.delete(this)
-    await Promise.all([this.suspend(), this.leaveCopy()])
+    await Promise.all([this.original?.close(), this.onCopy?.close()])
     if (this.database?.clients.size === 0) await this.database.disconnect()
+  }
+
+  private async abandon(): Promise<void> {
+    await this.original?.close()
+    this.client.end()
+  }
+
+  /** A pool sets up a connection only once, and keeps it for the tests. No other setting of a trial reaches the original. */
+  private async adoptSetUp(onCopy: Backend): Promise<void> {
+    this.isSetUpOnCopy = false
+    if (!onCopy.isSynchronized) return await this.abandon()
+    if (onCopy.status !== 'I') await onCopy.run('ROLLBACK')
+    await applySessionState(this.original!, await this.readState(onCopy))
+  }
+
+  private readState(backend: Backend): Promise<SessionState> {
+    return readSessionState(backend, this.database!.customSettings.names)
+  }
+
+  private async reopen(state: SessionState): Promise<Backend> {
+    const backend = await this.openSession(this.databaseName, state)
+    return await prepared(backend, async () => {
+      refuseDifference(state, await this.readState(backend))
+      return backend
+    })
+  }
+
+  private async openSession(databaseName: string, state: SessionState): Promise<Backend> {
+    const backend = new Backend(this.server)
+    return await prepared(backend, async () => {
+      await backend.logInOrThrow(new Map([...this.parameters, ['database', databaseName]]), this.password)
+      this.database!.processIds.add(backend.processId)
+      await applySessionState(backend, state)
+      return backend
+    })
   }
 
   private requestOf(messages: readonly Message[]): RelayedRequest {
@@ -104,7 +165,8 @@ export class PostgresRelay implements Relay, Client {
     return {
       steps,
       database: messages.some(isStatement) ? this.database : undefined,
-      execute: async (execution) => encode(await this.execute(messages, execution)),
+      execute: async (execution) =>
+        first.type === 'ssl' ? SSL_REFUSAL : encode(await this.execute(messages, execution)),
       withError,
       summarize,
     }
@@ -123,21 +185,24 @@ export class PostgresRelay implements Relay, Client {
       this.client.end()
       return []
     }
-    const statements = messages.filter(isStatement).flatMap(({ sql = '' }) => statementsIn(sql))
-    const serverWide = statements.flatMap(
-      (statement) => SERVER_WIDE.exec(statement)?.[0].split(/\s+/, 2).join(' ') ?? [],
-    )[0]
+    const statements = messages.filter(isStatement).flatMap(({ sql = '' }) => splitStatements(sql))
+    const serverWide = statements.map(findServerWideAction).find((action) => action !== undefined)
     if (serverWide !== undefined && execution.usesCopy && execution.fails !== true)
       throw new Obstructed('server-wide', serverWide)
     if (serverWide !== undefined) await this.server.disconnect()
     while (database.copying !== undefined && this.isIdle) await database.copying
-    if (type === 'startup') return await this.logIn(database)
+    if (type === 'startup') {
+      this.isSetUpOnCopy = execution.usesCopy
+      return await this.logIn(database)
+    }
 
+    for (const one of messages) database.customSettings.learnFromMessage(one)
     this.isUsingOriginal = !execution.usesCopy
     try {
       const backend = await this.backendFor(execution.usesCopy)
       const answer = await exchange(backend, messages, execution)
-      this.session.follow(backend, messages, answer)
+      this.preparedStatements.followMessages(backend, messages, answer)
+      this.preparedStatements.followSql(backend, statements, answer)
       return answer
     } finally {
       this.isUsingOriginal = false
@@ -146,7 +211,7 @@ export class PostgresRelay implements Relay, Client {
 
   /** If the server wants a password, the client is asked for it in clear, since Petrel needs sessions of its own. */
   private logIn(database: PostgresDatabase): Promise<Message[]> {
-    const backend = (this.original = this.newBackend())
+    const backend = (this.original = this.forwardUnasked(new Backend(this.server)))
     database.clients.add(this)
     return new Promise((answerClient, reject) => {
       const askClient = (): Promise<string> =>
@@ -178,26 +243,29 @@ export class PostgresRelay implements Relay, Client {
     })
   }
 
-  private newBackend(): Backend {
-    const backend = new Backend(this.server)
+  private forwardUnasked(backend: Backend): Backend {
     backend.onUnasked = (one) => (one === undefined ? this.client.end() : this.client.send(encode([one])))
     return backend
   }
 
   private async backendFor(usesCopy: boolean): Promise<Backend> {
-    const slot = usesCopy ? 'onCopy' : 'original'
-    let backend = this[slot]
-    if (backend === undefined) {
-      const name = usesCopy ? this.database!.currentCopy?.name : this.databaseName
-      if (name === undefined) throw new Obstructed('server-wide', `the database ${this.databaseName}`)
-      backend = this[slot] = this.newBackend()
-      const greeting = await backend.logIn(new Map([...this.parameters, ['database', name]]), async () => this.password)
-      const refusal = greeting.find(({ type }) => type === 'E')
-      if (refusal !== undefined) throw new Obstructed('database error', errorFieldOf(refusal, 'M'))
-      this.database!.processIds.add(backend.processId)
-    }
-    if (backend !== this.latest) await this.session.applyTo(backend)
+    // The next statement of the tests can arrive before the hub has told this connection to leave.
+    if (!usesCopy) await this.leaveCopy()
+    if (usesCopy) this.onCopy ??= await this.enterCopy()
+    else this.isSetUpOnCopy = false
+    const backend = usesCopy ? this.onCopy! : this.original!
+    if (backend !== this.latest) await this.preparedStatements.applyTo(backend)
     return (this.latest = backend)
+  }
+
+  private async enterCopy(): Promise<Backend> {
+    const copy = this.database!.currentCopy
+    if (copy === undefined) throw new Obstructed('server-wide', `the database ${this.databaseName}`)
+    await this.leavingCopy
+    if (!this.original!.isIdle) throw new Obstructed('open transaction')
+    const backend = await this.openSession(copy.name, await this.readState(this.original!))
+    backend.typeIds = copy.typeIds
+    return this.forwardUnasked(backend)
   }
 }
 

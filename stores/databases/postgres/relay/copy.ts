@@ -1,11 +1,16 @@
-/** A copy of a suite's database, on the same server. Its objects keep their ids, which drivers have cached. */
+/** A copy of a suite's database, on the same server. */
 import { Obstructed } from '../../../../checks/suite-results.ts'
 import type { ChangeTracker, StoreQuery } from '../../../contract/service-provider.ts'
+import type { TableImage } from '../../data/table-copy.ts'
 import type { DatabaseAddress, LiveDatabase } from '../../definition.ts'
-import type { DatabaseCopy, DatabaseImage } from '../../relay.ts'
+import { type DatabaseCopy, type DatabaseImage, findChangedObject, type SharedObjects } from '../../relay.ts'
 import { hasNoLocalOwner, newCopyName } from '../../relaying/copy-names.ts'
-import { quoted } from '../catalog.ts'
+import { withConnection } from '../../relaying/own-connection.ts'
+import { catalogQuery, type CatalogRow, quoted, schemaOf } from '../catalog.ts'
 import { postgresClient } from '../client.ts'
+import { dumpDatabase } from '../schema-dump.ts'
+import { readSharedObjects } from './shared-objects.ts'
+import { TypeIds } from './type-ids.ts'
 
 /** A live run always has a session on its copy. */
 const UNUSED_DATABASES = `SELECT datname AS name FROM pg_database d
@@ -13,6 +18,12 @@ const UNUSED_DATABASES = `SELECT datname AS name FROM pg_database d
 /** A template does not pass these on. Those of a role come last, because they take precedence. */
 const DATABASE_SETTINGS = `SELECT nullif(setrole, 0)::regrole::text AS role, unnest(setconfig) AS setting FROM pg_db_role_setting
   WHERE setdatabase = (SELECT oid FROM pg_database WHERE datname = current_database())`
+/** The columns for ICU depend on the server's version. */
+const LOCALE_OPTIONS = `SELECT format('ENCODING %s LC_COLLATE %L LC_CTYPE %L ', encoding, datcollate, datctype) || CASE fields ->> 'datlocprovider'
+    WHEN 'i' THEN format('LOCALE_PROVIDER icu ICU_LOCALE %L', coalesce(fields ->> 'datlocale', fields ->> 'daticulocale'))
+    WHEN 'b' THEN format('LOCALE_PROVIDER builtin BUILTIN_LOCALE %L', fields ->> 'datlocale')
+    WHEN 'c' THEN 'LOCALE_PROVIDER libc' ELSE '' END AS options
+  FROM pg_database d, to_jsonb(d) fields WHERE datname = current_database()`
 
 export async function dropCopiesOfKilledRuns(query: StoreQuery): Promise<void> {
   for (const { name } of await query<{ name: string }[]>(UNUSED_DATABASES))
@@ -22,19 +33,38 @@ export async function dropCopiesOfKilledRuns(query: StoreQuery): Promise<void> {
 export class PostgresCopy implements DatabaseCopy {
   readonly name = newCopyName()
   readonly structure: string
+  readonly typeIds = new TypeIds()
   private readonly original: DatabaseAddress
+  private readonly readSharedObjects: (query: StoreQuery) => Promise<SharedObjects>
+  private sharedObjects: SharedObjects | undefined
+  private readonly shapes = new Map<string, string>()
+  private readonly reshapedTables = new WeakMap<TableImage, TableImage>()
   private live: LiveDatabase | undefined
   private state: ReturnType<LiveDatabase['state']> | undefined
 
-  constructor(original: DatabaseAddress, structure: string) {
+  constructor(original: DatabaseAddress, structure: string, isSuperuser: boolean) {
+    this.readSharedObjects = (query) => readSharedObjects(query, original.database, isSuperuser)
     this.original = original
     this.structure = structure
   }
 
-  /** `query` must be the only session on the original. */
-  async create(query: StoreQuery): Promise<void> {
+  /** Needs pg_dump, and leaves all sessions on the original alone. */
+  async createFromDump(query: StoreQuery): Promise<void> {
     const { name, original } = this
-    await query(`CREATE DATABASE ${name} TEMPLATE ${quoted(original.database)}`)
+    const dump = await dumpDatabase(original)
+    const [{ options }] = await query<[{ options: string }]>(LOCALE_OPTIONS)
+    await query(`CREATE DATABASE ${name} TEMPLATE template0 ${options}`)
+    await withConnection(postgresClient.connect({ ...original, database: name }), (queryCopy) => queryCopy(dump))
+  }
+
+  /** `query` must be the only session on the original. */
+  async createFromTemplate(query: StoreQuery): Promise<void> {
+    await query(`DROP DATABASE IF EXISTS ${this.name}`)
+    await query(`CREATE DATABASE ${this.name} TEMPLATE ${quoted(this.original.database)}`)
+  }
+
+  async open(query: StoreQuery): Promise<void> {
+    const { name, original } = this
     for (const { role, setting } of await query<{ role: string | null; setting: string }[]>(DATABASE_SETTINGS)) {
       const [parameter, value] = setting.split(/=(.*)/s) as [string, string]
       const target = role === null ? `DATABASE ${name}` : `ROLE ${role} IN DATABASE ${name}`
@@ -48,14 +78,26 @@ export class PostgresCopy implements DatabaseCopy {
     await query(`ALTER DATABASE ${name} SET synchronous_commit = off`)
     this.live = await postgresClient.open({ ...original, database: name })
     this.state = this.live.state()
+    await this.typeIds.learn(query, this.live.query)
+    const [catalog] = await this.live.query<[CatalogRow]>(catalogQuery())
+    for (const table of schemaOf(catalog, '', false).tables) this.shapes.set(table.name, table.shape)
   }
 
   async load(image: DatabaseImage, firstId: number, spacing: number, ranges: number): Promise<ChangeTracker> {
     if (image.structure !== this.structure) throw new Obstructed('schema change')
-    const tracker = await this.state!.trackFrom(image.tables)
+    this.sharedObjects = await this.readSharedObjects(this.live!.query)
+    const tables = Array.from(image.tables, ([name, table]) => [name, this.reshape(name, table)] as const)
+    const tracker = await this.state!.trackFrom(new Map(tables))
     await this.live!.query(image.idCounters)
     await this.state!.spreadIds!(firstId, spacing, ranges)
     return tracker
+  }
+
+  async verify(): Promise<void> {
+    const before = this.sharedObjects
+    this.sharedObjects = await this.readSharedObjects(this.live!.query)
+    const changed = findChangedObject(before, this.sharedObjects)
+    if (changed !== undefined) throw new Obstructed('changed by trial', changed)
   }
 
   tables(): Promise<DatabaseImage['tables']> {
@@ -81,5 +123,15 @@ export class PostgresCopy implements DatabaseCopy {
     } finally {
       await connection.close()
     }
+  }
+
+  /** The shape of a row includes the ids of its types, which differ in a restored dump. */
+  private reshape(name: string, table: TableImage): TableImage {
+    const shape = this.shapes.get(name)
+    if (shape === undefined) throw new Obstructed('schema change')
+    if (table.entries[0]?.shape === shape) return table
+    if (!this.reshapedTables.has(table))
+      this.reshapedTables.set(table, { ...table, entries: table.entries.map((entry) => ({ ...entry, shape })) })
+    return this.reshapedTables.get(table)!
   }
 }

@@ -1,20 +1,24 @@
-/** A database of the suite: reads it, and copies it between two of the suite's transactions. */
+/** A database of the suite: reads it and copies it. */
 import { setTimeout as delay } from 'node:timers/promises'
 import { Obstructed } from '../../../../checks/suite-results.ts'
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 import { type Connection, type DatabaseAddress, TIMEOUT_MS } from '../../definition.ts'
 import type { DatabaseImage, SuiteDatabase } from '../../relay.ts'
 import { OwnConnection } from '../../relaying/own-connection.ts'
-import { quoted } from '../catalog.ts'
 import { postgresClient } from '../client.ts'
 import { Knowledge } from '../knowledge.ts'
 import { saveSequences } from '../sequences.ts'
 import { ONE_DATABASE, PostgresState } from '../state.ts'
 import { dropCopiesOfKilledRuns, PostgresCopy } from './copy.ts'
+import { isPooler, refuseRowSecurity, refuseUncopyable } from './preflight.ts'
+import { CustomSettings } from './session-state.ts'
+import { readSharedObjects } from './shared-objects.ts'
 
 /** A connection of the suite to this database. */
 export interface Client {
   readonly isIdle: boolean
+  /** Reads the state of its session, and throws unless a new session can be given the same. */
+  prepareToSuspend(): Promise<void>
   /** Ends its session on the server, without the application noticing. */
   suspend(): Promise<void>
   resume(): Promise<void>
@@ -25,29 +29,24 @@ const POLL_MS = 10
 const STRANGER_WAIT_MS = 1000
 const SESSIONS = `SELECT pid, concat_ws(', ', nullif(application_name, ''), 'backend ' || pid) AS name FROM pg_stat_activity
   WHERE datname = current_database() AND usename IS NOT NULL AND coalesce(backend_type, 'client backend') = 'client backend' AND pid <> pg_backend_pid()`
-const HINDRANCES = `SELECT current_user AS role, (SELECT rolsuper OR rolcreatedb FROM pg_roles WHERE rolname = current_user) AS "mayCreate",
-  (SELECT min(name) FROM (SELECT srvname AS name FROM pg_foreign_server UNION SELECT extname FROM pg_extension WHERE extname IN ('dblink', 'http')) links) AS link,
-  EXISTS (SELECT FROM pg_class WHERE relpersistence = 't')
-    OR EXISTS (SELECT FROM pg_locks JOIN pg_database d ON d.oid = database WHERE locktype = 'advisory' AND datname = current_database()) AS "hasSessionState"`
-
-interface Hindrances {
-  readonly role: string
-  readonly mayCreate: boolean
-  /** A way for SQL to reach other data than that of the copy. */
-  readonly link: string | null
-  readonly hasSessionState: boolean
-}
+/** The code that can set or read a custom setting without a client naming it. Lower ids are the server's own. */
+const STORED_CODE = `SELECT prosrc AS sql FROM pg_proc WHERE oid >= 16384
+  UNION SELECT concat_ws(' ', qual, with_check) FROM pg_policies
+  UNION SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef
+  UNION SELECT pg_get_ruledef(oid) FROM pg_rewrite WHERE oid >= 16384`
 
 export class PostgresDatabase implements SuiteDatabase {
   readonly knowledge = new Knowledge(false, [])
   readonly clients = new Set<Client>()
   /** The sessions that Petrel has opened for the suite. */
   readonly processIds = new Set<number>()
+  readonly customSettings = new CustomSettings()
   currentCopy: PostgresCopy | undefined
   /** While this is set, no transaction may begin. */
   copying: Promise<unknown> | undefined
   private account: DatabaseAddress
   private hasSuperuser = false
+  private isPooled: boolean | undefined
   private readonly connection = new OwnConnection(() => this.connect())
   private readonly query: StoreQuery = this.connection.query
   private readonly state: PostgresState
@@ -61,23 +60,30 @@ export class PostgresDatabase implements SuiteDatabase {
   /** A suite may migrate as a superuser, and run its application under a role with fewer rights. */
   noteLogin(account: DatabaseAddress, isSuperuser: boolean): void {
     if (!this.hasSuperuser) this.account = account
+    // Petrel's open session would keep the rights of the earlier role.
+    if (isSuperuser && !this.hasSuperuser) void this.disconnect()
     this.hasSuperuser ||= isSuperuser
   }
 
   image(): Promise<DatabaseImage> {
     return this.connection.inTurn(async () => {
-      const tables = await this.state.image()
-      return { tables, structure: this.structure(), idCounters: await saveSequences(this.query) }
+      const tables = await this.state.image().catch(async (error: unknown) => {
+        await this.query('ROLLBACK')
+        await refuseRowSecurity(this.query)
+        throw error
+      })
+      const sharedObjects = await readSharedObjects(this.query, this.account.database, this.hasSuperuser)
+      return { tables, sharedObjects, structure: this.structure(), idCounters: await saveSequences(this.query) }
     })
   }
 
   copy(): Promise<PostgresCopy> {
     return this.connection.inTurn(async () => {
-      await this.refuseStrangers()
       if (this.currentCopy?.structure === this.structure()) return this.currentCopy
       await this.dropCopy()
+      await refuseUncopyable(this.query, this.account)
       await dropCopiesOfKilledRuns(this.query)
-      const copy = (this.currentCopy = new PostgresCopy(this.account, this.structure()))
+      const copy = (this.currentCopy = new PostgresCopy(this.account, this.structure(), this.hasSuperuser))
       const creation = this.create(copy)
       this.copying = Promise.allSettled([creation]).then(() => (this.copying = undefined))
       await this.copying
@@ -101,6 +107,8 @@ export class PostgresDatabase implements SuiteDatabase {
   }
 
   private async connect(): Promise<Connection> {
+    this.isPooled ??= await isPooler(this.account)
+    if (this.isPooled) throw new Obstructed('pooler', `${this.account.host}:${this.account.port}`)
     const connection = await postgresClient.connect(this.account)
     // A policy that hides rows then causes an error instead of an incomplete copy.
     await connection.query('SET row_security = off')
@@ -113,7 +121,7 @@ export class PostgresDatabase implements SuiteDatabase {
     return JSON.stringify([version.split(' ').slice(1), tables.map(({ id, path }) => [id, path])])
   }
 
-  /** Such a session may be one that the application uses unseen, and a trial would then write to the original. */
+  /** A template may have no session, and Petrel can suspend only those of the suite. */
   private async refuseStrangers(): Promise<void> {
     for (let waitedMs = 0; ; waitedMs += 10 * POLL_MS) {
       const sessions = await this.query<{ pid: number; name: string }[]>(SESSIONS)
@@ -126,20 +134,29 @@ export class PostgresDatabase implements SuiteDatabase {
   }
 
   private async create(copy: PostgresCopy): Promise<void> {
+    for (const { sql } of await this.query<{ sql: string | null }[]>(STORED_CODE))
+      this.customSettings.learnFromSql(sql ?? '')
+    try {
+      await copy.createFromDump(this.query)
+    } catch (dumpError) {
+      await this.createFromTemplate(copy).catch((error: unknown) => {
+        if (!(error instanceof Obstructed)) throw error
+        throw new Obstructed(error.obstacle.kind, error.obstacle.subject, (dumpError as Error).message)
+      })
+    }
+    await copy.open(this.query)
+  }
+
+  private async createFromTemplate(copy: PostgresCopy): Promise<void> {
+    await this.refuseStrangers()
     for (let waitedMs = 0; ![...this.clients].every(({ isIdle }) => isIdle); waitedMs += POLL_MS) {
       if (waitedMs >= TIMEOUT_MS) throw new Obstructed('open transaction')
       await delay(POLL_MS)
     }
-    const [{ role, mayCreate, link, hasSessionState }] = await this.query<[Hindrances]>(HINDRANCES)
-    if (!mayCreate)
-      throw new Error(`Petrel cannot make a copy as ${role}. As a superuser, run: ALTER ROLE ${quoted(role)} CREATEDB`)
-    if (link !== null) throw new Obstructed('server-wide', link)
-    if (hasSessionState) throw new Obstructed('session state')
+    for (const client of this.clients) await client.prepareToSuspend()
     await Promise.all(Array.from(this.clients, (client) => client.suspend()))
-    try {
-      await copy.create(this.query)
-    } finally {
-      for (const client of this.clients) await client.resume()
-    }
+    const creation = await Promise.allSettled([copy.createFromTemplate(this.query)])
+    const resumptions = await Promise.allSettled(Array.from(this.clients, (client) => client.resume()))
+    for (const result of [...resumptions, ...creation]) if (result.status === 'rejected') throw result.reason
   }
 }

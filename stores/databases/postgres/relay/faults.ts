@@ -1,8 +1,8 @@
 /** Faults and holds that follow the protocol, however a driver groups its messages. */
+import { parseRequest } from '../../sql/script.ts'
 import type { Backend } from './backend.ts'
 import { FLUSH, INJECTED_ERROR, isStatement, type Message, message, query, SYNC } from './messages.ts'
 
-const ENDS_TRANSACTION = /^\s*(?:commit|end|abort|rollback)\b(?![\s\w]*\bto\b)/i
 /** The server fails these by itself, so it skips to the next Sync and aborts the transaction as for any other error. */
 const FAILING_QUERY = query('EXECUTE petrel_fault')
 const FAILING_EXECUTE = message('E', 'petrel_fault\0\0\0\0\0')
@@ -10,17 +10,11 @@ const FAILING_EXECUTE = message('E', 'petrel_fault\0\0\0\0\0')
 export async function exchangeFailing(backend: Backend, messages: readonly Message[]): Promise<Message[]> {
   const statement = messages.find(isStatement)
   // A COMMIT that fails has ended its transaction too.
-  if (ENDS_TRANSACTION.test(statement?.sql ?? '')) await backend.exchange(rollbackMessages())
+  const [boundary] = parseRequest(statement?.sql ?? '', 'postgres').boundaries
+  if (boundary === 'commit' || boundary === 'rollback') await backend.run('ROLLBACK')
   const failing = statement?.type === 'Q' ? FAILING_QUERY : FAILING_EXECUTE
   const answer = await backend.exchange(messages.map((one) => (one === statement ? failing : one)))
   return answer.map((one) => (one.type === 'E' ? INJECTED_ERROR : one))
-}
-
-/** A simple query would drop the unnamed statement, which the client may be about to bind. */
-function rollbackMessages(): readonly Message[] {
-  const name = 'petrel_rollback\0'
-  const [parse, bind] = [message('P', `${name}ROLLBACK\0\0\0`), message('B', `${name}${name}\0\0\0\0\0\0`)]
-  return [message('C', `S${name}`), parse, bind, message('E', `${name}\0\0\0\0`), SYNC]
 }
 
 /** For a statement outside a transaction. */

@@ -12,6 +12,7 @@ import { decoded } from '../knowledge.ts'
 import { redisSteps } from '../steps.ts'
 import type { RedisCopy } from './copy.ts'
 import type { RedisDatabase, RedisDatabases } from './databases.ts'
+import { BUFFER_FACTOR, readMemory, requireRoom } from './memory.ts'
 import { type Command, commandOf, errorIn, INJECTED_ERROR, summarize, withError, wordsIn } from './messages.ts'
 import { RedisSession } from './session.ts'
 
@@ -145,6 +146,8 @@ export class RedisRelay implements Relay {
     // The client will rely on their hashes. It learns of a syntax error from its own command.
     await Promise.allSettled(scripts.map((one) => copy.connection.query('SCRIPT LOAD', [Buffer.from(one, 'latin1')])))
     await copy.verify()
+    if (copy.hasMemoryLimit)
+      requireRoom(await readMemory(copy.connection.query), BUFFER_FACTOR * bytesOf(commands).length)
     this.isWaitingOnCopy = kind === 'blocking'
     return bytesOf(await this.session.exchange(contained).finally(() => (this.isWaitingOnCopy = false)))
   }
@@ -183,6 +186,7 @@ export class RedisRelay implements Relay {
     if (copy === undefined) throw new Obstructed('server-wide', `the Redis database ${number}`)
     if (this.visit?.copy !== copy) {
       if (session.isInMulti) throw new Obstructed('open transaction')
+      if (session.isWatching && this.visit === undefined) throw new Obstructed('session state', 'a WATCH')
       const clientId = await session.run('CLIENT', 'ID')
       await session.run('SELECT', copy.address.database)
       this.visit = { copy, clientId, generation: copy.generation }

@@ -45,6 +45,7 @@ export class RedisCopy extends RedisState implements DatabaseCopy {
   readonly connection: Connection
   /** Counts how often the keys have been restored. */
   generation = 0
+  hasMemoryLimit = false
   private readonly owner: string
 
   private constructor(knowledge: Knowledge, address: DatabaseAddress, connection: Connection, owner: string) {
@@ -83,6 +84,11 @@ export class RedisCopy extends RedisState implements DatabaseCopy {
     const [owner, refused] = await this.connection.query<(string | null)[]>('HMGET', [MARKER, 'owner', 'refused'])
     if (owner !== this.owner) throw new Error('another client has emptied the copy in Redis')
     if (refused !== null) throw new Obstructed('server-wide', refused)
+  }
+
+  /** Under a limit, the keys of an idle copy would take the room of those that the tests add later. */
+  async release(): Promise<void> {
+    if (this.hasMemoryLimit) await this.trackFrom(new Map(), { ttlsMs: [], expiries: [] })
   }
 
   async drop(): Promise<void> {

@@ -9,6 +9,7 @@ import { Knowledge } from '../knowledge.ts'
 import { RedisState } from '../state.ts'
 import { Containment } from './containment.ts'
 import { dropCopiesOfKilledRuns, RedisCopy } from './copy.ts'
+import { BUFFER_FACTOR, readMemory, requireRoom } from './memory.ts'
 
 export class RedisDatabases {
   readonly knowledge = new Knowledge(new CommandTable([]))
@@ -71,6 +72,8 @@ export class RedisDatabase implements SuiteDatabase {
   currentCopy: RedisCopy | undefined
   private readonly server: RedisDatabases
   private readonly state: RedisState
+  /** Bounds the size of every image, although the tests may have deleted its keys since. */
+  private mostDataBytes = 0
 
   constructor(server: RedisDatabases, number: string) {
     this.server = server
@@ -81,15 +84,21 @@ export class RedisDatabase implements SuiteDatabase {
   image(): Promise<DatabaseImage> {
     return this.connection.inTurn(async () => {
       await this.server.prepare()
+      const memory = await readMemory(this.connection.query)
+      requireRoom(memory, memory.dataBytes)
+      this.mostDataBytes = Math.max(this.mostDataBytes, memory.dataBytes)
       const tables = await this.state.image()
       return { tables, structure: '', idCounters: JSON.stringify(this.state.lifetimes) }
     })
   }
 
-  copy(): Promise<RedisCopy> {
+  async copy(): Promise<RedisCopy> {
+    const memory = await this.connection.inTurn(() => readMemory(this.connection.query))
+    requireRoom(memory, BUFFER_FACTOR * this.mostDataBytes)
     const { turns, knowledge, account, byNumber, copyNumbers } = this.server
-    return turns.take(async () => {
+    return await turns.take(async () => {
       this.currentCopy ??= await RedisCopy.claim(knowledge, account, byNumber.keys())
+      this.currentCopy.hasMemoryLimit = memory.freeBytes < Infinity
       copyNumbers.add(this.currentCopy.address.database)
       return this.currentCopy
     })
