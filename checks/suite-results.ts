@@ -29,6 +29,8 @@ export interface Obstacle {
     | 'nested'
     | 'busy'
     | 'not repeatable'
+    | 'server clock'
+    | 'other steps'
     | 'memory'
     | 'late write'
     | 'callback'
@@ -59,7 +61,7 @@ export class Obstructed extends Error {
  * How the tests themselves have ended.
  * - `disturbed`: they failed beside the trials, and passed in a later run.
  * - `failed`: they failed in a run without any trial.
- * - `undecided`: they failed beside the trials, and another run would have repeated their outside calls.
+ * - `undecided`: they failed beside the trials, and were not run again.
  */
 export interface SuiteOutcome {
   readonly status: 'passed' | 'disturbed' | 'failed' | 'undecided' | 'interrupted'
@@ -68,4 +70,12 @@ export interface SuiteOutcome {
   readonly runs: number
   /** The requests that Petrel has seen in all runs. */
   readonly requests: number
+  /** Why a further run that was needed has not taken place. */
+  readonly rerunPreventedBy?: 'outside calls' | 'option' | 'run limit' | undefined
+  /** True if Petrel has stopped a run that was stuck after a trial. */
+  readonly wasStuck?: boolean | undefined
+  /** The calls outside any request, by processes that have had trials. They may carry what the trials have buffered. */
+  readonly laterCalls?: readonly string[] | undefined
+  /** The patterns in the options that match no route of the tests. */
+  readonly unmatchedPatterns?: readonly string[] | undefined
 }

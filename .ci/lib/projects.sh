@@ -20,7 +20,7 @@ sqlite() { # sqlite NODE_VERSION NPM_ARGUMENT…
 
 sqlite_suites() { # sqlite_suites NODE_VERSION: petrel test with the drivers of the project that `sqlite` has just installed
   PATH=$work/node-$1/bin:$PATH PETREL_TEST_SUITE_PACKAGES=$PWD/node_modules \
-    tests "petrel test on SQLite with Node $1" test/service-checks/in-suite/stores.system.test.ts -t 'on SQLite'
+    tests "petrel test on SQLite with Node $1" test/service-checks/in-suite/{stores,unharmed}.system.test.ts -t 'on SQLite'
 }
 
 aws_examples() {

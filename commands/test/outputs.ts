@@ -12,8 +12,10 @@ import { pagePath, reportsFolder } from '../../runner/project/saved-page.ts'
 import { print, printJson, warn } from '../../runner/terminal/output.ts'
 import { shellCommand } from '../../runner/terminal/shell-command.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
+import type { RouteFinding } from '../../service-checks/in-suite/check/merge-attempts.ts'
+import { parsedIfJson } from '../../service-checks/search/data/values.ts'
 import { secretValues } from '../../sim/process/secret-variables.ts'
-import type { Ledger, RouteFinding } from '../../service-checks/in-suite/check/ledger.ts'
+import type { Ledger } from '../../service-checks/in-suite/check/ledger.ts'
 import { DEFAULT_NAME, type TestOptions } from './test-options.ts'
 
 export interface FinishedCheck {
@@ -27,6 +29,9 @@ export interface FinishedCheck {
 
 /** Packages that keep a database within the process, where it has no connections to race. */
 const EMBEDDED_DATABASES = ['@electric-sql/pglite', 'pg-mem', 'sqlite3', '@libsql/client', 'sql.js', 'ioredis-mock']
+const TEST_SCRIPT = /\b(?:tests?|e2e|integration|spec)\b/
+/** Such a script runs the same tests in another way, or runs around them. */
+const SCRIPT_VARIANT = /\b(?:watch|debug|cov|coverage)\b|^(?:pre|post)test/
 
 export function publishReport(check: FinishedCheck): VerdictName {
   const { options, definedIn, outcome } = check
@@ -53,7 +58,19 @@ function reportOf(check: FinishedCheck): CheckReport {
   const failures = findings.map((one) => failureOfFinding(one.finding, secrets.redact(repeatCommand(check, one))))
   const manifest = existsSync(definedIn) ? readFileSync(definedIn, 'utf8') : ''
   const embedded = EMBEDDED_DATABASES.filter((name) => manifest.includes(`"${name}"`))
-  return withSuiteOutcome(checkReport(options.name, result, failures), outcome, embedded)
+  return withSuiteOutcome(
+    checkReport(options.name, result, failures),
+    outcome,
+    embedded,
+    findOtherTestScripts(manifest, check.command),
+  )
+}
+
+function findOtherTestScripts(manifest: string, command: readonly string[]): readonly string[] {
+  const { scripts } = Object(parsedIfJson(manifest.trim())) as { readonly scripts?: object }
+  return Object.keys(scripts ?? {}).filter(
+    (name) => TEST_SCRIPT.test(name) && !SCRIPT_VARIANT.test(name) && !command.includes(name),
+  )
 }
 
 function repeatCommand({ command, options }: FinishedCheck, { finding, routes }: RouteFinding): string {
@@ -65,6 +82,7 @@ function repeatCommand({ command, options }: FinishedCheck, { finding, routes }:
     ...(finding.severity === 'warning' ? ['--fail-on', 'warning'] : []),
     ...(options.name === DEFAULT_NAME ? [] : ['--name', options.name]),
     ...(options.allowRemoteDatabase === true ? ['--allow-remote-database'] : []),
+    ...(options.rerun === false ? ['--no-rerun'] : []),
     '--',
     ...command,
   ])

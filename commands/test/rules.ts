@@ -18,15 +18,29 @@ const RULES = record({
   },
 })
 
+/** Strings come first, so that nothing within one counts. */
+const COMMON_MISTAKE = /"(?:[^"\\]|\\.)*"|(?<mistake>\/[/*]|,(?=\s*[\]}])|')/g
+
+/** V8 gives the position of only some errors. */
+function explainSyntaxError(text: string, { message }: Error): string {
+  const mistake = [...text.matchAll(COMMON_MISTAKE)].find(({ groups }) => groups!['mistake'] !== undefined)
+  const position = mistake?.index ?? /at position (\d+)/.exec(message)?.[1]
+  const place = position === undefined ? '' : ` (line ${text.slice(0, Number(position)).split('\n').length})`
+  return `${place}. JSON has no comments or trailing commas. Names and strings need double quotes.`
+}
+
 function readRules(): SuiteRules {
   if (!existsSync(RULES_FILE)) return {}
+  const text = readFileSync(RULES_FILE, 'utf8').replace(/^\uFEFF/, '')
   let rules: unknown
   try {
-    rules = JSON.parse(readFileSync(RULES_FILE, 'utf8').replace(/^\uFEFF/, ''))
+    rules = JSON.parse(text)
   } catch (cause) {
-    throw new UsageError('bad-option', `${RULES_FILE} is not JSON in UTF-8. Names and strings need double quotes.`, {
-      cause,
-    })
+    throw new UsageError(
+      'bad-option',
+      `${RULES_FILE} is not JSON in UTF-8${explainSyntaxError(text, cause as Error)}`,
+      { cause },
+    )
   }
   mustPass(RULES, rules, 'bad-option', RULES_FILE)
   return rules as SuiteRules

@@ -3,29 +3,29 @@ import type { ChildProcess } from 'node:child_process'
 import { constants } from 'node:os'
 import { UsageError } from '../../explore/usage-error.ts'
 import { warn } from '../../runner/terminal/output.ts'
-import { Checker, type CheckerOptions } from '../../service-checks/in-suite/check/checker.ts'
+import { Checker } from '../../service-checks/in-suite/check/checker.ts'
 import { prepareEnvironment } from '../../service-checks/agent/environment.ts'
+import type { SchedulerOptions } from '../../service-checks/in-suite/check/scheduler.ts'
 import { Hub } from '../../service-checks/in-suite/hub/hub.ts'
-import { Watcher } from '../../service-checks/in-suite/hub/watcher.ts'
 import { spawnCommand } from '../record/spawn-command.ts'
 import type { TestOptions } from './test-options.ts'
 
-export interface SuiteRun {
+export interface SuiteRun extends Pick<Hub, 'hasCalledOutside' | 'fileResults' | 'laterCalls'> {
   readonly exitCode: number
   /** The end of what the command has printed. It stays in memory, since it may have secrets. */
   readonly output: string
-  readonly hasCalledOutside: boolean
+  readonly wasStuck: boolean
 }
 
-export interface RunOptions extends CheckerOptions, Pick<TestOptions, 'allowRemoteDatabase' | 'verbose'> {
+export interface RunOptions extends SchedulerOptions, Pick<TestOptions, 'allowRemoteDatabase' | 'verbose'> {
   readonly signal: AbortSignal
-  readonly hasRunTrials: () => boolean
+  readonly skippedFiles: readonly string[]
 }
 
 const MAX_OUTPUT_LENGTH = 200_000
 /** Shells report a death by signal as this plus the signal's number. */
 const SIGNAL_EXIT_BASE = 128
-/** A suite that is silent for this long after a trial is waiting for something that the trial has taken, such as a connection. */
+/** A suite that is silent for this long is stuck, if a trial has hung or has not released its connection. */
 const SILENCE_MS = 90_000
 /** The time for the suite's own teardown after Ctrl+C. */
 const TEARDOWN_MS = 3000
@@ -34,20 +34,28 @@ const LAST_OUTPUT_MS = 500
 const HAS_PROCESS_GROUPS = process.platform !== 'win32'
 
 export async function runSuite(command: readonly string[], options: RunOptions): Promise<SuiteRun> {
-  const environment = prepareEnvironment(options.allowRemoteDatabase === true)
+  const environment = prepareEnvironment(options.allowRemoteDatabase === true, options.skippedFiles)
   const hub = new Hub()
+  const checkers: Checker[] = []
   process.on('exit', environment.remove)
   try {
-    await hub.listen(environment.hubPath, (process) => new Watcher(hub, process, new Checker(options)))
+    await hub.listen(environment.hubPath, (process) => {
+      const checker = new Checker(hub, process, options)
+      checkers.push(checker)
+      return checker.watcher
+    })
     const child = spawnCommand(command, {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: environment.variables,
       detached: HAS_PROCESS_GROUPS,
     })
-    return { ...(await supervise(child, hub, options)), hasCalledOutside: hub.hasCalledOutside }
+    const ending = await supervise(child, hub, options)
+    const { hasCalledOutside, fileResults, laterCalls } = hub
+    return { ...ending, hasCalledOutside, fileResults, laterCalls }
   } finally {
     for (const reason of await hub.close())
       warn(`could not remove a copy of the database (${reason}). The next run removes it.`)
+    for (const { scheduler } of checkers) scheduler.finish()
     environment.remove()
     process.off('exit', environment.remove)
   }
@@ -63,7 +71,7 @@ async function supervise(
   child: ChildProcess,
   hub: Hub,
   options: RunOptions,
-): Promise<Omit<SuiteRun, 'hasCalledOutside'>> {
+): Promise<Pick<SuiteRun, 'exitCode' | 'output' | 'wasStuck'>> {
   const streams = [child.stdout!, child.stderr!]
   let [output, chunks] = ['', 0]
   for (const stream of streams)
@@ -77,9 +85,11 @@ async function supervise(
     setTimeout(signalAll, TEARDOWN_MS, child, 'SIGKILL').unref()
   }
   let lastActivity = 0
+  let wasStuck = false
   const watchdog = setInterval(() => {
     const activity = [...hub.processes].reduce((sum, one) => sum + one.activity, chunks)
-    if (activity === lastActivity && options.hasRunTrials()) stop()
+    wasStuck ||= activity === lastActivity && [...hub.processes].some(({ mayBeStuck }) => mayBeStuck)
+    if (wasStuck) stop()
     lastActivity = activity
   }, SILENCE_MS)
   options.signal.addEventListener('abort', stop)
@@ -91,7 +101,7 @@ async function supervise(
       child.on('exit', () => setTimeout(() => streams.forEach((stream) => stream.destroy()), LAST_OUTPUT_MS).unref())
       child.on('close', (code, signal) => resolve(code ?? SIGNAL_EXIT_BASE + constants.signals[signal!]))
     })
-    return { exitCode, output }
+    return { exitCode, output, wasStuck }
   } finally {
     clearInterval(watchdog)
     options.signal.removeEventListener('abort', stop)

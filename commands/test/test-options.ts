@@ -9,6 +9,8 @@ export interface TestOptions {
   readonly finding?: string
   readonly failOn?: Severity
   readonly timeBudget?: number
+  /** False if the command may run only once. */
+  readonly rerun?: boolean
   readonly name: string
   readonly allowRemoteDatabase?: boolean
   readonly verbose?: boolean
@@ -41,6 +43,7 @@ export function addTest(program: Command): Command {
       'Start no more trials after this time, e.g. 5m',
       parseDuration('--time-budget', 24 * HOUR_MS),
     )
+    .option('--no-rerun', 'Run the command only once, even if routes then stay unchecked')
     .option('--name <name>', 'Name of the check in reports and in the baseline', DEFAULT_NAME)
     .option('--allow-remote-database', 'Also make copies on a server that is not on a loopback address')
     .option('--verbose', 'Show the output of the tests, all details of findings, and all notes')

@@ -34,7 +34,12 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
   stream: () => 'its response is streamed, aborted or returned synchronously, so it cannot be held',
   'large body': () => 'its body is over the limit of 1 MiB. Add a test with a smaller one',
   nested: () => 'only other routes call it. Add a test that calls it directly',
-  busy: () => 'its process never comes to rest between the requests of the tests',
+  busy: (step) =>
+    `its process was busy with other work for a minute${step ? ` (${step})` : ''}. Let the tests wait for that work, or turn it off`,
+  'server clock': (response) =>
+    `it gets ${response} when it is repeated later. Its statements use the time of the database, which cannot be set back, so give what expires a longer lifetime in the tests. ${SIMULATE}`,
+  'other steps': (step) =>
+    `it ${step ? `leaves out ${step}` : 'does something else'} when it is repeated at the end of its test. Remove stubs and close connections in a hook such as afterEach`,
   'not repeatable': (response) =>
     `it gets ${response} when it is repeated on the same rows. It depends on memory, such as a rate limit or a used-up mock. ${SIMULATE}`,
   memory: (path) => `it keeps state in memory${path ? ` (${path})` : ''}, which cannot be restored. ${SIMULATE}`,

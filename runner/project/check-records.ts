@@ -1,7 +1,7 @@
 /** Each check saves its latest result among the reports, because test runners have no channel for data between processes. */
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join, relative, resolve, sep } from 'node:path'
+import { basename, dirname, join, relative, resolve, sep } from 'node:path'
 import { type CheckResult, problemsOf, unusedKnownOf } from '../../checks/check-result.ts'
 import type { SourceLocation } from '../../checks/finding-cause.ts'
 import type { RecordedFinding } from '../../checks/operation-results.ts'
@@ -131,14 +131,14 @@ export function saveRecord(source: CheckSource, record: CheckRecord): void {
   }
 }
 
-/** The results in a folder of reports, apart from those whose test file has been removed. */
+/** The results in a folder of reports, apart from those whose test file has been removed. A project needs no package.json. */
 export function readRecords(reports: string = reportsFolder()): readonly SavedCheck[] {
   const folder = join(reports, FOLDER)
   const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith('.json')) : []
   const checks = names
     .sort()
     .map((name) => readRecord(folder, name))
-    .filter(({ definedIn }) => existsSync(definedIn))
+    .filter(({ definedIn }) => existsSync(basename(definedIn) === 'package.json' ? dirname(definedIn) : definedIn))
   if (checks.length > 0) return checks
   throw new UsageError(
     'no-such-folder',

@@ -11,11 +11,16 @@ import { watchEmbeddedDatabases } from './embedded.ts'
 import { raiseFences } from './fences.ts'
 import { HUB_OBSERVER, release } from './held-requests.ts'
 import { type AnyFunction, nextTick } from './native.ts'
+import { watchMocha } from './runners/mocha.ts'
+import { watchNodeTests } from './runners/node-test.ts'
+import * as testPhases from './runners/test-phases.ts'
+import { excludeSkippedFiles } from './runners/vitest.ts'
 import { deliver, watchSockets } from './sockets.ts'
 import { releaseHold } from './sqlite/holds.ts'
 import { aimAt } from './sqlite/statements.ts'
 import { state } from './state.ts'
 import { pausedMs, setPaused, watchTimers } from './timers.ts'
+import { installTrialClock } from './trial-clock.ts'
 
 let hasHubFinished = false
 
@@ -25,7 +30,17 @@ export function start(settings: AgentSettings): void {
   const receiveLater = (message: HubMessage): void => nextTick(receive, message)
   // Without its hub, a process has no database, and may be in the middle of a trial.
   openChannel(settings.hubPath, receiveLater, () => void (hasHubFinished || kill(process.pid, 'SIGKILL')))
-  captureRequests(HUB_OBSERVER, settings.preloadOption, { pausedMs, unknownVersion })
+  state.skippedFiles = settings.skippedFiles ?? []
+  const runner = { ...testPhases, watchMocha }
+  installTrialClock(globalThis)
+  captureRequests(HUB_OBSERVER, settings.preloadOption, {
+    pausedMs,
+    unknownVersion,
+    runner,
+    sandboxCreated: installTrialClock,
+  })
+  watchNodeTests()
+  excludeSkippedFiles()
   watchSockets(settings)
   watchTimers()
   raiseFences()
@@ -47,6 +62,8 @@ function receive(message: HubMessage): void {
       return deliver(message)
     case 'release':
       return release(message.request)
+    case 'continue test':
+      return testPhases.continueTest(message.test)
     case 'pause':
     case 'resume':
       return setPaused(message.type === 'pause')

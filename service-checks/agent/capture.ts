@@ -10,23 +10,29 @@ import { isInTrial, origins } from './state.ts'
 
 /** What edited packages call, and the two commands answer differently. */
 export interface CommandHooks {
+  /** The functions that follow the test runner. A recording has none. */
+  readonly runner?: object
+  readonly sandboxCreated?: (realm: typeof globalThis) => void
   pausedMs(): number
   unknownVersion(packageName: string): void
 }
 
 export function captureRequests(observer: Observer, preloadOption: string, hooks: CommandHooks): void {
   setObserver(observer)
-  editAsLoaded({
-    watchHono,
-    watchRouteFile,
-    watchProcedure,
-    watchRouter,
-    nextImplementation,
-    beforeSinonCall,
-    keepOrigin,
-    isInTrial,
-    ...hooks,
-  })
+  editAsLoaded(
+    {
+      watchHono,
+      watchRouteFile,
+      watchProcedure,
+      watchRouter,
+      nextImplementation,
+      beforeSinonCall,
+      keepOrigin,
+      isInTrial,
+      ...hooks,
+    },
+    hooks.sandboxCreated,
+  )
   watchHttp()
   watchNodeMocks()
   preloadInChildren(preloadOption)

@@ -5,13 +5,21 @@ import { fenceForCheck } from './fences.ts'
 import { traceLines } from './frames.ts'
 import { admitWaitingRequests, originalOf } from './held-requests.ts'
 import { forgetTrialCalls, takeMockCalls } from './mocks/calls.ts'
-import { setImmediate, wallMs } from './native.ts'
-import { stayInThisSecond } from './one-second.ts'
+import { setImmediate } from './native.ts'
 import { endPretendedConnections, isConnecting } from './sockets.ts'
 import { databaseOf, dropCopies, leaveCopy } from './sqlite/databases.ts'
 import { aimAt } from './sqlite/statements.ts'
 import { type Origin, origins, state } from './state.ts'
-import { bypassFakeTimers, cancelTrialTimers, nextTimerMs, runIntervals, runNextTimer, waitingJob } from './timers.ts'
+import {
+  bypassFakeTimers,
+  cancelTrialTimers,
+  leftTimerMs,
+  nextTimerMs,
+  runIntervals,
+  runNextTimer,
+  waitingJob,
+} from './timers.ts'
+import { setTrialClock } from './trial-clock.ts'
 
 type Implementation = {
   readonly [Name in keyof AgentMethods]: (
@@ -27,7 +35,6 @@ const PENDING_WORK = /^(?:Immediate|FSReq|GetAddrInfo)/
 
 const copies: Origin[] = []
 const undoings: (() => void)[] = []
-let releaseDate: (() => void) | undefined
 
 async function untilIdle(): Promise<void> {
   const isBusy = (): boolean =>
@@ -48,7 +55,12 @@ export const METHODS: Implementation = {
   status: async () => {
     await untilIdle()
     const { user, system } = process.cpuUsage()
-    return { cpuMs: (user + system) / 1000, isConnecting: isConnecting(), nextTimerMs: nextTimerMs() }
+    return {
+      cpuMs: (user + system) / 1000,
+      isConnecting: isConnecting(),
+      nextTimerMs: nextTimerMs(),
+      leftTimerMs: leftTimerMs(),
+    }
   },
   beginCheck: () => {
     state.isChecking = true
@@ -66,15 +78,15 @@ export const METHODS: Implementation = {
     // The hub must learn of the end before it gets their statements.
     setImmediate(admitWaitingRequests)
   },
-  beginTrial: ({ tracesLines, staysInOneSecond }) => {
+  beginTrial: ({ tracesLines, clock }) => {
     takeMockCalls()
     traceLines(tracesLines)
-    if (staysInOneSecond) releaseDate = stayInThisSecond(wallMs())
+    setTrialClock(clock)
+    state.hasHadTrials = true
   },
   endTrial: () => {
     traceLines(false)
-    releaseDate?.()
-    releaseDate = undefined
+    setTrialClock(undefined)
     aimAt(undefined)
     cancelTrialTimers()
     for (const copy of copies.splice(0)) copy.isOver = true

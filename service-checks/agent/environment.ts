@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { markOwner, removeAbandonedFolders } from './abandoned-folders.ts'
 import type { AgentSettings } from './protocol.ts'
 
 export interface AgentEnvironment<Settings> {
@@ -45,10 +46,13 @@ exec "$(PATH=$rest command -v node || echo ${shellLiteral(process.execPath)})" "
 `
 }
 
-export function prepareEnvironment(allowsRemoteDatabase: boolean): SuiteEnvironment {
+export function prepareEnvironment(
+  allowsRemoteDatabase: boolean,
+  skippedFiles: readonly string[] = [],
+): SuiteEnvironment {
   const environment = prepareAgent('test', (folder, preloadOption): AgentSettings => {
     const hubPath = IS_WINDOWS ? `\\\\.\\pipe\\${basename(folder)}` : join(folder, 'hub')
-    return { hubPath, preloadOption, allowsRemoteDatabase }
+    return { hubPath, preloadOption, allowsRemoteDatabase, skippedFiles }
   })
   return { ...environment, hubPath: environment.settings.hubPath }
 }
@@ -59,7 +63,9 @@ export function prepareAgent<Settings>(
   settingsOf: (folder: string, preloadOption: string) => Settings,
 ): AgentEnvironment<Settings> {
   const parent = IS_WINDOWS || Buffer.byteLength(tmpdir()) <= MAX_TEMPORARY_PATH_BYTES ? tmpdir() : '/tmp'
+  removeAbandonedFolders(parent)
   const folder = mkdtempSync(join(parent, `petrel-${command}-`))
+  markOwner(folder)
   const [preload, shims] = [join(folder, 'preload.cjs'), join(folder, 'bin')]
   // Unlike --import, --require leaves the loading of the entry file as it is, which tools such as ts-node depend on.
   const preloadOption = `--require ${JSON.stringify(preload)}`
@@ -75,5 +81,10 @@ export function prepareAgent<Settings>(
     NODE_OPTIONS: `${preloadOption} ${process.env['NODE_OPTIONS'] ?? ''}`,
     ...(!IS_WINDOWS && { PATH: shims + delimiter + (process.env['PATH'] ?? '') }),
   }
-  return { settings, variables, remove: () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }) }
+  const remove = (): void => {
+    rmSync(folder, { recursive: true, force: true, maxRetries: 3 })
+    // A process that a signal has ended leaves its copy of an SQLite file.
+    removeAbandonedFolders(tmpdir())
+  }
+  return { settings, variables, remove }
 }

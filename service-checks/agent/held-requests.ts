@@ -1,7 +1,9 @@
 /** Reports the requests of the tests to the hub, and keeps each response until the hub releases it. */
 import { isConnected, keepAlive, send } from './channel.ts'
 import type { Answer, Observer, Original } from './entries/originals.ts'
+import { wallMs } from './native.ts'
 import { idOf, state } from './state.ts'
+import { isClockFaked } from './trial-clock.ts'
 
 /** The hub races a request only with the few before it. Older ones would keep whole applications in memory. */
 const MAX_KEPT = 200
@@ -23,16 +25,17 @@ function began(original: Original): Promise<void> | undefined {
   originals.set(original.id, original)
   originals.delete(original.id - MAX_KEPT)
   state.begunRequests++
-  send({ type: 'began', request: original.id })
+  send({ type: 'began', request: original.id, atMs: isClockFaked() ? undefined : wallMs() })
   return undefined
 }
 
 async function answered(original: Original, answer: Answer): Promise<void> {
-  const { id, app, pattern } = original
+  const { id, app, pattern, usesLastingPool } = original
+  state.hasNewRequests = true
   // Its writes cannot be seen, so it must not pass for a request that changes nothing.
   if (state.obstacle?.kind === 'embedded database')
     send({ type: 'obstacle', obstacle: state.obstacle, origin: idOf(original) })
-  send({ type: 'answered', captured: { id, app, pattern, ...answer } })
+  send({ type: 'answered', captured: { id, app, pattern, usesLastingPool, ...answer } })
   keepAlive(original, true)
   if (isConnected()) await new Promise<void>((resolve) => held.set(id, resolve))
   keepAlive(original, false)

@@ -37,6 +37,10 @@ export function hashesPassword({ protocol, isRelayed }: Peer): boolean {
   return isRelayed && STORES[protocol as keyof typeof STORES].hashesPassword === true
 }
 
+export function readRequestLine(bytes: Buffer): string | undefined {
+  return HTTP_REQUEST.exec(bytes.toString('latin1', 0, MAX_REQUEST_LINE_BYTES))?.[0]
+}
+
 export function recognisePeer(
   target: Target,
   socket: Socket,
@@ -46,7 +50,7 @@ export function recognisePeer(
 ): Peer {
   const peer = { ...unknownPeer(target), address: socket.remoteAddress ?? target.host }
   if (isSmtpGreeting(bytes) || isSmtpHello(bytes)) return { ...peer, protocol: 'smtp' }
-  if (HTTP_REQUEST.test(bytes.toString('latin1', 0, MAX_REQUEST_LINE_BYTES))) return { ...peer, protocol: 'http' }
+  if (readRequestLine(bytes) !== undefined) return { ...peer, protocol: 'http' }
   for (const { kind: protocol, opening } of Object.values(STORES)) {
     const form = opening?.(side, bytes)
     if (form === undefined) continue

@@ -16,6 +16,8 @@ export interface AgentSettings {
   /** The part of NODE_OPTIONS that loads the agent. */
   readonly preloadOption: string
   readonly allowsRemoteDatabase: boolean
+  /** The test files that this run does not need, as absolute paths. */
+  readonly skippedFiles?: readonly string[]
 }
 
 export interface HttpRequest {
@@ -42,6 +44,7 @@ export interface CapturedRequest {
   /** The pattern that the framework has matched, in its own syntax. */
   readonly pattern: string | undefined
   readonly clientPort: number | undefined
+  readonly usesLastingPool?: boolean | undefined
   /** Set if it cannot be repeated. */
   readonly obstacle: Obstacle | undefined
 }
@@ -79,7 +82,18 @@ export interface AgentStatus {
   readonly isConnecting: boolean
   /** The delay of the next timer that the application's own code has set for a current request. */
   readonly nextTimerMs: number | undefined
+  /** The same for any request of the tests, even one that has been answered. */
+  readonly leftTimerMs: number | undefined
 }
+
+export interface TrialClock {
+  /** Is added to the real time. */
+  readonly offsetMs: number
+  readonly stopsAtMs: number | undefined
+}
+
+/** `none` is the teardown, and all the time under an unknown runner. */
+export type TestPhase = 'set-up' | 'body' | 'none'
 
 export interface MockCalls {
   readonly id: number
@@ -133,7 +147,7 @@ export interface AgentMethods {
   /** The values of the secret variables, each with its name. */
   secrets(): readonly (readonly [value: string, name: string])[]
   endCheck(): void
-  beginTrial(options: { readonly tracesLines: boolean; readonly staysInOneSecond: boolean }): void
+  beginTrial(options: { readonly tracesLines: boolean; readonly clock: TrialClock }): void
   endTrial(): void
   /** Returns the response, or the message of an error. */
   sendCopy(order: CopyOrder): HttpResponse | string
@@ -162,6 +176,7 @@ export type HubMessage =
   | { readonly type: 'data'; readonly socket: number; readonly bytes: Base64 }
   | { readonly type: 'end' | 'reset'; readonly socket: number }
   | { readonly type: 'release'; readonly request: number }
+  | { readonly type: 'continue test'; readonly test: number }
   /** A statement of another process, which delays the suite as one of this process does. */
   | { readonly type: 'relaying' | 'relayed'; readonly statement: number }
   | { readonly type: 'aim'; readonly aim: Aim | undefined }
@@ -180,7 +195,14 @@ export type AgentMessage =
   | { readonly type: 'listening'; readonly port: number }
   /** Sent once, at the first call to a server that no current request has made. */
   | { readonly type: 'calls in background' }
-  | { readonly type: 'began'; readonly request: number }
+  /** `atMs` is undefined if the test fakes the date. */
+  | { readonly type: 'began'; readonly request: number; readonly atMs: number | undefined }
+  | { readonly type: 'test phase'; readonly phase: TestPhase; readonly file: string | undefined }
+  /** The runner waits for `continue test`. */
+  | { readonly type: 'body ended'; readonly test: number }
+  | { readonly type: 'file ended'; readonly file: string; readonly hasPassed: boolean }
+  /** A call outside any request, after this thread has had trials. `requestLine` is empty unless it is HTTP. */
+  | { readonly type: 'later call'; readonly peer: Peer; readonly requestLine: string }
   | { readonly type: 'answered'; readonly captured: CapturedRequest }
   | { readonly type: 'upgrade'; readonly path: string }
   /** `localPort` is undefined if no real connection was made. */

@@ -2,7 +2,7 @@
 import { AsyncResource } from 'node:async_hooks'
 import net from 'node:net'
 import tls from 'node:tls'
-import { SSL_REFUSAL, SSL_REQUEST } from '../../stores/databases/postgres/definition.ts'
+import { SSL_REFUSAL, SSL_REQUEST } from '../../stores/databases/postgres/startup.ts'
 import { isLoopback } from '../../stores/databases/stores.ts'
 import type { Side } from '../../sim/protocols/decoder.ts'
 import { type AgentSettings, fromBase64, type HubMessage, type Peer, toBase64 } from './protocol.ts'
@@ -10,7 +10,16 @@ import { isConnected, keepAlive, send } from './channel.ts'
 import { tracedFrames } from './frames.ts'
 import { inputsHashedBy } from './hashed-inputs.ts'
 import { type Arguments, bytesOf, intercept, setImmediate } from './native.ts'
-import { hashesPassword, isStoreGreeting, nameOf, recognisePeer, type Target, targetOf, unknownPeer } from './peers.ts'
+import {
+  hashesPassword,
+  isStoreGreeting,
+  nameOf,
+  readRequestLine,
+  recognisePeer,
+  type Target,
+  targetOf,
+  unknownPeer,
+} from './peers.ts'
 import { idOf, isBackground, isInTrial, type Origin, origins, state } from './state.ts'
 
 type Socket = net.Socket & {
@@ -190,6 +199,8 @@ class SocketTap {
       state.callsInBackground = true
       send({ type: 'calls in background' })
     }
+    state.hasNewRequests ||= this.peer!.protocol === 'http'
+    if (state.hasHadTrials && isBackground(this.origin) && !isWithinSuite(target)) this.reportLaterCall(bytes())
     if (this.origin !== undefined) {
       providers.add(nameOf(target))
       this.report('client', bytes())
@@ -211,6 +222,12 @@ class SocketTap {
     if (this.isDetached) return false
     if (chunk !== null && this.origin?.isTrial === false) this.report('server', chunk)
     return origins.run(this.origin, proceed)
+  }
+
+  private reportLaterCall(bytes: Buffer): void {
+    const peer = this.peer!
+    const requestLine = peer.protocol === 'http' ? readRequestLine(bytes) : ''
+    if (requestLine !== undefined) send({ type: 'later call', peer, requestLine })
   }
 
   private report(side: Side, bytes: Buffer): void {

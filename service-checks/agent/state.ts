@@ -10,6 +10,8 @@ export interface Origin extends OriginId {
   readonly implementations: Map<object, (AnyFunction | undefined)[]>
   /** True once the test has its response, or the trial has ended. */
   isOver: boolean
+  /** True if it has used a pool that is older than the body of its test. */
+  usesLastingPool?: boolean | undefined
   pattern?: string | undefined
   /** Is told of each call to a mock. The name may be empty. */
   onMockCall?: ((mock: object, name: string) => void) | undefined
@@ -29,6 +31,10 @@ interface AgentState {
   readonly listeningPorts: Set<number>
   /** Counts the requests of the tests. */
   begunRequests: number
+  /** True if this thread has received or sent a request since the body of a test last ended. */
+  hasNewRequests: boolean
+  hasHadTrials: boolean
+  skippedFiles: readonly string[]
 }
 
 export const state: AgentState = {
@@ -38,6 +44,9 @@ export const state: AgentState = {
   callsInBackground: false,
   listeningPorts: new Set(),
   begunRequests: 0,
+  hasNewRequests: false,
+  hasHadTrials: false,
+  skippedFiles: [],
 }
 
 /** Whether the running code works for a trial, even one that has ended. */

@@ -2,7 +2,7 @@
 import { createHook } from 'node:async_hooks'
 import type { Frame } from './protocol.ts'
 import { isOwnFile, nearFrames } from './frames.ts'
-import { leaveOutOfDurations, MOCHA_RUNNABLE } from './mocha.ts'
+import { leaveOutOfDurations, MOCHA_RUNNABLE } from './runners/mocha.ts'
 import * as native from './native.ts'
 import { isBackground, isInTrial, type Origin, origins, state } from './state.ts'
 import { suiteClock } from './suite-clock.ts'
@@ -156,6 +156,11 @@ function nextTimer(): Timeout | undefined {
 
 export function nextTimerMs(): number | undefined {
   return nextTimer()?._idleTimeout
+}
+
+export function leftTimerMs(): number | undefined {
+  const left = pending().filter(({ origin, timer }) => origin?.isTrial === false && timer._repeat === null)
+  return left.length === 0 ? undefined : Math.min(...left.map(({ timer }) => timer._idleTimeout))
 }
 
 export async function runNextTimer(): Promise<void> {

@@ -62,6 +62,7 @@ export class Original implements Origin {
   readonly entry: Entry
   readonly repeat: Repeat
   isOver = false
+  usesLastingPool: boolean | undefined
   pattern: string | undefined
   /** The pattern as Express has it, without the prefix of its router. */
   routerPattern: string | undefined

@@ -25,7 +25,83 @@ const LATER_DEADLINE = `$& + (${HOOKS}?.pausedMs() ?? 0)`
 /** A full pool calls back as a part of whatever has freed a connection, which may be another request or a finished trial. */
 const KEEP_ORIGIN = `$& $1 = ${HOOKS}?.keepOrigin($1) ?? $1;`
 
+const RUNNER = `${HOOKS}?.runner`
+const VITEST_RUNNER = { name: 'vitest', file: /^(?:@vitest\/runner|vitest)\/dist\// }
+const JEST_RUNNER = { name: 'jest', file: /^jest-circus\/build\/(?:run|jestAdapterInit)\.js$/ }
+const JEST_SCHEDULER = { name: 'jest', file: /^@jest\/core\/build\/(?:TestScheduler|index)\.js$/ }
+/** In a replacement, two dollar signs stand for one. */
+const JEST_FILE = "globalThis[Symbol.for('$$$$jest-matchers-object')]?.state?.testPath"
+const POOLS = { name: 'pools', file: /^(?:pg-pool\/index|mysql2\/lib\/(?:base\/)?pool)\.js$/ }
+
+/** A runner that these do not fit is checked at each request, and runs all its files again. */
+const RUNNER_EDITS: readonly Edit[] = [
+  {
+    ...VITEST_RUNNER,
+    changes: [
+      [
+        /\bconst fn = getFn\(test\);/,
+        `const fn = getFn(test) && (() => ${RUNNER}?.runBody(test.file?.filepath, getFn(test)) ?? getFn(test)());`,
+      ],
+    ],
+  },
+  {
+    ...VITEST_RUNNER,
+    changes: [
+      [
+        /\bfunction callSuiteHook\(suite, \w+, name\b[^)]*\) \{/,
+        `$& ${RUNNER}?.hookBegan(name, suite.file?.filepath);`,
+      ],
+    ],
+  },
+  {
+    ...VITEST_RUNNER,
+    changes: [
+      [
+        /\brunSuite\(file, runner\)/,
+        `$&.then(() => ${RUNNER}?.fileEnded(file.filepath, file.result?.state !== 'fail'))`,
+      ],
+    ],
+  },
+  {
+    ...JEST_RUNNER,
+    changes: [
+      [/(?<=await )_callCircusTest\(test, testContext\)/, `(${RUNNER}?.runBody(${JEST_FILE}, () => $&) ?? $&)`],
+    ],
+  },
+  {
+    ...JEST_RUNNER,
+    changes: [
+      [
+        /\bconst _callCircusHook = async \(\{\s*hook,[^]*?\}\) => \{/,
+        `$& ${RUNNER}?.hookBegan(hook.type, ${JEST_FILE});`,
+      ],
+    ],
+  },
+  {
+    ...JEST_SCHEDULER,
+    changes: [
+      [
+        /\basync scheduleTests\(tests, watcher\) \{/,
+        `$& tests = tests.filter(({ path }) => !${RUNNER}?.isSkippedFile(path));`,
+      ],
+    ],
+  },
+  {
+    ...JEST_SCHEDULER,
+    changes: [
+      [
+        /\bconst onResult = async \(test, testResult\) => \{/,
+        `$& ${RUNNER}?.fileEnded(test.path, testResult.testResults.length > 0 && !testResult.failureMessage);`,
+      ],
+    ],
+  },
+  { name: 'mocha', file: /^mocha\/lib\/mocha\.c?js$/, changes: [[/$/, `\n;${RUNNER}?.watchMocha(Mocha)`]] },
+  { ...POOLS, changes: [[/\bsuper\(\)/, `$&; ${RUNNER}?.poolCreated(this);`]] },
+  { ...POOLS, changes: [[/\b(?:connect|getConnection) ?\(cb\) \{/, `$& ${RUNNER}?.poolUsed(this);`]] },
+]
+
 const EDITS: readonly Edit[] = [
+  ...RUNNER_EDITS,
   {
     name: 'vitest',
     file: /^(?:@vitest\/spy|vitest)\/dist\//,
@@ -36,8 +112,7 @@ const EDITS: readonly Edit[] = [
     requiredIf: '.mockImplementationOnce =',
   },
   {
-    name: 'vitest',
-    file: /^(?:@vitest\/runner|vitest)\/dist\//,
+    ...VITEST_RUNNER,
     changes: [[/\(\) - startTime >= timeout\b/, LATER_DEADLINE]],
   },
   {

@@ -17,15 +17,17 @@ type RegisterHooks = (hooks: { load: (url: string, context: object, next: Load) 
 const SANDBOX_MAKER = /[\\/]node_modules[\\/](?:jest-environment-node|vitest)[\\/]/
 
 /** Edited code calls `hooks`. */
-export function editAsLoaded(hooks: object): void {
+export function editAsLoaded(hooks: object, sandboxCreated?: (realm: typeof globalThis) => void): void {
   const expose = (global: object): void =>
     void Object.defineProperty(global, Symbol.for(HOOKS_KEY), { value: hooks, configurable: true })
   expose(globalThis)
   intercept(vm, 'createContext', (proceed) => {
     const context = proceed() as vm.Context
     const isSandbox = SANDBOX_MAKER.test(nearFrames()[0]?.file ?? '')
-    if (isSandbox) expose((state.realm = vm.runInContext('globalThis', context)))
-    if (isSandbox) watchWebAssembly(state.realm)
+    if (!isSandbox) return context
+    expose((state.realm = vm.runInContext('globalThis', context)))
+    watchWebAssembly(state.realm)
+    sandboxCreated?.(state.realm)
     return context
   })
   intercept(Module.prototype, '_compile', (proceed, [source, path, ...rest]) =>

@@ -1,10 +1,11 @@
 /** The SQLite databases that a process has opened, and their copies. */
-import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Obstacle, Obstructed } from '../../../checks/suite-results.ts'
-import { hasNoLocalOwner, isFromThisMachine, newCopyName } from '../../../stores/databases/relaying/copy-names.ts'
+import { newCopyName } from '../../../stores/databases/relaying/copy-names.ts'
 import { dumpOf } from '../../../stores/databases/sqlite/dump.ts'
+import { removeAbandonedFolders } from '../abandoned-folders.ts'
 import type { SqliteReading } from '../protocol.ts'
 import type { Arguments } from '../native.ts'
 import { origins } from '../state.ts'
@@ -214,13 +215,7 @@ function removeCopiesOfKilledRuns(): void {
   if (hasRemovedOldCopies) return
   hasRemovedOldCopies = true
   process.on('exit', dropCopies)
-  for (const name of readdirSync(tmpdir()).filter((one) => isFromThisMachine(one) && hasNoLocalOwner(one)))
-    try {
-      rmSync(join(tmpdir(), name), { recursive: true, force: true })
-    } catch (error) {
-      // It is another user's.
-      if (!['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code!)) throw error
-    }
+  removeAbandonedFolders(tmpdir())
 }
 
 export function databaseOf(id: number): Database {

@@ -1,11 +1,11 @@
-/** Checks one goal, while the test waits for its response. */
+/** Checks one goal, on copies of the databases, while its test waits. */
 import type { Secrets } from '../../../reports/activity/secrets.ts'
 import type { OperationsResult } from '../../../checks/operation-results.ts'
 import { type Obstacle, Obstructed } from '../../../checks/suite-results.ts'
 import type { SearchControl } from '../../../explore/scenario/directed-search.ts'
 import { ID_RANGES, type Origin } from '../../search/data/masks.ts'
 import type { Spec } from '../../search/data/spec.ts'
-import type { SentRequest, Trial, TrialResult } from '../../search/data/trial.ts'
+import type { SentRequest, TrialResult } from '../../search/data/trial.ts'
 import { forEachLeaf } from '../../search/data/values.ts'
 import { Profile } from '../../search/learn/profile.ts'
 import { rowConflicts } from '../../search/plan/conflicts.ts'
@@ -14,183 +14,301 @@ import type { SavedState } from '../hub/requests.ts'
 import { bodyOf } from '../hub/requests.ts'
 import { obstacleOf } from '../hub/suite-process.ts'
 import type { Watcher } from '../hub/watcher.ts'
-import type { Frame } from '../../agent/protocol.ts'
+import type { Sendable } from '../trials/calls.ts'
 import { TrialDatabases } from '../trials/databases.ts'
 import { type ConfirmedFinding, SuiteExecutor } from '../trials/executor.ts'
-import { doubtAbout } from './doubts.ts'
-import type { Goal } from './goals.ts'
+import { type Background, doubtAbout } from './doubts.ts'
+import { type Goal, listRoutes } from './goals.ts'
 import type { KnownOrigins } from './known-origins.ts'
 import { cachedTable, counterInMemory } from './memory.ts'
 import { labelled, specFor, type SuiteRules } from './options.ts'
+import { comparesServerClock, findOmittedStep } from './original-steps.ts'
 
-export type Attempt =
-  | {
-      readonly status: 'checked'
-      readonly spec: Spec
-      readonly result: OperationsResult
-      /** Those with an obstacle are in doubt. */
-      readonly findings: readonly ConfirmedFinding[]
-      /** Why the trials have not covered all that the original did. */
-      readonly obstacles: readonly Obstacle[]
-    }
+export interface CheckedAttempt {
+  readonly status: 'checked'
+  readonly spec: Spec
+  readonly result: OperationsResult
+  /** A finding with an obstacle is in doubt. */
+  readonly findings: readonly ConfirmedFinding[]
+  /** Why the trials have not covered all that the original did. */
+  readonly obstacles: readonly Obstacle[]
+}
+
+export type Attempt = (
+  | CheckedAttempt
   | { readonly status: 'obstructed'; readonly obstacle: Obstacle }
-  /** Its requests do not all succeed and write in any of its states. */
+  /** The requests of a guess do not all succeed and write in any of its states. */
   | { readonly status: 'not applicable' }
+) & {
+  /** True if the rest of the test may have changed what the request does, so that a check at the request could do better. */
+  readonly isTooLate?: boolean
+}
 
-export interface AttemptOptions {
-  readonly watcher: Watcher
+/** The time at which trials begin: that of the original request, or the present. */
+export type Clock = 'original' | 'real'
+
+/** What all attempts of a check share. */
+export interface SharedKnowledge {
   readonly rules: SuiteRules
   readonly secrets: Secrets
   readonly origins: KnownOrigins
+  /** The clock under which each route has been checked. */
+  readonly clocks: Map<string, Clock>
+}
+
+export interface AttemptOptions {
+  readonly watcher: Watcher
+  readonly knowledge: SharedKnowledge
   readonly control: SearchControl
   /** The writes of the test so far. Their bodies show which other fields an update may set. */
   readonly setupRequests: readonly SentRequest[]
+  /** True if the test has continued since the request. */
+  readonly isPostponed: boolean
   readonly injectsFaults: boolean
-  readonly onTrial: (trial: Trial) => void
+  /** The end of the goal's share of the time budget, on the clock of `control`. Its races run even after that. */
+  readonly faultsUntilMs: number
+  readonly onTrial: () => void
 }
+
+/** What a test can cause after its request, as by closing a pool, removing a stub or beginning a transaction. */
+const CAUSED_BY_TEST = new Set<Obstacle['kind']>([
+  'not repeatable',
+  'memory',
+  'hang',
+  'process ended',
+  'schema change',
+  'open transaction',
+  'session state',
+  'busy',
+  'unrecorded call',
+  'unknown protocol',
+  'file',
+  'process',
+])
+const NOT_APPLICABLE: Attempt = { status: 'not applicable' }
 
 export async function attemptGoal(goal: Goal, options: AttemptOptions): Promise<Attempt> {
-  try {
-    for (const state of goal.states) {
-      const attempt = await inState(goal, state, options)
-      if (attempt.status !== 'not applicable') return attempt
+  let refusal = ''
+  let isTooLate = false
+  for (const clock of chooseClocks(goal, options.knowledge)) {
+    const attempt = await attemptInAnyState(goal, clock, options)
+    if (attempt.status === 'checked' && !goal.isGuess) options.knowledge.clocks.set(listRoutes(goal)[0]!, clock)
+    if (attempt.status !== 'obstructed' || attempt.obstacle.kind !== 'not repeatable') return attempt
+    if (refusal !== '') continue
+    refusal = attempt.obstacle.subject!
+    isTooLate = attempt.isTooLate === true
+  }
+  const kind = dependsOnServerClock(goal) ? 'server clock' : 'not repeatable'
+  return { status: 'obstructed', obstacle: { kind, subject: refusal }, isTooLate }
+}
+
+/** Whether a request still succeeds, and takes the steps of its original, on the rows that the original found. */
+export async function isRepeatable(request: Sendable, options: AttemptOptions): Promise<boolean> {
+  const { before } = request.original
+  const goal: Goal = { key: '', requests: [request], states: [before], isGuess: false }
+  const [clock] = chooseClocks(goal, options.knowledge)
+  const attempt = await new GoalSearch(goal, clock!, options).run(before, 'only repeat')
+  return attempt.isTooLate !== true
+}
+
+function dependsOnServerClock({ requests }: Goal): boolean {
+  return requests.some(({ original }) => original.taken.some(comparesServerClock))
+}
+
+/** A store would take a new lease for expired if the application's clock were behind its own. */
+function chooseClocks(goal: Goal, { clocks }: SharedKnowledge): readonly Clock[] {
+  if (goal.requests.some(({ original }) => original.beganAtMs === undefined)) return ['real']
+  const known = new Set(listRoutes(goal).map((route) => clocks.get(route)))
+  const prefersReal = known.has('real') || (known.has(undefined) && dependsOnServerClock(goal))
+  return prefersReal ? ['real', 'original'] : ['original', 'real']
+}
+
+async function attemptInAnyState(goal: Goal, clock: Clock, options: AttemptOptions): Promise<Attempt> {
+  for (const state of goal.states) {
+    const attempt = await new GoalSearch(goal, clock, options).run(state, 'search')
+    if (attempt.status !== 'not applicable') return attempt
+  }
+  return NOT_APPLICABLE
+}
+
+type Depth = 'only repeat' | 'search'
+
+/** One goal, in one state and under one clock. */
+class GoalSearch {
+  private readonly goal: Goal
+  private readonly clock: Clock
+  private readonly options: AttemptOptions
+  private readonly databases = new TrialDatabases()
+  private readonly obstacles: Obstacle[] = []
+  private spec!: Spec
+  private executor!: SuiteExecutor
+  /** True once a repetition has done what its original did. */
+  private hasRepeated = false
+
+  constructor(goal: Goal, clock: Clock, options: AttemptOptions) {
+    this.goal = goal
+    this.clock = clock
+    this.options = options
+  }
+
+  async run(state: SavedState, depth: Depth): Promise<Attempt> {
+    const { isPostponed } = this.options
+    try {
+      await this.prepare(state)
+      const attempt = await this.runOnCopies(depth)
+      return { ...attempt, isTooLate: isPostponed && this.obstacles.length > 0 }
+    } catch (error) {
+      const obstacle = obstacleOf(error)
+      const isTooLate = isPostponed && !this.hasRepeated && CAUSED_BY_TEST.has(obstacle.kind)
+      return { status: 'obstructed', obstacle, isTooLate }
     }
-    return { status: 'not applicable' }
-  } catch (error) {
-    return { status: 'obstructed', obstacle: obstacleOf(error) }
   }
-}
 
-async function inState(goal: Goal, state: SavedState, options: AttemptOptions): Promise<Attempt> {
-  const { watcher, rules, control } = options
-  const { hub, process } = watcher
-  await watcher.untilAtRest(true)
-  options.secrets.addVariables(await process.call('secrets'))
-  for (const { captured, calls } of goal.requests.map(({ original }) => original)) {
-    for (const message of [captured.request, captured.response]) options.secrets.learn(message.headers, bodyOf(message))
-    for (const { request } of calls) options.secrets.learn(request.headers)
+  private async prepare(state: SavedState): Promise<void> {
+    const { goal, databases, options } = this
+    const { watcher, knowledge, control, faultsUntilMs } = options
+    const { hub, process } = watcher
+    await watcher.untilAtRest()
+    await this.learnSecrets()
+    await hub.dropUnusedCopies()
+    await databases.add(state)
+    const requests = labelled(goal.requests)
+    const routes = listRoutes(goal)
+    const requestTimesMs = goal.requests.map(({ original }) => original.beganAtMs ?? 0)
+    this.spec = specFor(knowledge.rules, requests, databases.services)
+    // With a scope, the search finishes the races before it begins the faults.
+    if (faultsUntilMs < Infinity) this.spec = { scope: { alone: [...requests.keys()], pairs: [] }, ...this.spec }
+    this.executor = new SuiteExecutor({
+      ...options,
+      hub,
+      process,
+      databases,
+      requests,
+      spec: this.spec,
+      startMs: this.clock === 'original' ? Math.max(...requestTimesMs) : undefined,
+      mustSkip: ({ kind }) => control.isStopping() || (kind === 'lose' && control.elapsedMs() > faultsUntilMs),
+      knownOrigins: knowledge.origins.of(routes),
+      keepOrigins: (origins) => knowledge.origins.add(routes, origins),
+    })
   }
-  const databases = new TrialDatabases()
-  await hub.dropUnusedCopies()
-  await databases.add(state)
-  const requests = labelled(goal.requests)
-  const spec = specFor(rules, requests, databases.services)
-  const routes = goal.requests.map(({ original }) => original.route)
-  const executor = new SuiteExecutor({
-    ...options,
-    hub,
-    process,
-    databases,
-    spec,
-    requests,
-    isStopping: control.isStopping,
-    knownOrigins: options.origins.of(routes),
-    keepOrigins: (origins) => options.origins.add(routes, origins),
-  })
 
-  await watcher.untilAtRest(false)
-  const { obstacle, scheduler } = await process.call('beginCheck')
-  try {
-    if (obstacle !== undefined) return { status: 'obstructed', obstacle }
-    await watcher.untilAtRest(false)
-    return await search(goal, executor, spec, options, scheduler)
-  } finally {
-    await process.call('endCheck')
-    await Promise.all(Array.from(process.links.values(), ({ relay }) => relay?.leaveCopy()))
-    await databases.release()
+  private async learnSecrets(): Promise<void> {
+    const { secrets } = this.options.knowledge
+    secrets.addVariables(await this.options.watcher.process.call('secrets'))
+    for (const { captured, calls } of this.goal.requests.map(({ original }) => original)) {
+      for (const message of [captured.request, captured.response]) secrets.learn(message.headers, bodyOf(message))
+      for (const { request } of calls) secrets.learn(request.headers)
+    }
   }
-}
 
-async function search(
-  goal: Goal,
-  executor: SuiteExecutor,
-  spec: Spec,
-  { control, rules }: AttemptOptions,
-  scheduler: Frame | undefined,
-): Promise<Attempt> {
-  const obstacles: Obstacle[] = []
-  const searching = async (): Promise<OperationsResult | undefined> => {
+  private async runOnCopies(depth: Depth): Promise<Attempt> {
+    const { watcher } = this.options
+    const { process } = watcher
+    await watcher.untilAtRest()
+    const { obstacle, scheduler } = await process.call('beginCheck')
+    try {
+      if (obstacle !== undefined) return { status: 'obstructed', obstacle }
+      await watcher.untilAtRest()
+      const [searched] = await Promise.allSettled([depth === 'search' ? this.search() : this.repeatOnce()])
+      // The intervals flush what trials have buffered, so they run even after a failure.
+      const intervals = await this.executor.runIntervals()
+      if (searched.status === 'rejected') throw this.explainFailure(searched.reason)
+      return searched.value === undefined ? NOT_APPLICABLE : this.conclude(searched.value, { scheduler, intervals })
+    } finally {
+      await process.call('endCheck')
+      await Promise.all(Array.from(process.links.values(), ({ relay }) => relay?.leaveCopy()))
+      await this.databases.release()
+    }
+  }
+
+  private explainFailure(error: unknown): unknown {
+    const isAfterFault = obstacleOf(error).kind === 'hang' && this.executor.hasInjectedFaults
+    return isAfterFault ? new Obstructed('hang after fault') : error
+  }
+
+  private async repeatOnce(): Promise<undefined> {
+    await this.repeatOriginal(Object.keys(this.spec.operations)[0]!)
+    return undefined
+  }
+
+  /** Returns undefined for a wrong guess. */
+  private async search(): Promise<OperationsResult | undefined> {
+    const { goal, spec, executor } = this
     const labels = Object.keys(spec.operations)
     if (goal.buildRival !== undefined && !(await executor.rebuild(labels[1]!, goal.buildRival))) return undefined
     const singles: TrialResult[] = []
     // The later request is the one that may not work in this state.
     for (const label of labels.reverse()) {
-      const result = await repeatAlone(goal, label, executor)
-      if (result === undefined) return undefined
+      const result = goal.isGuess ? await executor.tryAlone(label) : await this.repeatOriginal(label)
+      const hasEffect = isAccepted(result) && Object.keys(result.changes.tables).length > 0
+      if (!hasEffect && goal.isGuess) return undefined
+      if (!hasEffect) throw new Obstructed('memory')
       singles.push(result)
-      const subject = goal.isGuess
-        ? undefined
-        : cachedTable(
-            goal.requests[0].original.taken.map((step) => step.access()),
-            result.steps,
-          )
-      if (subject !== undefined) obstacles.push({ kind: 'memory', subject })
     }
-    if (singles.length > 1 && spec.prune && !mayConflict(spec, singles)) return undefined
-    return await executor.complete(searchOperations(spec, executor, control))
+    this.hasRepeated = true
+    if (singles.length === 1) await this.refuseCounterInMemory(labels[0]!, singles[0]!)
+    else if (spec.prune && !mayConflict(spec, singles)) return undefined
+    return await executor.complete(searchOperations(spec, executor, this.options.control))
   }
-  const [searched] = await Promise.allSettled([searching()])
-  const intervals = await executor.runIntervals()
-  if (searched.status === 'rejected') {
-    const isAfterFault = obstacleOf(searched.reason).kind === 'hang' && executor.hasInjectedFaults
-    throw isAfterFault ? new Obstructed('hang after fault') : searched.reason
+
+  /** Throws unless the request succeeds again, and notes an obstacle if it takes another path. */
+  private async repeatOriginal(label: string): Promise<TrialResult> {
+    const { executor } = this
+    let result = await executor.tryAlone(label)
+    if (!isAccepted(result)) {
+      executor.variesAddress = false
+      result = await executor.tryAlone(label)
+    }
+    if (!isAccepted(result)) throw new Obstructed('not repeatable', result.calls[0]!.text)
+    const { taken } = this.goal.requests[0].original
+    const accesses = taken.map((step) => step.access())
+    const table = cachedTable(accesses, result.steps)
+    const omitted = this.options.isPostponed ? findOmittedStep(taken, result.sent) : undefined
+    if (table !== undefined) this.obstacles.push({ kind: 'memory', subject: table })
+    else if (omitted !== undefined) this.obstacles.push({ kind: 'other steps', subject: omitted.key })
+    return result
   }
-  const result = searched.value
-  if (result === undefined) return { status: 'not applicable' }
-  if (result.unknown.some(({ kind }) => kind === 'needs restart')) throw new Obstructed('memory')
-  const findings = executor.findings.map((one) => ({
-    ...one,
-    obstacle: doubtAbout(one, { scheduler, intervals }, rules),
-  }))
-  const { laterTimerMs: dueMs } = executor
-  const timers =
-    dueMs === undefined ? [] : [{ kind: 'timer', service: Object.values(spec.operations)[0]!.name, dueMs } as const]
-  return {
-    status: 'checked',
-    spec,
-    result: { ...result, omissions: [...result.omissions, ...timers] },
-    findings,
-    obstacles,
+
+  private async refuseCounterInMemory(label: string, first: TrialResult): Promise<void> {
+    const counter = await counterInMemory(first, () => this.executor.tryAlone(label))
+    if (counter !== undefined) throw new Obstructed('memory', counter)
+  }
+
+  private conclude(result: OperationsResult, background: Background): CheckedAttempt {
+    const { spec, executor, obstacles } = this
+    if (result.unknown.some(({ kind }) => kind === 'needs restart')) throw new Obstructed('memory')
+    const findings = executor.findings.map((confirmed) => ({
+      ...confirmed,
+      obstacle: doubtAbout(confirmed, background, this.options.knowledge.rules),
+    }))
+    const omissions = [...result.omissions]
+    if (executor.laterTimerMs !== undefined)
+      omissions.push({ kind: 'timer', service: listRoutes(this.goal)[0]!, dueMs: executor.laterTimerMs })
+    return { status: 'checked', spec, result: { ...result, omissions }, findings, obstacles }
   }
 }
 
-/** A copy must do what its original did. Returns undefined for a wrong guess, and throws for any other goal. */
-async function repeatAlone(
-  { isGuess, requests }: Goal,
-  label: string,
-  executor: SuiteExecutor,
-): Promise<TrialResult | undefined> {
-  let result = await executor.tryAlone(label)
-  if (result.calls[0]!.outcome !== 'ok' && !isGuess) {
-    executor.variesAddress = false
-    result = await executor.tryAlone(label)
-  }
-  const { outcome, text } = result.calls[0]!
-  const hasEffect = Object.keys(result.changes.tables).length > 0
-  if (isGuess && (outcome !== 'ok' || !hasEffect)) return undefined
-  if (outcome !== 'ok') throw new Obstructed('not repeatable', text)
-  if (!hasEffect) throw new Obstructed('memory')
-  const counter = requests.length === 1 ? await counterInMemory(result, () => executor.tryAlone(label)) : undefined
-  if (counter !== undefined) throw new Obstructed('memory', counter)
-  return result
+function isAccepted({ calls }: TrialResult): boolean {
+  return calls[0]!.outcome === 'ok'
 }
 
 /** Spares a search that would learn about both requests, and then plan no race. */
 function mayConflict(spec: Spec, singles: readonly TrialResult[]): boolean {
-  const idle = { ...singles[0]!, calls: [], steps: [], changes: { ...singles[0]!.changes, tables: {} } }
+  const first = singles[0]!
+  const idle = { ...first, calls: [], steps: [], changes: { ...first.changes, tables: {} } }
   const profile = new Profile(spec, { idle, singles, hasPendingWork: false })
-  // Both have run from the same id counters, so their new rows would seem to be the same.
-  const ids: Origin[] = []
-  const { firstId: first, spacing, count } = ID_RANGES
-  const isNewId = (leaf: unknown): boolean =>
-    typeof leaf === 'number' && leaf >= first && leaf < first + spacing * count
-  for (const { changes } of singles)
-    for (const [table, { added }] of Object.entries(changes.tables))
-      forEachLeaf(
-        added,
-        table,
-        (leaf, path) =>
-          isNewId(leaf) && !changes.oldValues.includes(String(leaf)) && ids.push({ kind: 'id', path, first }),
-      )
+  // Both requests have run from the same id counters, so their new rows would seem to be the same.
+  const ids = singles.flatMap(findNewIds)
   return rowConflicts(profile, ids).between(profile.labels[0]!, profile.labels[1]!)
+}
+
+function findNewIds({ changes }: TrialResult): Origin[] {
+  const { firstId, spacing, count } = ID_RANGES
+  const ids: Origin[] = []
+  for (const [table, { added }] of Object.entries(changes.tables))
+    forEachLeaf(added, table, (leaf, path) => {
+      const isInRange = typeof leaf === 'number' && leaf >= firstId && leaf < firstId + spacing * count
+      if (isInRange && !changes.oldValues.includes(String(leaf))) ids.push({ kind: 'id', path, first: firstId })
+    })
+  return ids
 }

@@ -25,6 +25,10 @@ export function isWriting({ isOk, writes }: ObservedRequest): boolean {
   return isOk && writes.length > 0
 }
 
+export function listRoutes({ requests }: Goal): readonly string[] {
+  return requests.map(({ original }) => original.route)
+}
+
 export function asSent(original: ObservedRequest): Sendable {
   return { original, request: original.captured.request, redirect: original.redirect }
 }

@@ -1,11 +1,11 @@
 import type { Spec } from '../../search/data/spec.ts'
 import { specOf } from '../../search/options.ts'
 import type { OperationsSetup } from '../../search/types.ts'
-import { namesRoute } from '../../journeys/format/routes.ts'
 import { isEntryForWarnings } from '../../search/explain/known.ts'
 import { API } from '../hub/link.ts'
 import type { Sendable } from '../trials/calls.ts'
 import { MOCKS } from '../trials/mock-effects.ts'
+import { matchesPattern } from './route-patterns.ts'
 
 /** The options of `checkOperations` that are plain data, and apply to a running suite. */
 export const RULE_NAMES = [
@@ -31,7 +31,7 @@ export interface SuiteRules extends Pick<OperationsSetup<unknown>, (typeof RULE_
 }
 
 export function isExcluded({ routes, exclude = [] }: SuiteRules, route: string): boolean {
-  const isIn = (patterns: readonly string[]): boolean => patterns.some((pattern) => namesRoute(pattern, route))
+  const isIn = (patterns: readonly string[]): boolean => patterns.some((pattern) => matchesPattern(pattern, route))
   return isIn(exclude) || (routes !== undefined && !isIn(routes))
 }
 
@@ -58,7 +58,7 @@ export function specFor(
   const [first, second] = requests.keys()
   const operations = Array.from(requests, ([label, { original, request, expectedStatus }]) => {
     const hasKey = request.headers.some(([name]) => /^(?:x-)?idempotency-key$/.test(name))
-    const isRetryable = hasKey || (rules.retryable ?? []).some((pattern) => namesRoute(pattern, original.route))
+    const isRetryable = hasKey || (rules.retryable ?? []).some((pattern) => matchesPattern(pattern, original.route))
     const derivesArguments = rules.deriveArguments !== false && second === undefined && expectedStatus === undefined
     return [
       label,

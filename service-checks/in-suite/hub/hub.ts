@@ -1,11 +1,15 @@
 /** Accepts the agents of one run of a suite, and has what they share. */
 import { once } from 'node:events'
 import { createServer } from 'node:net'
+import { setTimeout as delay } from 'node:timers/promises'
 import type { RelayedServer } from '../../../stores/databases/relay.ts'
 import { isLoopback, STORES } from '../../../stores/databases/stores.ts'
 import type { Peer } from '../../agent/protocol.ts'
 import type { RecordedCall } from './providers.ts'
 import { type Controller, SuiteProcess } from './suite-process.ts'
+import type { TestRunner } from './test-runner.ts'
+
+const POLL_MS = 5
 
 export class Hub {
   readonly processes = new Set<SuiteProcess>()
@@ -20,6 +24,12 @@ export class Hub {
   hasUnknownEffects = false
   /** The processes whose timers must not count the time that the relays take. */
   readonly backgroundCallers = new Set<SuiteProcess>()
+  /** By the local port of each connection that its process has opened, so that a server can tell whose request it has. */
+  readonly runnersByPort = new Map<number, TestRunner>()
+  /** Whether each finished test file has passed. */
+  readonly fileResults = new Map<string, boolean>()
+  /** The calls outside any request, by processes that have had trials. They may carry what the trials have buffered. */
+  readonly laterCalls = new Set<string>()
   private readonly servers = new Map<string, Promise<RelayedServer>>()
   private readonly listener = createServer()
   private pauses = 0
@@ -42,8 +52,11 @@ export class Hub {
 
   /** Whether another run would repeat a call to something that the suite has not started itself. */
   get hasCalledOutside(): boolean {
-    const isOwn = ({ address, port }: Peer): boolean => isLoopback(address) && this.listeningPorts.has(port)
-    return this.hasUnknownEffects || this.outsidePeers.some((peer) => !isOwn(peer))
+    return this.hasUnknownEffects || this.outsidePeers.some((peer) => !this.isWithinSuite(peer))
+  }
+
+  isWithinSuite({ address, port }: Peer): boolean {
+    return isLoopback(address) && this.listeningPorts.has(port)
   }
 
   /** The timeouts of all processes wait meanwhile. */
@@ -84,7 +97,8 @@ export class Hub {
   async close(): Promise<readonly string[]> {
     this.listener.close()
     await Promise.all(Array.from(this.processes, (process) => process.dismiss()))
-    await this.lastTurn
+    // A turn may be followed by another, which must record its goal before the report is made.
+    while (this.isPaused) await Promise.all([this.lastTurn, delay(POLL_MS)])
     const results = await Promise.allSettled(
       Array.from(this.servers.values(), async (server) => (await server).close()),
     )

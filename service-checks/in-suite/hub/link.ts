@@ -62,6 +62,9 @@ export class Link implements RelayClient {
   current: Exchange | undefined
   /** Of its latest statement. */
   database: LinkRequest['database']
+  readonly openedAtMs = performance.now()
+  /** The call of a trial that got a fault here, until another uses the connection. That call may never have released it. */
+  failedOrigin: Written['origin']
   private readonly owner: LinkOwner
   private queue: Promise<void>
   /** postgres.js sends the values of a statement only from the handler of the reply to its preparation. */
@@ -91,6 +94,7 @@ export class Link implements RelayClient {
 
   /** `handle` executes a request and sends its reply. */
   written({ bytes, origin, frames: ownFrames }: Written, handle: (exchange: Exchange) => Promise<void>): void {
+    if (origin?.id !== this.failedOrigin?.id) this.failedOrigin = undefined
     this.enqueue(async (relay) => {
       for (const request of relay.split(fromBase64(bytes))) {
         this.database = request.database ?? this.database

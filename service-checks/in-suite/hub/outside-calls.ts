@@ -27,6 +27,9 @@ interface Connection {
   isWaiting: boolean
 }
 
+/** Any other part of a path may be an id, or the key of a webhook. */
+const PLAIN_SEGMENT = /^(?:[a-z_-]{0,15}|v\d)$/
+
 export class OutsideCalls {
   private readonly hub: Hub
   private readonly connections = new Map<number, Connection>()
@@ -69,6 +72,13 @@ export class OutsideCalls {
     this.setWaiting(connection, false)
     if (caller !== undefined && peer.port !== 0)
       caller.obstacle ??= peer.obstacle ?? { kind: 'unknown protocol', subject: addressOf(peer) }
+  }
+
+  calledLater({ peer, requestLine }: Extract<AgentMessage, { type: 'later call' }>): void {
+    if (this.hub.isWithinSuite(peer)) return
+    const [method, target = ''] = requestLine.split(/[ ?]/)
+    const segments = target.split('/').map((segment) => (PLAIN_SEGMENT.test(segment) ? segment : '*'))
+    this.hub.laterCalls.add(`${method} ${addressOf(peer)}${segments.join('/')}`.trim())
   }
 
   closed(socket: number): void {

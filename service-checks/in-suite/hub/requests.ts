@@ -12,8 +12,9 @@ import { differenceOf } from '../../../stores/contract/change-tracker.ts'
 import { type DataAccess, unionOf } from '../../../stores/contract/data-access.ts'
 import type { TableChanges } from '../../search/data/trial.ts'
 import { headerOf } from '../../../sim/protocols/http.ts'
-import { isWrite, withoutIds } from '../../../sim/protocols/steps.ts'
+import { isWrite, type StepRequest, withoutIds } from '../../../sim/protocols/steps.ts'
 import { type CapturedRequest, fromBase64, type HttpResponse } from '../../agent/protocol.ts'
+import type { Link } from './link.ts'
 import type { RecordedCall } from './providers.ts'
 
 export interface SavedDatabase {
@@ -28,12 +29,18 @@ export interface TakenStep {
   readonly service: string
   readonly key: string
   readonly isCall: boolean
+  /** Set for a step to a store. */
+  readonly sent?: StepRequest
   /** Exact only once the catalog has been read. */
   readonly access: () => DataAccess
 }
 
 export interface Activity {
   readonly captured: CapturedRequest
+  /** By the wall clock. Undefined if the test fakes the date. */
+  readonly beganAtMs: number | undefined
+  /** The connections to stores that it has used. */
+  readonly links: ReadonlySet<Link>
   readonly taken: readonly TakenStep[]
   readonly calls: readonly RecordedCall[]
   readonly before: SavedState

@@ -5,6 +5,7 @@ import { READS_EVERYTHING, WRITES_EVERYTHING } from '../../../stores/databases/d
 import type { DatabaseCopy, DatabaseImage, Relay, SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { Transactions } from '../../../stores/databases/sql/requests.ts'
 import type { Boundary } from '../../../stores/databases/sql/script.ts'
+import { isName, spansOf } from '../../../stores/databases/sql/tokens.ts'
 import type { SqliteDump } from '../../../stores/databases/sqlite/dump.ts'
 import type { StatementCompiler } from '../../../stores/databases/sqlite/programs.ts'
 import { copyScript, SqliteState } from '../../../stores/databases/sqlite/state.ts'
@@ -27,6 +28,8 @@ export class SqliteDatabase implements SuiteDatabase {
   earlierReading: SqliteReading | undefined
   /** True while the hub looks at a statement as if it had not run yet. */
   isBeforeStatement = false
+  /** The SQL that the suite has run since the latest image. */
+  readonly recentSql = new Set<string>()
   private readonly process: AgentCaller
   private readonly state = new SqliteState({
     read: async () => dumpIn((this.isBeforeStatement && this.earlierReading) || (await this.read(false))),
@@ -43,6 +46,7 @@ export class SqliteDatabase implements SuiteDatabase {
   async image(): Promise<DatabaseImage> {
     const tables = await this.state.image()
     const { schema, lastIds } = this.state
+    this.refuseUseOfOmittedTable()
     const structure = JSON.stringify(schema)
     if (structure !== this.structure) {
       const { StatementCompiler } = await import('../../../stores/databases/sqlite/programs.ts')
@@ -78,6 +82,19 @@ export class SqliteDatabase implements SuiteDatabase {
     return this.compiler?.accessOf(sql) ?? (new SqliteText(sql).mayWrite ? WRITES_EVERYTHING : READS_EVERYTHING)
   }
 
+  private refuseUseOfOmittedTable(): void {
+    const { omittedTables = [] } = this.state.schema
+    const statements = [...this.recentSql]
+    this.recentSql.clear()
+    // What has run before a request's first write may be the set-up of its test.
+    if (this.isBeforeStatement || omittedTables.length === 0) return
+    const names = new Set(
+      statements.flatMap((sql) => spansOf(sql, 'mysql').filter(isName)).map(({ text }) => text.toLowerCase()),
+    )
+    const used = omittedTables.find((table) => names.has(table.toLowerCase()))
+    if (used !== undefined) throw new Obstructed('embedded database', `the virtual table ${used}`)
+  }
+
   private read(isCopy: boolean): Promise<SqliteReading> {
     return this.process.call('readSqlite', { database: this.id, isCopy })
   }
@@ -110,6 +127,7 @@ export class SqliteRelay implements Relay {
       executed: statement,
       execute: async () => {
         database.isBeforeStatement = false
+        database.recentSql.add(statement.sql)
         if (isWrite(step.access())) database.earlierReading = undefined
         return NO_BYTES
       },

@@ -48,6 +48,7 @@ export class SuiteProcess implements LinkOwner {
   /** Takes the place of the watcher during a check. */
   trial: Controller | undefined
   hasEnded = false
+  hasHungInTrial = false
   endOfCheck: Promise<void> | undefined
   private announceEndOfCheck = (): void => {}
   private readonly socket: Socket
@@ -76,6 +77,15 @@ export class SuiteProcess implements LinkOwner {
 
   get busyLinks(): readonly Link[] {
     return [...this.links.values()].filter(({ isBusy }) => isBusy)
+  }
+
+  /** Whether a trial may have kept something that the process waits for, such as a connection of its pool. */
+  get mayBeStuck(): boolean {
+    if (this.hasEnded) return false
+    const pooled = [...this.links.values()].filter(
+      ({ peer }) => peer.protocol === 'postgres' || peer.protocol === 'mysql',
+    )
+    return this.hasHungInTrial || pooled.some(({ failedOrigin }) => failedOrigin !== undefined)
   }
 
   get hasOpenTransaction(): boolean {

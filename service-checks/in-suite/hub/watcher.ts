@@ -5,16 +5,17 @@ import { findChangedObject, type SuiteDatabase } from '../../../stores/databases
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import type { AgentMessage, CapturedRequest, OriginId } from '../../agent/protocol.ts'
 import type { Hub } from './hub.ts'
-import { accessOf, type Exchange, serviceNameOf } from './link.ts'
+import { accessOf, type Exchange, type Link, serviceNameOf } from './link.ts'
 import { type Caller, OutsideCalls } from './outside-calls.ts'
 import { describeRequest, type ObservedRequest, routeOf, type SavedDatabase } from './requests.ts'
 import { type Controller, obstacleOf, type SuiteProcess } from './suite-process.ts'
+import { TestRunner } from './test-runner.ts'
 
 export interface RequestListener {
   /** False once no request will be checked any more. Saving rows is then only a delay. */
   readonly needsRows: boolean
   /** The test gets its response when this resolves. */
-  answered(request: ObservedRequest, watcher: Watcher): Promise<void>
+  answered(request: ObservedRequest): Promise<void>
   /** Something other than a request has written, as between two tests. */
   dataChanged(): void
   /** A request of the tests, or of a trial, has written after Petrel had taken it for finished. */
@@ -26,6 +27,8 @@ export interface RequestListener {
 
 interface Running extends Caller {
   readonly beganMs: number
+  readonly beganAtMs: number | undefined
+  readonly links: Set<Link>
   /** The names of the databases that it has used. */
   readonly databases: Map<SuiteDatabase, string>
   /** Each is saved just before the first write to it, so a read costs nothing. */
@@ -37,7 +40,9 @@ interface Running extends Caller {
 const POLL_MS = 5
 /** The longest wait for the work that follows a response. */
 const SETTLE_MS = 3000
-/** A request's own timer is awaited up to this length, because it may flush a buffer that trials would add to. */
+/** The longest wait for other work, such as the index builds of a start. A process that outlasts it gets no second one. */
+const MAX_WORK_MS = 60_000
+/** A request's own timer is awaited up to this length. */
 const AWAITED_TIMER_MS = 1000
 /** A request that has run for longer is waiting for an event. */
 const LONG_POLL_MS = 10_000
@@ -48,6 +53,8 @@ export class Watcher implements Controller {
   readonly hub: Hub
   readonly process: SuiteProcess
   hasUsedStore = false
+  private hasStayedBusy = false
+  private readonly runner = new TestRunner()
   private readonly listener: RequestListener
   private readonly outside: OutsideCalls
   private readonly running = new Map<number, Running>()
@@ -61,24 +68,42 @@ export class Watcher implements Controller {
   }
 
   receive(message: AgentMessage): void {
-    if (message.type === 'listening') this.hub.listeningPorts.add(message.port)
-    else if (message.type === 'calls in background') this.hub.backgroundCallers.add(this.process)
-    else if (message.type === 'open') this.outside.opened(message)
-    else if (message.type === 'observed') this.outside.observed(message, this.runningOf(message.origin))
-    else if (message.type === 'close') this.outside.closed(message.socket)
-    else if (message.type === 'obstacle') this.obstructed(message.obstacle, message)
-    else if (message.type === 'upgrade') this.listener.upgraded(message.path)
-    else if (message.type === 'answered') this.answered(message.captured)
-    else if (message.type === 'began') {
-      const lists = { taken: [], calls: [], databases: new Map(), before: new Map() }
-      this.running.set(message.request, {
-        ...lists,
-        beganMs: performance.now(),
-        obstacle: undefined,
-        isAnswered: false,
-        mayWriteUnseen: false,
-      })
+    const { hub, outside, runner } = this
+    switch (message.type) {
+      case 'listening':
+        return void hub.listeningPorts.add(message.port)
+      case 'calls in background':
+        return void hub.backgroundCallers.add(this.process)
+      case 'open':
+        if (message.localPort !== undefined) hub.runnersByPort.set(message.localPort, runner)
+        return outside.opened(message)
+      case 'observed':
+        return outside.observed(message, this.runningOf(message.origin))
+      case 'later call':
+        return outside.calledLater(message)
+      case 'close':
+        return outside.closed(message.socket)
+      case 'obstacle':
+        return this.obstructed(message.obstacle, message)
+      case 'upgrade':
+        return this.listener.upgraded(message.path)
+      case 'began':
+        return this.began(message)
+      case 'answered':
+        return this.answered(message.captured)
+      case 'test phase':
+        return runner.enter(message)
+      case 'body ended':
+        return void this.endBody(message.test)
+      case 'file ended':
+        // A runner with several projects can run a file more than once.
+        hub.fileResults.set(message.file, message.hasPassed && hub.fileResults.get(message.file) !== false)
     }
+  }
+
+  /** The runner whose test has sent a request, which may be in another process. */
+  findSender({ clientPort = -1 }: CapturedRequest): TestRunner {
+    return this.hub.runnersByPort.get(clientPort) ?? this.runner
   }
 
   obstructed(obstacle: Obstacle, { origin }: Pick<Exchange, 'origin'>): void {
@@ -92,12 +117,44 @@ export class Watcher implements Controller {
   }
 
   /** Throws unless trials can begin: nothing of the tests may be in progress, since it would continue on the copy. */
-  async untilAtRest(awaitsTimers: boolean): Promise<void> {
+  async untilAtRest(): Promise<void> {
+    const { process } = this
     const isActive = ({ isAnswered, beganMs }: Running): boolean =>
       !isAnswered && performance.now() - beganMs < LONG_POLL_MS
     const isDone = (): boolean => ![...this.running.values()].some(isActive)
-    if (!(await this.untilQuiet(isDone, awaitsTimers))) throw new Obstructed('busy')
-    if (this.process.hasOpenTransaction) throw new Obstructed('open transaction')
+    const dueMs = performance.now() + (this.hasStayedBusy ? 0 : MAX_WORK_MS)
+    while (!(await this.untilQuiet({ isDone }))) {
+      if (performance.now() < dueMs) continue
+      this.hasStayedBusy = true
+      throw new Obstructed('busy', process.busyLinks[0]?.current?.step?.key)
+    }
+    if (process.hasOpenTransaction) throw new Obstructed('open transaction')
+  }
+
+  /** A short timer of a request may flush a buffer that trials would add to. */
+  async untilTimersHaveFired(): Promise<void> {
+    await this.untilQuiet({ awaitsTimers: true })
+  }
+
+  private began({ request, atMs }: Extract<AgentMessage, { type: 'began' }>): void {
+    this.running.set(request, {
+      taken: [],
+      calls: [],
+      links: new Set(),
+      databases: new Map(),
+      before: new Map(),
+      beganMs: performance.now(),
+      beganAtMs: atMs,
+      obstacle: undefined,
+      isAnswered: false,
+      mayWriteUnseen: false,
+    })
+  }
+
+  private async endBody(test: number): Promise<void> {
+    await this.lastAnswer
+    await this.runner.endBody()
+    this.process.send({ type: 'continue test', test })
   }
 
   private async relay(exchange: Exchange): Promise<void> {
@@ -109,7 +166,8 @@ export class Watcher implements Controller {
     this.hasUsedStore ||= link.peer.isRelayed
     if (own !== undefined && step !== undefined && database !== undefined) {
       own.databases.set(database, service)
-      own.taken.push({ service, key: step.key, isCall: false, access: () => accessOf(exchange) })
+      own.links.add(link)
+      own.taken.push({ service, key: step.key, sent: step, isCall: false, access: () => accessOf(exchange) })
     }
     // What a trial has left behind must not reach the suite's data.
     const fails = writes && origin?.isTrial === true
@@ -163,7 +221,7 @@ export class Watcher implements Controller {
     }
     const isPlainRead = routeOf(captured).isRead && !hasWritten && this.process.busyLinks.length === 0
     const report = async (): Promise<void> =>
-      await this.listener.answered(await this.observe(own, captured, isPlainRead), this)
+      await this.listener.answered(await this.observe(own, captured, isPlainRead))
     this.lastAnswer = this.lastAnswer.then(report).finally(release)
   }
 
@@ -172,13 +230,7 @@ export class Watcher implements Controller {
     try {
       if (!isPlainRead && this.listener.needsRows) {
         const isAlone = (): boolean => [...this.running.values()].every(({ isAnswered }) => isAnswered)
-        await this.pausingIfSlow(
-          this.untilQuiet(
-            () => true,
-            false,
-            () => !isAlone(),
-          ),
-        )
+        await this.pausingIfSlow(this.untilQuiet({ givesUp: () => !isAlone() }))
         own.mayWriteUnseen ||= (await this.process.call('status')).nextTimerMs !== undefined
         for (const { database, peer } of own.mayWriteUnseen ? this.process.links.values() : [])
           if (database !== undefined) own.databases.set(database, serviceNameOf(peer))
@@ -201,17 +253,17 @@ export class Watcher implements Controller {
   }
 
   /** Returns false if the process stays busy. */
-  private async untilQuiet(
-    isDone: () => boolean,
-    awaitsTimers: boolean,
+  private async untilQuiet({
+    isDone = (): boolean => true,
+    awaitsTimers = false,
     givesUp = (): boolean => false,
-  ): Promise<boolean> {
+  }): Promise<boolean> {
     const { process } = this
     for (const dueMs = performance.now() + SETTLE_MS; !givesUp(); await delay(POLL_MS)) {
       const { activity } = process
-      const { nextTimerMs = Infinity, isConnecting } = await process.call('status')
+      const { leftTimerMs = Infinity, isConnecting } = await process.call('status')
       const isLate = performance.now() > dueMs
-      const mayContinue = isConnecting || (awaitsTimers && nextTimerMs <= AWAITED_TIMER_MS)
+      const mayContinue = isConnecting || (awaitsTimers && leftTimerMs <= AWAITED_TIMER_MS)
       const isQuiet =
         process.activity === activity && process.busyLinks.length === 0 && !this.outside.isWaiting && isDone()
       if (isLate || (isQuiet && !mayContinue)) return isQuiet

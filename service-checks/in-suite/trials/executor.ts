@@ -3,6 +3,7 @@ import { randomInt } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Capability, OperationFinding } from '../../../checks/operation-results.ts'
 import { type Obstacle, Obstructed } from '../../../checks/suite-results.ts'
+import type { StepRequest } from '../../../sim/protocols/steps.ts'
 import { judgeConfirmation } from '../../search/confirm.ts'
 import type { Executor, ExperimentAnswer, ExperimentRequest, Planning } from '../../search/data/executor.ts'
 import type { Origin } from '../../search/data/masks.ts'
@@ -29,8 +30,14 @@ export interface ExecutorOptions extends Stage {
   readonly injectsFaults: boolean
   readonly knownOrigins: readonly Origin[] | undefined
   readonly keepOrigins: (origins: readonly Origin[]) => void
-  readonly isStopping: () => boolean
+  /** The time at which each trial begins. Undefined for the real time. */
+  readonly startMs: number | undefined
+  readonly mustSkip: (trial: Trial) => boolean
   readonly onTrial: (trial: Trial) => void
+}
+
+export interface Repetition extends TrialResult {
+  readonly sent: readonly StepRequest[]
 }
 
 export interface ConfirmedFinding {
@@ -41,7 +48,7 @@ export interface ConfirmedFinding {
   readonly obstacle: Obstacle | undefined
 }
 
-/** A real clock cannot be shifted. Its twin waits until even a time in whole seconds differs. */
+/** The clock of a store cannot be shifted. Its twin waits until even a time in whole seconds differs. */
 const CLOCK_TWIN_MS = 1000
 const START = { canReset: true, digest: 0, setupEvents: 0, replicas: [] }
 
@@ -60,6 +67,9 @@ export class SuiteExecutor implements Executor {
   private readonly options: ExecutorOptions
   private readonly mocks = new MockEffects()
   private beganWallMs = Date.now()
+  /** Trials begin after the requests that have prepared their state. */
+  private preparationMs = 0
+  private twinShiftMs = CLOCK_TWIN_MS
   private lastPlainRunMs = 0
   private usualRepeats = 0
 
@@ -82,7 +92,12 @@ export class SuiteExecutor implements Executor {
 
   /** Replaces the request with this label by the one that `build` returns. Returns false if there is none. */
   async rebuild(label: string, build: (send: Send) => Promise<Sendable | undefined>): Promise<boolean> {
-    const send: Send = (request) => this.trialFor({ idleMs: 0, trials: [] }, serialTrial()).prepare(request)
+    const send: Send = async (request) => {
+      const beganMs = Date.now()
+      const response = await this.trialFor({ idleMs: 0, trials: [] }, serialTrial()).prepare(request)
+      this.preparationMs += Date.now() - beganMs
+      return response
+    }
     const request = await this.options.databases.extendState(() => build(send))
     this.beganWallMs = Date.now()
     if (request !== undefined) this.options.requests.set(label, request)
@@ -90,7 +105,7 @@ export class SuiteExecutor implements Executor {
   }
 
   /** Sends one request in a new world. The search does not reuse this run, which may do work that later ones have debounced. */
-  async tryAlone(label: string): Promise<TrialResult> {
+  async tryAlone(label: string): Promise<Repetition> {
     await this.options.databases.load(0)
     const trial = this.trialFor({ idleMs: 0, trials: [] }, serialTrial(label))
     const result = await trial.execute()
@@ -98,7 +113,7 @@ export class SuiteExecutor implements Executor {
     if (obstacle !== undefined) throw new Obstructed(obstacle.kind, obstacle.subject)
     this.usualRepeats = Math.max(this.usualRepeats, trial.traffic.log.mostRepeats(0))
     this.laterTimerMs ??= result.timers[0]?.delayMs
-    return result
+    return { ...result, sent: trial.traffic.log.entries.map(({ exchange }) => exchange.step) }
   }
 
   /** Lets the intervals flush what trials have left in memory, and shows which data they work on. */
@@ -107,8 +122,9 @@ export class SuiteExecutor implements Executor {
     return { frame: await trial.runIntervals(), steps: trial.traffic.log.steps() }
   }
 
-  private async answer({ experiment, evidence, isSkippable }: ExperimentRequest): Promise<ExperimentAnswer> {
-    const { databases, isStopping } = this.options
+  private async answer(request: ExperimentRequest): Promise<ExperimentAnswer> {
+    const { experiment, evidence, isSkippable } = request
+    const { databases, mustSkip } = this.options
     const { trials, checks = [], variation, confirms } = experiment
     // Durations differ in every real run, so the other twins show them too.
     if (variation?.elapsed !== undefined && variation.random === undefined)
@@ -119,10 +135,14 @@ export class SuiteExecutor implements Executor {
     const results: TrialResult[] = []
     let judged: Pick<ExperimentResult, 'finding' | 'isConfirmed'> = {}
     for (const planned of [...trials, ...checks]) {
-      if (isSkippable && isStopping()) return { status: 'skipped' }
+      if (isSkippable && mustSkip(planned)) return { status: 'skipped' }
       await databases.reset()
       const trial = this.trialFor(experiment, planned)
       const result = this.mocks.addTo(await trial.execute(), trial.mockCalls)
+      if (this.hasExpiredInTwin(experiment, result)) {
+        this.twinShiftMs = -CLOCK_TWIN_MS
+        return await this.answer(request)
+      }
       this.refuseIfUnsound(result, trial.traffic.obstacles)
       results.push(result)
       if (confirms === undefined) continue
@@ -137,6 +157,12 @@ export class SuiteExecutor implements Executor {
       costs: [],
     }
     return { status: 'done', result: { ...result, ...judged } }
+  }
+
+  /** A code in its last second is refused by a twin with a later clock, but not by one with an earlier clock. */
+  private hasExpiredInTwin({ variation }: Experiment, { trial, calls: [first] }: TrialResult): boolean {
+    const isLater = variation?.clock !== undefined && this.options.startMs !== undefined && this.twinShiftMs > 0
+    return isLater && trial.kind === 'serial' && first !== undefined && first.outcome !== 'ok'
   }
 
   /** A call that nobody answers is only a further fault. Anything else means that the trial has not run as planned. */
@@ -165,8 +191,11 @@ export class SuiteExecutor implements Executor {
     const octets = Array.from({ length: 3 }, () => randomInt(100, 255))
     this.hasInjectedFaults ||= trial.kind === 'lose'
     this.options.onTrial(trial)
+    const { startMs } = this.options
+    const shiftMs = this.preparationMs + (variation?.clock === undefined ? 0 : this.twinShiftMs)
     const setting = {
       ...this.options,
+      startMs: startMs === undefined ? undefined : startMs + shiftMs,
       spec: this.specFor(experiment),
       requestOf: (label: string) => this.options.requests.get(derivations?.[label]?.from ?? label)!,
       setupPeriods: [[performance.timeOrigin, this.beganWallMs] as const],

@@ -196,6 +196,7 @@ export class TrialTraffic implements Controller {
     // Drizzle, for one, never releases a connection whose BEGIN has failed, and the suite could then not close its pool.
     this.sparedLink = this.trial.kind === 'lose' && exchange.step.form === 'begin' ? exchange.link : undefined
     if (this.sparedLink !== undefined) return false
+    if (this.trial.kind === 'lose') exchange.link.failedOrigin = exchange.origin
     this.hit = entry
     return true
   }

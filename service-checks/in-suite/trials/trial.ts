@@ -18,6 +18,8 @@ export interface TrialSetting extends Stage {
   readonly requestOf: (label: string) => Sendable
   readonly setupPeriods: readonly Period[]
   readonly clientAddress: string | undefined
+  /** What `Date` shows when the trial begins. Undefined for the real time. */
+  readonly startMs: number | undefined
   readonly keepsJournal: boolean
   readonly tracesLines: boolean
   /** How often any call repeats a step when it runs alone. */
@@ -39,9 +41,13 @@ const HANG_MS = 8000
 
 const SECOND_MS = 1000
 
-async function untilNextSecond(): Promise<void> {
-  const nextMs = (Math.floor(Date.now() / SECOND_MS) + 1) * SECOND_MS
-  while (Date.now() < nextMs) await delay(nextMs - Date.now())
+function nextSecond(ms: number): number {
+  return (Math.floor(ms / SECOND_MS) + 1) * SECOND_MS
+}
+
+async function untilNextSecond(offsetMs = 0): Promise<void> {
+  const dueMs = nextSecond(Date.now() + offsetMs) - offsetMs
+  while (Date.now() < dueMs) await delay(dueMs - Date.now())
 }
 
 export class SuiteTrial implements Caller {
@@ -50,7 +56,8 @@ export class SuiteTrial implements Caller {
   mockCalls: readonly MockCalls[] = []
   private readonly setting: TrialSetting
   private readonly trial: Trial
-  private readonly beganWallMs = Date.now()
+  private beganWallMs = 0
+  private clockOffsetMs = 0
   private readonly requests: SentRequest[] = []
   /** When each call ended, on the clock of the log. */
   private readonly endsMs: number[] = []
@@ -110,7 +117,8 @@ export class SuiteTrial implements Caller {
 
   async call(operation: string): Promise<CallResult> {
     const { spec, requestOf } = this.setting
-    if (this.trial.seconds === 'different' && this.endsMs.length > 0) await untilNextSecond()
+    if (this.trial.seconds === 'different' && this.endsMs.length > 0)
+      await Promise.all([untilNextSecond(), untilNextSecond(this.clockOffsetMs)])
     const beganMs = this.endsMs.at(-1) ?? 0
     const response = await this.send(requestOf(operation), spec.operations[operation]!.edit)
     return { operation, durationMs: this.traffic.elapsedMs - beganMs, ...classify(requestOf(operation), response) }
@@ -156,9 +164,16 @@ export class SuiteTrial implements Caller {
 
   async readChanges(calls: readonly CallResult[] = []): Promise<Changes> {
     const { databases, spec, setupPeriods } = this.setting
-    const period = [this.beganWallMs, Date.now() + WRITE_MS] as const
+    const serverPeriod = [this.beganWallMs, Date.now() + WRITE_MS] as const
+    const period = [serverPeriod[0] + this.clockOffsetMs, serverPeriod[1] + this.clockOffsetMs] as const
     const tables = { ...(await databases.changes()), ...(await this.traffic.log.effects(spec.idempotencyKeys)) }
-    return { tables, oldValues: databases.oldValuesIn([tables, calls.map(({ body }) => body)]), period, setupPeriods }
+    return {
+      tables,
+      oldValues: databases.oldValuesIn([tables, calls.map(({ body }) => body)]),
+      period,
+      serverPeriod,
+      setupPeriods,
+    }
   }
 
   private async inControl<Result>(work: () => Promise<Result>): Promise<Result> {
@@ -167,7 +182,11 @@ export class SuiteTrial implements Caller {
     const staysInOneSecond = this.trial.seconds === 'same'
     // The clock of a database cannot be stopped, so the calls get as much of a second as possible.
     if (staysInOneSecond) await untilNextSecond()
-    await process.call('beginTrial', { tracesLines, staysInOneSecond })
+    this.beganWallMs = Date.now()
+    const { startMs = this.beganWallMs } = this.setting
+    this.clockOffsetMs = startMs - this.beganWallMs
+    const clock = { offsetMs: this.clockOffsetMs, stopsAtMs: staysInOneSecond ? nextSecond(startMs) - 1 : undefined }
+    await process.call('beginTrial', { tracesLines, clock })
     this.traffic.arm()
     try {
       const result = await work()

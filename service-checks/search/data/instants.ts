@@ -7,6 +7,8 @@ export type Period = readonly [fromMs: number, toMs: number]
 export interface Instant {
   readonly ms: number
   readonly periods: readonly Period[]
+  /** Takes the place of `periods` if the time comes from a store that has another clock. */
+  readonly serverPeriod?: Period | undefined
 }
 
 export const SECOND_MS = 1000
@@ -34,6 +36,8 @@ export function timeOf(quantity: string, nowMs: number): number | undefined {
 /** Whether both times can be the same distance from the clock, give or take `slackMs`. */
 export function isSameInstant(one: Instant, other: Instant, slackMs: number): boolean {
   if (one.ms === other.ms) return true
+  const hasServerClock = one.serverPeriod !== undefined || other.serverPeriod !== undefined
+  if (hasServerClock && isSameInstant(onServerClock(one), onServerClock(other), slackMs)) return true
   const roundings = ROUNDINGS_MS.filter((unitMs) => one.ms % unitMs === 0 && other.ms % unitMs === 0)
   return roundings.some((unitMs) =>
     distancesOf(one, unitMs).some(([least, most]) =>
@@ -44,6 +48,10 @@ export function isSameInstant(one: Instant, other: Instant, slackMs: number): bo
   )
 }
 
+function onServerClock({ ms, periods, serverPeriod }: Instant): Instant {
+  return { ms, periods: serverPeriod === undefined ? periods : [serverPeriod] }
+}
+
 /** For each period, the range of distances between the time and the clock, rounded down to `unitMs`. */
 function distancesOf({ ms, periods }: Instant, unitMs: number): readonly (readonly [number, number])[] {
   const rounded = (clockMs: number): number => Math.floor(clockMs / unitMs) * unitMs
@@ -51,7 +59,8 @@ function distancesOf({ ms, periods }: Instant, unitMs: number): readonly (readon
 }
 
 /** Such as `<time +15m>`: the distance from the start of the period, in the largest unit that keeps it exact enough. */
-export function instantLabel({ ms, periods }: Instant): string {
+export function instantLabel({ ms, periods, serverPeriod }: Instant): string {
+  if (serverPeriod !== undefined && ms >= serverPeriod[0] && ms <= serverPeriod[1]) return '<time>'
   const distanceMs = ms - periods[0]![0]
   const size = Math.abs(distanceMs)
   const [unitMs, unit] =

@@ -166,6 +166,8 @@ export interface Changes {
   readonly oldValues: readonly string[]
   /** When the trial was active. */
   readonly period: Period
+  /** The same on the clocks of the stores, if the application had another. */
+  readonly serverPeriod?: Period | undefined
   /** When the data that was there before the trial was written. */
   readonly setupPeriods: readonly Period[]
 }

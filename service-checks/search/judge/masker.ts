@@ -191,7 +191,7 @@ export class Masker {
   private withoutQuantities(text: string, origins: PathOrigins, column: string, isOld: boolean, found: Found): string {
     const { hasTimes, firstIds } = origins
     if (!hasTimes && firstIds.length === 0) return text
-    const { period, setupPeriods } = this.changes
+    const { period, serverPeriod, setupPeriods } = this.changes
     return text.replaceAll(QUANTITY, (quantity) => {
       const isOldPart = isOld || this.oldValues.has(quantity)
       const number = Number(quantity)
@@ -202,7 +202,9 @@ export class Masker {
       }
       const ms = hasTimes ? timeOf(quantity, period[0]) : undefined
       if (ms === undefined) return quantity
-      found.instants.push({ column, ms, periods: isOldPart ? setupPeriods : [period] })
+      found.instants.push(
+        isOldPart ? { column, ms, periods: setupPeriods } : { column, ms, periods: [period], serverPeriod },
+      )
       return TIME
     })
   }

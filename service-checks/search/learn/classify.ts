@@ -138,10 +138,10 @@ class LeafClassifier {
 
   private isSameTime([ours, theirs]: readonly [string, string], twin: Twin): boolean {
     const instantOf = (quantity: string, result: TrialResult): Instant | undefined => {
-      const { period, setupPeriods } = this.changesIn(result)
+      const { period, serverPeriod, setupPeriods } = this.changesIn(result)
       const ms = timeOf(quantity, period[0])
       // A time may be computed from one that `setup` stored.
-      return ms === undefined ? undefined : { ms, periods: [period, setupPeriods[0]!] }
+      return ms === undefined ? undefined : { ms, periods: [period, setupPeriods[0]!], serverPeriod }
     }
     const [one, other] = [instantOf(ours, this.base), instantOf(theirs, twin.result)]
     if (one === undefined || other === undefined) return false

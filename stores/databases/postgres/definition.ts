@@ -1,9 +1,7 @@
 import type { SessionReader, StoreDefinition } from '../definition.ts'
-import { startupParameters } from './startup.ts'
+import { SSL_REQUEST, startupParameters } from './startup.ts'
 
 const PROTOCOL_VERSION = 3
-export const SSL_REQUEST: Buffer = Buffer.from('0000000804d2162f', 'hex')
-export const SSL_REFUSAL: Buffer = Buffer.from('N')
 
 /** The first bytes of a startup message, a password and Terminate. */
 const NOT_STATEMENTS = Buffer.from('\0pX')

@@ -1,6 +1,6 @@
 /** Reads a whole SQLite database with plain SQL, so that it works through any driver. */
-import { Obstructed } from '../../../checks/suite-results.ts'
 import { jsonOf, quoted } from '../../../nodejs/helpers/sqlite-expressions.ts'
+import { chooseCopyMethod, type CopyMethod } from './virtual-tables.ts'
 
 /** Returns the first column of each row. */
 export type TextQuery = (sql: string) => string[]
@@ -23,6 +23,9 @@ export interface TableShape {
 export interface SqliteSchema {
   readonly objects: readonly SchemaObject[]
   readonly tables: readonly TableShape[]
+  readonly fullTextIndexes?: readonly string[]
+  /** The virtual tables that a copy lacks. */
+  readonly omittedTables?: readonly string[]
 }
 
 /** `id` and `literals` are SQL. `values` is in the order of the columns. */
@@ -37,7 +40,8 @@ export interface SqliteDump {
 }
 
 const OBJECTS = `SELECT json_object('type', type, 'name', name, 'sql', sql) FROM main.sqlite_schema
-  WHERE sql IS NOT NULL AND name NOT GLOB 'sqlite_*' ORDER BY rowid`
+  WHERE sql IS NOT NULL AND name NOT GLOB 'sqlite_*'
+    AND tbl_name NOT IN (SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'shadow') ORDER BY rowid`
 const VIRTUAL_TABLES = "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type = 'virtual'"
 /** SQLite makes an index for every primary key other than the row id. */
 const TABLES = `SELECT json_object('name', t.name,
@@ -58,11 +62,25 @@ export function storedColumns({ columns, rowId }: TableShape): readonly string[]
 
 export function dumpOf(query: TextQuery): SqliteDump {
   const select = <Value>(sql: string): Value[] => query(sql).map((text) => JSON.parse(text) as Value)
-  const [virtualTable] = query(VIRTUAL_TABLES)
-  if (virtualTable !== undefined) throw new Obstructed('embedded database', `the virtual table ${virtualTable}`)
-  const tables = select<TableShape>(TABLES)
+  const objects = select<SchemaObject>(OBJECTS)
+  const virtualNames = query(VIRTUAL_TABLES)
+  const listVirtualTables = (method: CopyMethod): string[] =>
+    objects
+      .filter(({ name, sql }) => virtualNames.includes(name) && chooseCopyMethod(sql) === method)
+      .map(({ name }) => name)
+  const omittedTables = listVirtualTables('omit')
+  const fullTextTables = listVirtualTables('rows').map((name): TableShape => {
+    const columns = query(`SELECT name FROM pragma_table_info('${name.replaceAll("'", "''")}')`)
+    return { name, columns, key: [], rowId: 'hidden' }
+  })
+  const tables = [...select<TableShape>(TABLES), ...fullTextTables]
   return {
-    schema: { objects: select<SchemaObject>(OBJECTS), tables },
+    schema: {
+      objects: objects.filter(({ name }) => !omittedTables.includes(name)),
+      tables,
+      fullTextIndexes: listVirtualTables('rebuild'),
+      omittedTables,
+    },
     rows: tables.map((table) => select<DumpedRow>(rowsQuery(table))),
     lastIds: query(HAS_COUNTERS).length === 0 ? [] : select(COUNTERS),
   }

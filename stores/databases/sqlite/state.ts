@@ -61,7 +61,9 @@ export class SqliteState extends MirroredState {
     if (changes.length === 0) return
     const triggers = this.schema.objects.filter(({ type }) => type === 'trigger')
     const drops = triggers.map(({ name }) => `DROP TRIGGER ${quoted(name)}`)
-    await this.access.write(scriptOf([...drops, ...changes, ...triggers.map(({ sql }) => sql)]))
+    const indexes = (this.schema.fullTextIndexes ?? []).map(quoted)
+    const rebuilds = indexes.map((name) => `INSERT INTO ${name} (${name}) VALUES ('rebuild')`)
+    await this.access.write(scriptOf([...drops, ...changes, ...rebuilds, ...triggers.map(({ sql }) => sql)]))
   }
 
   /** Rows are stored in the order of their ids, so only those that differ need to be written. */

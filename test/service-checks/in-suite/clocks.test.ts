@@ -1,10 +1,9 @@
-import { afterEach, expect, test, vi } from 'vitest'
-import { stayInThisSecond } from '../../../service-checks/agent/one-second.ts'
+import { runInNewContext } from 'node:vm'
+import { expect, onTestFinished, test } from 'vitest'
 import { origins } from '../../../service-checks/agent/state.ts'
 import { SuiteClock } from '../../../service-checks/agent/suite-clock.ts'
 import type { CapturedRequest } from '../../../service-checks/agent/protocol.ts'
-
-afterEach(() => void vi.useRealTimers())
+import { installTrialClock, setTrialClock } from '../../../service-checks/agent/trial-clock.ts'
 
 const pause = (isPaused: boolean) => (clock: SuiteClock) => clock.setPaused(isPaused)
 const hold = (id: number) => (clock: SuiteClock) =>
@@ -32,17 +31,17 @@ test.each<[string, (number | ((clock: SuiteClock) => void))[], number]>([
   expect(clock.nowMs()).toBe(expectedMs)
 })
 
-test('the date of a trial stops at the end of its second, and that of the tests does not', () => {
-  vi.useFakeTimers({ now: 60_200, toFake: ['Date'] })
-  const read = () => [Date.now(), new Date().getTime(), new Date(5).getTime()]
+test('a trial has its own date, which can stop, and the tests keep the real one', () => {
+  const realm = runInNewContext('globalThis') as typeof globalThis
+  installTrialClock(realm)
+  onTestFinished(() => setTrialClock(undefined))
+  const read = () => [realm.Date.now(), new realm.Date().getTime(), new realm.Date(5).getTime()]
   const inTrial = () => origins.run({ id: 1, isTrial: true, isOver: false, implementations: new Map() }, read)
-  const undo = stayInThisSecond(60_200)
-  expect(inTrial()).toEqual([60_200, 60_200, 5])
-  vi.advanceTimersByTime(3000)
-  expect([inTrial(), read()]).toEqual([
-    [60_999, 60_999, 5],
-    [63_200, 63_200, 5],
-  ])
-  undo()
-  expect(inTrial()).toEqual([63_200, 63_200, 5])
+  const beganMs = Date.now()
+  setTrialClock({ offsetMs: -beganMs, stopsAtMs: undefined })
+  expect(inTrial()[1]).toBeLessThanOrEqual(Date.now() - beganMs)
+  setTrialClock({ offsetMs: 0, stopsAtMs: 60_999 })
+  expect(inTrial()).toEqual([60_999, 60_999, 5])
+  expect(read()[1]).toBeGreaterThanOrEqual(beganMs)
+  expect(new realm.Date().constructor).toBe(realm.Date)
 })

@@ -77,14 +77,13 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     expect(await shop.start(['test', '--', 'node']).ended).toMatchObject({ code: 64 })
   })
 
-  test.runIf(EXTENDED)('a client that Petrel cannot see prevents the trials', async () => {
+  test.runIf(EXTENDED)('another program may be connected to the database', async () => {
     const shop = await project(server())
     const stranger = new pg.Client(shop.url)
     await stranger.connect()
     expect(await shop.check('race').finally(() => stranger.end())).toMatchObject({
-      code: 2,
       suite: 'passed',
-      obstacles: ['other client'],
+      findings: [RACE],
     })
   })
 

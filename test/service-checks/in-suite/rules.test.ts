@@ -77,13 +77,19 @@ describe('edits of packages', () => {
   const HONO = '/app/node_modules/hono/dist/hono-base.js'
 
   test('an edit keeps the lines of its file', () => {
-    const edited = editSource(HONO, 'class Hono extends Base {\nconstructor(options) { Object.assign(this, options); }\n}')
+    const edited = editSource(
+      HONO,
+      'class Hono extends Base {\nconstructor(options) { Object.assign(this, options); }\n}',
+    )
     expect(edited.split('\n')).toEqual([expect.anything(), expect.stringContaining('watchHono'), '}'])
   })
 
   test.each([
     ['lacks the pattern', 'export function Hono() {}'],
-    ['would no longer parse', 'class Hono extends Base { constructor(a) { if (a) Object.assign(this, a); else super() } }'],
+    [
+      'would no longer parse',
+      'class Hono extends Base { constructor(a) { if (a) Object.assign(this, a); else super() } }',
+    ],
   ])('a version that %s stays as it is, and is reported', (_, source) => {
     const [first, added] = editSource(HONO, source).split('\n')
     expect([first, added]).toEqual([source, expect.stringContaining('unknownVersion("hono")')])

@@ -1,6 +1,6 @@
 /** Runs `petrel test` on the fixtures, in a project of its own with a database, a provider and a mail server. */
 import { once } from 'node:events'
-import { cpSync, readFileSync, symlinkSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import http from 'node:http'
 import net from 'node:net'
 import { join } from 'node:path'
@@ -54,6 +54,7 @@ export function summaryOf({ code, stdout, stderr }: { code: number; stdout: stri
   return {
     code,
     suite: suite.status,
+    outcome: suite,
     findings: record.findings.map(({ id }) => id),
     obstacles: [...new Set(obstacles)],
     record,
@@ -64,16 +65,24 @@ export function summaryOf({ code, stdout, stderr }: { code: number; stdout: stri
 export async function project(serverUrl: string, packages = join(ROOT, 'node_modules')) {
   const folder = temporaryFolder({ 'package.json': '{}', 'calls.log': '' })
   cpSync(join(ROOT, 'test/service-checks/in-suite/fixtures'), folder, { recursive: true })
+  mkdirSync(join(folder, 'data'))
   symlinkSync(packages, join(folder, 'node_modules'))
   const url = `${serverUrl}/shop${++databases}`
   await sql(`${serverUrl}/postgres`, `CREATE DATABASE shop${databases}`)
   await sql(url, SCHEMA)
 
   let calls = 0
-  const partner = http.createServer((_request, response) => response.end(`{"id":"ch_${++calls}"}`))
+  const received: string[] = []
+  const partner = http.createServer((request, response) => {
+    const id = ++calls
+    request.on('data', (body) => received.push(String(body)))
+    received.push(request.url!)
+    response.end(`{"id":"ch_${id}"}`)
+  })
   const mailer = net.createServer((socket) => {
     calls++
     socket
+      .on('data', (line) => received.push(String(line)))
       .on('data', (line) => socket.write(String(line) === 'DATA\r\n' ? '354 Go\r\n' : '250 OK\r\n'))
       .write('220 mail\r\n')
   })
@@ -90,6 +99,9 @@ export async function project(serverUrl: string, packages = join(ROOT, 'node_mod
     folder,
     url,
     start,
+    variables: common,
+    /** By the provider and the mail server. */
+    received,
     check: async (HAZARD: string, command = NODE_TEST, options: string[] = [], variables = {}) =>
       summaryOf(
         await start(['test', '--json', '--verbose', ...options, '--', ...command], { HAZARD, ...variables }).ended,

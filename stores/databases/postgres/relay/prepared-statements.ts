@@ -12,9 +12,9 @@ export class PreparedStatements {
   /** Follows the Parse and Close messages of an exchange. */
   followMessages(backend: Backend, sent: readonly Message[], answer: readonly Message[]): void {
     const parsedCount = answer.filter(({ type }) => type === '1').length
-    const parsed = sent.filter(({ type }) => type === 'P').slice(0, parsedCount)
+    const parsed = new Set(sent.filter(({ type }) => type === 'P').slice(0, parsedCount))
     for (const one of sent) {
-      if (one.type !== 'C' && !parsed.includes(one)) continue
+      if (one.type !== 'C' && !parsed.has(one)) continue
       const name = new Fields(one.body).string()
       if (one.type === 'P' && name !== '') this.add(backend, `S${name}`, [message('C', `S${name}\0`), one, SYNC])
       if (one.type === 'C' && this.changes.has(name)) this.add(backend, name, [one, SYNC])

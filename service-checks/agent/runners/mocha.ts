@@ -1,0 +1,60 @@
+import type { EventEmitter } from 'node:events'
+import { createRequire } from 'node:module'
+import { intercept } from '../native.ts'
+import { bodyBegan, endingBody, fileEnded, hookBegan, isSkippedFile } from './test-phases.ts'
+
+export const MOCHA_RUNNABLE = /[\\/]node_modules[\\/]mocha[\\/]lib[\\/]runnable\.[cm]?js$/
+
+/** Besides its timer, mocha compares the duration of a finished test with its timeout. `file` matches the pattern above. */
+export function leaveOutOfDurations(file: string, pausedMs: () => number): void {
+  const loaded = createRequire(file)(file)
+  const prototype: object | undefined = (loaded.Runnable ?? loaded.default ?? loaded).prototype
+  if (prototype === undefined || Object.hasOwn(prototype, 'duration')) return
+  // Tests and hooks run one after another, so each gets the pauses since the end of the previous one.
+  let countedMs = pausedMs()
+  const durationsMs = new WeakMap<object, number>()
+  Object.defineProperty(prototype, 'duration', {
+    get(): number | undefined {
+      return durationsMs.get(this)
+    },
+    set(durationMs: number) {
+      durationsMs.set(this, Math.max(0, Math.round(durationMs - (pausedMs() - countedMs))))
+      countedMs = pausedMs()
+    },
+  })
+}
+
+interface MochaRunner extends EventEmitter {
+  readonly suite: { readonly file?: string }
+  readonly test?: { readonly file?: string }
+}
+
+export function watchMocha({ Runner }: { readonly Runner?: { readonly prototype: MochaRunner } }): void {
+  if (Runner === undefined) return
+  const { prototype } = Runner
+  intercept(prototype, 'hook', (proceed, [name], runner) => {
+    hookBegan(name, runner.suite.file)
+    return proceed()
+  })
+  intercept(prototype, 'runTest', (proceed, [done], runner) => {
+    bodyBegan(runner.test?.file)
+    return proceed([endingBody(done)])
+  })
+  // A skipped file is still loaded, because it may have hooks for all files.
+  intercept(prototype, 'runSuite', (proceed, [suite, done]) =>
+    !suite.root && isSkippedFile(suite.file) ? done() : proceed(),
+  )
+  intercept(prototype, 'run', (proceed, _parameters, runner) => {
+    reportFiles(runner)
+    return proceed()
+  })
+}
+
+function reportFiles(runner: MochaRunner): void {
+  const passedByFile = new Map<string | undefined, boolean>()
+  runner.on('pass', ({ file }) => passedByFile.set(file, passedByFile.get(file) ?? true))
+  runner.on('fail', ({ file, ctx }) => passedByFile.set(file, false).set(ctx?.currentTest?.file, false))
+  runner.prependOnceListener('end', () => {
+    for (const [file, hasPassed] of passedByFile) if (file) fileEnded(file, hasPassed)
+  })
+}

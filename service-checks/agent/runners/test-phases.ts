@@ -1,0 +1,81 @@
+/** Tells the hub where the runner is, and keeps it between a test's body and its teardown while the hub checks. */
+import { isConnected, keepAlive, send } from '../channel.ts'
+import type { AnyFunction } from '../native.ts'
+import { origins, state } from '../state.ts'
+
+/** The names that the four runners have for the hooks before a test. */
+const SET_UP_HOOKS = new Set(['before', 'beforeAll', 'beforeEach'])
+
+const waitingTests = new Map<number, () => void>()
+const poolsOfTests = new WeakSet<object>()
+/** More than one with subtests or concurrent tests. */
+let runningBodies = 0
+let lastTestId = 0
+
+export function hookBegan(name: string, file: string | undefined): void {
+  if (runningBodies === 0) send({ type: 'test phase', phase: SET_UP_HOOKS.has(name) ? 'set-up' : 'none', file })
+}
+
+export function bodyBegan(file: string | undefined): void {
+  runningBodies++
+  send({ type: 'test phase', phase: 'body', file })
+}
+
+/** Returns a promise if the runner must wait. */
+export function bodyEnded(): Promise<void> | undefined {
+  runningBodies = Math.max(0, runningBodies - 1)
+  if (runningBodies === 0) send({ type: 'test phase', phase: 'none', file: undefined })
+  const mayHaveChecks = state.hasNewRequests || waitingTests.size > 0
+  state.hasNewRequests = false
+  return mayHaveChecks && isConnected() ? waitForChecks(++lastTestId) : undefined
+}
+
+async function waitForChecks(test: number): Promise<void> {
+  const checked = new Promise<void>((resolve) => waitingTests.set(test, resolve))
+  send({ type: 'body ended', test })
+  keepAlive(checked, true)
+  await checked
+  keepAlive(checked, false)
+}
+
+export function continueTest(test: number): void {
+  waitingTests.get(test)?.()
+  waitingTests.delete(test)
+}
+
+export async function runBody(file: string | undefined, body: () => unknown): Promise<unknown> {
+  bodyBegan(file)
+  try {
+    return await body()
+  } finally {
+    await bodyEnded()
+  }
+}
+
+/** Wraps the callback with which a body ends. A test may call it twice, which its runner reports. */
+export function endingBody(resume: AnyFunction): AnyFunction {
+  let hasEnded = false
+  return (...results) => {
+    const checked = hasEnded ? undefined : bodyEnded()
+    hasEnded = true
+    return checked === undefined ? resume(...results) : void checked.then(() => resume(...results))
+  }
+}
+
+export function fileEnded(file: string, hasPassed: boolean): void {
+  send({ type: 'file ended', file, hasPassed })
+}
+
+export function isSkippedFile(file: string | undefined): boolean {
+  return file !== undefined && state.skippedFiles.includes(file)
+}
+
+export function poolCreated(pool: object): void {
+  if (runningBodies > 0) poolsOfTests.add(pool)
+}
+
+/** A pool connects on demand, so the age of a connection does not show that its pool outlives the test. */
+export function poolUsed(pool: object): void {
+  const origin = origins.getStore()
+  if (origin !== undefined && runningBodies > 0) origin.usesLastingPool = !poolsOfTests.has(pool)
+}

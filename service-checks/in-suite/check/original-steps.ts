@@ -1,0 +1,46 @@
+/** What the steps of a test's own request say about its repetitions. */
+import { isWrite, type StepRequest } from '../../../sim/protocols/steps.ts'
+import { type Span, spansOf, wordOf, words } from '../../../stores/databases/sql/tokens.ts'
+import type { TakenStep } from '../hub/requests.ts'
+
+const SQL_CLOCKS = words(`now current_timestamp localtimestamp clock_timestamp statement_timestamp transaction_timestamp
+  sysdate utc_timestamp unix_timestamp unixepoch`)
+const REDIS_CLOCKS = words('TIME EXPIREAT PEXPIREAT')
+
+function readTokens({ label, form }: StepRequest): readonly Span[] {
+  return form === 'sql' ? spansOf(label, label.includes('`') ? 'mysql' : 'postgres') : []
+}
+
+/** The key of a step names only its verb and table. Its other words tell `SET n = $1` from `SET n = n + 1`. */
+function identify(step: StepRequest): string {
+  const tokens = readTokens(step)
+  const isSavepoint = tokens.some((token) => wordOf(token) === 'savepoint')
+  const names = tokens.filter(({ kind }) => kind === 'word' || kind === 'name').map(({ text }) => text)
+  return isSavepoint ? 'savepoint' : JSON.stringify([step.key, names])
+}
+
+/** A read of a table that the request does not write may be missing: the original has then only filled a cache. */
+export function findOmittedStep(
+  original: readonly TakenStep[],
+  repeated: readonly StepRequest[],
+): TakenStep | undefined {
+  const writtenTables = new Set(original.flatMap((step) => step.access().writes))
+  const matters = (step: TakenStep): boolean => {
+    const access = step.access()
+    return isWrite(access) || (access.reads !== 'all' && access.reads.some((table) => writtenTables.has(table)))
+  }
+  const identities = new Set(repeated.map(identify))
+  const isRepeated = ({ key, sent }: TakenStep): boolean =>
+    sent === undefined ? repeated.some((step) => step.key === key) : identities.has(identify(sent))
+  return original.find((step) => matters(step) && !isRepeated(step))
+}
+
+/** Whether a store may compare its own clock with a time of the application. Merely storing its time does not count. */
+export function comparesServerClock({ sent }: TakenStep): boolean {
+  if (sent === undefined) return false
+  if (sent.form === 'script' || REDIS_CLOCKS.has(sent.key.split(' ')[0]!)) return true
+  const tokens = readTokens(sent)
+  const start = tokens.findIndex((token) => wordOf(token) === 'select' || wordOf(token) === 'where')
+  // SQLite has the string 'now'.
+  return start >= 0 && tokens.slice(start).some(({ kind, text }) => kind !== 'name' && SQL_CLOCKS.has(text))
+}
