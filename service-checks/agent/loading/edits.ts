@@ -72,8 +72,8 @@ const RUNNER_EDITS: readonly Edit[] = [
     ...JEST_RUNNER,
     changes: [
       [
-        /\bconst _callCircusHook = async \(\{\s*hook,[^]*?\}\) => \{/,
-        `$& ${RUNNER}?.hookBegan(hook.type, ${JEST_FILE});`,
+        /(?<=await )_callCircusHook(?=\(\{[\w\s,]*\bhook\s*[,}])/g,
+        `(${RUNNER}?.hookBegan(hook.type, ${JEST_FILE}), $&)`,
       ],
     ],
   },
