@@ -8,7 +8,7 @@ import { dumpOf } from '../../../stores/databases/sqlite/dump.ts'
 import { removeAbandonedFolders } from '../abandoned-folders.ts'
 import type { SqliteReading } from '../protocol.ts'
 import type { Arguments } from '../native.ts'
-import { origins } from '../state.ts'
+import { origins, state } from '../state.ts'
 import { type Driver, IN_MEMORY, type Native } from './drivers.ts'
 
 /** A call that has changed the settings of a connection or a statement. */
@@ -59,6 +59,8 @@ export class Connection {
   readonly settings: Setting[] = []
   private readonly parameters: Arguments
   private openTwin: Native | undefined
+  /** A pool may open and set up a connection during a trial. No other flag of a trial reaches the original. */
+  private isSetUpOnTwin = state.isChecking
 
   /** `path` is undefined for a database in memory. */
   constructor(driver: Driver, original: Native, parameters: Arguments, path: string | undefined) {
@@ -105,8 +107,8 @@ export class Connection {
     this.rollBackTwin()
     this.openTwin = undefined
     asOwnWork(() => {
-      // A pool may have opened and set up this connection during a trial.
-      if (driver.isOpen(original) && !driver.isInTransaction(original)) copyFlags(driver, openTwin, original)
+      if (this.isSetUpOnTwin && driver.isOpen(original) && !driver.isInTransaction(original)) copyFlags(driver, openTwin, original)
+      this.isSetUpOnTwin = false
       openTwin['close']!()
     })
   }

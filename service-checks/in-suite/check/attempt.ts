@@ -215,6 +215,9 @@ class GoalSearch {
       if (searched.status === 'rejected') throw this.explainFailure(searched.reason)
       return searched.value === undefined ? NOT_APPLICABLE : this.conclude(searched.value, { scheduler, intervals })
     } finally {
+      // A relay may end a connection that a trial has set up. Within the check, the pool's error cannot fail a test.
+      const idleLinks = [...process.links.values()].filter(({ current }) => current === undefined)
+      await Promise.allSettled(idleLinks.map(({ relay }) => relay?.leaveCopy()))
       await process.call('endCheck')
       await Promise.all(Array.from(process.links.values(), ({ relay }) => relay?.leaveCopy()))
       await this.databases.release()

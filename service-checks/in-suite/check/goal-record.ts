@@ -43,6 +43,10 @@ export class GoalRecord {
     return this.isGuess && this.last?.status === 'not applicable'
   }
 
+  get wasTooLate(): boolean {
+    return this.attempts.some(({ isTooLate }) => isTooLate)
+  }
+
   get hasHungAfterFault(): boolean {
     return this.attempts.some(isHangAfterFault)
   }

@@ -93,8 +93,11 @@ export class Ledger implements SharedKnowledge {
     return this.goals.get(key)!.isUnsettled
   }
 
-  needsCheckAtRequest({ key }: Goal): boolean {
-    return this.goals.get(key)?.attempts.some(({ isTooLate }) => isTooLate) === true
+  needsCheckAtRequest(goal: Goal): boolean {
+    if (this.goals.get(goal.key)?.wasTooLate === true) return true
+    // A pair of such a route would be too late as well, and cost yet another run.
+    const ownGoals = listRoutes(goal).flatMap((route) => this.findOwnGoals(route))
+    return this.run > 1 && ownGoals.some(({ wasTooLate }) => wasTooLate)
   }
 
   injectsFaults({ key }: Goal): boolean {

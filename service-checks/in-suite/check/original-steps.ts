@@ -27,6 +27,8 @@ export function findOmittedStep(
   const writtenTables = new Set(original.flatMap((step) => step.access().writes))
   const matters = (step: TakenStep): boolean => {
     const access = step.access()
+    // A pool sets up a connection only once, often with SQL whose effect Petrel cannot tell.
+    if (step.isOnNewLink === true && access.writes === 'all') return false
     return isWrite(access) || (access.reads !== 'all' && access.reads.some((table) => writtenTables.has(table)))
   }
   const identities = new Set(repeated.map(identify))

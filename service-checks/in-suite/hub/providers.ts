@@ -25,6 +25,7 @@ export const SEND_MAIL: StepRequest = { label: 'send mail', key: 'send mail', ef
 /** For a collector that only trials call, as when they report an injected error. */
 const ACCEPTED = { status: 200, headers: [], body: Buffer.alloc(0) }
 const FRAMING_HEADERS = new Set(['content-length', 'transfer-encoding', 'connection', 'keep-alive'])
+const SMTP_FAILURE = Buffer.from('451 Local error in processing (injected)\r\n')
 const SMTP_REPLIES: Readonly<Record<string, string>> = {
   EHLO: '250-petrel\r\n250-8BITMIME\r\n250-SMTPUTF8\r\n250 AUTH PLAIN',
   AUTH: '235 Accepted',
@@ -62,7 +63,7 @@ export function standInFor(link: Link, isNew: boolean, findResponse: FindRespons
   ]
   return {
     isInTransaction: false,
-    split: protocol === 'http' ? httpStandIn(link, findResponse) : protocol === 'smtp' ? smtpStandIn(link) : refuse,
+    split: protocol === 'http' ? httpStandIn(link, findResponse) : protocol === 'smtp' ? smtpStandIn(link, isNew) : refuse,
     isBlocked: async () => false,
     leaveCopy: async () => {},
     close: async () => {},
@@ -137,14 +138,19 @@ function httpStandIn(link: Link, findResponse: FindResponse): Relay['split'] {
   }
 }
 
-function smtpStandIn(link: Link): Relay['split'] {
+function smtpStandIn(link: Link, isNew: boolean): Relay['split'] {
   const [decoder, follow] = [smtpDecoder(), acceptedMail()]
   const accepted = (sent: SmtpMessage): LinkRequest => {
-    const request = requestOf(link, sent.type === 'content' ? [SEND_MAIL] : [], () => {
-      const reply = Buffer.from(`${(sent.type === 'command' && SMTP_REPLIES[sent.verb]) || '250 OK'}\r\n`)
+    const success = Buffer.from(`${(sent.type === 'command' && SMTP_REPLIES[sent.verb]) || '250 OK'}\r\n`)
+    const answer = (reply: Buffer): Buffer => {
       request.mail = [sent, ...decoder.push('server', reply)].map(follow).at(-1)
       return reply
-    })
+    }
+    const request = requestOf(link, sent.type === 'content' ? [SEND_MAIL] : [], () => answer(success))
+    if (isNew) return request
+    // The tests have opened this connection and may still need it, so a fault must not reset it.
+    request.execute = async ({ fails }) => answer(fails === true ? SMTP_FAILURE : success)
+    request.withError = () => SMTP_FAILURE
     return request
   }
   return (bytes) => decoder.push('client', bytes).map(accepted)

@@ -31,6 +31,8 @@ export interface TakenStep {
   readonly isCall: boolean
   /** Set for a step to a store. */
   readonly sent?: StepRequest
+  /** True if its connection was opened during the request. */
+  readonly isOnNewLink?: boolean
   /** Exact only once the catalog has been read. */
   readonly access: () => DataAccess
 }

@@ -126,6 +126,7 @@ export class PostgresRelay implements Relay, Client {
     this.isSetUpOnCopy = false
     if (!onCopy.isSynchronized) return await this.abandon()
     if (onCopy.status !== 'I') await onCopy.run('ROLLBACK')
+    await refuseUnmovableState(onCopy)
     await applySessionState(this.original!, await this.readState(onCopy))
   }
 

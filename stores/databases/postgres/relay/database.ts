@@ -29,6 +29,7 @@ const POLL_MS = 10
 const STRANGER_WAIT_MS = 1000
 const SESSIONS = `SELECT pid, concat_ws(', ', nullif(application_name, ''), 'backend ' || pid) AS name FROM pg_stat_activity
   WHERE datname = current_database() AND usename IS NOT NULL AND coalesce(backend_type, 'client backend') = 'client backend' AND pid <> pg_backend_pid()`
+const CACHED_SEQUENCES = 'SELECT sequencename AS name FROM pg_sequences WHERE cache_size > 1 AND last_value IS NOT NULL'
 /** The code that can set or read a custom setting without a client naming it. Lower ids are the server's own. */
 const STORED_CODE = `SELECT prosrc AS sql FROM pg_proc WHERE oid >= 16384
   UNION SELECT concat_ws(' ', qual, with_check) FROM pg_policies
@@ -149,6 +150,8 @@ export class PostgresDatabase implements SuiteDatabase {
 
   private async createFromTemplate(copy: PostgresCopy): Promise<void> {
     await this.refuseStrangers()
+    const [cached] = await this.query<{ name: string }[]>(CACHED_SEQUENCES)
+    if (cached !== undefined) throw new Obstructed('session state', `cached values of ${cached.name}`)
     for (let waitedMs = 0; ![...this.clients].every(({ isIdle }) => isIdle); waitedMs += POLL_MS) {
       if (waitedMs >= TIMEOUT_MS) throw new Obstructed('open transaction')
       await delay(POLL_MS)

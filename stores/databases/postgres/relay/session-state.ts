@@ -106,7 +106,6 @@ export async function refuseUnmovableState(backend: Backend): Promise<void> {
       THEN 'a temporary object'
     WHEN EXISTS (SELECT FROM pg_locks WHERE pid = pg_backend_pid() AND locktype = 'advisory') THEN 'an advisory lock'
     WHEN EXISTS (SELECT FROM pg_cursors WHERE is_holdable) THEN 'a cursor'
-    WHEN EXISTS (SELECT FROM pg_sequences WHERE cache_size > 1 AND last_value IS NOT NULL) THEN 'cached values of a sequence'
     ELSE '' END`)
   if (held !== '') throw new Obstructed('session state', held)
 }
