@@ -107,7 +107,8 @@ export class Connection {
     this.rollBackTwin()
     this.openTwin = undefined
     asOwnWork(() => {
-      if (this.isSetUpOnTwin && driver.isOpen(original) && !driver.isInTransaction(original)) copyFlags(driver, openTwin, original)
+      if (this.isSetUpOnTwin && driver.isOpen(original) && !driver.isInTransaction(original))
+        copyFlags(driver, openTwin, original)
       this.isSetUpOnTwin = false
       openTwin['close']!()
     })

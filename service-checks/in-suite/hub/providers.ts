@@ -63,7 +63,8 @@ export function standInFor(link: Link, isNew: boolean, findResponse: FindRespons
   ]
   return {
     isInTransaction: false,
-    split: protocol === 'http' ? httpStandIn(link, findResponse) : protocol === 'smtp' ? smtpStandIn(link, isNew) : refuse,
+    split:
+      protocol === 'http' ? httpStandIn(link, findResponse) : protocol === 'smtp' ? smtpStandIn(link, isNew) : refuse,
     isBlocked: async () => false,
     leaveCopy: async () => {},
     close: async () => {},

@@ -167,7 +167,14 @@ export class Watcher implements Controller {
     if (own !== undefined && step !== undefined && database !== undefined) {
       own.databases.set(database, service)
       own.links.add(link)
-      own.taken.push({ service, key: step.key, sent: step, isOnNewLink: link.openedAtMs > own.beganMs, isCall: false, access: () => accessOf(exchange) })
+      own.taken.push({
+        service,
+        key: step.key,
+        sent: step,
+        isOnNewLink: link.openedAtMs > own.beganMs,
+        isCall: false,
+        access: () => accessOf(exchange),
+      })
     }
     // What a trial has left behind must not reach the suite's data.
     const fails = writes && origin?.isTrial === true
