@@ -112,8 +112,6 @@ const LAST_OPERATION_AT = 0.8
  * Creates a scenario with defaults. For other node types, joining nodes, initial disk contents or custom operation
  * times, write a {@link Scenario} directly.
  */
-export function defineScenario(definition: ServersOnlyDefinition): Scenario
-export function defineScenario(definition: ScenarioDefinition): Scenario
 export function defineScenario(given: ScenarioDefinition | ServersOnlyDefinition): Scenario {
   const definition = given?.defaults?.clients === 0 ? withoutClients(given) : (given as ScenarioDefinition)
   mustPass(scenarioDefinition, definition, 'bad-scenario', `defineScenario(${definition?.name ?? ''})`)

@@ -37,7 +37,7 @@ export class IoCapture {
   }
 
   /** Adds the present state of the programs, if there are any. */
-  withProcesses(trace: Trace, nodes: readonly SimulatedNode[], listHalfOpen: () => Trace['halfOpen']): Trace {
+  withProcesses(trace: Trace, nodes: readonly SimulatedNode[], listHalfOpen?: () => Trace['halfOpen']): Trace {
     if (this.probes.size === 0) return trace
     const processes = nodes.flatMap(({ id, up, notices }) => {
       const probe = this.probes.get(id)
@@ -46,7 +46,7 @@ export class IoCapture {
         ? []
         : [{ node: id, isUp: up, notices: [...notices], awaits: up ? probe.pendingAwaits() : [] }]
     })
-    return { ...trace, processes, halfOpen: listHalfOpen(), secrets: this.secrets }
+    return { ...trace, processes, halfOpen: listHalfOpen?.(), secrets: this.secrets }
   }
 
   private collectSecrets(probe: ProcessProbe | undefined): void {

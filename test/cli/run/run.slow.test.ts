@@ -118,7 +118,7 @@ test.each([
   const { status, stdout, stderr } = await interrupted(folder, ['run', '--runs', '1000000', '--jobs', jobs], signals)
   expect(stderr).toContain('petrel: interrupted')
   expect(stdout).toMatch(
-    /^(PASS register {2}[\d,]+ runs?,[^]*\(exit 130\)\n|register: interrupted before the first run ended)/,
+    /^(UNKNOWN register {2}[\d,]+ runs?,[^]*\(exit 130\)\n|register: interrupted before the first run ended)/,
   )
   expect(status).toBe(130)
 })

@@ -9,7 +9,6 @@ import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { handover as built } from './support/handover/petrel.config.ts'
-import { running } from '../../systems/cluster/support/running.ts'
 
 const handover = built as unknown as Scenario
 const PROJECT = join(ROOT, 'test/explore/strategies/support/handover')
@@ -67,21 +66,4 @@ describe('an aftermath plan', () => {
     expect(faults.filter((fault) => fault.kind !== 'partition' || fault.forMs > 40)).toEqual([])
     expect(plan({ ...handover, adjustPlan: (drawn) => ({ ...drawn, faults: [] }) }, 1).faults).toEqual([])
   })
-})
-
-test('an interrupted sweep is not headed PASS', async () => {
-  const folder = temporaryFolder({
-    'petrel.config.ts': `import { defineScenario } from 'petrel'
-      let runs = 0
-      export default { scenarios: [defineScenario({
-        name: 'idle', defaults: { clients: 0 },
-        server: () => ({ start: () => ({}), onMessage: () => {} }),
-        properties: () => (++runs === 500 && console.error('under way'), []),
-      })] }`,
-  })
-  const sweep = running('run --runs 100000000 --jobs 1'.split(' '), folder)
-  await sweep.says(/under way/)
-  sweep.signal('SIGINT')
-  expect(await sweep.closed).toBe(130)
-  expect(sweep.text()).toMatch(/UNKNOWN idle[^]*the sweep was interrupted/)
 })
