@@ -49,6 +49,13 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     expect(await check('stub-and-short-code')).toMatchObject({ findings: [RACE], outcome: { runs: 1 } })
   })
 
+  test.runIf(EXTENDED)('waits for the body of a test in another process than the server', async () => {
+    expect(await check('', [], ['node', 'set-ups/server-process.cjs'])).toMatchObject({
+      findings: [RACE],
+      outcome: { runs: 1 },
+    })
+  })
+
   test('checks at the request in a second run if the body has removed a stub', async () => {
     expect(await check('stub-in-body')).toMatchObject({ findings: [RACE], obstacles: [], outcome: { runs: 2 } })
   })
