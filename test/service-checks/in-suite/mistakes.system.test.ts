@@ -60,7 +60,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     expect(stderr).toMatch(/"\/taek" matches no route of the previous check\n.*running the tests/)
   })
 
-  test('names a pooler', async () => {
+  test.runIf(EXTENDED)('names a pooler', async () => {
     const shop = await project(server())
     const result = await shop.check('', RACY, [], connectingTo(await startPooler(new URL(shop.url))))
     expect(result).toMatchObject({ code: 2, suite: 'passed', obstacles: ['pooler'] })

@@ -21,7 +21,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
   const check = async (FLOW: string, options: string[] = [], command = ['node', FILES[0]!]) =>
     await (await project(server(), PACKAGES)).check('', command, options, { FLOW })
 
-  test.each(Object.entries(RUNNERS).slice(0, EXTENDED ? undefined : 1))(
+  test.runIf(EXTENDED).each(Object.entries(RUNNERS))(
     'keeps the last mail of a test, and checks its last request first, under %s',
     async (_name, runner) => {
       const result = await check('last-mail', [], [...runner, FILES[0]!])
@@ -60,7 +60,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     expect(await check('stub-in-body')).toMatchObject({ findings: [RACE], obstacles: [], outcome: { runs: 2 } })
   })
 
-  test('does not pass that route if a second run is forbidden', async () => {
+  test.runIf(EXTENDED)('does not pass that route if a second run is forbidden', async () => {
     const outcome = { runs: 1, rerunPreventedBy: 'option' }
     expect(await check('stub-in-body', ['--no-rerun'])).toMatchObject({ code: 2, obstacles: ['other steps'], outcome })
   })
@@ -73,12 +73,18 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     expect(await check('two-clocks')).toMatchObject({ code: 0 })
   })
 
-  test('does not take a read for an unchecked write after the budget, if other routes write the same', async () => {
-    const { record } = await check('counted-read', ['--time-budget', '1ms'])
-    expect(record.routes).toMatchObject([{ gaps: [{ reason: 'bookkeeping' }] }, { gaps: [{ reason: 'not finished' }] }])
-  })
+  test.runIf(EXTENDED)(
+    'does not take a read for an unchecked write after the budget, if other routes write the same',
+    async () => {
+      const { record } = await check('counted-read', ['--time-budget', '1ms'])
+      expect(record.routes).toMatchObject([
+        { gaps: [{ reason: 'bookkeeping' }] },
+        { gaps: [{ reason: 'not finished' }] },
+      ])
+    },
+  )
 
-  test.each(['lazy-import', ...(EXTENDED ? ['slow-start'] : []), ...(PACKAGES === undefined ? [] : ['ssl-prefer'])])(
+  test.each([...(EXTENDED ? ['lazy-import', 'slow-start'] : []), ...(PACKAGES === undefined ? [] : ['ssl-prefer'])])(
     'finds a race in spite of %s',
     async (setUp) => {
       const result = await check('', [], ['node', 'set-ups/main.cjs', 'effects', setUp])

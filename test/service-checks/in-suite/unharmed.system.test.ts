@@ -79,7 +79,8 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test leaves what a plain run
     ['message-port', skips('process')],
     ['role-in-function', skips('shared object')],
     ['open-files', PASSES],
-    ...sample<[string, object]>(
+    ...sized<[string, object][]>(
+      [],
       [
         ['enum-and-cached-sequence', FINDS_RACE],
         ['shared-memory', skips('process')],
@@ -89,7 +90,6 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test leaves what a plain run
         ['event-stream', PASSES],
         ['pooled-smtp', { obstacles: [] }],
       ],
-      1,
     ),
   ])('with the set-up %s', async (setUp, expected) => {
     expect(await checkUnharmed('effects', setUp)).toMatchObject(expected)
@@ -101,7 +101,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test leaves what a plain run
     expect(result.record.problems.join()).toMatch(/the role tenant_\w+ changed on the server/)
   })
 
-  test('except for a buffer, whose call is named without its key', async () => {
+  test.runIf(EXTENDED)('except for a buffer, whose call is named without its key', async () => {
     const { result } = await runSideBySide(server(), 'effects', 'buffer')
     expect(result.outcome.laterCalls).toEqual([expect.stringMatching(/^POST 127.0.0.1:\d+\/v1\/meter\/\*$/)])
   })
