@@ -1,6 +1,6 @@
 /** What the steps of a test's own request say about its repetitions. */
 import { isWrite, type StepRequest } from '../../../sim/protocols/steps.ts'
-import { type Span, spansOf, wordOf, words } from '../../../stores/databases/sql/tokens.ts'
+import { isName, type Span, spansOf, wordOf, words } from '../../../stores/databases/sql/tokens.ts'
 import type { TakenStep } from '../hub/requests.ts'
 
 const SQL_CLOCKS = words(`now current_timestamp localtimestamp clock_timestamp statement_timestamp transaction_timestamp
@@ -11,12 +11,12 @@ function readTokens({ label, form }: StepRequest): readonly Span[] {
   return form === 'sql' ? spansOf(label, label.includes('`') ? 'mysql' : 'postgres') : []
 }
 
-/** The key of a step names only its verb and table. Its other words tell `SET n = $1` from `SET n = n + 1`. */
+/** The key of a long statement is cut short, so its words count too. A name with a digit may be a generated alias. */
 function identify(step: StepRequest): string {
   const tokens = readTokens(step)
-  const isSavepoint = tokens.some((token) => wordOf(token) === 'savepoint')
-  const names = tokens.filter(({ kind }) => kind === 'word' || kind === 'name').map(({ text }) => text)
-  return isSavepoint ? 'savepoint' : JSON.stringify([step.key, names])
+  if (tokens.some((token) => wordOf(token) === 'savepoint')) return 'savepoint'
+  const names = tokens.filter(isName).map(({ text }) => text)
+  return JSON.stringify([step.key, names.filter((name) => !/\d/.test(name))])
 }
 
 /** A read of a table that the request does not write may be missing: the original has then only filled a cache. */

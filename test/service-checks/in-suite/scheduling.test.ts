@@ -1,10 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Reruns } from '../../../commands/test/reruns.ts'
+import { findOmittedStep } from '../../../service-checks/in-suite/check/original-steps.ts'
 import { matchesPattern } from '../../../service-checks/in-suite/check/route-patterns.ts'
 import { orderByUse, type QueuedGoal } from '../../../service-checks/in-suite/check/scheduler.ts'
 import { TimeBudget } from '../../../service-checks/in-suite/check/time-budget.ts'
 import { isSameInstant } from '../../../service-checks/search/data/instants.ts'
+import { WRITES_EVERYTHING } from '../../../stores/databases/data/access.ts'
 import { findServerWideAction, splitStatements } from '../../../stores/databases/postgres/relay/statements.ts'
 import { TypeIds } from '../../../stores/databases/postgres/relay/type-ids.ts'
 
@@ -107,4 +109,14 @@ test('a message without known types is passed on unchanged, however malformed', 
       expect([...ids.translateReply(ids.translateRequest({ type, body })).body]).toEqual([...body])
     }),
   )
+})
+
+test.each([
+  ['UPDATE stock AS "b862da96" SET n = 7', false],
+  ['UPDATE stock AS "d1bf2aee" SET n = n - 1', true],
+])('whether a repetition with %s has left out its step is %s', (sql, expected) => {
+  const step = (label: string) => ({ label, key: 'UPDATE stock', effect: 'commit', form: 'sql' }) as const
+  const sent = step('UPDATE stock AS "d1bf2aee" SET n = 4')
+  const taken = { service: 'db', key: sent.key, isCall: false, sent, access: () => WRITES_EVERYTHING }
+  expect(findOmittedStep([taken], [step(sql)]) !== undefined).toBe(expected)
 })
