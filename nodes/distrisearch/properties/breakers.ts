@@ -26,6 +26,7 @@ interface Streak {
 interface Model {
   readonly pending: Map<Part, Gathering>
   readonly streaks: Map<string, Streak>
+  searchesBegun: number
 }
 
 /**
@@ -38,10 +39,11 @@ export function breakersFollowAnswers(suspectAfterMs: Millis, minWaitMs: Millis)
   return followsModel('searches skip exactly the members that keep failing', {
     implementationRule: true,
     stateOf: searchState,
-    initial: (): Model => ({ pending: new Map(), streaks: new Map() }),
+    initial: (): Model => ({ pending: new Map(), streaks: new Map(), searchesBegun: 0 }),
     check: (model, step) => {
       const { id, state, truth } = step
       const nowMs = truth.clockMs(id)
+      recordInstantSearch(model, state, nowMs)
       if (model.pending.size + state.searches.size === 0 && state.storage.gossipedMs !== nowMs) return undefined
       const dht = detectorOf(state.storage, options, nowMs)
       const mustSkip = (member: Member): boolean => {
@@ -70,6 +72,19 @@ export function breakersFollowAnswers(suspectAfterMs: Millis, minWaitMs: Millis)
 function openStreak({ streaks }: Model, { id }: Member): Streak | undefined {
   const streak = streaks.get(id)
   return streak !== undefined && streak.failures >= MAX_FAILURES ? streak : undefined
+}
+
+/** A search can send a trial request and end in the event that began it. Only the node's circuits then show that trial. */
+function recordInstantSearch(model: Model, { tally, searches, circuits }: SearchNodeState, nowMs: Millis): void {
+  if (model.searchesBegun === tally.searches) return
+  model.searchesBegun = tally.searches
+  const parts = [...searches.values()].flatMap((search) => search.parts)
+  if (parts.some((part) => part.outcome === 'awaited' && !model.pending.has(part))) return
+  for (const [member, streak] of model.streaks) {
+    const circuit = circuits.get(member)
+    if (circuit?.state === 'HALF_OPEN' && circuit.sinceMs === nowMs)
+      Object.assign(streak, { sinceMs: nowMs, isOnTrial: true })
+  }
 }
 
 function recordOutcomes({ pending, streaks }: Model, { state, truth }: Step<SearchNodeState>, nowMs: Millis): void {

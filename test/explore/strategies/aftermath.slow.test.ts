@@ -9,6 +9,7 @@ import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { handover as built } from './support/handover/petrel.config.ts'
+import { distriSearchHealing } from '../../../scenarios/distrisearch-healing.ts'
 
 const handover = built as unknown as Scenario
 const PROJECT = join(ROOT, 'test/explore/strategies/support/handover')
@@ -66,4 +67,8 @@ describe('an aftermath plan', () => {
     expect(faults.filter((fault) => fault.kind !== 'partition' || fault.forMs > 40)).toEqual([])
     expect(plan({ ...handover, adjustPlan: (drawn) => ({ ...drawn, faults: [] }) }, 1).faults).toEqual([])
   })
+})
+
+test("the model of DistriSearch's circuit breakers sees the trial request of a search that ends at once", () => {
+  expect(executeRun(distriSearchHealing, plan(distriSearchHealing, 86)).violations).toEqual([])
 })
