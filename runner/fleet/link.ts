@@ -1,6 +1,7 @@
 import type * as BullMq from 'bullmq'
 import type { Redis } from 'ioredis'
 import { UsageError } from '../../explore/usage-error.ts'
+import { checkPeerVersion } from '../project/optional-peers.ts'
 import type { RedisAddress } from './redis-address.ts'
 import { UnavailableError } from '../terminal/unavailable-error.ts'
 
@@ -19,6 +20,8 @@ const LONGEST_WAIT_MS = 2000
 
 /** Loaded on demand, because only fleets need these packages. */
 async function loadEngine() {
+  checkPeerVersion('bullmq')
+  checkPeerVersion('ioredis')
   try {
     return { bullmq: await import('bullmq'), Client: (await import('ioredis')).Redis }
   } catch (error) {

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import type { SweepSummary } from '../../explore/result.ts'
 import { checkScenario } from '../../explore/scenario/checked-scenario.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
+import { checkPeerVersion } from '../project/optional-peers.ts'
 import { scenarioCode } from './code.ts'
 import { callSite, failureMessage, SimulationFailure, storyOfTest, type CallSite } from './failure.ts'
 import { addVerdictMatchers } from './matchers.ts'
@@ -29,6 +30,7 @@ export { replayTest } from './replay-test.ts'
 export type { Judged } from './matchers.ts'
 export type { ReplayTestOptions, SimulationOptions, SimulationTestOptions } from './options.ts'
 
+checkPeerVersion('vitest')
 addVerdictMatchers(expect)
 watchProjectFiles()
 

@@ -1,3 +1,4 @@
+import { checkPeerVersion } from '../../runner/project/optional-peers.ts'
 import type { PeerService } from '../host/services.ts'
 import type { RabbitMqOptions } from './amqp-topology.ts'
 
@@ -10,6 +11,7 @@ export async function rabbitMq(url: string, options: RabbitMqOptions = {}): Prom
     throw new Error(
       'Invalid RabbitMQ URL. Use amqp://USER:PASSWORD@HOST:PORT, and percent-encode special characters in the password (% as %25, / as %2F, # as %23)',
     )
+  checkPeerVersion('rabbitmq-client')
   try {
     const { Connection } = await import('rabbitmq-client')
     const { AmqpBroker } = await import('./amqp-broker.ts')

@@ -1,5 +1,6 @@
 import type * as OpenTelemetry from '@opentelemetry/api'
 import type { FileAnswer, TraceContext } from '../../nodes/distrisearch/messages/requests.ts'
+import { checkPeerVersion } from '../../runner/project/optional-peers.ts'
 import type { PlainData } from '../../sim/machine/machine.ts'
 import type { PeerService } from '../../runtime/host/services.ts'
 
@@ -18,6 +19,12 @@ export class SearchTracing implements PeerService {
   }
 
   async start(): Promise<void> {
+    try {
+      checkPeerVersion('@opentelemetry/api')
+    } catch (error) {
+      // Another package may have brought that version, and a node works without tracing.
+      return process.emitWarning((error as Error).message, 'PetrelWarning')
+    }
     this.telemetry = await import('@opentelemetry/api').catch(() => undefined)
   }
 
