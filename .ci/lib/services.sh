@@ -106,6 +106,14 @@ rabbitmq() {
   export PETREL_TEST_RABBITMQ_URL=amqp://guest:guest@127.0.0.1:$port
 }
 
+# The runners, frameworks and drivers with which `petrel test` is tested.
+suite_packages() {
+  [ -z "${PETREL_TEST_SUITE_PACKAGES:-}" ] || return 0
+  cp -r "$root/.ci/suites" "$work/suites"
+  step 'install runners and frameworks' 600 npm install --silent --prefer-offline --ignore-scripts --prefix "$work/suites" || return 0
+  export PETREL_TEST_SUITE_PACKAGES=$work/suites/node_modules
+}
+
 # CONTRIBUTING.md says where the public histories come from.
 histories() {
   [ -z "${PETREL_HISTORIES:-}" ] || return 0
@@ -124,4 +132,5 @@ services() {
   go_toolchain
   redis
   rabbitmq
+  suite_packages
 }

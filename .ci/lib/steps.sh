@@ -9,8 +9,8 @@ chmod a+rx "$work"
 cd "$root"
 export CI=true NO_COLOR=1 npm_config_audit=false npm_config_fund=false npm_config_update_notifier=false
 
-# Only ends a run that hangs. An hour is too short for the part "sweeps" on a busy machine.
-TESTS_TIMEOUT_SECONDS=10800
+# Only ends a run that hangs. It is twice as long as a part may take on an idle machine.
+TESTS_TIMEOUT_SECONDS=3600
 
 passed=0
 failed=0

@@ -1,3 +1,5 @@
 # The files named *.extended.test.ts
+# Slices: 1 2 3 4
 services
-PETREL_TEST_EXTENDED=1 tests 'long tests' --project extended
+histories
+PETREL_TEST_EXTENDED=1 tests 'long tests' --project extended --shard "$slice/4"

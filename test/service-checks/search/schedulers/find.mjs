@@ -1,4 +1,4 @@
-// node find.mjs [CASE…] checks each bug and its fix with the installed package. A case is JOB:SCHEDULER:PERIOD:REPLICAS.
+// node find.mjs [CASE | SCHEDULER]… checks each bug and its fix with the installed package. A case is JOB:SCHEDULER:PERIOD:REPLICAS.
 import { checkOperations, httpFake, postgres, redis } from 'petrel/testing'
 
 const PATTERNS = { second: '* * * * * *', minute: '* * * * *', hour: '0 * * * *', day: '30 3 * * *' }
@@ -38,7 +38,9 @@ function check(job, scheduler, period, replicas, isFixed) {
   })
 }
 
-for (const name of process.argv.length > 2 ? process.argv.slice(2) : ALL) {
+const expand = (given) => (SCHEDULERS.includes(given) ? ALL.filter((name) => name.split(':')[1] === given) : given)
+
+for (const name of process.argv.length > 2 ? process.argv.slice(2).flatMap(expand) : ALL) {
   const [job, scheduler, period, replicas] = name.split(':')
   for (const isFixed of [false, true]) {
     const began = process.cpuUsage()

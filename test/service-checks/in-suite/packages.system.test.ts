@@ -1,4 +1,4 @@
-/** Runners, frameworks and drivers that Petrel does not depend on. `.ci/extended suites` installs them. */
+/** Runners, frameworks and drivers that Petrel does not depend on. `.ci/run` installs them. */
 import { describe, expect, test } from 'vitest'
 import { sharedServer, startPostgres } from '../../support/real-databases.ts'
 import { NODE_TEST, PASSWORD, project, RACE, VITEST } from './support.ts'
