@@ -17,8 +17,10 @@ import { makeLab } from './support/make-lab.ts'
 import { makeOperations } from './support/make-operations.ts'
 import { makePipeline } from './support/make-pipelines.ts'
 import { makeProject } from './support/make-project.ts'
+import { makeRegister } from './support/make-register.ts'
 import { makeSearch } from './support/make-search.ts'
 import { makeServices } from './support/make-services.ts'
+import { makeSuite } from './support/make-suite.ts'
 import { buildAt } from './support/petrel.ts'
 
 const [, , root, name, ...databaseUrls] = process.argv
@@ -44,6 +46,8 @@ makeProject(build, folder)
 makeServices(build, folder)
 makeOperations(build, folder)
 makeJourneys(build, folder, databaseUrls)
+makeSuite(buildAt(build.root, { DATABASE_URL: databaseUrls.find((url) => url.startsWith('postgres:')) }), folder)
+await makeRegister(build, folder)
 makeDeclarations(build, folder)
 await makeBackups(build, folder)
 makeLab(build, folder)

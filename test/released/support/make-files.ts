@@ -21,6 +21,7 @@ export function makeTokens(build: Build, folder: string): void {
   keep('R14', 'run raft-kv --bug R14 --bail')
   keep('R14-whole', 'run raft-kv --bug R14 --bail --no-shrink')
   keep('R23', 'run raft-kv --bug R23 --bail')
+  keep('R14-messages', 'run raft-kv --bug R14 --bail --no-shrink --strategy messages')
   keep('D06', 'run dht-kv --bug D06 --bail')
   build.run(folder, ['replay', 'tokens/R14.token', '--save', 'tokens/R14.saved.json'])
 }

@@ -49,6 +49,9 @@ export async function makeSearch(build: Build, release: string): Promise<void> {
     client('delete uploads/private/deleted.txt')
     client('add-user reader', `${PUBLIC_TEST_VALUE}\n`)
     client('publish uploads/news')
+    // With other voters, the registry moves to a control group with files of its own.
+    client(`replace n3 --address 127.0.0.1:${SEARCH_PORT + 3}`)
+    await setTimeout(10_000)
     client('search puffin')
     client('checkpoint checkpoint')
   } finally {

@@ -29,9 +29,9 @@ export interface Going {
 const POLL_INTERVAL_MS = 20
 const TIMEOUT_MS = 120_000
 
-export function buildAt(root: string): Build {
+export function buildAt(root: string, variables: NodeJS.ProcessEnv = {}): Build {
   const command = join(root, 'dist', 'cli.js')
-  const env = { ...process.env, NO_COLOR: '1', LC_ALL: 'C.UTF-8' }
+  const env = { ...process.env, NO_COLOR: '1', LC_ALL: 'C.UTF-8', ...variables }
   const build: Build = {
     root,
     call: async (folder, args) => build.run(folder, args),

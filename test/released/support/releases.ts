@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { ROOT } from '../../support/compiler.ts'
@@ -45,5 +45,14 @@ export function releasesWith(name: string): readonly string[] {
 export function unpacked(release: string, name: string): string {
   const folder = realpathSync(temporaryFolder())
   unpack(archiveOf(release, name), folder)
+  return folder
+}
+
+/** Like `unpacked`, for a project that imports the current build and `pg`. */
+export function unpackedProject(release: string, name: string): string {
+  const folder = unpacked(release, name)
+  mkdirSync(join(folder, 'node_modules'))
+  symlinkSync(ROOT, join(folder, 'node_modules', 'petrel'))
+  symlinkSync(join(ROOT, 'node_modules', 'pg'), join(folder, 'node_modules', 'pg'))
   return folder
 }
