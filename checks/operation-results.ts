@@ -111,6 +111,7 @@ export type SideEffectEvidence =
   | 'touch'
   | 'attempt counter'
   | 'total'
+  | 'mock'
 
 /** An option with which the trials of a finding pass. Whether it is right for the service is the user's decision. */
 export type Hint =
@@ -130,11 +131,21 @@ export interface LogTable {
   readonly isShown?: boolean | undefined
 }
 
+/** A column that a request updates before its own work, such as the time at which a user was last active. */
+export interface BookkeepingColumn {
+  readonly table: string
+  readonly column: string
+  /** True if it gets a time or the client's address. */
+  readonly isStamp: boolean
+}
+
 /**
  * Why a finding is only a warning.
  * - `log`: rows or columns differ in a log that nothing reads. With `mayBeShown`, it would also be a warning in a history.
  * - `history`: a race repeats an entry, or copies a stale value into one, in a log that is read only to show it.
  * - `counter`: after a fault, a request is counted twice in a key that expires within a minute, as that of a rate limit does.
+ * - `mock`: a fault changes the calls to a mock, and nothing shows that the real function must not be treated so.
+ * - `bookkeeping`: only such a column differs. `petrel test` drops the finding if many routes update it.
  * - `mail`: a mail is lost that has no code, link or attachment.
  * - `sort key`: a race gives two new rows the same number in a column that queries only sort by.
  * - `server error`: a race ends in a 5xx response, and leaves the right data.
@@ -142,7 +153,8 @@ export interface LogTable {
  */
 export type WarningReason =
   | ({ readonly kind: 'log'; readonly mayBeShown?: boolean } & LogTable)
-  | { readonly kind: 'history' | 'counter'; readonly table: string }
+  | { readonly kind: 'history' | 'counter' | 'mock'; readonly table: string }
+  | ({ readonly kind: 'bookkeeping' } & BookkeepingColumn)
   | { readonly kind: 'mail'; readonly table: string }
   | { readonly kind: 'sort key'; readonly table: string; readonly column: string }
   | { readonly kind: 'server error' | 'double deletion' }
@@ -243,6 +255,10 @@ export interface OperationFinding {
   readonly isPossiblyHarmless: boolean
   /** The entries of `known` that accept exactly this finding. */
   readonly known: readonly string[]
+  /** The mocks that its requests have called. A mocked lock, for one, explains a race. */
+  readonly mocks?: readonly { readonly name: string; readonly source?: string | undefined }[] | undefined
+  /** Set if a job may repair the damage, which leaves the verdict unknown. `source` is the line that schedules it. */
+  readonly doubt?: { readonly source?: string | undefined } | undefined
   /** Set by `checkJourneys`. */
   readonly journey?: FindingJourney
 }
@@ -369,6 +385,13 @@ export interface TrialCount {
   readonly hasKnownFinding: boolean
 }
 
+/** Two routes that use each other's tables, and that no test sends together. */
+export interface UnracedPair {
+  readonly routes: readonly string[]
+  /** `limit`: more suspicious rivals came first. `no common state`: they did not both succeed on the same rows. */
+  readonly reason: 'limit' | 'no common state'
+}
+
 /** What a check tried, and what it left out. */
 export interface OperationsResult {
   readonly trials: readonly TrialCount[]
@@ -384,6 +407,8 @@ export interface OperationsResult {
   readonly repaired: readonly string[]
   readonly omissions: readonly Omission[]
   readonly remarks: readonly Remark[]
+  /** Set by `petrel test`. */
+  readonly unracedPairs?: readonly UnracedPair[]
   /** If there is any reason and no finding, the verdict is UNKNOWN. */
   readonly unknown: readonly UnknownReason[]
 }

@@ -9,6 +9,7 @@ import {
   unusedKnownOf,
   writingRoutes,
 } from '../../checks/check-result.ts'
+import type { UnracedPair } from '../../checks/operation-results.ts'
 import { journeyNotes } from '../journeys/notes.ts'
 import { plural } from '../text/words.ts'
 import { trialNotes, unconfirmedText, unknownText } from './notes.ts'
@@ -30,17 +31,26 @@ const GAPS: Readonly<Record<GapReason, string>> = {
   unsupported: 'the trials cannot be carried out',
 }
 
+const UNRACED: Readonly<Record<UnracedPair['reason'], string>> = {
+  limit: 'other rivals came first',
+  'no common state': 'they did not both succeed on the same rows',
+}
+/** The notes of a verbose report have all pairs. */
+const MAX_NAMED_PAIRS = 3
+
 export function gapText({ reason, detail, obstacle }: RouteGap): string {
   return obstacle === undefined ? (detail ?? GAPS[reason]) : obstacleText(obstacle)
 }
 
 export function describeCheck(result: CheckResult): CheckText {
   const { unit, operations, journeys } = result
+  const { unracedPairs = [] } = operations
   return {
     notes: [
       ...(journeys === undefined ? [] : journeyNotes(journeys)),
       ...(unit === 'route' ? routeNotes(result) : []),
       ...(operations.trials.length === 0 ? [] : trialNotes(operations)),
+      ...describeUnracedPairs(unracedPairs),
     ],
     warnings: [
       ...(!journeys?.selected?.length
@@ -50,10 +60,23 @@ export function describeCheck(result: CheckResult): CheckText {
         (entry) =>
           `The known failure "${entry}" did not occur. If it is fixed, remove it from "known", or from the baseline with petrel accept.`,
       ),
+      ...summarizeUnracedPairs(unracedPairs),
       ...operations.repaired.map((id) => `${unconfirmedText(id)} Background work probably repairs it.`),
     ],
     problems: problemTexts(result, problemsOf(result)),
   }
+}
+
+function describeUnracedPairs(pairs: readonly UnracedPair[]): string[] {
+  const items = pairs.map(({ routes, reason }) => ({ title: UNRACED[reason], name: routes.join(' || ') }))
+  return byTitle(items).map(([why, names]) => `Not raced, because ${why}: ${names.join(', ')}.`)
+}
+
+function summarizeUnracedPairs(pairs: readonly UnracedPair[]): string[] {
+  if (pairs.length === 0) return []
+  const names = pairs.slice(0, MAX_NAMED_PAIRS).map(({ routes }) => routes.join(' || '))
+  const more = pairs.length > names.length ? ` and ${pairs.length - names.length} more` : ''
+  return [`Not raced, although they share tables: ${names.join(', ')}${more}. To race a pair, send both in one test.`]
 }
 
 /** The names that have each title, in their order. */

@@ -75,6 +75,10 @@ export function warningText(finding: OperationFinding): string {
       return `${withoutService(reason.table)} can show a repeated or stale entry, but no write depends on it`
     case 'counter':
       return `${withoutService(reason.table)} can count a request twice, but it expires within a minute`
+    case 'mock':
+      return `a fault changes the calls to ${withoutService(reason.table)}, but that is a mock and may be harmless`
+    case 'bookkeeping':
+      return `${withoutService(reason.table)}.${reason.column} is only bookkeeping`
     case 'sort key':
       return `two rows can get one ${reason.column}, but it only sorts them`
     case 'mail':
@@ -172,8 +176,13 @@ export function otherRoutesLine(finding: OperationFinding): readonly string[] {
 }
 
 /** What to do, where no remedy says it. */
-export function adviceLines({ symptom, trial, retry }: OperationFinding): readonly string[] {
+export function adviceLines({ symptom, trial, retry, mocks = [], doubt }: OperationFinding): readonly string[] {
+  const mockNames = mocks.map(({ name, source }) => (source === undefined ? name : `${name} (${source})`))
   const all = [
+    doubt !== undefined &&
+      `Not certain: ${doubt.source === undefined ? 'a timer' : `the job scheduled at ${doubt.source}`} may repair this later. If it does not, set "timersRepair": false.`,
+    mocks.length > 0 &&
+      `Mocks called: ${mockNames.join(', ')}.${trial.kind === 'race' ? ' If one replaces a lock, production may not have this race.' : ''}`,
     // Nobody repeats a call that has been acknowledged.
     retry !== undefined &&
       symptom.kind === 'half done' &&

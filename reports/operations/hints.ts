@@ -14,6 +14,7 @@ const EVIDENCE: Readonly<Record<SideEffectEvidence, string>> = {
   'written when refused': 'also gets a row when a call is refused, and no operation reads it',
   touch: 'is a time that every call refreshes',
   'attempt counter': 'grows when a worker tries again',
+  mock: 'is a mock, so Petrel cannot see what the real function does',
   total: 'may be counted by another statement than the page',
 }
 

@@ -55,7 +55,7 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
 }
 
 /** One scheduled job concerns every route of a service, so this advice is not repeated for each. */
-const TIMER_ADVICE = `If no timer does, set "timersRepair": false in petrel-test.json to see the findings. ${SIMULATE} too`
+const TIMER_ADVICE = `If no timer does, set "timersRepair": false in petrel-test.json to fail on these findings. ${SIMULATE} too`
 
 function describeCause({ kind, subject, dumpFailure }: Obstacle): string {
   const text = TEXTS[kind](subject)

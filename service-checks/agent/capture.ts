@@ -4,6 +4,7 @@ import { watchHono, watchRouteFile } from './entries/fetch-handlers.ts'
 import { watchHttp } from './entries/node-http.ts'
 import { type Observer, setObserver } from './entries/originals.ts'
 import { watchProcedure, watchRouter } from './entries/trpc.ts'
+import { watchJob } from './jobs.ts'
 import { editAsLoaded } from './loading/loaders.ts'
 import { beforeSinonCall, nextImplementation, watchNodeMocks } from './mocks/libraries.ts'
 import { isInTrial, origins } from './state.ts'
@@ -22,6 +23,7 @@ export function captureRequests(observer: Observer, preloadOption: string, hooks
   editAsLoaded(
     {
       watchHono,
+      watchJob,
       watchRouteFile,
       watchProcedure,
       watchRouter,

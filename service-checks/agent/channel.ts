@@ -7,6 +7,7 @@ import { suiteClock } from './suite-clock.ts'
 let socket: Socket | undefined
 const outbox: AgentMessage[] = []
 const holders = new Set<object>()
+let writes = 0
 
 export function openChannel(path: string, receive: (message: HubMessage) => void, onClose: () => void): void {
   // 'close' follows every error.
@@ -27,9 +28,15 @@ export function isConnected(): boolean {
   return socket !== undefined
 }
 
+/** How often this thread has written to a store or a provider through the hub. */
+export function countWrites(): number {
+  return writes
+}
+
 /** What a driver writes in one tick is one message, so that a statement is not split by chance. */
 export function send(message: AgentMessage): void {
   suiteClock.noteSent(message)
+  if (message.type === 'diverted' || message.type === 'executed') writes++
   const last = outbox.at(-1)
   const isDiverted = message.type === 'diverted' && last?.type === 'diverted'
   if (isDiverted && last.socket === message.socket && last.origin?.id === message.origin?.id) {

@@ -1,5 +1,7 @@
 /** What the agent does for the hub during a check. */
 import { secretValues } from '../../sim/process/secret-variables.ts'
+import { listJobs, runJob } from './jobs.ts'
+import { failMockAt } from './mocks/steps.ts'
 import type { AgentMethods } from './protocol.ts'
 import { fenceForCheck } from './fences.ts'
 import { traceLines } from './frames.ts'
@@ -10,15 +12,7 @@ import { endPretendedConnections, isConnecting } from './sockets.ts'
 import { databaseOf, dropCopies, leaveCopy } from './sqlite/databases.ts'
 import { aimAt } from './sqlite/statements.ts'
 import { type Origin, origins, state } from './state.ts'
-import {
-  bypassFakeTimers,
-  cancelTrialTimers,
-  leftTimerMs,
-  nextTimerMs,
-  runIntervals,
-  runNextTimer,
-  waitingJob,
-} from './timers.ts'
+import { bypassFakeTimers, cancelTrialTimers, leftTimerMs, nextTimerMs, runIntervals, runNextTimer } from './timers.ts'
 import { setTrialClock } from './trial-clock.ts'
 
 type Implementation = {
@@ -65,7 +59,7 @@ export const METHODS: Implementation = {
   beginCheck: () => {
     state.isChecking = true
     undoings.push(fenceForCheck(), bypassFakeTimers())
-    return { obstacle: state.obstacle, scheduler: waitingJob() }
+    return { obstacle: state.obstacle }
   },
   secrets: () => [...secretValues({ ...state.realm.process.env })],
   endCheck: async () => {
@@ -94,11 +88,15 @@ export const METHODS: Implementation = {
   sendCopy: async (order) => {
     const original = originalOf(order.original)
     if (original === undefined) return 'the request is too old'
-    return await inTrial(order.id, original, () => original.repeat(order)).catch((error: Error) => error.message)
+    const mocked = originalOf(order.borrowed?.original ?? order.original) ?? original
+    return await inTrial(order.id, mocked, () => original.repeat(order)).catch((error: Error) => error.message)
   },
   mockCalls: takeMockCalls,
+  failMockAt,
   runNextTimer,
   runIntervals: ({ id }) => inTrial(id, undefined, runIntervals),
+  listJobs,
+  runJob: ({ id, index }) => inTrial(id, undefined, () => runJob(index)),
   readSqlite: ({ database, isCopy }) => databaseOf(database).read(isCopy),
   writeSqliteCopy: ({ database, script }) => databaseOf(database).writeCopy(script),
   dropSqliteCopy: (database) => databaseOf(database).dropCopy(),

@@ -39,6 +39,8 @@ export interface CapturedRequest {
   readonly id: number
   /** Equal for the requests to one application object. */
   readonly app: number
+  /** Equal for the calls through one tRPC caller. */
+  readonly context?: number | undefined
   readonly request: HttpRequest
   readonly response: HttpResponse
   /** The pattern that the framework has matched, in its own syntax. */
@@ -102,10 +104,36 @@ export interface MockCalls {
   readonly calls: number
 }
 
+/** A leaf of some data, with the name of its field. */
+export interface NamedValue {
+  readonly name: string
+  readonly value: string | number | boolean
+}
+
+/** One call that a trial has made to a mock. */
+export interface MockCall {
+  /** The id of the step. */
+  readonly step: string
+  readonly name: string
+  readonly origin: OriginId | undefined
+  readonly frames: readonly Frame[] | undefined
+  readonly parameters: readonly NamedValue[]
+  readonly outcome: 'returned' | 'resolved' | 'rejected' | 'failed by trial'
+  readonly result: readonly NamedValue[]
+}
+
+export interface WaitingJob {
+  /** The line that has scheduled it. */
+  readonly frame: Frame | undefined
+  readonly canRun: boolean
+}
+
 export interface CopyOrder {
   /** The id of its origin. */
   readonly id: number
   readonly original: number
+  /** Set if the request is from another test, and `original` only lends its application and its context. */
+  readonly borrowed?: { readonly pattern: string | undefined; readonly original: number | undefined } | undefined
   readonly request: HttpRequest
   /** Replaces the client's address, so that a rate limit does not count the trials against the tests. */
   readonly clientAddress: string | undefined
@@ -142,8 +170,8 @@ export interface Aim {
 export interface AgentMethods {
   /** Answers once the process has handled everything that it has received. */
   status(): AgentStatus
-  /** From now on, nothing leaves the process. `scheduler` is where a job waits that Petrel cannot run. */
-  beginCheck(): { readonly obstacle?: Obstacle | undefined; readonly scheduler?: Frame | undefined }
+  /** From now on, nothing leaves the process. */
+  beginCheck(): { readonly obstacle?: Obstacle | undefined }
   /** The values of the secret variables, each with its name. */
   secrets(): readonly (readonly [value: string, name: string])[]
   endCheck(): void
@@ -151,11 +179,16 @@ export interface AgentMethods {
   endTrial(): void
   /** Returns the response, or the message of an error. */
   sendCopy(order: CopyOrder): HttpResponse | string
+  /** Also ends the aim of `failMockAt`. */
   mockCalls(): readonly MockCalls[]
+  failMockAt(step: string): void
   /** Fires the timer of `nextTimerMs` now. */
   runNextTimer(): void
-  /** Runs each interval of the application's own code once. Returns where the first was set. */
-  runIntervals(origin: { readonly id: number }): Frame | undefined
+  /** Runs each interval of the application's own code once. */
+  runIntervals(origin: { readonly id: number }): void
+  listJobs(): readonly WaitingJob[]
+  /** `index` is the job's position in the latest list, and `id` that of its origin. */
+  runJob(order: { readonly id: number; readonly index: number }): void
   readSqlite(source: { readonly database: number; readonly isCopy: boolean }): SqliteReading
   /** Creates an empty copy if there is none. */
   writeSqliteCopy(order: { readonly database: number; readonly script: string }): Obstacle | undefined
@@ -204,6 +237,7 @@ export type AgentMessage =
   /** A call outside any request, after this thread has had trials. `requestLine` is empty unless it is HTTP. */
   | { readonly type: 'later call'; readonly peer: Peer; readonly requestLine: string }
   | { readonly type: 'answered'; readonly captured: CapturedRequest }
+  | { readonly type: 'mock call'; readonly call: MockCall }
   | { readonly type: 'upgrade'; readonly path: string }
   /** `localPort` is undefined if no real connection was made. */
   | { readonly type: 'open'; readonly socket: number; readonly peer: Peer; readonly localPort: number | undefined }

@@ -36,7 +36,7 @@ const MIN_WAIT_MS = 10
 const TIMER_MODULE = /^node:(?:internal\/)?(?:timers|async_hooks)/
 /** These read the clock before they run a job, so firing their timers early would show nothing. */
 const SCHEDULER =
-  /[\\/]node_modules[\\/](?:cron|croner|node-cron|long-timeout|toad-scheduler|pg-boss|graphile-worker|agenda|@nestjs[\\/]schedule)[\\/]/
+  /[\\/]node_modules[\\/](cron|croner|node-cron|long-timeout|toad-scheduler|pg-boss|graphile-worker|agenda|@nestjs[\\/]schedule)[\\/]/
 /** Finished timers are dropped when this many more have been set. */
 const SWEEP_INTERVAL = 1000
 
@@ -180,15 +180,27 @@ function isOwnInterval({ timer, frame }: TrackedTimer): boolean {
   return timer._repeat !== null && isOwnFile(frame.file)
 }
 
-export function runIntervals(): Frame | undefined {
+export function runIntervals(): void {
   const intervals = pending().filter(isOwnInterval)
   for (const { timer, callback } of intervals) native.nextTick(() => callback.apply(timer, timer._timerArgs ?? []))
-  return intervals[0]?.frame
 }
 
-/** Where a job waits that no request has started, and that cannot be run on demand. */
-export function waitingJob(): Frame | undefined {
-  return pending().find((one) => one.origin === undefined && !isOwnInterval(one))?.frame
+export interface BackgroundTimer {
+  readonly frame: Frame
+  /** The package that has set it, unless the application has. */
+  readonly scheduler: string | undefined
+  /** Only an interval can run once more without a change to its schedule. */
+  readonly run: (() => unknown) | undefined
+}
+
+/** The application's intervals, and the timers that no request has set. */
+export function listBackgroundTimers(): readonly BackgroundTimer[] {
+  const background = pending().filter((one) => one.origin === undefined || isOwnInterval(one))
+  return background.map((one) => {
+    const { timer, callback, frame } = one
+    const run = (): unknown => callback.apply(timer, timer._timerArgs ?? [])
+    return { frame, scheduler: SCHEDULER.exec(frame.file)?.[1], run: isOwnInterval(one) ? run : undefined }
+  })
 }
 
 /** A test that advances its fake timers later would run the work of a trial on its own data. Returns the undoing. */

@@ -25,6 +25,8 @@ export interface StatementOutline {
   /** `isInsert` is true if the statement only inserts into that table. */
   readonly tables: readonly { readonly name: string; readonly isInsert: boolean }[]
   readonly columns: ColumnUse
+  /** The columns that an update or an upsert sets. */
+  readonly assigned?: readonly string[]
   /** True for a read that locks its rows against other writers. */
   readonly isLocking?: boolean
 }

@@ -1,5 +1,5 @@
 /** Applications that tests call as a function from a Request to a Response: Hono, and the route files of Next.js. */
-import { fromBase64, type HttpResponse, toBase64 } from '../protocol.ts'
+import { fromBase64, type HttpRequest, type HttpResponse, toBase64 } from '../protocol.ts'
 import { type AnyFunction, type Arguments, clearTimeout, intercept, isThenable, setTimeout } from '../native.ts'
 import { origins, state } from '../state.ts'
 import { isNewRequest, Original, type RouteContext } from './originals.ts'
@@ -24,6 +24,9 @@ const STREAM_MS = 250
 /** What a server answers if its handler throws. */
 const SERVER_ERROR: HttpResponse = { status: 500, headers: [], body: '' }
 
+/** The handlers of the route files that have been loaded, by pattern. */
+const routeFiles = new Map<string | undefined, Readonly<Record<string, unknown>>>()
+
 export function watchHono(app: Hono): void {
   intercept(app, 'fetch', (proceed, [request, ...rest]) => {
     const { method, url } = request as Request
@@ -41,6 +44,7 @@ export function watchRouteFile(exports: Record<string, unknown>, pattern: string
   const descriptors = Object.getOwnPropertyDescriptors(exports)
   const methods = METHODS.filter((method) => typeof exports[method] === 'function')
   const isChangeable = methods.every((method) => descriptors[method]?.configurable === true)
+  routeFiles.set(pattern, Object.fromEntries(methods.map((method) => [method, exports[method]])))
   for (const method of methods) {
     const value = new Proxy(exports[method] as AnyFunction, {
       apply: (handler, self, [request, ...rest]: Arguments) => {
@@ -54,20 +58,41 @@ export function watchRouteFile(exports: Record<string, unknown>, pattern: string
   return Object.defineProperties(isChangeable ? exports : {}, descriptors)
 }
 
+/** A route handler serves one route, so the request of another test needs its own, and its own parameters. */
+function findRouteHandler(
+  { method, path }: HttpRequest,
+  pattern: string | undefined,
+  hasRequest: boolean,
+): HandlerCall['handle'] {
+  const handler = routeFiles.get(pattern)?.[method]
+  if (typeof handler !== 'function' || !hasRequest) throw new Error(`no handler for ${method} ${pattern}`)
+  const segments = path.split('?')[0]!.split('/')
+  const params: Record<string, string> = {}
+  for (const [index, part] of pattern!.split('/').entries()) {
+    const name = /^\[(\w+)\]$/.exec(part)?.[1]
+    if (name !== undefined) params[name] = decodeURIComponent(segments[index] ?? '')
+  }
+  // The parameters are a promise from Next.js 15 on, and a plain object before.
+  return (request) => handler(request, { params: Object.assign(Promise.resolve(params), params) })
+}
+
 function capture({ app, method, pattern, request, context, handle }: HandlerCall): unknown {
   const isReal = typeof request?.clone === 'function'
   const url = new URL(isReal ? request.url : 'http://localhost')
   const head = { method, path: url.pathname + url.search, headers: isReal ? [...request.headers] : [] }
   const requestBody = isReal ? bodyOf(request) : ''
   const entry = { kind: 'handler', host: url.host, isImitation: !isReal && request !== undefined, context } as const
-  const original = new Original(app, entry, async ({ request: { path, headers, body } }) => {
+  const original = new Original(app, entry, async ({ request: sent, borrowed }) => {
+    const { path, headers, body } = sent
     const init = {
-      method: request?.method ?? method,
+      method: borrowed === undefined ? (request?.method ?? method) : sent.method,
       headers: headers.map((field) => [...field]),
       body: body === '' ? null : fromBase64(body),
     }
     const copy = isReal ? new (request.constructor as typeof Request)(url.origin + path, init) : request
-    return (await responseOf(new Promise((resolve) => resolve(handle(copy))))) ?? SERVER_ERROR
+    const isForOtherFile = borrowed !== undefined && context !== undefined
+    const send = isForOtherFile ? findRouteHandler(sent, borrowed.pattern, isReal) : handle
+    return (await responseOf(new Promise((resolve) => resolve(send(copy))))) ?? SERVER_ERROR
   })
   original.pattern = pattern
   const report = async (result: unknown): Promise<void> => {

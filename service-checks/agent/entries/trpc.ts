@@ -1,6 +1,6 @@
 /** Procedures that tests call through a tRPC caller. They are presented as the requests that a client would send. */
 import { STATUS_CODES } from 'node:http'
-import { fromBase64, type HttpResponse, toBase64 } from '../protocol.ts'
+import { fromBase64, type HttpRequest, type HttpResponse, toBase64 } from '../protocol.ts'
 import { state } from '../state.ts'
 import { isNewRequest, Original, type Transformer } from './originals.ts'
 
@@ -8,11 +8,19 @@ import { isNewRequest, Original, type Transformer } from './originals.ts'
 interface ProcedureCall {
   readonly path: string
   readonly type: string
+  readonly ctx?: unknown
   readonly rawInput?: unknown
   readonly getRawInput?: () => Promise<unknown>
 }
 
 type Procedure = (call: ProcedureCall) => Promise<unknown>
+
+interface Router {
+  readonly _def?: {
+    readonly _config?: { transformer?: Transformer }
+    readonly procedures?: Readonly<Record<string, Procedure>>
+  }
+}
 
 const JSON_HEADERS = [['content-type', 'application/json']] as const
 /** The codes of tRPC's errors are the names of HTTP statuses. */
@@ -26,8 +34,12 @@ const STATUSES = new Map([
 
 /** That of the router for which a caller was last made. A procedure does not know its own. */
 let transformer: Transformer | undefined
+/** By their paths. */
+const procedures = new Map<string, Procedure>()
+const contextIds = new WeakMap<object, number>()
 
-export function watchRouter(router: { readonly _def?: { readonly _config?: { transformer?: Transformer } } }): void {
+export function watchRouter(router: Router): void {
+  for (const [path, procedure] of Object.entries(router._def?.procedures ?? {})) procedures.set(path, procedure)
   transformer = router._def?._config?.transformer
 }
 
@@ -40,7 +52,8 @@ export function watchProcedure(procedure: Procedure, call: ProcedureCall | undef
 async function capture(procedure: Procedure, call: ProcedureCall): Promise<unknown> {
   const input = (await call.getRawInput?.()) ?? call.rawInput
   const body = jsonOf(input)
-  const original = new Original(state.realm, { kind: 'procedure', input, transformer }, ({ request }) => {
+  const original = new Original(state.realm, { kind: 'procedure', input, transformer }, ({ request, borrowed }) => {
+    if (borrowed !== undefined) return callOtherProcedure(request, call)
     // The original input may have dates and other values that JSON loses.
     if (request.body === body) return responseOf(procedure(call))
     const rawInput: unknown = JSON.parse(fromBase64(request.body).toString())
@@ -49,8 +62,29 @@ async function capture(procedure: Procedure, call: ProcedureCall): Promise<unkno
   const path = (original.pattern = `/${call.path}`)
   const result = original.start(() => procedure(call))
   const request = { method: call.type === 'query' ? 'GET' : 'POST', path, headers: JSON_HEADERS, body }
-  await original.answered({ request, response: await responseOf(result), clientPort: undefined, obstacle: undefined })
+  const context: object = Object(call.ctx)
+  if (!contextIds.has(context)) contextIds.set(context, original.id)
+  await original.answered({
+    context: contextIds.get(context),
+    request,
+    response: await responseOf(result),
+    clientPort: undefined,
+    obstacle: undefined,
+  })
   return await result
+}
+
+/** Sends the request of another test in the context of this call, which has the user and often the database. */
+async function callOtherProcedure(
+  { method, path: target, body }: HttpRequest,
+  call: ProcedureCall,
+): Promise<HttpResponse> {
+  const path = target.slice(1)
+  const procedure = procedures.get(path)
+  if (procedure === undefined) throw new Error(`no procedure ${path}`)
+  const rawInput: unknown = body === '' ? undefined : JSON.parse(fromBase64(body).toString())
+  const type = method === 'GET' ? 'query' : 'mutation'
+  return await responseOf(procedure({ ...call, path, type, rawInput, getRawInput: async () => rawInput }))
 }
 
 function jsonOf(value: unknown): string {

@@ -124,7 +124,12 @@ const EDITS: readonly Edit[] = [
   {
     name: 'sinon',
     file: /^sinon\/(?:lib\/sinon\/proxy-invoke|pkg\/)/,
-    changes: [[/function invoke(?:\$?\d+)?\(func, thisValue, args\) \{/, `$& ${HOOKS}?.beforeSinonCall(this);`]],
+    changes: [
+      [
+        /function invoke(?:\$?\d+)?\(func, thisValue, args\) \{/,
+        `$& func = ${HOOKS}?.beforeSinonCall(this, func) ?? func;`,
+      ],
+    ],
   },
   {
     name: 'hono',
@@ -154,6 +159,33 @@ const EDITS: readonly Edit[] = [
     changes: [[/^ +write ?\(data\b[^)]*\) \{/m, `$& if (${HOOKS}?.isInTrial()) return true;`]],
     requiredIf: 'SharedArrayBuffer',
   },
+  {
+    name: 'node-cron',
+    file: /^node-cron\/.*node-cron\.c?js$/,
+    changes: [
+      [
+        /function createTask\(expression, func, options\) \{/,
+        `$& ${HOOKS}?.watchJob('node-cron', func, undefined, new Date());`,
+      ],
+    ],
+  },
+  {
+    name: 'cron',
+    file: /^cron\/dist\/job\.js$/,
+    changes: [
+      [/\baddCallback\(callback\) \{/, `$& ${HOOKS}?.watchJob('cron', callback, this.context, this.onComplete);`],
+    ],
+  },
+  {
+    name: 'croner',
+    file: /^croner\/dist\/croner\.c?js$/,
+    changes: [[/\bthis\.fn=(\w+)/g, `this.fn=(${HOOKS}?.watchJob('croner', $1, this, this), $1)`]],
+  },
+  {
+    name: 'node-schedule',
+    file: /^node-schedule\/lib\/Job\.js$/,
+    changes: [[/this\.job = name && [^;]*;/, `$& ${HOOKS}?.watchJob('long-timeout', this.job, this, new Date());`]],
+  },
   { name: 'pg', file: /^pg-pool\/index\.js$/, changes: [[/\bconnect ?\((cb)\) \{/, KEEP_ORIGIN]] },
   {
     name: 'mysql2',
@@ -168,7 +200,7 @@ const EDITS: readonly Edit[] = [
 ]
 
 /** The edited packages that can be ES modules. */
-export const EDITED_MODULES = ['vitest', 'hono', '@trpc/server', 'sinon']
+export const EDITED_MODULES = ['vitest', 'hono', '@trpc/server', 'sinon', 'node-cron', 'croner']
 
 const ROUTE_FILE = /^.*\/app((?:\/[^/]+)*)\/route\.[cm]?[jt]sx?$/
 /** How jest and vitest close the function around a module. */

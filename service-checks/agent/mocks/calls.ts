@@ -4,6 +4,7 @@ import type { MockCalls } from '../protocol.ts'
 import { ownFramesOf, stackHolder } from '../frames.ts'
 import type { AnyFunction } from '../native.ts'
 import { origins } from '../state.ts'
+import { failMockAt, wrapAsStep } from './steps.ts'
 
 interface UsedMock extends Omit<MockCalls, 'calls'> {
   calls: number
@@ -23,21 +24,32 @@ export function noteOriginalCall(mock: object, name: string, implementation: Any
   origin.implementations.get(mock)!.push(implementation)
 }
 
-/** `save` is called once in a check, and returns the function that makes the mock forget its later calls. */
-export function noteTrialCall(mock: object, name: string, save: () => () => void): AnyFunction | undefined {
+/**
+ * Returns the implementation to run, which is `usual` if the original request has used none. `save` is called once in a
+ * check, and returns the function that makes the mock forget its later calls.
+ */
+export function noteTrialCall(
+  mock: object,
+  name: string,
+  usual: AnyFunction | undefined,
+  save: () => () => void,
+): AnyFunction | undefined {
   if (!used.has(mock)) {
     const [caller] = ownFramesOf(stackHolder())
     const shownName = ANONYMOUS.has(name) ? `mock in ${basename(caller?.file ?? 'a package').split('.')[0]}` : name
     used.set(mock, { id: used.size, name: shownName, caller, calls: 0, forget: save() })
   }
-  used.get(mock)!.calls++
+  const record = used.get(mock)!
+  record.calls++
   // A retry calls a mock more often than the original did.
   const left = origins.getStore()!.implementations.get(mock) ?? []
-  return left.length > 1 ? left.shift() : left[0]
+  const implementation = (left.length > 1 ? left.shift() : left[0]) ?? usual
+  return implementation && wrapAsStep({ step: `mock ${record.id}`, name: record.name }, implementation)
 }
 
 /** The calls since this was last asked. */
 export function takeMockCalls(): readonly MockCalls[] {
+  failMockAt(undefined)
   const counts = Array.from(used.values(), ({ id, name, caller, calls }) => ({ id, name, caller, calls }))
   for (const mock of used.values()) mock.calls = 0
   return counts

@@ -29,7 +29,7 @@ export function nextImplementation(queue: AnyFunction[], mock: JestMock): AnyFun
     noteOriginalCall(mock, mock.getMockName(), queue[0] ?? mock.getMockImplementation())
     return queue.shift()
   }
-  return noteTrialCall(mock, mock.getMockName(), () => {
+  return noteTrialCall(mock, mock.getMockName(), mock.getMockImplementation(), () => {
     const count = mock.mock['calls']!.length - 1
     return () => {
       for (const records of [mock.mock, Reflect.get(mock, TINYSPY) as Records | undefined])
@@ -39,10 +39,13 @@ export function nextImplementation(queue: AnyFunction[], mock: JestMock): AnyFun
   })
 }
 
-/** sinon keeps all its records in properties of the fake. */
-export function beforeSinonCall(fake: SinonFake): void {
-  if (!isInTrial()) return noteOriginalCall(fake, fake.displayName ?? '', undefined)
-  noteTrialCall(fake, fake.displayName ?? '', () => {
+/** sinon keeps all its records in properties of the fake. Returns the function to run in place of `behaviour`. */
+export function beforeSinonCall(fake: SinonFake, behaviour: AnyFunction): AnyFunction | undefined {
+  if (!isInTrial()) {
+    noteOriginalCall(fake, fake.displayName ?? '', undefined)
+    return behaviour
+  }
+  return noteTrialCall(fake, fake.displayName ?? '', behaviour, () => {
     const saved = [fake, ...(fake.fakes ?? [])].flatMap((owner) =>
       Object.entries(Object.getOwnPropertyDescriptors(owner))
         .filter(([, { writable }]) => writable === true)
@@ -82,7 +85,7 @@ function shielded(mock: NodeMock, first: AnyFunction, name: string): NodeMock {
   })
   return new Proxy(mock, {
     apply: (_mock, self, parameters: Arguments) => {
-      if (isInTrial()) return (noteTrialCall(mock, name, () => () => {}) ?? usual).apply(self, parameters)
+      if (isInTrial()) return noteTrialCall(mock, name, usual, () => () => {})!.apply(self, parameters)
       const call = mock.mock.callCount()
       noteOriginalCall(mock, name, byCall.get(call) ?? usual)
       byCall.delete(call)

@@ -17,7 +17,7 @@ import type { Watcher } from '../hub/watcher.ts'
 import type { Sendable } from '../trials/calls.ts'
 import { TrialDatabases } from '../trials/databases.ts'
 import { type ConfirmedFinding, SuiteExecutor } from '../trials/executor.ts'
-import { type Background, doubtAbout } from './doubts.ts'
+import { findDoubt, isRepairable } from './doubts.ts'
 import { type Goal, listRoutes } from './goals.ts'
 import type { KnownOrigins } from './known-origins.ts'
 import { cachedTable, counterInMemory } from './memory.ts'
@@ -85,9 +85,21 @@ const CAUSED_BY_TEST = new Set<Obstacle['kind']>([
   'file',
   'process',
 ])
+const LEAVES_DAMAGE = new Set<Obstacle['kind']>(['hang', 'changed by trial', 'process ended'])
 const NOT_APPLICABLE: Attempt = { status: 'not applicable' }
 
 export async function attemptGoal(goal: Goal, options: AttemptOptions): Promise<Attempt> {
+  if (goal.adaptRival === undefined) return await attemptUnderAnyClock(goal, options)
+  for (const rival of goal.adaptRival()) {
+    const attempt = await attemptUnderAnyClock({ ...goal, requests: [goal.requests[0], rival] }, options)
+    if (attempt.status === 'checked') return attempt
+    // A request of another test may lack its mocks or its stores here. The result then lists the pair as not raced.
+    if (attempt.status === 'obstructed' && LEAVES_DAMAGE.has(attempt.obstacle.kind)) return attempt
+  }
+  return NOT_APPLICABLE
+}
+
+async function attemptUnderAnyClock(goal: Goal, options: AttemptOptions): Promise<Attempt> {
   let refusal = ''
   let isTooLate = false
   for (const clock of chooseClocks(goal, options.knowledge)) {
@@ -205,15 +217,15 @@ class GoalSearch {
     const { watcher } = this.options
     const { process } = watcher
     await watcher.untilAtRest()
-    const { obstacle, scheduler } = await process.call('beginCheck')
+    const { obstacle } = await process.call('beginCheck')
     try {
       if (obstacle !== undefined) return { status: 'obstructed', obstacle }
       await watcher.untilAtRest()
       const [searched] = await Promise.allSettled([depth === 'search' ? this.search() : this.repeatOnce()])
       // The intervals flush what trials have buffered, so they run even after a failure.
-      const intervals = await this.executor.runIntervals()
+      await this.executor.runIntervals()
       if (searched.status === 'rejected') throw this.explainFailure(searched.reason)
-      return searched.value === undefined ? NOT_APPLICABLE : this.conclude(searched.value, { scheduler, intervals })
+      return searched.value === undefined ? NOT_APPLICABLE : await this.conclude(searched.value)
     } finally {
       // A relay may end a connection that a trial has set up. Within the check, the pool's error cannot fail a test.
       const idleLinks = [...process.links.values()].filter(({ current }) => current === undefined)
@@ -277,12 +289,15 @@ class GoalSearch {
     if (counter !== undefined) throw new Obstructed('memory', counter)
   }
 
-  private conclude(result: OperationsResult, background: Background): CheckedAttempt {
+  private async conclude(result: OperationsResult): Promise<CheckedAttempt> {
     const { spec, executor, obstacles } = this
     if (result.unknown.some(({ kind }) => kind === 'needs restart')) throw new Obstructed('memory')
+    const { rules } = this.options.knowledge
+    const mayNeedJobs = executor.findings.some((confirmed) => isRepairable(confirmed, rules))
+    const jobs = mayNeedJobs ? await executor.observeJobs() : []
     const findings = executor.findings.map((confirmed) => ({
       ...confirmed,
-      obstacle: doubtAbout(confirmed, background, this.options.knowledge.rules),
+      obstacle: findDoubt(confirmed, jobs, rules),
     }))
     const omissions = [...result.omissions]
     if (executor.laterTimerMs !== undefined)

@@ -6,8 +6,9 @@ import type { Hub } from '../hub/hub.ts'
 import { type ObservedRequest, routeOf } from '../hub/requests.ts'
 import type { SuiteProcess } from '../hub/suite-process.ts'
 import { type RequestListener, Watcher } from '../hub/watcher.ts'
+import { hasOtherData } from '../rivals/footprint.ts'
 import { parsed } from '../trials/calls.ts'
-import { goalsFor, isWriting } from './goals.ts'
+import { borrowRivals, goalsFor, isWriting } from './goals.ts'
 import type { Ledger } from './ledger.ts'
 import { instanceGoals } from './other-instances.ts'
 import { unsupported } from './route-gaps.ts'
@@ -27,8 +28,10 @@ export class Checker implements RequestListener {
   readonly watcher: Watcher
   readonly scheduler: Scheduler
   private readonly ledger: Ledger
-  /** The requests since anything else has changed the data. */
+  /** The requests of the current test, and of earlier ones whose data it continues with. */
   private test: ObservedRequest[] = []
+  /** When the test body began that has sent the last of them. */
+  private lastBodyMs: number | undefined
   private readonly recent: ObservedRequest[] = []
   /** The applications that requests call. */
   private readonly providers = new Set<number>()
@@ -57,10 +60,6 @@ export class Checker implements RequestListener {
     await this.scheduler.runOverdue(request)
   }
 
-  dataChanged(): void {
-    this.test = []
-  }
-
   wroteLate({ id, isTrial }: OriginId, step: string): void {
     const route = isTrial ? this.scheduler.lastCheckedRoute : this.findLateWriter(id)
     if (route === undefined) return
@@ -80,12 +79,24 @@ export class Checker implements RequestListener {
   }
 
   private async scheduleGoals(request: ObservedRequest): Promise<void> {
+    this.forgetEarlierTests(request)
     this.test = [...this.test.filter((earlier) => this.recent.includes(earlier)), request]
     const setupRequests = this.test.filter(isWriting).map(({ captured }) => parsed(captured.request))
     const requestsToApp = this.test.filter(({ captured }) => captured.app === request.captured.app)
     const goals = goalsFor(requestsToApp, [...this.ledger.kinds.values()])
-    if (isWriting(request)) goals.push(...(await instanceGoals(requestsToApp)))
+    if (isWriting(request)) {
+      goals.push(...(await instanceGoals(requestsToApp)))
+      goals.push(...borrowRivals(requestsToApp, this.ledger.rivals, this.watcher.process))
+    }
     await this.scheduler.add(request, goals, setupRequests)
+  }
+
+  /** Decides by the rows and the runner, and not by statements, which a poller sends at any time. */
+  private forgetEarlierTests(request: ObservedRequest): void {
+    const { phase, bodyBeganAtMs } = this.watcher.findSender(request.captured)
+    const isSameBody = phase === 'body' && bodyBeganAtMs === this.lastBodyMs
+    this.lastBodyMs = phase === 'body' ? bodyBeganAtMs : undefined
+    if (!isSameBody && hasOtherData(request, this.test)) this.test = []
   }
 
   private findLateWriter(requestId: number): string | undefined {

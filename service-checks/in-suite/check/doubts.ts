@@ -1,39 +1,38 @@
-/** Time does not pass in a trial. A fault's damage that time might repair is neither a finding nor a pass. */
+/** Jobs do not run during a trial. A fault's damage that one of them might repair is shown, but leaves the verdict unknown. */
+import type { Symptom } from '../../../checks/operation-results.ts'
 import type { Obstacle } from '../../../checks/suite-results.ts'
-import type { SeenStep } from '../../search/data/trial.ts'
+import { serviceOf } from '../../search/data/paths.ts'
 import { mentions } from '../../search/learn/profile.ts'
-import { lineOf } from '../../search/run/sources.ts'
-import type { Frame } from '../../agent/protocol.ts'
-import type { ConfirmedFinding } from '../trials/executor.ts'
-import { lineAt } from '../trials/log.ts'
+import type { ConfirmedFinding, ObservedJob } from '../trials/executor.ts'
 import type { SuiteRules } from './options.ts'
 
-/** The work of a process that no request has started. */
-export interface Background {
-  /** Where a job waits that could not be run, so that it may do anything. */
-  readonly scheduler: Frame | undefined
-  /** Where the first interval was set, and the steps that all of them have taken. */
-  readonly intervals: { readonly frame: Frame | undefined; readonly steps: readonly SeenStep[] }
+type Rules = Pick<SuiteRules, 'timersRepair'>
+
+const REPAIRABLE = new Set<Symptom['kind']>(['half done', 'lost', 'keeps failing', 'no effect afterwards'])
+
+export function isRepairable({ finding, result }: ConfirmedFinding, { timersRepair = true }: Rules): boolean {
+  return timersRepair && result.trial.kind === 'lose' && REPAIRABLE.has(finding.symptom.kind)
 }
 
-export function doubtAbout(
-  { finding, result, obstacle }: ConfirmedFinding,
-  { scheduler, intervals }: Background,
-  { timersRepair = true }: Pick<SuiteRules, 'timersRepair'>,
+export function findDoubt(
+  confirmed: ConfirmedFinding,
+  jobs: readonly ObservedJob[],
+  rules: Rules,
 ): Obstacle | undefined {
-  if (obstacle !== undefined) return obstacle
-  const { trial, calls, changes, timers } = result
-  const mayHeal = ['half done', 'lost', 'keeps failing', 'no effect afterwards'].includes(finding.symptom.kind)
-  if (trial.kind !== 'lose' || !mayHeal) return undefined
-
-  const isRetryRefused = calls.length > 1 && calls.at(-1)!.outcome !== 'ok'
-  if (isRetryRefused) return { kind: 'lease', subject: calls.at(-1)!.text }
-  if (!timersRepair) return undefined
+  if (confirmed.obstacle !== undefined) return confirmed.obstacle
+  if (!isRepairable(confirmed, rules)) return undefined
+  const { changes, timers } = confirmed.result
   if (timers.length > 0) return { kind: 'timer' }
+
   // A job can only repair what has left a trace.
   const traces = Object.keys(changes.tables)
   if (traces.length === 0) return undefined
-  const isPolled = intervals.steps.some((step) => step.reads === 'all' || traces.some((table) => mentions(step, table)))
-  const frame = isPolled ? intervals.frame : scheduler
-  return frame && { kind: 'timer', subject: lineOf(lineAt(frame)) }
+  const job = jobs.find((one) => touches(one, traces)) ?? jobs.find(({ steps }) => steps === undefined)
+  return job && { kind: 'timer', subject: job.source }
+}
+
+function touches({ steps = [] }: ObservedJob, tables: readonly string[]): boolean {
+  return steps.some((step) =>
+    tables.some((table) => (step.reads === 'all' ? serviceOf(table) === step.to : mentions(step, table))),
+  )
 }

@@ -3,6 +3,7 @@ import { conflictsOf } from '../../journeys/check/effects.ts'
 import { outlineOf, shapeOf } from '../../journeys/check/stops.ts'
 import { boundariesOf, writingRefusalsOf } from '../../journeys/rivals/boundaries.ts'
 import type { ObservedRequest, SavedState } from '../hub/requests.ts'
+import { adaptRival, type RivalPool } from '../rivals/pool.ts'
 import type { Send, Sendable } from '../trials/calls.ts'
 
 /** One search: the races and faults of a request, or the races of two. */
@@ -16,6 +17,8 @@ export interface Goal {
   readonly isGuess: boolean
   /** Gives the second request. What it sends for that becomes a part of the state. */
   readonly buildRival?: (send: Send) => Promise<Sendable | undefined>
+  /** Set if the second request is from another test. Gives the forms in which it may work in this state. */
+  readonly adaptRival?: () => readonly Sendable[]
 }
 
 /** Each rival costs a search, and the later a write, the more likely it is to concern the same rows. */
@@ -80,8 +83,25 @@ function pairGoals(test: readonly ObservedRequest[]): Goal[] {
     .slice(-MAX_RIVALS)
     .reverse()
     .map((other) => {
-      const outlines = [other, request].map(({ route, writtenTables }) => outlineOf(route, writtenTables))
       const states = [stateBefore(other, request), stateBefore(request, other)]
-      return { key: JSON.stringify(outlines.sort()), requests: [asSent(other), asSent(request)], states, isGuess: true }
+      return { key: identifyPair(other, request), requests: [asSent(other), asSent(request)], states, isGuess: true }
     })
+}
+
+/** The key of the goal that races two requests of one test. */
+export function identifyPair(...requests: readonly ObservedRequest[]): string {
+  const outlines = requests.map(({ route, writtenTables }) => outlineOf(route, writtenTables))
+  return JSON.stringify(outlines.sort())
+}
+
+/** Races the last request of `test`, which has written, with the conflicting requests of the whole suite. */
+export function borrowRivals(test: readonly ObservedRequest[], pool: RivalPool, process: object): Goal[] {
+  const request = test.at(-1)!
+  return pool.add(request, process).map((rival) => ({
+    key: JSON.stringify(['borrowed', identifyPair(rival.request, request)]),
+    requests: [asSent(request), asSent(rival.request)],
+    states: [request.before],
+    isGuess: true,
+    adaptRival: () => adaptRival(rival, test, process),
+  }))
 }

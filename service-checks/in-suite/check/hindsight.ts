@@ -3,6 +3,7 @@ import type { OperationFinding, WarningReason } from '../../../checks/operation-
 import type { TableImage } from '../../../stores/databases/data/table-copy.ts'
 import { distinct } from '../../search/data/lists.ts'
 import {
+  isBookkeeping,
   isHistory,
   isOnlySortKey,
   routesLoggingTo,
@@ -31,6 +32,14 @@ export class Hindsight {
       }
   }
 
+  /** Whether all that a finding shows is a write which many routes make before their own work. */
+  isBookkeeping({ warningReasons = [] }: OperationFinding): boolean {
+    return (
+      warningReasons.length > 0 &&
+      warningReasons.every((reason) => reason.kind === 'bookkeeping' && this.stands(reason))
+    )
+  }
+
   review(finding: OperationFinding): OperationFinding {
     const cause = withTestedIndex(finding.cause, (table) =>
       Array.from(this.images.get(table) ?? [], ({ entries }) => entries.flatMap(({ rows }) => rows)),
@@ -44,7 +53,10 @@ export class Hindsight {
       cause,
       severity: 'error',
       // Rows that only tell of a request still rank last, even if they are read.
-      damage: finding.warningReasons?.some(({ kind }) => kind === 'sort key') === true ? 'data' : finding.damage,
+      damage:
+        finding.warningReasons?.some(({ kind }) => kind === 'sort key' || kind === 'bookkeeping') === true
+          ? 'data'
+          : finding.damage,
       warningReasons: [],
       failsCheck: true,
       isPossiblyHarmless: false,
@@ -61,6 +73,7 @@ export class Hindsight {
 
   private stands(reason: WarningReason): boolean {
     if (reason.kind === 'sort key') return isOnlySortKey(reason.table, reason.column, [...this.uses.values()])
+    if (reason.kind === 'bookkeeping') return isBookkeeping(reason, [...this.uses.values()])
     if (reason.kind !== 'log') return true
     const routes = routesLoggingTo(reason.table, [...this.uses.values()])
     return routes.length >= (reason.evidence === 'shared log' ? 2 : 1)

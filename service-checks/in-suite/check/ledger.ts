@@ -6,7 +6,9 @@ import { isWrite } from '../../../sim/protocols/steps.ts'
 import { matchesRoute } from '../../journeys/format/routes.ts'
 import { checkResultOf } from '../../search/explain/route-results.ts'
 import type { ObservedRequest } from '../hub/requests.ts'
+import { RivalPool } from '../rivals/pool.ts'
 import type { Attempt, CheckedAttempt, Clock, SharedKnowledge } from './attempt.ts'
+import { BorrowedPairs } from './borrowed-pairs.ts'
 import { GoalRecord } from './goal-record.ts'
 import { type Goal, listRoutes } from './goals.ts'
 import { Hindsight } from './hindsight.ts'
@@ -30,6 +32,7 @@ export class Ledger implements SharedKnowledge {
   readonly origins = new KnownOrigins()
   readonly clocks = new Map<string, Clock>()
   readonly hindsight = new Hindsight()
+  readonly rivals = new RivalPool()
   /** The test files in which a connection that a body has opened was still open at its end. */
   readonly filesKeepingConnections = new Set<string | undefined>()
   /** For every route that a test has sent, the steps with which it has tried to write. */
@@ -41,6 +44,7 @@ export class Ledger implements SharedKnowledge {
   isOutOfTime = false
   private readonly routes = new Map<string, RouteRecord>()
   private readonly goals = new Map<string, GoalRecord>()
+  private readonly borrowedPairs = new BorrowedPairs(this.goals)
   /** The routes that change what the whole server shares. They get no further trial. */
   private readonly stoppedRoutes = new Set<string>()
 
@@ -83,6 +87,7 @@ export class Ledger implements SharedKnowledge {
     const routes = listRoutes(goal)
     if (routes.some((route) => isExcluded(this.rules, route) || this.stoppedRoutes.has(route))) return false
     if (goal.isGuess && routes.some((route) => this.isUncheckable(route))) return false
+    if (goal.adaptRival !== undefined && !this.borrowedPairs.admit(goal)) return false
     const record = this.goals.get(goal.key)
     if (record === undefined) return goal.isGuess || this.findOwnGoals(routes[0]!).length < MAX_KINDS_PER_ROUTE
     // A later run shows whether the tests pass without the trials that have been made.
@@ -123,7 +128,8 @@ export class Ledger implements SharedKnowledge {
   result(onlyFinding?: string): { readonly result: CheckResult; readonly findings: readonly RouteFinding[] } {
     const attempts = [...this.goals.values()].flatMap(({ best }) => best ?? [])
     const reviewed = attempts.map((attempt) => this.review(attempt))
-    const { operations, findings } = mergeAttempts(reviewed, this.rules, onlyFinding)
+    const { operations: merged, findings } = mergeAttempts(reviewed, this.rules, onlyFinding)
+    const operations = { ...merged, unracedPairs: this.borrowedPairs.listUnraced() }
     return { result: checkResultOf({ unit: 'route', routes: this.describeRoutes(), operations }), findings }
   }
 
@@ -133,10 +139,13 @@ export class Ledger implements SharedKnowledge {
   }
 
   private review(attempt: CheckedAttempt): CheckedAttempt {
-    const findings = attempt.findings.map((confirmed) => ({
-      ...confirmed,
-      finding: this.hindsight.review(confirmed.finding),
-    }))
+    const remaining = attempt.findings.filter(({ finding }) => !this.hindsight.isBookkeeping(finding))
+    const findings = remaining.map((confirmed) => {
+      const finding = this.hindsight.review(confirmed.finding)
+      if (confirmed.obstacle?.kind !== 'timer') return { ...confirmed, finding }
+      const doubt = { source: confirmed.obstacle.subject }
+      return { ...confirmed, finding: { ...finding, doubt, failsCheck: false } }
+    })
     return { ...attempt, findings }
   }
 

@@ -21,12 +21,17 @@ export function mergeAttempts(
 ): { readonly operations: OperationsResult; readonly findings: readonly RouteFinding[] } {
   const knownWarnings = (rules.known ?? []).filter(isEntryForWarnings)
   const isReported = ({ finding, obstacle }: ConfirmedFinding): boolean => {
-    if (obstacle !== undefined) return false
+    if (obstacle !== undefined && finding.doubt === undefined) return false
     if (finding.known.every((entry) => knownWarnings.includes(entry))) return false
     return onlyFinding === undefined || finding.id === onlyFinding || finding.related.ids.includes(onlyFinding)
   }
   const reported = attempts.flatMap(({ findings }) => findings).filter(isReported)
-  const causes = groupFindings(reported.map((confirmed, depth) => ({ ...confirmed, depth })))
+  const ranked = reported.map((confirmed, depth) => ({ ...confirmed, depth }))
+  // A finding in doubt does not fail the check, so it must not stand for one that does.
+  const causes = [
+    ...groupFindings(ranked.filter(({ finding }) => finding.doubt === undefined)),
+    ...groupFindings(ranked.filter(({ finding }) => finding.doubt !== undefined)),
+  ]
   const results = attempts.map((attempt) => ({ result: reviseResult(attempt, isReported, knownWarnings) }))
   const { settleMs } = specFor(rules, new Map(), [])
   return {

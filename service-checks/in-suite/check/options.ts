@@ -1,10 +1,10 @@
+import { MOCKS } from '../../search/data/paths.ts'
 import type { Spec } from '../../search/data/spec.ts'
 import { specOf } from '../../search/options.ts'
 import type { OperationsSetup } from '../../search/types.ts'
 import { isEntryForWarnings } from '../../search/explain/known.ts'
 import { API } from '../hub/link.ts'
 import type { Sendable } from '../trials/calls.ts'
-import { MOCKS } from '../trials/mock-effects.ts'
 import { matchesPattern } from './route-patterns.ts'
 
 /** The options of `checkOperations` that are plain data, and apply to a running suite. */

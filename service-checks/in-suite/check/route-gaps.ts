@@ -51,7 +51,7 @@ function findGoalGaps(goal: GoalRecord, route: string, hindsight: Hindsight): Ro
 
   const obstacles = [...last.obstacles]
   for (const { obstacle, finding } of last.findings)
-    if (obstacle !== undefined && failsCheck(hindsight.review(finding)))
+    if (obstacle !== undefined && !hindsight.isBookkeeping(finding) && failsCheck(hindsight.review(finding)))
       obstacles.push({ ...obstacle, finding: finding.id })
   if (goal.hasHungAfterFault) obstacles.push({ kind: 'hang after fault' })
   const isIdleGuess = goal.isGuess && last.result.unknown.some(({ kind }) => kind === 'no effect')

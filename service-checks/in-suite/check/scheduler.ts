@@ -35,7 +35,8 @@ const MAX_POSTPONED_REQUESTS = 100
 export function orderByUse(queue: readonly QueuedGoal[]): QueuedGoal[] {
   const lastPositions = new Map(queue.map(({ request }, position) => [request.route, position]))
   const position = ({ request }: QueuedGoal): number => lastPositions.get(request.route)!
-  const rank = ({ goal }: QueuedGoal): number => (goal.isGuess ? goal.requests.length : 0)
+  const rank = ({ goal }: QueuedGoal): number =>
+    goal.isGuess ? goal.requests.length + Number(goal.adaptRival !== undefined) : 0
   return [...queue].sort((a, b) => rank(a) - rank(b) || position(b) - position(a))
 }
 

@@ -9,7 +9,7 @@ import { groupBy, unique } from '../../search/data/lists.ts'
 import { parsedIfJson } from '../../search/data/values.ts'
 import { defaultOutcome } from '../../search/run/calls.ts'
 import { differenceOf } from '../../../stores/contract/change-tracker.ts'
-import { type DataAccess, unionOf } from '../../../stores/contract/data-access.ts'
+import { type DataAccess, hasTable, unionOf } from '../../../stores/contract/data-access.ts'
 import type { TableChanges } from '../../search/data/trial.ts'
 import { headerOf } from '../../../sim/protocols/http.ts'
 import { isWrite, type StepRequest, withoutIds } from '../../../sim/protocols/steps.ts'
@@ -94,8 +94,11 @@ export function describeRequest(activity: Activity): ObservedRequest {
     [...access].flatMap(([service, { [side]: tables }]) =>
       (tables === 'all' ? [''] : tables).map((table) => `${service}/${table.toLowerCase()}`),
     )
+  // A poller may have changed other tables meanwhile.
+  const mayChange = (service: string, table: string): boolean => hasTable(access.get(service)!.writes, table)
   const hasWritten = (step: TakenStep): boolean =>
-    isWrite(step.access()) && (step.isCall || rows.some(({ service }) => service === step.service))
+    isWrite(step.access()) &&
+    (step.isCall || rows.some(({ service, table }) => service === step.service && mayChange(service, table)))
   return {
     ...activity,
     ...routeOf(captured),

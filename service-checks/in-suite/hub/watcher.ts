@@ -16,8 +16,6 @@ export interface RequestListener {
   readonly needsRows: boolean
   /** The test gets its response when this resolves. */
   answered(request: ObservedRequest): Promise<void>
-  /** Something other than a request has written, as between two tests. */
-  dataChanged(): void
   /** A request of the tests, or of a trial, has written after Petrel had taken it for finished. */
   wroteLate(origin: OriginId, step: string): void
   /** A request to this application has come from another request, so it may be the fake of a provider. */
@@ -191,8 +189,8 @@ export class Watcher implements Controller {
   private wroteOutsideRequest({ origin }: Exchange, step: string): void {
     const unanswered = [...this.running.values()].filter(({ isAnswered }) => !isAnswered)
     for (const one of unanswered) one.mayWriteUnseen = true
-    if (origin === undefined) this.listener.dataChanged()
-    else if (origin.isTrial || unanswered.length === 0) this.listener.wroteLate(origin, step)
+    if (origin === undefined) return
+    if (origin.isTrial || unanswered.length === 0) this.listener.wroteLate(origin, step)
   }
 
   private async saveBeforeWrite(database: SuiteDatabase, service: string): Promise<void> {

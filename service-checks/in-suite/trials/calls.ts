@@ -6,7 +6,7 @@ import { defaultOutcome, resultText } from '../../search/run/calls.ts'
 import { sentRequestOf } from '../../search/run/observations.ts'
 import { headerOf } from '../../../sim/protocols/http.ts'
 import { bodyOf, type ObservedRequest, redirectIn } from '../hub/requests.ts'
-import { fromBase64, type HttpRequest, type HttpResponse, toBase64 } from '../../agent/protocol.ts'
+import { type CopyOrder, fromBase64, type HttpRequest, type HttpResponse, toBase64 } from '../../agent/protocol.ts'
 
 /** A request to send in trials. */
 export interface Sendable {
@@ -17,6 +17,8 @@ export interface Sendable {
   readonly redirect: string | undefined
   /** Set for a request that is checked as a refusal, because it writes all the same. */
   readonly expectedStatus?: number | undefined
+  /** Set if `original` is from another test. It goes to the application of the request with the id `sender`. */
+  readonly borrowed?: { readonly sender: number; readonly isFromSameProcess: boolean }
 }
 
 /** Returns the response, or the message of an error. */
@@ -37,6 +39,12 @@ export function copyOf({ method, path, headers, body }: HttpRequest, edit: Opera
     headers: [...kept, ['content-length', String(content.length)]],
     body: toBase64(content),
   }
+}
+
+export function addressCopy({ original: { captured }, borrowed }: Sendable): Pick<CopyOrder, 'original' | 'borrowed'> {
+  if (borrowed === undefined) return { original: captured.id }
+  const original = borrowed.isFromSameProcess ? captured.id : undefined
+  return { original: borrowed.sender, borrowed: { pattern: captured.pattern, original } }
 }
 
 export function parsed(request: HttpRequest): SentRequest {

@@ -1,11 +1,11 @@
 /** The copies on which the trials of one state run. */
 import { Obstructed } from '../../../checks/suite-results.ts'
+import type { Ageing, CopyTracker } from '../../../stores/databases/data/ageing.ts'
 import type { TableImage } from '../../../stores/databases/data/table-copy.ts'
 import type { DatabaseCopy, SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { ID_RANGES } from '../../search/data/masks.ts'
 import type { TableChanges } from '../../search/data/trial.ts'
 import { valuesIn } from '../../search/data/values.ts'
-import type { ChangeTracker } from '../../../stores/contract/service-provider.ts'
 import type { SavedDatabase, SavedState } from '../hub/requests.ts'
 import { SqliteDatabase } from '../hub/sqlite.ts'
 import type { Aim } from '../../agent/protocol.ts'
@@ -13,7 +13,7 @@ import type { Aim } from '../../agent/protocol.ts'
 interface Copy extends SavedDatabase {
   readonly copy: DatabaseCopy
   image: SavedDatabase['image']
-  tracker?: ChangeTracker
+  tracker?: CopyTracker
 }
 
 /** Keeps the ids of a prepared state apart from those of the tests, and from those that trials issue. */
@@ -106,6 +106,14 @@ export class TrialDatabases {
       for (const [name, { expires, ...table }] of Object.entries((await tracker!.changes()).tables))
         tables[`${service}/${name}`] = { ...table, canExpire: expires !== undefined }
     return tables
+  }
+
+  /** Returns false if the trial has written nothing that ages. */
+  async age(ageing: Ageing): Promise<boolean> {
+    let hasAged = false
+    for (const { tracker } of this.copies.values()) if (await tracker!.age?.(ageing)) hasAged = true
+    if (hasAged) this.touch()
+    return hasAged
   }
 
   /** The values within `data` that the state has too. */

@@ -16,8 +16,9 @@ import {
   type Trial,
   type TrialResult,
 } from '../../search/data/trial.ts'
-import type { Frame } from '../../agent/protocol.ts'
+import { lineOf } from '../../search/run/sources.ts'
 import type { Send, Sendable } from './calls.ts'
+import { lineAt } from './log.ts'
 import { MockEffects } from './mock-effects.ts'
 import type { Stage } from './traffic.ts'
 import { SuiteTrial } from './trial.ts'
@@ -38,6 +39,14 @@ export interface ExecutorOptions extends Stage {
 
 export interface Repetition extends TrialResult {
   readonly sent: readonly StepRequest[]
+}
+
+/** Work of a process that no request starts. */
+export interface ObservedJob {
+  /** The line that schedules it. */
+  readonly source: string | undefined
+  /** Undefined if it could not be run, so that it may do anything. */
+  readonly steps: TrialResult['steps'] | undefined
 }
 
 export interface ConfirmedFinding {
@@ -72,6 +81,7 @@ export class SuiteExecutor implements Executor {
   private twinShiftMs = CLOCK_TWIN_MS
   private lastPlainRunMs = 0
   private usualRepeats = 0
+  private readonly usualMockSteps = new Map<string | undefined, TrialResult['mockSteps']>()
 
   constructor(options: ExecutorOptions) {
     this.options = options
@@ -112,14 +122,25 @@ export class SuiteExecutor implements Executor {
     const [obstacle] = trial.traffic.obstacles
     if (obstacle !== undefined) throw new Obstructed(obstacle.kind, obstacle.subject)
     this.usualRepeats = Math.max(this.usualRepeats, trial.traffic.log.mostRepeats(0))
+    if (result.calls[0]!.outcome === 'ok') this.usualMockSteps.set(label, result.mockSteps)
     this.laterTimerMs ??= result.timers[0]?.delayMs
     return { ...result, sent: trial.traffic.log.entries.map(({ exchange }) => exchange.step) }
   }
 
-  /** Lets the intervals flush what trials have left in memory, and shows which data they work on. */
-  async runIntervals(): Promise<{ frame: Frame | undefined; steps: TrialResult['steps'] }> {
-    const trial = this.trialFor({ idleMs: 0, trials: [] }, serialTrial())
-    return { frame: await trial.runIntervals(), steps: trial.traffic.log.steps() }
+  /** Lets the intervals flush what trials have left in memory. */
+  async runIntervals(): Promise<void> {
+    await this.trialFor({ idleMs: 0, trials: [] }, serialTrial()).runIntervals()
+  }
+
+  /** Runs each waiting job once, to see which data it works on. */
+  async observeJobs(): Promise<readonly ObservedJob[]> {
+    const observed: ObservedJob[] = []
+    const jobs = await this.options.process.call('listJobs')
+    for (const [index, { frame, canRun }] of jobs.entries()) {
+      const steps = canRun ? await this.trialFor({ idleMs: 0, trials: [] }, serialTrial()).runJob(index) : undefined
+      observed.push({ source: frame && lineOf(lineAt(frame)), steps })
+    }
+    return observed
   }
 
   private async answer(request: ExperimentRequest): Promise<ExperimentAnswer> {
@@ -173,11 +194,18 @@ export class SuiteExecutor implements Executor {
     if (hasWorkedBefore && first.outcome !== 'ok') throw new Obstructed('not repeatable', first.text)
   }
 
-  private keep(found: OperationFinding, experiment: Experiment, { traffic }: SuiteTrial, result: TrialResult): void {
+  private keep(
+    found: OperationFinding,
+    experiment: Experiment,
+    { traffic, mockCalls }: SuiteTrial,
+    result: TrialResult,
+  ): void {
     const cause = found.cause && { ...found.cause, steps: found.cause.steps.map((step) => traffic.log.withReply(step)) }
     const routes = result.trial.operations.map((label) => this.specFor(experiment).operations[label]!.name)
     const keepsConnection = result.trial.kind === 'lose' && traffic.hit?.exchange.request.database !== undefined
-    const finding = { ...found, cause, trial: { ...found.trial, keepsConnection } }
+    const called = mockCalls.filter(({ calls }) => calls > 0)
+    const mocks = called.map(({ name, caller }) => ({ name, source: caller && lineOf(lineAt(caller)) }))
+    const finding = { ...found, cause, ...(mocks.length > 0 && { mocks }), trial: { ...found.trial, keepsConnection } }
     this.findings.push({ finding, routes, result, obstacle: traffic.obstacles[0] })
   }
 
@@ -203,6 +231,7 @@ export class SuiteExecutor implements Executor {
       keepsJournal: trials.length === 1 && variation === undefined,
       tracesLines: confirms !== undefined,
       usualRepeats: this.usualRepeats,
+      usualMockSteps: this.usualMockSteps.get(trial.operations[0]),
     }
     return new SuiteTrial(setting, trial)
   }

@@ -1,11 +1,9 @@
-/** Nothing says which mocks stand for effects. So a call counts only if a race makes more of them than any serial order. */
+/** In a race, the calls to a mock count only if there are more than in any serial order. `mock-log.ts` serves faults. */
+import { MOCKS } from '../../search/data/paths.ts'
 import type { TableChanges, TrialResult } from '../../search/data/trial.ts'
 import { lineOf } from '../../search/run/sources.ts'
 import type { MockCalls } from '../../agent/protocol.ts'
 import { lineAt } from './log.ts'
-
-/** The name of the service that has a table for each mock. */
-export const MOCKS = 'mocks'
 
 export class MockEffects {
   /** By the operations of a trial in any order, and by mock. */

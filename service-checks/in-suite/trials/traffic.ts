@@ -14,6 +14,7 @@ import type { Controller, SuiteProcess } from '../hub/suite-process.ts'
 import type { AgentMessage } from '../../agent/protocol.ts'
 import type { TrialDatabases } from './databases.ts'
 import { lineAt, type LogEntry, type LoggedExchange, TrialLog } from './log.ts'
+import { MockLog } from './mock-log.ts'
 import { untilDoneOrBlocked } from './waiting.ts'
 
 export interface Stage {
@@ -39,6 +40,7 @@ let lastOriginId = 0
 
 export class TrialTraffic implements Controller {
   readonly log = new TrialLog()
+  readonly mocks = new MockLog(this.log)
   readonly crashes: Crash[] = []
   readonly obstacles: Obstacle[] = []
   readonly holding = new Signal()
@@ -105,6 +107,7 @@ export class TrialTraffic implements Controller {
 
   receive(message: AgentMessage): void {
     if (message.type === 'obstacle') this.obstructed(message.obstacle)
+    if (message.type === 'mock call') this.mocks.add(message.call, this.callOf(message.call)?.index)
     if (message.type === 'crash')
       this.crashes.push(crashOf(API, message.message, message.frame && lineOf(lineAt(message.frame))))
   }
@@ -162,7 +165,7 @@ export class TrialTraffic implements Controller {
     if (holds) void this.hold(exchange.link)
   }
 
-  private callOf({ origin }: Exchange): TrialCall | undefined {
+  private callOf({ origin }: Pick<Exchange, 'origin'>): TrialCall | undefined {
     return origin?.isTrial === true ? this.calls.get(origin.id) : undefined
   }
 

@@ -3,13 +3,22 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Obstructed } from '../../../checks/suite-results.ts'
 import type { Period } from '../../search/data/instants.ts'
 import type { Operation, Spec } from '../../search/data/spec.ts'
-import type { CallResult, Changes, SentRequest, Trial, TrialResult } from '../../search/data/trial.ts'
+import type {
+  CallResult,
+  Changes,
+  MockStep,
+  SeenStep,
+  SentRequest,
+  Trial,
+  TrialResult,
+} from '../../search/data/trial.ts'
 import { type Caller, callInTurn, followUp, retry } from '../../search/run/calls.ts'
 import { SET_COOKIE, WRITE_MS, writesIn } from '../../search/run/observations.ts'
 import { API } from '../hub/link.ts'
-import type { Frame, MockCalls } from '../../agent/protocol.ts'
-import { classify, copyOf, parsed, type Send, type Sendable } from './calls.ts'
-import { describeHit } from './log.ts'
+import type { MockCalls } from '../../agent/protocol.ts'
+import { addressCopy, classify, copyOf, parsed, type Send, type Sendable } from './calls.ts'
+import { AgedCells, planAgeing } from './leases.ts'
+import { describeHit, type LogEntry } from './log.ts'
 import { type Stage, TrialTraffic } from './traffic.ts'
 import { type Rest, type Wait, waitFor } from './waiting.ts'
 
@@ -24,6 +33,8 @@ export interface TrialSetting extends Stage {
   readonly tracesLines: boolean
   /** How often any call repeats a step when it runs alone. */
   readonly usualRepeats: number
+  /** The calls that the requests make to mocks when they run alone. Undefined in such a run. */
+  readonly usualMockSteps: readonly MockStep[] | undefined
 }
 
 /** A rival that is silent for this long, and uses no CPU time, waits for the held call in memory. */
@@ -63,6 +74,7 @@ export class SuiteTrial implements Caller {
   private readonly endsMs: number[] = []
   private laterTimerMs: number | undefined
   private setsCookie = false
+  private agedCells: AgedCells | undefined
 
   constructor(setting: TrialSetting, trial: Trial) {
     this.setting = setting
@@ -73,6 +85,8 @@ export class SuiteTrial implements Caller {
   execute(): Promise<TrialResult> {
     return this.inControl(async () => {
       const { trial, traffic, setting } = this
+      const failingMock = setting.usualMockSteps?.find(({ id }) => id === trial.target?.step)
+      if (failingMock !== undefined) await setting.process.call('failMockAt', failingMock.id)
       const calls = await this.act()
       await this.settle()
       const changes = await this.readChanges(calls)
@@ -81,6 +95,7 @@ export class SuiteTrial implements Caller {
       const order = writesIn(steps, this.endsMs.at(-1) ?? 0)
       const timers = this.laterTimerMs === undefined ? [] : [{ service: API, delayMs: this.laterTimerMs, count: 1 }]
       this.mockCalls = await setting.process.call('mockCalls')
+      const mockSteps = traffic.mocks.listSteps(changes, setting.spec.idempotencyKeys, setting.usualMockSteps)
       traffic.disarm()
       traffic.isFollowUp = true
       // A call behind an open transaction would only wait for it.
@@ -95,19 +110,30 @@ export class SuiteTrial implements Caller {
         later,
         holdsLock,
         timers,
+        mockSteps,
         steps: isDetailed ? steps : [],
         requests: isDetailed ? this.requests : [],
         setsCookie: this.setsCookie,
         crashes: [...traffic.crashes],
-        hit: hit && describeHit(hit, hit.atMs > this.endsMs[0]!),
-        journal: setting.keepsJournal ? traffic.log.journal(hit, trial.kind === 'lose') : undefined,
+        hit: hit ? describeHit(hit, hit.atMs > this.endsMs[0]!) : traffic.mocks.hit,
+        journal: setting.keepsJournal ? this.writeJournal(hit, mockSteps) : undefined,
       }
     })
   }
 
-  /** Runs the application's intervals instead of a call. Returns where the first was set. */
-  runIntervals(): Promise<Frame | undefined> {
+  /** Runs the application's intervals instead of a call. */
+  runIntervals(): Promise<void> {
     return this.inControl(() => this.setting.process.call('runIntervals', { id: this.traffic.addCall([]) }))
+  }
+
+  /** Runs a job instead of a call. Returns its steps, or undefined if it has not run to its end. */
+  runJob(index: number): Promise<readonly SeenStep[] | undefined> {
+    const { traffic, setting } = this
+    return this.inControl(async () => {
+      await setting.process.call('runJob', { id: traffic.addCall([]), index })
+      await this.settle()
+      return traffic.obstacles.length + traffic.crashes.length === 0 ? traffic.log.steps() : undefined
+    })
   }
 
   /** Sends a request that prepares the state, instead of the trial's calls. */
@@ -131,7 +157,7 @@ export class SuiteTrial implements Caller {
     this.requests.push(parsed(request))
     const crashes = traffic.crashes.length
     const id = traffic.addCall(sendable.original.calls)
-    const answer = process.call('sendCopy', { id, original: sendable.original.captured.id, request, clientAddress })
+    const answer = process.call('sendCopy', { id, ...addressCopy(sendable), request, clientAddress })
     // The process would have ended, and with it the connection.
     const hasCrashed = (): boolean => traffic.crashes.length > crashes && traffic.heldLink === undefined
     const rest = await this.wait({
@@ -166,7 +192,11 @@ export class SuiteTrial implements Caller {
     const { databases, spec, setupPeriods } = this.setting
     const serverPeriod = [this.beganWallMs, Date.now() + WRITE_MS] as const
     const period = [serverPeriod[0] + this.clockOffsetMs, serverPeriod[1] + this.clockOffsetMs] as const
-    const tables = { ...(await databases.changes()), ...(await this.traffic.log.effects(spec.idempotencyKeys)) }
+    const stored = await databases.changes()
+    const tables = {
+      ...(this.agedCells?.restore(stored) ?? stored),
+      ...(await this.traffic.log.effects(spec.idempotencyKeys)),
+    }
     return {
       tables,
       oldValues: databases.oldValuesIn([tables, calls.map(({ body }) => body)]),
@@ -174,6 +204,23 @@ export class SuiteTrial implements Caller {
       serverPeriod,
       setupPeriods,
     }
+  }
+
+  async expireLeases(): Promise<boolean> {
+    const { databases, process } = this.setting
+    // Ageing a row would wait for the transaction that has locked it.
+    if (this.agedCells !== undefined || process.hasOpenTransaction) return false
+    const ageing = planAgeing([this.beganWallMs + Math.min(0, this.clockOffsetMs), Date.now()])
+    this.agedCells = new AgedCells(await databases.changes(), ageing)
+    return await databases.age(ageing)
+  }
+
+  private writeJournal(hit: LogEntry | undefined, mockSteps: readonly MockStep[]): TrialResult['journal'] {
+    const { log, mocks } = this.traffic
+    const steps = log.journal(hit, this.trial.kind === 'lose')
+    // A mock cannot be held, so it has no part in the cause of a race.
+    if (this.trial.operations.length > 1 && this.trial.kind !== 'retry') return steps
+    return [...steps, ...mocks.journal(mockSteps)]
   }
 
   private async inControl<Result>(work: () => Promise<Result>): Promise<Result> {

@@ -132,8 +132,9 @@ async function replayOne(
         readsBeforeWriting,
         ...tablesOf(activity),
       })
-      const isForDisplay = isDeclaredRead(entry.request) && ![...activity.access.values()].some(isWrite)
-      tableUses.push(...activity.tableUses.map((use) => ({ ...use, route: entry.route, isForDisplay })))
+      const isInRead = isDeclaredRead(entry.request)
+      const isForDisplay = isInRead && ![...activity.access.values()].some(isWrite)
+      tableUses.push(...activity.tableUses.map((use) => ({ ...use, route: entry.route, isForDisplay, isInRead })))
       if (activity.crash !== undefined)
         crashes.push({ route: entry.route, journey, message: quote(run, activity.crash) })
       if (matches) continue

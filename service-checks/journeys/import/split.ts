@@ -6,8 +6,8 @@ import type { Draft } from './exchange.ts'
 
 /** Shorter words, such as small ids, are in the rows by coincidence. */
 const WORD = /[\w-]{6,200}/g
-/** A long word counts even as a part of a cell, as the token in `reset-password:TOKEN` or `verify_TOKEN` is. */
-const PARTS = [/[\w+/=-]{16,}/g, /[\w-]{16,}/g, /(?<=^[a-z_-]{1,30}[_-])[^]{16,}/g]
+/** A word counts even as a part of a cell, as in `reset-password:TOKEN`, `verify_TOKEN` or `CODE:ATTEMPTS`. */
+const PARTS = [/[\w+/=-]{16,}/g, /[\w-]{16,}/g, /(?<=^[a-z_-]{1,30}[_-])[^]{16,}/g, /[a-z\d]{6,}/gi]
 /** A fake clock that stands still falls behind the real one, but not by this much between two requests. */
 const MAX_CLOCK_DRIFT_MS = 60_000
 

@@ -123,23 +123,26 @@ export function exchangedValues(own: ReadonlyMap<string, Leaf>, other: ReadonlyM
   return new Map(pairs)
 }
 
-/** The two fields that name two rows of one table, such as the accounts of a transfer. `rows` are those that it changes. */
+/**
+ * The first and the last field that name rows of one table, such as the accounts of a transfer. `rows` are those that the
+ * request changes. With these two exchanged, a request that follows its own order begins where the original ends.
+ */
 export function fieldsNamingRows(
   message: Message,
-  [one, other]: readonly Row[],
+  rows: readonly Row[],
   key: readonly string[],
 ): [Field, Field] | undefined {
-  if (one === undefined || other === undefined) return undefined
   const leaves = leavesOf((map) => mapMessage(message, map))
   const textOf = (cell: unknown): string => String((Object(cell) as { $oid?: unknown }).$oid ?? cell)
-  const fieldWith = (cell: unknown): Field | undefined => {
-    const place = leaves.find(([value]) => String(value) === textOf(cell))?.[1]
-    return place && { part: place.part, keys: place.keys }
-  }
-  for (const column of unique([...key, ...Object.keys(one)])) {
-    const [first, second] = [fieldWith(one[column]), fieldWith(other[column])]
-    if (first && second && textOf(one[column]) !== textOf(other[column])) return [first, second]
-  }
+  const toField = ({ part, keys }: Place): Field => ({ part, keys })
+  // The items of a list come first, because an id in the path can equal one of them by chance.
+  const inBody = leaves.filter(([, { part }]) => part !== 'path')
+  for (const column of unique([...key, ...Object.keys(rows[0] ?? {})]))
+    for (const searched of [inBody, leaves]) {
+      const unnamed = new Set(rows.map((row) => textOf(row[column])))
+      const places = searched.filter(([value]) => unnamed.delete(String(value))).map(([, place]) => place)
+      if (places.length >= 2) return [toField(places[0]!), toField(places.at(-1)!)]
+    }
   return undefined
 }
 

@@ -16,6 +16,7 @@ export interface JournalStep
   /** True if the trial has held it or its response, or has injected its fault there. */
   readonly isHit: boolean
   readonly isLost: boolean
+  readonly isMock?: boolean
   /** True if it came after the state was read. */
   readonly isFollowUp: boolean
 }

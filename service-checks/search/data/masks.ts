@@ -34,9 +34,19 @@ export interface Excuse {
   readonly exceptRows?: readonly string[] | undefined
 }
 
-/** Keys that hold copies of other data, and the longest time for which an operation sets them. */
-export interface Cache {
+/**
+ * How the operations use keys that expire.
+ * - `cache`: a call looks for the key, reads another store, and keeps a copy.
+ * - `rate limit`: each call counts itself there, before it does its own work.
+ * - `counter`: each call reads a number there, and changes it.
+ * - `credential`: the key is the only record of a random value that a call hands out, such as a session.
+ */
+export type KeyUse = 'cache' | 'rate limit' | 'counter' | 'credential'
+
+export interface ExpiringKeys {
   readonly table: string
+  readonly use: KeyUse
+  /** The longest time for which an operation sets them. */
   readonly lifetimeMs: number
 }
 
@@ -47,8 +57,10 @@ export interface Excuses {
   readonly idleRows: readonly { readonly table: string; readonly fingerprint: string; readonly isSlow?: boolean }[]
   /** Tables that are compared although they expire, because an operation changes nothing else. */
   readonly essential: readonly string[]
-  /** The caches among those tables. Tokens of version 0.4 have none. */
-  readonly caches?: readonly Cache[]
+  /** The expiring tables whose use is known. */
+  readonly expiring?: readonly ExpiringKeys[]
+  /** What tokens of version 0.5 have instead of `expiring`. */
+  readonly caches?: readonly Omit<ExpiringKeys, 'use'>[]
   /** The paths that hold values of a counter in a key-value store, from `first` on. Such a counter cannot be moved. */
   readonly counterIds: readonly { readonly path: string; readonly first: number }[]
 }
@@ -64,4 +76,8 @@ export const NO_EXCUSES: Excuses = { paths: [], idleRows: [], essential: [], cou
 export function allOrigins({ origins, excuses: { counterIds } }: Masks): readonly Origin[] {
   const isCounted = ({ kind, path }: Origin): boolean => kind === 'data' && counterIds.some((id) => id.path === path)
   return [...origins.filter((origin) => !isCounted(origin)), ...counterIds.map((id): Origin => ({ kind: 'id', ...id }))]
+}
+
+export function listExpiringKeys({ expiring, caches = [] }: Excuses): readonly ExpiringKeys[] {
+  return expiring ?? caches.map((cache) => ({ ...cache, use: 'cache' }))
 }

@@ -6,6 +6,8 @@ import { isProgram, isReadReplica, type Spec } from './spec.ts'
 export const OBSERVED = 'observe'
 /** The table of the mails that a fake has accepted over SMTP. */
 export const MAILS = 'mails'
+/** The service that has a table for each mock of a test suite. */
+export const MOCKS = 'mocks'
 /** Stands for the service in the path of a response body. */
 export const RESPONSE = 'response'
 

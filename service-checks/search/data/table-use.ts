@@ -1,7 +1,8 @@
 /** How the requests of an application use its tables. A log is a table that they only insert into. */
+import type { BookkeepingColumn } from '../../../checks/operation-results.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import type { ColumnUse, DataAccess } from '../../../stores/contract/data-access.ts'
-import { distinct } from './lists.ts'
+import { distinct, unique } from './lists.ts'
 
 export interface TableUse {
   readonly service: string
@@ -10,6 +11,8 @@ export interface TableUse {
   readonly isInsert: boolean
   /** Undefined if any column may be used. */
   readonly columns?: ColumnUse | undefined
+  /** The columns that it sets before the request inserts or deletes anything, and before it turns to other tables. */
+  readonly setsFirst?: readonly string[]
 }
 
 export interface RouteTableUse extends TableUse {
@@ -17,6 +20,8 @@ export interface RouteTableUse extends TableUse {
   readonly route: string | undefined
   /** True for a read in a request such as a GET that writes nothing, so that no data and no call can depend on it. */
   readonly isForDisplay?: boolean
+  /** True in a request that is declared not to change anything, as a GET is. */
+  readonly isInRead?: boolean
 }
 
 interface UsingStep extends DataAccess {
@@ -25,19 +30,33 @@ interface UsingStep extends DataAccess {
 
 /** The rows of a table that only two routes write may be what those are for, as when either can place an order. */
 const MIN_ROUTES_OF_HISTORY = 3
+/** Two routes of a large service can share a step of their own work. */
+const MIN_ROUTES_OF_BOOKKEEPING = 3
 
 function withoutSchema(table: string): string {
   return table.toLowerCase().replace(/^[^.:]*\./, '')
 }
 
 export function tableUsesOf(steps: readonly UsingStep[]): TableUse[] {
-  return distinct(steps.flatMap(usesOfStep))
+  const byStep = steps.map(usesOfStep)
+  const uses: TableUse[] = []
+  let hasBegunWork = false
+  for (const [index, step] of steps.entries()) {
+    const setsFirst = step.outlines?.flatMap(({ assigned = [] }) => assigned) ?? []
+    for (const use of byStep[index]!) {
+      hasBegunWork ||= isWrite(step) && step.outlines !== undefined && setsFirst.length === 0
+      const usesOtherTable = (later: readonly TableUse[]): boolean => later.some(({ table }) => table !== use.table)
+      const isFirst = !hasBegunWork && setsFirst.length > 0 && byStep.slice(index + 1).some(usesOtherTable)
+      uses.push(isFirst ? { ...use, setsFirst } : use)
+    }
+  }
+  return distinct(uses)
 }
 
 /** `steps` are all those of one request. `isRead`: it is declared not to change anything, as a GET is. */
 export function usesOfRoute(route: string, isRead: boolean, steps: readonly UsingStep[]): RouteTableUse[] {
   const isForDisplay = isRead && !steps.some(isWrite)
-  return tableUsesOf(steps).map((use) => ({ ...use, route, isForDisplay }))
+  return tableUsesOf(steps).map((use) => ({ ...use, route, isForDisplay, isInRead: isRead }))
 }
 
 function usesOfStep({ to: service, effect, reads, writes, outlines }: UsingStep): TableUse[] {
@@ -54,7 +73,7 @@ function usesOfStep({ to: service, effect, reads, writes, outlines }: UsingStep)
   })
 }
 
-function usesOf(path: string, uses: readonly RouteTableUse[]): readonly RouteTableUse[] {
+function usesOf<Use extends TableUse>(path: string, uses: readonly Use[]): readonly Use[] {
   return uses.filter(
     ({ service, table }) =>
       path.startsWith(`${service}/`) &&
@@ -84,4 +103,21 @@ export function isOnlySortKey(path: string, column: string, uses: readonly Route
     isSortKey ||= columns.sortKeys.includes(name)
   }
   return isSortKey
+}
+
+/** Whether many routes set a column before their own work. Unless it is a stamp, a route that only reads must do so too. */
+export function isBookkeeping({ table, column, isStamp }: BookkeepingColumn, uses: readonly RouteTableUse[]): boolean {
+  const writes = uses.filter((use) => isSetFirst(table, column, [use]))
+  const routes = countRoutes(writes)
+  if (routes < 2) return false
+  if (writes.some(({ isInRead }) => isInRead)) return true
+  return isStamp && routes >= Math.min(MIN_ROUTES_OF_BOOKKEEPING, countRoutes(uses) / 2)
+}
+
+export function isSetFirst(path: string, column: string, uses: readonly TableUse[]): boolean {
+  return usesOf(path, uses).some(({ setsFirst }) => setsFirst?.includes(column.toLowerCase()))
+}
+
+function countRoutes(uses: readonly RouteTableUse[]): number {
+  return unique(uses.flatMap(({ route }) => route ?? [])).length
 }

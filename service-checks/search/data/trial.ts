@@ -1,5 +1,6 @@
 /** The plain data that passes between the runs of `checkOperations` and the search that plans them. */
 import type {
+  BookkeepingColumn,
   Crash,
   LogTable,
   OperationFinding,
@@ -95,6 +96,10 @@ export interface UnreadData {
   readonly logs: readonly LogTable[]
   /** Paths of columns. */
   readonly sortKeys: readonly string[]
+  /** Tokens before version 0.6 have none. */
+  readonly bookkeeping?: readonly BookkeepingColumn[]
+  /** True if only later requests can confirm `bookkeeping`. */
+  readonly isProvisional?: boolean
 }
 
 /** Makes a run compare its only trial with serial ones, and fail if they disagree. */
@@ -203,12 +208,38 @@ export interface Hit {
   readonly isAfterResponse: boolean
 }
 
+export interface LaterState {
+  readonly call?: CallResult | undefined
+  readonly changes: Changes
+  /** True if the call had failed, and was repeated after the leases of the trial were made to expire. */
+  readonly isAfterExpiry?: boolean
+}
+
+/** A call to a mock of the test suite. */
+export interface MockStep {
+  /** The id of the step, which differs between two mocks of one name. */
+  readonly id: string
+  /** Such as `mocks/charge`. */
+  readonly table: string
+  /** True if the mock returns a promise, which a fault can reject. */
+  readonly canFail: boolean
+  /**
+   * What the real function would do outside the service, as far as the arguments and the result show. A call has `none`
+   * if it only looks something up, has failed, repeats an idempotency key, or has been undone.
+   */
+  readonly effect: 'evident' | 'possible' | 'none'
+  /** True if it is given an email address, so that it may only send a notice. */
+  readonly hasRecipient?: boolean
+}
+
 export interface TrialResult {
   readonly trial: Trial
   readonly calls: readonly CallResult[]
   readonly changes: Changes
   /** The result of one more call after recovery from a fault. A trial without operations has only the later state. */
-  readonly later?: { readonly call?: CallResult | undefined; readonly changes: Changes } | undefined
+  readonly later?: LaterState | undefined
+  /** The calls to mocks that may stand for a provider, until the state was read. */
+  readonly mockSteps?: readonly MockStep[] | undefined
   /** Recorded in serial trials of at most one operation, as are `requests` and `setsCookie`. */
   readonly steps: readonly SeenStep[]
   readonly requests: readonly SentRequest[]

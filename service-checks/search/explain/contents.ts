@@ -7,7 +7,7 @@ import { numberIn } from '../judge/comparer.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
 import { amountsIn, isReferredTo, mirrorsAChange } from '../learn/main-effect.ts'
 
-const REFERENCE_COLUMN = /(?:^|_)(?:id|by)$|^id_|[a-z](?:Id|ID|By)$/
+export const REFERENCE_COLUMN = /(?:^|_)(?:id|by)$|^id_|[a-z](?:Id|ID|By)$/
 /** What a code or a link from before the request looks like. Twin runs reveal only the values that it generates. */
 const CODE_OR_LINK = /\d{4}|\b(?=\w*\d)\w{6}|\b[A-Z]{5}|\w{20}|https?:\/\/[^\s/]+\/\S/
 const MARKUP_DATE_OR_ADDRESS = /<style[^]*?<\/style>|<(?!a\s)[^<>]*>|\b\d{4}-\d\d-\d\d\b|[\w.+-]{1,64}@[\w.-]+/g

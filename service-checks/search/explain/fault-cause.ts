@@ -33,14 +33,24 @@ export function faultCause(spec: Pick<Spec, 'fakes'>, anomaly: Anomaly, serial: 
     return steps.length === 0 ? undefined : { kind: 'repeated', steps: withoutRepeats(steps) }
   }
 
-  const committed = done.filter(touches(serial.comparer.differences(result.changes, serial.untouched)))
+  // A transaction cannot take back what the function behind a mock has done, so such a call is a part of the cause.
+  const mocks = findMocksWithinWork(expected, usual)
+  const isMock = ({ step }: Action): boolean => mocks.has(step.id)
+  const remains = touches([
+    ...serial.comparer.differences(result.changes, serial.untouched),
+    ...(anomaly.remains ?? []),
+  ])
+  const committed = done.filter((action) => remains(action) || isMock(action))
   const absent = minus(expected, done, idOf)
   const isWorkLost = absent.some((action) => action.step.call === undefined && isDamaged(action))
   // The job that would have led to missing background work is in a queue, which is not compared itself.
   const isHandOver = ({ step }: Action): boolean =>
     isWorkLost && step.call !== undefined && committed.every((one) => one.step.to !== step.to)
+  const onlyMocksRemain = committed.length > 0 && committed.every(({ step }) => step.isMock)
   const missing =
-    symptom.kind === 'refused but done' ? [] : absent.filter((action) => isDamaged(action) || isHandOver(action))
+    symptom.kind === 'refused but done'
+      ? []
+      : absent.filter((action) => isDamaged(action) || isHandOver(action) || isMock(action) || onlyMocksRemain)
   if (missing.length === 0 && (symptom.kind !== 'refused but done' || committed.length === 0)) return undefined
   const steps = [
     ...committed.map((action) => causeStep('committed', action)),
@@ -48,6 +58,19 @@ export function faultCause(spec: Pick<Spec, 'fakes'>, anomaly: Anomaly, serial: 
     ...(symptom.kind === 'lost' ? failedCommitOf(result) : []),
   ]
   return { kind: 'interrupted', steps: withoutRepeats(steps) }
+}
+
+/** The ids of the mocks that a complete request calls between two of its writes, or before them with an evident effect. */
+function findMocksWithinWork(writes: readonly Action[], { mockSteps = [] }: TrialResult): ReadonlySet<string> {
+  const stored = writes.filter(({ step }) => step.isMock !== true)
+  const within = writes.filter(({ step, at }) => {
+    if (step.isMock !== true || !stored.some((write) => write.at > at)) return false
+    return (
+      stored.some((write) => write.at < at) ||
+      mockSteps.some(({ id, effect }) => id === step.id && effect === 'evident')
+    )
+  })
+  return new Set(within.map(idOf))
 }
 
 /** The COMMIT of a request that was acknowledged although that statement never arrived. */

@@ -36,10 +36,12 @@ export function groupFactsOf(
   const paths = unique(group.flatMap(({ differences }) => differences.map((one) => shortPath(spec, pathOf(one)))))
   const operations = unique(group.flatMap(({ result }) => namesIn(spec, result)))
   const isWarning = group.every(({ warning }) => warning !== undefined)
+  // The report shows the first trial, so it offers options only if they clear that one.
+  const offered = advice[0]?.hints.length === 0 ? [] : advice
   return {
     related: { trials, ids: unique(group.map((anomaly) => idOf(spec, anomaly))), paths, operations },
     warningReasons: isWarning ? distinct(group.flatMap(({ warning }) => warning!)) : [],
-    hints: distinct(advice.flatMap(({ hints }) => hints.map((hint) => withShortPaths(spec, hint)))),
+    hints: distinct(offered.flatMap(({ hints }) => hints.map((hint) => withShortPaths(spec, hint)))),
     isPossiblyHarmless: advice.length > 0 && advice.every(({ isPossiblyHarmless }) => isPossiblyHarmless),
     known: knownEntriesFor(spec, group),
     damage,

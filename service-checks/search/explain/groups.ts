@@ -27,6 +27,10 @@ export function groupByCause(
   const ranked = sortedBy(anomalies, (anomaly) => [
     Number(anomaly.warning !== undefined),
     Number(adviser.adviceFor(anomaly).isPossiblyHarmless),
+    // A failure that the service has cleaned up must not stand for one that it has not.
+    Number(
+      adviser.adviceFor(anomaly).hints.some(({ option }) => option === 'failureStates' || option === 'compensations'),
+    ),
     DAMAGES.indexOf(adviser.damageOf(anomaly)),
     OPERATION_CHECKS.indexOf(checkOf(anomaly)),
     // Wrong data says more than a status.

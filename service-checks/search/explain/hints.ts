@@ -3,7 +3,7 @@ import type { Damage } from '../../../checks/finding-cause.ts'
 import type { Difference, Hint } from '../../../checks/operation-results.ts'
 import { distinct, unique } from '../data/lists.ts'
 import type { Masks } from '../data/masks.ts'
-import { pathOf, responsePath } from '../data/paths.ts'
+import { pathOf, responsePath, serviceOf } from '../data/paths.ts'
 import type { TrialResult } from '../data/trial.ts'
 import { isTree } from '../data/values.ts'
 import { type Anomaly, checkOf } from '../judge/anomaly.ts'
@@ -101,9 +101,12 @@ export class Adviser {
     const newRows = remains.filter(({ column, now }) => column === undefined && now !== undefined)
     const marked = new Set(differences.filter(({ column }) => column !== undefined).map(({ table }) => table))
     const tables = unique(newRows.map(({ table }) => table)).filter((table) => !marked.has(table))
-    const [done, undoing] = [true, false].map((isUsual) => tables.filter((table) => usualTables.has(table) === isUsual))
-    const isPair = done!.length === 1 && undoing!.length === 1
-    const compensations: Hint[] = isPair ? [{ option: 'compensations', path: done![0]!, undoneBy: undoing![0]! }] : []
+    const undoing = tables.filter((table) => !usualTables.has(table))
+    const arrived = tables.filter((table) => usualTables.has(table))
+    const attempted = [...usualTables].filter((table) => serviceOf(table) === result.hit?.service)
+    const done = arrived.length > 0 ? arrived : attempted
+    const isPair = done.length === 1 && undoing.length === 1
+    const compensations: Hint[] = isPair ? [{ option: 'compensations', path: done[0]!, undoneBy: undoing[0]! }] : []
     return { hints: [...states.slice(0, 1), ...compensations], isPossiblyHarmless: false }
   }
 

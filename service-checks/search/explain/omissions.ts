@@ -2,7 +2,7 @@
 import type { Omission } from '../../../checks/operation-results.ts'
 import { listArguments } from '../data/arguments.ts'
 import { distinct } from '../data/lists.ts'
-import { allOrigins, type Masks } from '../data/masks.ts'
+import { allOrigins, listExpiringKeys, type Masks } from '../data/masks.ts'
 import { coveredBy, namedBy, shortPath } from '../data/paths.ts'
 import type { FoundDifference } from '../judge/comparer.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
@@ -52,11 +52,12 @@ function excusedData({ profile, masks: { excuses }, serial, excused }: Checked):
   const effects = profile.singles.flatMap(({ changes }) =>
     serial.comparer.allDifferences(changes, profile.idle.changes),
   )
+  const caches = listExpiringKeys(excuses).filter(({ use }) => use === 'cache')
   const expiring = [...effects, ...excused].filter(
-    ({ excuse, table }) => excuse === 'expires' && !excuses.essential.includes(table),
+    ({ excuse, table }) => excuse === 'expires' && !caches.some((cache) => cache.table === table),
   )
   return [
-    ...(excuses.caches ?? []).map(({ table, lifetimeMs }): Omission => ({ kind: 'cache', path: table, lifetimeMs })),
+    ...caches.map(({ table, lifetimeMs }): Omission => ({ kind: 'cache', path: table, lifetimeMs })),
     ...excused.flatMap(({ table, lifetimeMs }): Omission[] =>
       lifetimeMs === undefined ? [] : [{ kind: 'stale cache', path: table, lifetimeMs }],
     ),

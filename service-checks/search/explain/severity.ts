@@ -30,7 +30,10 @@ export class SeverityRules {
 
   /** Marks the warnings of a trial, and puts the differences that matter first. */
   grade(judgement: Judgement): Judgement {
-    const anomalies = judgement.anomalies.map((anomaly): Anomaly => {
+    const anomalies = judgement.anomalies.flatMap((anomaly): Anomaly | Anomaly[] => {
+      const bookkeeping = this.findBookkeeping(anomaly)
+      if (bookkeeping !== undefined)
+        return this.unread.isProvisional === true ? { ...anomaly, warning: bookkeeping } : []
       const minor = anomaly.differences.filter((one) => this.reasonFor(one, anomaly.result) !== undefined)
       const major = anomaly.differences.filter((one) => !minor.includes(one))
       const differences = [...major, ...minor.map((one) => ({ ...one, isMinor: true }))]
@@ -41,12 +44,51 @@ export class SeverityRules {
 
   private warningOf(anomaly: Anomaly): readonly WarningReason[] | undefined {
     const { differences, remains = [] } = anomaly
+    const aboutMocks = this.findDoubtfulMocks(anomaly)
+    if (aboutMocks !== undefined) return aboutMocks
     if (isOutage(anomaly)) return undefined
     if (differences.length === 0) return this.ofResponses(anomaly)
     if (differences.every((one) => this.isBriefOvercount(one, anomaly)))
       return distinct(differences.map(({ table }) => ({ kind: 'counter', table }) as const))
     // A failed call is as harmless if it leaves only its log entry, as if it lacks only that.
     return this.ofData(anomaly, differences) ?? this.ofData(anomaly, remains) ?? this.ofOtherOrder(anomaly)
+  }
+
+  /** The bookkeeping columns without which a fault leaves nothing wrong, and the later call works as usual. */
+  private findBookkeeping(anomaly: Anomaly): readonly WarningReason[] | undefined {
+    const { result, differences, remains = [] } = anomaly
+    if (checkOf(anomaly) !== 'half done' && checkOf(anomaly) !== 'lost') return undefined
+    const allowed = (this.unread.bookkeeping ?? []).filter((column) => !this.serial.comparer.isStrict(pathOf(column)))
+    for (const changed of [remains, differences]) {
+      const columns = allowed.filter((column) => changed.some((difference) => pathOf(difference) === pathOf(column)))
+      if (columns.length === 0) continue
+      const { anomalies } = judge(result, this.ignoring(columns.map(pathOf)))
+      const isExplained = anomalies.every((other) => checkOf(other) === 'crash' || this.findDoubtfulMocks(other))
+      if (isExplained) return columns.map((column) => ({ kind: 'bookkeeping', ...column }))
+    }
+    return undefined
+  }
+
+  /** The real function behind a mock may only send a notice, and may never reject. */
+  private findDoubtfulMocks({ symptom, result, differences }: Anomaly): readonly WarningReason[] | undefined {
+    const { kind, target, operations } = result.trial
+    if (kind === 'race') return undefined
+    const usual = this.serial.once(operations[0] ?? '')[0]?.mockSteps ?? []
+    const mocks = usual.filter(({ table }) => !this.serial.comparer.isStrict(table))
+    const rejected = mocks.find(({ id }) => id === target?.step)
+    if (symptom.kind === 'crash' && rejected !== undefined) return [{ kind: 'mock', table: rejected.table }]
+
+    const isDoubtful = ({ table, now }: Difference): boolean => {
+      const steps = mocks.filter((step) => step.table === table)
+      if (steps.length === 0) return false
+      if (steps.every(({ effect }) => effect !== 'evident')) return true
+      if (now !== undefined) return false
+      // A service that fails for lack of the call has shown that it needs it.
+      const isNeeded = symptom.kind === 'half done' && rejected?.table === table
+      return !isNeeded || rejected.hasRecipient === true
+    }
+    if (differences.length === 0 || !differences.every(isDoubtful)) return undefined
+    return distinct(differences.map(({ table }) => ({ kind: 'mock', table }) as const))
   }
 
   /** The order with the fewest differences is shown, but a race may differ from another only in a log. */

@@ -3,6 +3,7 @@ import type { Difference, LogTable, SideEffectEvidence } from '../../../checks/o
 import { unique } from '../data/lists.ts'
 import { pathOf, serviceOf } from '../data/paths.ts'
 import {
+  isBookkeeping,
   isHistory,
   isOnlySortKey,
   routesLoggingTo,
@@ -13,9 +14,11 @@ import {
 import type { UnreadData } from '../data/trial.ts'
 import type { Anomaly } from '../judge/anomaly.ts'
 import { numberIn } from '../judge/comparer.ts'
+import { isTimeCell } from '../judge/rows.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
 import { amountsIn, isReferredTo } from '../learn/main-effect.ts'
 import type { Profile } from '../learn/profile.ts'
+import { findPossibleBookkeeping } from './bookkeeping.ts'
 import { carriesGeneratedValue, repeatsAmount } from './contents.ts'
 
 export interface SideEffect {
@@ -24,9 +27,6 @@ export interface SideEffect {
   /** False if it could still be money, or an action in another system. */
   readonly looksHarmless: boolean
 }
-
-/** The JSON of a column that holds nothing but a time. */
-const TIME_COLUMN = /^"<time[^>]*>"$/
 
 export class SideEffects {
   private readonly profile: Profile
@@ -69,17 +69,25 @@ export class SideEffects {
       const columns = Object.keys(row).filter((column) => tableUses === 'later' || isOnlySortKey(table, column, uses))
       return columns.map((column) => pathOf({ table, column }))
     })
-    return { logs, sortKeys }
+    const isProvisional = tableUses === 'later'
+    const possible = findPossibleBookkeeping(profile, this.serial)
+    const bookkeeping = possible.filter((column) => isProvisional || isBookkeeping(column, uses))
+    return { logs, sortKeys, ...(bookkeeping.length > 0 && { bookkeeping, isProvisional }) }
   }
 
   /** `labels` are the operations of the trial in which the difference was seen. */
   of(difference: Difference, labels: readonly string[]): SideEffect | undefined {
     const path = pathOf(difference)
+    if (this.isMock(path)) return { path, evidence: 'mock', looksHarmless: false }
     if (difference.column === undefined) return this.ofRows(difference.table, labels)
     if (this.isAttemptCounter(difference)) return { path, evidence: 'attempt counter', looksHarmless: true }
     return labels.some((label) => this.isTouch(path, label))
       ? { path, evidence: 'touch', looksHarmless: true }
       : undefined
+  }
+
+  private isMock(path: string): boolean {
+    return this.profile.singles.some(({ mockSteps = [] }) => mockSteps.some(({ table }) => table === path))
   }
 
   /** A number in a new row of a table that a worker polls, which is higher than usual. */
@@ -92,7 +100,7 @@ export class SideEffects {
   /** A time that each call refreshes, besides changing something else. */
   private isTouch(path: string, label: string): boolean {
     const effect = this.serial.effectOf(label)
-    const isTime = ({ now = '' }: Difference): boolean => TIME_COLUMN.test(now)
+    const isTime = ({ now }: Difference): boolean => isTimeCell(now)
     const isRepeatable = this.serial.of(label, label).some(({ calls }) => calls[1]!.outcome === 'ok')
     return isRepeatable && effect.some((one) => pathOf(one) === path && isTime(one)) && !effect.every(isTime)
   }

@@ -42,7 +42,7 @@ export function actionsOf({ fakes }: Pick<Spec, 'fakes'>, { journal = [], change
     const isFake = fakes.includes(to)
     // Of the steps of a mail, only the last has an effect.
     if (isFake && effect !== 'commit') continue
-    const isCall = isFake && HTTP_REQUEST.test(step.label)
+    const isCall = isFake && (step.isMock === true || HTTP_REQUEST.test(step.label))
     const isWriting = isWrite(step) && statement?.verb !== 'read'
     const named = isCall ? [step.name] : isFake ? 'all' : !isWriting ? reads : changed?.length ? changed : writes
     // A step that may touch anything can only matter for the tables that have changed.

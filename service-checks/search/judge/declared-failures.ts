@@ -1,12 +1,16 @@
 /** Applies `failureStates` and `compensations`, with which a test says what a failed operation may leave behind. */
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
-import { namedBy } from '../data/paths.ts'
+import { namedBy, serviceOf } from '../data/paths.ts'
 import type { Rules } from '../data/spec.ts'
 import type { Changes, TableChanges } from '../data/trial.ts'
 import { forEachLeaf } from '../data/values.ts'
 
 /** The changes without the rows in a failure state, and without the calls that cancel each other. */
-export function withoutDeclaredFailures(changes: Changes, { failureStates, compensations }: Rules): Changes {
+export function withoutDeclaredFailures(
+  changes: Changes,
+  { failureStates, compensations }: Rules,
+  faultyService?: string,
+): Changes {
   const tables = new Map(Object.entries(changes.tables))
   for (const [entry, values] of Object.entries(failureStates)) {
     const isDeclared = namedBy([entry])
@@ -21,10 +25,12 @@ export function withoutDeclaredFailures(changes: Changes, { failureStates, compe
     }
   }
   for (const entries of Object.entries(compensations)) {
-    const pair = entries.map((entry) => [...tables].find(([table]) => namedBy([entry])(table)))
-    const count = Math.min(...pair.map((found) => found?.[1].added.length ?? 0))
-    if (count === 0) continue
-    for (const [table, rows] of pair.map((found) => found!))
+    const [done, undoing] = entries.map((entry) => [...tables].find(([table]) => namedBy([entry])(table)))
+    if (undoing === undefined) continue
+    // A service cannot know that its failed call never arrived, so it has to undo that one too.
+    const lostCalls = serviceOf(undoing[0]) === faultyService ? 1 : 0
+    const count = Math.min((done?.[1].added.length ?? 0) + lostCalls, undoing[1].added.length)
+    for (const [table, rows] of done === undefined ? [undoing] : [done, undoing])
       tables.set(table, withoutRows(rows, rows.added.slice(0, count)))
   }
   return { ...changes, tables: Object.fromEntries(tables) }

@@ -3,6 +3,9 @@ import type { Difference } from '../../../checks/operation-results.ts'
 import type { TrialResult } from '../data/trial.ts'
 import type { Anomaly, Ruling } from './anomaly.ts'
 import { numberIn } from './comparer.ts'
+import type { Match } from './expiry.ts'
+import { isExpiredLease } from './leases.ts'
+import { judgeMockCalls } from './mocks.ts'
 import type { SerialRuns } from './serial-runs.ts'
 
 export function judgeFault(result: TrialResult, serial: SerialRuns): Ruling {
@@ -14,9 +17,12 @@ export function judgeFault(result: TrialResult, serial: SerialRuns): Ruling {
   // A refusal that follows an unknown outcome may be the answer to a duplicate.
   const isRefused = calls.every(({ outcome }) => outcome === 'refused')
   const allowed = isRead || (!isAcknowledged && !isRefused) ? [...once, ...never] : isAcknowledged ? once : never
-  const nearest = serial.matches(result, allowed)[0]!
-  if (nearest.differences.length === 0) return { excused: nearest.excused }
+  const matches = serial.matches(result, allowed)
+  const equal = matches.filter(({ differences }) => differences.length === 0)
+  if (equal.length > 0) return judgeBesideData(result, equal, serial)
+  if (matches.some((match) => isExpiredLease(result, match, serial))) return {}
 
+  const nearest = matches[0]!
   const remains = serial.comparer.differences(changes, serial.untouched)
   const { serial: run, differences } = serial.matches(result, once)[0]!
   if (differences.length === 0) {
@@ -30,6 +36,14 @@ export function judgeFault(result: TrialResult, serial: SerialRuns): Ruling {
   const kind = isRepeated ? 'repeated' : isAcknowledged ? 'lost' : 'half done'
   const anomaly = { symptom: { kind }, result, serial: run, differences, retry: retryOf(result, serial) } as const
   return { anomaly: kind === 'half done' ? { ...anomaly, remains } : anomaly }
+}
+
+/** The lasting data is that of the `equal` runs. Keys that expire, or the calls to mocks, may still be wrong. */
+function judgeBesideData(result: TrialResult, equal: readonly Match[], serial: SerialRuns): Ruling {
+  const wrong = serial.expiry.findWrongKeys(result, equal)
+  if (wrong === undefined) return { anomaly: judgeMockCalls(result, equal, serial), excused: equal[0]!.excused }
+  const kind = wrong.differences.some(isOvershoot) ? 'repeated' : 'lost'
+  return { anomaly: { symptom: { kind }, result, serial: wrong.serial, differences: wrong.differences } }
 }
 
 /** A job that `setup` has left pending must end as it does without the fault. */

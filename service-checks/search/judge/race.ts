@@ -5,14 +5,13 @@ import type { CallResult, TrialResult } from '../data/trial.ts'
 import type { OperationOutcome } from '../types.ts'
 import { namesIn, type Ruling } from './anomaly.ts'
 import { isPlainDeletion } from './deletion.ts'
+import type { Match } from './expiry.ts'
 import { judgeIssuedValues } from './issued-values.ts'
 import { judgeResponses } from './responses.ts'
-import type { Match, SerialRuns } from './serial-runs.ts'
+import type { SerialRuns } from './serial-runs.ts'
 
 /** The status with which a service asks its client to retry, as after a serialization failure. */
 export const TRY_AGAIN = 503
-/** A wrong value in a cache is tolerated because it expires. One that lives longer than this is there to stay. */
-const MAX_STALE_MS = 3_600_000
 
 export function judgeRace(result: TrialResult, serial: SerialRuns): Ruling {
   const [a, b] = result.trial.operations as [string, string]
@@ -37,7 +36,7 @@ export function judgeRace(result: TrialResult, serial: SerialRuns): Ruling {
     return { remark: { kind: 'double deletion', operations: namesIn(serial.spec, result) } }
   }
 
-  const stale = lastingStaleData(result, equal)
+  const stale = serial.expiry.findWrongKeys(result, equal)
   if (stale !== undefined) return fail({ kind: 'no serial order' }, stale)
 
   const failed = result.calls.find((call) => isServerError(call) && !failsSerially(call, orders))
@@ -74,20 +73,4 @@ function isServerError({ status = 0 }: CallResult): boolean {
 
 function failsSerially({ operation }: CallResult, orders: readonly TrialResult[]): boolean {
   return orders.some(({ calls }) => calls.some((call) => call.operation === operation && isServerError(call)))
-}
-
-/** Finds a long-lived key whose value is wrong for every matching order. A missing key is only a cache miss. */
-function lastingStaleData({ calls, changes }: TrialResult, equal: readonly Match[]): Match | undefined {
-  if (calls.some(({ outcome }) => outcome !== 'ok')) return undefined
-  const wrongIn = ({ excused }: Match): Match['differences'] =>
-    excused.filter(({ excuse, table, now }) => {
-      const lifetimeMs = changes.tables[table]?.lifetimeMs ?? 0
-      return excuse === 'expires' && now !== undefined && lifetimeMs > MAX_STALE_MS
-    })
-  const isAlwaysWrong = (table: string): boolean =>
-    equal.every((match) => wrongIn(match).some((difference) => difference.table === table))
-  // A run that has the key with another value explains more than one that lacks it.
-  const match = equal.find((one) => wrongIn(one).some(({ column }) => column !== undefined)) ?? equal[0]!
-  const differences = wrongIn(match).filter(({ table }) => isAlwaysWrong(table))
-  return differences.length === 0 ? undefined : { ...match, differences }
 }

@@ -96,3 +96,18 @@ export function shownColumn(row: Masked | undefined, column: string): Difference
     .get(column)
     ?.replaceAll(TIME, () => labels.shift() ?? TIME)
 }
+
+/** Whether the JSON of a masked column or row has a time that follows the clock. */
+export function holdsTime(json = ''): boolean {
+  return /<time[^>]*>/.test(json)
+}
+
+/** Whether the JSON of a masked column is nothing but such a time. */
+export function isTimeCell(json = ''): boolean {
+  return /^"<time[^>]*>"$/.test(json)
+}
+
+/** Whether the JSON of a masked column is nothing but a time, an id or a random value. */
+export function isGeneratedCell(json = ''): boolean {
+  return /^"<[^>]+>"$/.test(json)
+}

@@ -1,40 +1,32 @@
 import { groupBy, sortedBy } from '../data/lists.ts'
-import type { Cache, Masks } from '../data/masks.ts'
+import type { Masks } from '../data/masks.ts'
 import { OBSERVED, pathOf } from '../data/paths.ts'
 import type { Rules, Spec } from '../data/spec.ts'
 import type { Changes, TrialResult } from '../data/trial.ts'
 import { Comparer, type FoundDifference, MIN_SLACK_MS } from './comparer.ts'
 import { withoutDeclaredFailures } from './declared-failures.ts'
+import { ExpiryRule, type Match } from './expiry.ts'
 import { cellOf, type TimeUpdate } from './time-updates.ts'
 
 /** The options that the judge needs. */
 export type JudgeSpec = Rules & Pick<Spec, 'operations' | 'settleMs' | 'fakes'>
 
-/** How a state compares with that of one serial run. */
-export interface Match {
-  readonly serial: TrialResult
-  readonly differences: readonly FoundDifference[]
-  readonly excused: readonly FoundDifference[]
-}
-
 /** A retry with exponential backoff schedules its next attempt several times further ahead than the first one did. */
 const SETTLES_OF_SLACK_AFTER_FAULT = 4
-/** Every cache-aside can go stale. A service that sets so short an expiry has chosen to live with that. */
-const MAX_TOLERATED_STALE_MS = 60_000
 
 /** The serial runs, which define the allowed outcomes, and the means to compare a trial with them. */
 export class SerialRuns {
   readonly spec: JudgeSpec
   readonly comparer: Comparer
   readonly all: readonly TrialResult[]
-  private readonly caches: readonly Cache[]
+  readonly expiry: ExpiryRule
   private readonly byOperations: ReadonlyMap<string, readonly TrialResult[]>
 
   constructor(spec: JudgeSpec, masks: Masks, all: readonly TrialResult[]) {
     this.spec = spec
     this.comparer = new Comparer(spec, masks)
     this.all = all
-    this.caches = masks.excuses.caches ?? []
+    this.expiry = new ExpiryRule(masks.excuses, spec.settleMs)
     this.byOperations = groupBy(all, ({ trial }) => JSON.stringify(trial.operations))
   }
 
@@ -64,7 +56,7 @@ export class SerialRuns {
         const lostTimes = this.lostTimes(result, reading, serial).filter(
           (lost) => !ordinary.some((one) => one.row === lost.row && pathOf(one) === pathOf(lost)),
         )
-        const all = [...ordinary, ...lostTimes].map((one) => this.inCache(one, reading))
+        const all = [...ordinary, ...lostTimes].map((one) => this.expiry.excuse(one, result, reading))
         return {
           serial,
           differences: all.filter(({ excuse }) => excuse === undefined).map((one) => this.withBefore(one, reading)),
@@ -112,23 +104,12 @@ export class SerialRuns {
     return this.comparer.keptTimes(changes, expected)
   }
 
-  /** A missing key is only a miss. A stale one counts unless it expires soon. */
-  private inCache(difference: FoundDifference, { tables }: Changes): FoundDifference {
-    const { table, column, now } = difference
-    const cache = this.caches.find((one) => one.table === table)
-    if (cache === undefined) return difference
-    if (column === undefined && now === undefined) return { ...difference, excuse: 'expires' }
-    if (tables[table]?.added.some(({ expires }) => expires !== true)) return difference
-    const { lifetimeMs } = cache
-    return { ...difference, lifetimeMs, ...(lifetimeMs <= MAX_TOLERATED_STALE_MS && { excuse: 'expires' }) }
-  }
-
   /** The state as it is, and also without the remains that the test allows if a call has failed. */
-  private readingsOf({ calls }: TrialResult, changes: Changes): readonly Changes[] {
+  private readingsOf({ calls, hit }: TrialResult, changes: Changes): readonly Changes[] {
     const { failureStates, compensations } = this.spec
     const isDeclared = Object.keys({ ...failureStates, ...compensations }).length > 0
     const hasFailed = calls.some(({ outcome }) => outcome !== 'ok')
-    return isDeclared && hasFailed ? [withoutDeclaredFailures(changes, this.spec), changes] : [changes]
+    return isDeclared && hasFailed ? [withoutDeclaredFailures(changes, this.spec, hit?.service), changes] : [changes]
   }
 
   /** `observe` is not called before a trial, so its earlier value comes from the run without operations. */

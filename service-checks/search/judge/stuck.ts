@@ -43,6 +43,9 @@ function judgeLaterCall(
     if (shouldGetAnswer) return { symptom: { kind: 'keeps failing', response: call.text }, result, differences: [] }
   }
 
+  // The service had refused to repeat its work. No serial run shows what it should do once a cool-down has ended.
+  if (isDone && result.later?.isAfterExpiry === true) return undefined
+
   // A rate limit counts failed calls too.
   const isLimited =
     call.status === TOO_MANY_REQUESTS &&

@@ -7,7 +7,7 @@ import type { TrialResult } from '../data/trial.ts'
 import { forEachLeaf, MIN_UNIQUE_LENGTH } from '../data/values.ts'
 import { Comparer, type FoundDifference, numberIn } from '../judge/comparer.ts'
 import { fingerprintOf } from '../judge/rows.ts'
-import { cachesAmong } from './caches.ts'
+import { classifyExpiringKeys } from './expiring-keys.ts'
 import { idCounters } from './id-counters.ts'
 import { isReferredTo, mirrorsAChange } from './main-effect.ts'
 import { mentions, type Profile } from './profile.ts'
@@ -59,8 +59,8 @@ export function excusesOf(profile: Profile, origins: readonly Origin[], results:
   ]
   const withPaths = { ...withRows, paths }
   const essential = essentialTables(profile, new Comparer(spec, { origins, excuses: withPaths }))
-  const caches = cachesAmong(essential, profile, comparer, pairs)
-  return { ...withPaths, essential, ...(caches.length > 0 && { caches }) }
+  const expiring = classifyExpiringKeys(profile, comparer, pairs)
+  return { ...withPaths, essential, ...(expiring.length > 0 && { expiring }) }
 }
 
 function effectsOf({ singles, idle }: Profile, comparer: Comparer): readonly FoundDifference[] {

@@ -2,6 +2,7 @@
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import { TEST_NODE } from '../../script/test-node.ts'
 import { unique } from '../data/lists.ts'
+import { coveredBy } from '../data/paths.ts'
 import { isProgram } from '../data/spec.ts'
 import type { Target, Trial } from '../data/trial.ts'
 import type { Profile } from '../learn/profile.ts'
@@ -41,7 +42,7 @@ export function faultTrials(profile: Profile, label: string, isSpread: boolean, 
   const retry: Trial = { kind: 'retry', operations: [label, label], waitMs, isSpread }
   return [
     ...(spec.operations[label]!.isRetryable ? [retry, { ...retry, gapMs: Math.min(RECOVERY_MS, laterWaitMs) }] : []),
-    ...trialsAt('lose', [...lost, ...calls]),
+    ...trialsAt('lose', [...lost, ...calls, ...listFailableMocks(profile, label)]),
     ...trialsAt(
       'lose',
       commits.filter(({ kind, isSynchronous }) => kind === 'response' && isSynchronous !== true),
@@ -55,6 +56,14 @@ export function faultTrials(profile: Profile, label: string, isSpread: boolean, 
     ...trialsAt('kill', [earlyAcknowledgement(profile, label)]),
     ...trialsAt('leak', [begin, requests.find(isWrite) ?? requests[0], calls[0]]),
   ]
+}
+
+/** The first call to each mock that returns a promise. */
+function listFailableMocks(profile: Profile, label: string): readonly { readonly target: Target }[] {
+  const { mockSteps = [] } = profile.single(label)
+  const isIgnored = coveredBy(profile.spec.ignore)
+  const failable = mockSteps.filter(({ canFail, table }) => canFail && !isIgnored(table))
+  return unique(failable.map(({ id }) => id)).map((step) => ({ target: { step, occurrence: 0 } }))
 }
 
 /** The response of a service that still has work to do. That work may exist only in memory, where a kill loses it. */

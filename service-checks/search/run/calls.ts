@@ -12,6 +12,8 @@ export interface Caller {
   disconnect?(): Promise<void>
   /** Waits for background work. `shortWaitMs` replaces the wait of the trial. */
   settle(shortWaitMs?: number): Promise<void>
+  /** Stands in for a long wait on a real clock. Returns false if the trial has left nothing that could expire. */
+  expireLeases?(): Promise<boolean>
   readChanges(): Promise<Changes>
 }
 
@@ -52,6 +54,8 @@ export async function retry(caller: Caller, calls: CallResult[], settleMs: numbe
     await caller.disconnect?.()
     calls.push(await caller.call(calls[0]!.operation))
   }
+  const isLockedOut = calls.length > 1 && calls.at(-1)!.outcome !== 'ok'
+  if (isLockedOut && (await caller.expireLeases?.())) calls.push(await caller.call(calls[0]!.operation))
   return calls
 }
 
@@ -73,9 +77,11 @@ export async function followUp(
   const isIdle = kind === 'serial' && operations.length === 0
   const hadFault = target !== undefined && !HOLDING_KINDS.has(kind)
   if (caller.outage !== undefined || (!isIdle && !hadFault)) return undefined
-  const call = isIdle ? undefined : await callAgain(caller, operations[0]!)
+  let call = isIdle ? undefined : await callAgain(caller, operations[0]!)
+  const isAfterExpiry = call !== undefined && call.outcome !== 'ok' && (await caller.expireLeases?.()) === true
+  if (isAfterExpiry) call = await caller.call(operations[0]!)
   await caller.settle(laterWaitMs)
-  return { call, changes: await caller.readChanges() }
+  return { call, changes: await caller.readChanges(), ...(isAfterExpiry && { isAfterExpiry }) }
 }
 
 async function callAgain(caller: Caller, label: string): Promise<CallResult> {

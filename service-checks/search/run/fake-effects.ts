@@ -33,6 +33,11 @@ function normalized(name: string): string {
   return name.toLowerCase().replaceAll(/[-_]/g, '')
 }
 
+export function isIdempotencyKey(field: string, ownKeyNames: readonly string[]): boolean {
+  const name = normalized(field)
+  return name.includes('idempoten') || [...KEY_NAMES, ...ownKeyNames.map(normalized)].includes(name)
+}
+
 /**
  * Reads and calls that were answered with 4xx have no effect. Of the calls that share an idempotency key the first
  * counts, and of the PUT or DELETE calls to one resource the last. `ownKeyNames` is the option `idempotencyKeys`.
@@ -41,7 +46,6 @@ export function fakeEffects(
   requests: readonly ServiceRequest[],
   ownKeyNames: readonly string[],
 ): readonly FakeEffect[] {
-  const keyNames = new Set([...KEY_NAMES, ...ownKeyNames.map(normalized)])
   const effects = new Map<string | number, FakeEffect>()
   for (const [index, { method, path: target, headers, body: text, status = 200 }] of requests.entries()) {
     if (READING_METHODS.has(method) || (status >= 400 && status < 500)) continue
@@ -49,7 +53,7 @@ export function fakeEffects(
     const keys = listArguments({ headers, query, body }).filter(({ field, value }) => {
       const name = normalized(field.at(-1)!)
       const isQueryKey = field[0] === 'query' && name === QUERY_KEY_NAME
-      return value !== '' && (name.includes('idempoten') || keyNames.has(name) || isQueryKey)
+      return value !== '' && (isIdempotencyKey(name, ownKeyNames) || isQueryKey)
     })
     const step = httpStep(method, target)
     const row = {

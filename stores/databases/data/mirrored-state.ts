@@ -5,7 +5,8 @@ import type {
   StoreSnapshot,
   StoreState,
 } from '../../contract/service-provider.ts'
-import { TableCopy, type TableImage } from './table-copy.ts'
+import { type Ageing, ageText, type CopyTracker } from './ageing.ts'
+import { type Entry, TableCopy, type TableImage } from './table-copy.ts'
 
 /** What a state covers. Only a server that Petrel has started itself may be read and reset as a whole. */
 export type Scope = 'server' | 'database'
@@ -46,16 +47,49 @@ export abstract class MirroredState implements StoreState {
   }
 
   /** Replaces all rows with those of an image, which may be of another database, and tracks the changes from there. */
-  async trackFrom(image: ReadonlyMap<string, TableImage>): Promise<ChangeTracker> {
+  async trackFrom(image: ReadonlyMap<string, TableImage>): Promise<CopyTracker> {
     if (this.copies.size === 0) await this.refresh()
-    for (const name of new Set([...this.copies.keys(), ...image.keys()]))
-      this.copyOf(name).setBaseline(image.get(name) ?? NO_ROWS)
+    this.setBaseline(image)
     await this.reset()
-    return { changes: () => this.changes(), reset: () => this.reset() }
+    return { changes: () => this.changes(), reset: () => this.reset(), age: (ageing) => this.age(ageing, image) }
   }
 
   async save(): Promise<() => Promise<void>> {
     return (await this.track()).reset
+  }
+
+  /** Returns the `exact` form of an entry with its times aged. */
+  protected ageEntry(exact: string, ageing: Ageing): string {
+    return ageText(exact, ageing)
+  }
+
+  /** Writes the aged rows as a reset would, so that no trigger fires. */
+  protected async age(ageing: Ageing, baseline: ReadonlyMap<string, TableImage>): Promise<boolean> {
+    const image = new Map(await this.image())
+    let hasAged = false
+    for (const [name, { key, entries }] of image) {
+      const aged = new Map<Entry, Entry>()
+      for (const entry of this.copyOf(name).added) {
+        const exact = this.ageEntry(entry.exact, ageing)
+        if (exact !== entry.exact) aged.set(entry, { ...entry, exact })
+      }
+      if (aged.size === 0) continue
+      image.set(name, { key, entries: entries.map((entry) => aged.get(entry) ?? entry) })
+      hasAged = true
+    }
+    if (!hasAged) return false
+    try {
+      this.setBaseline(image)
+      await this.reset()
+    } finally {
+      this.setBaseline(baseline)
+    }
+    return true
+  }
+
+  private setBaseline(image: ReadonlyMap<string, TableImage>): void {
+    for (const name of new Set([...this.copies.keys(), ...image.keys()]))
+      this.copyOf(name).setBaseline(image.get(name) ?? NO_ROWS)
   }
 
   protected markBaseline(): void {

@@ -1,5 +1,6 @@
-import { deserialize, type Document, serialize } from 'bson'
+import { deserialize, type Document, Double, serialize } from 'bson'
 import type { StoredRow, StoreQuery } from '../../contract/service-provider.ts'
+import { type Ageing, ageTime } from '../data/ageing.ts'
 import { MirroredState } from '../data/mirrored-state.ts'
 import type { Entry, TableCopy } from '../data/table-copy.ts'
 import type { UniqueKey } from '../sql/catalog.ts'
@@ -34,6 +35,15 @@ function rowOf(document: Document): StoredRow {
     return Number.isSafeInteger(Number(value)) ? Number(value) : String(value)
   }
   return JSON.parse(JSON.stringify(document, plain)) as StoredRow
+}
+
+function ageFields(document: Document, ageing: Ageing): void {
+  for (const [field, value] of Object.entries(document)) {
+    if (field === '_id') continue
+    if (value instanceof Date) document[field] = new Date(ageTime(value.getTime(), ageing))
+    else if (value instanceof Double) document[field] = new Double(ageTime(value.value, ageing))
+    else if (value?.constructor === Object) ageFields(value, ageing)
+  }
 }
 
 function entryOf(document: Document): Entry {
@@ -74,6 +84,12 @@ export class MongodbState extends MirroredState {
     this.query = query
     this.oplog = oplog
     this.written = written
+  }
+
+  protected override ageEntry(exact: string, ageing: Ageing): string {
+    const document = unpacked(exact)
+    ageFields(document, ageing)
+    return packed(document)
   }
 
   protected async refresh(): Promise<number> {

@@ -25,7 +25,8 @@ export function describeCommand(name: string, body: Document): Statement {
 export function outlineCommand(name: string, body: Document): StatementOutline {
   const collection: unknown = body[name]
   const tables = typeof collection === 'string' ? [{ name: collection.toLowerCase(), isInsert: name === 'insert' }] : []
-  return { tables, columns: { values: 'all', sortKeys: [] } }
+  const assigned = (describeCommand(name, body).overwrites ?? []).map((field) => field.toLowerCase())
+  return { tables, assigned, columns: { values: 'all', sortKeys: [] } }
 }
 
 function verbOf(name: string, body: Document): Statement['verb'] {

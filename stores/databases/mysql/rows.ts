@@ -102,3 +102,13 @@ export function restoration(table: Table, copy: TableCopy): string {
   const insert = values.length === 0 ? '' : `INSERT INTO ${path} (${names.join()}) VALUES ${values.join()};`
   return `DELETE FROM ${path} WHERE ${condition}; ${insert}`
 }
+
+/** Changes the `exact` form of an entry. `edit` gets one character for each byte of a value. */
+export function editCells(exact: string, edit: (text: string) => string): string {
+  const cells = exact.split(',').map((hex) => {
+    if (hex === NULL) return hex
+    const edited = edit(Buffer.from(hex, 'hex').toString('latin1'))
+    return Buffer.from(edited, 'latin1').toString('hex').toUpperCase()
+  })
+  return cells.join()
+}

@@ -1,11 +1,12 @@
 import type { StoreQuery } from '../../contract/service-provider.ts'
+import { type Ageing, ageText } from '../data/ageing.ts'
 import { type IdRanges, spreadId } from '../data/id-counters.ts'
 import { MirroredState, type Scope } from '../data/mirrored-state.ts'
 import type { RowWrite } from '../sql/reach.ts'
 import type { SqlRequest } from '../sql/requests.ts'
 import { maxIntegerOf, quoted, readSchema, type Schema, type Table } from './catalog.ts'
 import type { Knowledge } from './knowledge.ts'
-import { entriesOf, restoration, rowsQuery } from './rows.ts'
+import { editCells, entriesOf, restoration, rowsQuery } from './rows.ts'
 import { type Reading, WrittenRows } from './written-rows.ts'
 
 const HOLDERS = 'SELECT trx_mysql_thread_id AS id FROM information_schema.innodb_trx'
@@ -67,6 +68,10 @@ export class MysqlState extends MirroredState {
     const starts = spreadCounters(tables, { firstId, spacing, ranges })
     const changes = starts.map(([{ path }, start]) => `ALTER TABLE ${path} AUTO_INCREMENT = ${start}`)
     if (changes.length > 0) await this.query(changes.join(';'))
+  }
+
+  protected override ageEntry(exact: string, ageing: Ageing): string {
+    return editCells(exact, (text) => ageText(text, ageing))
   }
 
   protected async refresh(): Promise<number> {

@@ -1,5 +1,6 @@
 import { withoutIds } from '../../../sim/protocols/steps.ts'
 import type { ChangeTracker, StoredRow, StoredTable } from '../../contract/service-provider.ts'
+import type { Ageing } from '../data/ageing.ts'
 import { MirroredState, type Scope } from '../data/mirrored-state.ts'
 import type { Entry, TableImage } from '../data/table-copy.ts'
 import type { Channel } from '../engine/driver.ts'
@@ -165,6 +166,18 @@ export class RedisState extends MirroredState {
     const words = actions.flatMap(([id, action]) => [...partsOf(id), String(ttlOf(id)), action])
     for (const [id] of actions) this.writtenKeys?.add(partsOf(id)[1])
     await this.evaluate(RESTORE, words)
+  }
+
+  protected override async age({ byMs }: Ageing): Promise<boolean> {
+    await this.refresh()
+    const written = [...this.copies.values()].flatMap(({ added }) => added)
+    const expired = written.filter(({ id }) => (this.ttlsMs.get(id) ?? Infinity) <= byMs)
+    if (expired.length === 0) return false
+    await this.evaluate(
+      RESTORE,
+      expired.flatMap(({ id }) => [...partsOf(id), '0', 'delete']),
+    )
+    return true
   }
 
   protected override markBaseline(): void {

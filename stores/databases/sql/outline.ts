@@ -25,12 +25,14 @@ export function outlineSql(sql: string, dialect: Dialect): StatementOutline {
   const script = parseRequest(sql, dialect)
   const cached = outlines.get(script)
   if (cached !== undefined) return cached
+  const assigned = script.relations.flatMap(({ assignments }) => [...(assignments?.keys() ?? [])])
   const outline = {
     tables: script.relations.map(({ path, verb }) => ({
       name: path.at(-1)!.toLowerCase(),
       isInsert: verb === 'insert',
     })),
     columns: script.isOpaque ? ANY_COLUMN : findColumnUse(tokenize(sql, dialect) ?? []),
+    assigned: assigned.map((column) => column.toLowerCase()),
     isLocking: isLockingRead(script),
   }
   outlines.set(script, outline)

@@ -33,7 +33,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
         ['crash', finds(expect.stringMatching(/^crash: api/))],
         ['limit-by-address', finds(RACE)],
         ['late-write', { suite: 'passed', findings: expect.arrayContaining([RACE]) }],
-        ['reconciler', skips('timer')],
+        ['reconciler', { ...skips('timer'), findings: ['half done: POST /take'] }],
         ['unrelated-interval', finds(HALF_DONE)],
         ['write-after-thread', skips('late write')],
         ['cached-read', skips('memory')],

@@ -6,7 +6,7 @@ import { splitStatements } from '../../../stores/databases/postgres/relay/statem
 import type { TrialResult } from '../../../service-checks/search/data/trial.ts'
 import { editSource } from '../../../service-checks/agent/loading/edits.ts'
 import { recognisePeer } from '../../../service-checks/agent/peers.ts'
-import { doubtAbout } from '../../../service-checks/in-suite/check/doubts.ts'
+import { findDoubt } from '../../../service-checks/in-suite/check/doubts.ts'
 import { counterInMemory } from '../../../service-checks/in-suite/check/memory.ts'
 import { routeOf } from '../../../service-checks/in-suite/hub/requests.ts'
 import { isTelemetry } from '../../../service-checks/in-suite/hub/telemetry.ts'
@@ -136,25 +136,18 @@ test.each([
 })
 
 describe('doubts about a half-done write', () => {
-  const frame = { file: '/app/jobs.js', line: 3 }
-  const polls = (table: string) => ({ intervals: { frame, steps: [{ to: 'db', reads: [table], writes: [] }] } })
+  const reading = (reads: unknown, to = 'db') => ({ jobs: [{ steps: [{ to, reads, writes: [] }] }] })
 
   test.each([
     ['nothing else runs', {}, {}, undefined],
-    ['an interval reads another table', {}, polls('sessions'), undefined],
-    ['an interval reads its table', {}, polls('orders'), 'timer'],
-    ['a job could not be run', {}, { scheduler: frame }, 'timer'],
+    ['a job reads another table', {}, reading(['sessions']), undefined],
+    ['a job reads all of another store', {}, reading('all', 'cache'), undefined],
+    ['a job reads its table', {}, reading(['orders']), 'timer'],
+    ['a job may read any table', {}, reading('all'), 'timer'],
+    ['a job could not be run', {}, { jobs: [{}] }, 'timer'],
     ['it has left a long timer', { timers: [{}] }, {}, 'timer'],
-    ['no timer repairs, and a job could not be run', {}, { scheduler: frame, timersRepair: false }, undefined],
+    ['no timer repairs, and a job could not be run', {}, { jobs: [{}], timersRepair: false }, undefined],
     ['no timer repairs, and it has left one', { timers: [{}] }, { timersRepair: false }, undefined],
-    [
-      'no timer repairs, and its retry is refused',
-      { calls: [{ outcome: 'unknown' }, { outcome: 'refused' }] },
-      { timersRepair: false },
-      'lease',
-    ],
-    ['its retry is refused', { calls: [{ outcome: 'unknown' }, { outcome: 'refused' }] }, {}, 'lease'],
-    ['its retry succeeds', { calls: [{ outcome: 'unknown' }, { outcome: 'ok' }] }, {}, undefined],
   ])('%s', (_, facts, background, kind) => {
     const result = {
       trial: { kind: 'lose' },
@@ -164,8 +157,8 @@ describe('doubts about a half-done write', () => {
       ...facts,
     }
     const found = { finding: { symptom: { kind: 'half done' } }, result }
-    const { timersRepair, ...work } = background as { timersRepair?: boolean }
-    const doubt = doubtAbout(found as never, { intervals: { steps: [] }, ...work } as never, { timersRepair })
+    const { timersRepair, jobs = [] } = background as { timersRepair?: boolean; jobs?: [] }
+    const doubt = findDoubt(found as never, jobs, { timersRepair })
     expect(doubt?.kind).toBe(kind)
   })
 })

@@ -332,6 +332,10 @@ describe('a token that no response gave', () => {
     expect(journeys[1]).toMatchObject({ fixtures: rowsWith(row), requests: [{ json: { token } }] })
   })
 
+  test('begins a journey with the rows that have a short code beside its attempts', async () => {
+    expect(await imported([ask(), enter('696173', { value: '696173:0' })])).toHaveLength(2)
+  })
+
   test('begins no journey if the rows do not have it', async () => {
     expect(await imported([ask(), enter(token, { hash: 'of another token' })])).toHaveLength(1)
   })

@@ -387,5 +387,5 @@ test.each<[string, string, string[], number, boolean]>([
   const steps = [...before.flatMap(onKey), ...exchange('read products'), ...onKey('commit')]
   const single = serial(['a'], { 'cache/key': cached('key', 1) }, { steps, ...sent(method) })
   const twice = serial(['a', 'a'], { 'cache/key': cached('key', afterTwoCalls) })
-  expect(excusesOf(profileOf([single]), [], [twice]).caches !== undefined).toBe(isCache)
+  expect(excusesOf(profileOf([single]), [], [twice]).expiring?.[0]?.use === 'cache').toBe(isCache)
 })
