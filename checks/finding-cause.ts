@@ -5,6 +5,8 @@ export type StoreKind = 'postgres' | 'mysql' | 'mongodb' | 'redis'
 /** Only `petrel test` sees the statements of SQLite. */
 export type StatementStore = StoreKind | 'sqlite'
 
+export type DataLibrary = 'prisma' | 'drizzle' | 'typeorm' | 'sequelize' | 'knex' | 'mongoose'
+
 /** What the text of a request to a database says. Whatever is not one plain statement on one table is `other`. */
 export interface Statement {
   readonly store: StatementStore
@@ -38,6 +40,8 @@ export interface SourceLocation {
  * - `stale read`, `other write`, `relying write`: a read, the write that it missed, and what was done on its basis.
  * - `read`, `write`: steps that overlap in a race without such a read.
  * - `committed`, `missing`, `repeated`: what took effect under a fault, what never did, and what did once more.
+ * - `caught error`, `rolled back`: a statement whose error was swallowed, and the COMMIT that therefore stored nothing.
+ * - `empty transaction`: the BEGIN of a transaction that had no statement.
  */
 export type CauseRole =
   | 'stale read'
@@ -48,6 +52,9 @@ export type CauseRole =
   | 'committed'
   | 'missing'
   | 'repeated'
+  | 'caught error'
+  | 'rolled back'
+  | 'empty transaction'
 
 /** A statement or a call that explains a finding. */
 export interface CauseStep {
@@ -66,6 +73,9 @@ export interface CauseStep {
   readonly isCall: boolean
   readonly statement?: Statement | undefined
   readonly source?: SourceLocation | undefined
+  readonly library?: DataLibrary | undefined
+  /** Set if the step adds a job to a queue of BullMQ. */
+  readonly job?: { readonly queue: string; readonly name: string } | undefined
   /** Where the timeline has it. `position` counts equal requests in that event. Undefined if it was never sent. */
   readonly sent?: { readonly node: string; readonly event: number; readonly position: number } | undefined
   /** What the server answered. `rows` is the number of rows that a read returned. */
@@ -73,6 +83,8 @@ export interface CauseStep {
     readonly text: string
     readonly rows?: number | undefined
     readonly errorCode?: string | undefined
+    /** Set if the server has reported success without any effect. */
+    readonly outcome?: 'no rows' | 'rolled back' | undefined
   }
 }
 
@@ -160,9 +172,16 @@ export type Remedy =
       readonly columns: readonly string[] | undefined
       readonly where?: UniqueIndex['where']
     }
-  | { readonly kind: 'checked-commit' }
+  /** With `isRolledBack`, the error that was ignored is that of an earlier statement. */
+  | { readonly kind: 'checked-commit'; readonly isRolledBack?: boolean | undefined }
   | { readonly kind: 'lock-order'; readonly tables: readonly string[] }
-  | { readonly kind: 'one-transaction'; readonly tables: readonly string[]; readonly isAcknowledged: boolean }
+  | {
+      readonly kind: 'one-transaction'
+      readonly tables: readonly string[]
+      readonly isAcknowledged: boolean
+      /** True if the code has a transaction, but the writes are not in it. */
+      readonly hasEmptyTransaction?: boolean | undefined
+    }
   /** `tables` get the same write twice, and `calls` are sent twice. */
   | { readonly kind: 'idempotency-key'; readonly tables: readonly string[]; readonly calls: readonly string[] }
   | {

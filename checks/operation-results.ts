@@ -147,6 +147,7 @@ export interface BookkeepingColumn {
  * - `mock`: a fault changes the calls to a mock, and nothing shows that the real function must not be treated so.
  * - `bookkeeping`: only such a column differs. `petrel test` drops the finding if many routes update it.
  * - `mail`: a mail is lost that has no code, link or attachment.
+ * - `job`: a request tolerates the loss of a queued job that has no id, number, code or link.
  * - `sort key`: a race gives two new rows the same number in a column that queries only sort by.
  * - `server error`: a race ends in a 5xx response, and leaves the right data.
  * - `double deletion`: two deletions both succeed.
@@ -156,6 +157,7 @@ export type WarningReason =
   | { readonly kind: 'history' | 'counter' | 'mock'; readonly table: string }
   | ({ readonly kind: 'bookkeeping' } & BookkeepingColumn)
   | { readonly kind: 'mail'; readonly table: string }
+  | { readonly kind: 'job'; readonly table: string; readonly name: string }
   | { readonly kind: 'sort key'; readonly table: string; readonly column: string }
   | { readonly kind: 'server error' | 'double deletion' }
 
@@ -170,6 +172,7 @@ export type BugPattern =
   | 'dual write'
   | 'duplicate on retry'
   | 'ignored commit error'
+  | 'swallowed error'
 
 /** An HTTP request. `target` is its path and query, and `body` is set for JSON and forms. */
 export interface RequestSummary {
@@ -219,6 +222,14 @@ export interface FindingTrial {
   readonly repeats?: number | undefined
 }
 
+/** What one of the trials with a common cause has damaged. */
+export interface TrialDamage {
+  readonly id: string
+  readonly symptom: Symptom['kind']
+  readonly responses: readonly string[]
+  readonly differences: OperationFinding['differences']
+}
+
 /** A confirmed bug. */
 export interface OperationFinding {
   /** Such as `race: add || pay`. In `known`, it accepts all findings of this kind in these operations. */
@@ -231,6 +242,8 @@ export interface OperationFinding {
   readonly differences: readonly (Difference & { readonly isCall: boolean })[]
   /** The tables that a failed operation has changed. */
   readonly remains: readonly string[] | undefined
+  /** Its changes to those tables, with the earlier value as `serial`. Of a whole row, only the numbers are kept. */
+  readonly remainingChanges?: OperationFinding['differences'] | undefined
   /** What calling the operation again did. */
   readonly retry: { readonly response: string; readonly repairs: boolean; readonly isUndeclared: boolean } | undefined
   /** The trials with the same cause, including this one: their number, their ids and the data in which they differ. */
@@ -240,6 +253,8 @@ export interface OperationFinding {
     readonly paths: readonly string[]
     /** The routes or operations of those trials. */
     readonly operations?: readonly string[]
+    /** Each distinct damage of those trials, the worst first. */
+    readonly damages?: readonly TrialDamage[] | undefined
   }
   /** The steps that explain it. Undefined if they show no cause, as for a bug in memory or a crash. */
   readonly cause?: Cause | undefined

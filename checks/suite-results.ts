@@ -79,3 +79,10 @@ export interface SuiteOutcome {
   /** The patterns in the options that match no route of the tests. */
   readonly unmatchedPatterns?: readonly string[] | undefined
 }
+
+/** The POST, PUT, PATCH and DELETE routes that the application's framework lists. */
+export interface RouteCoverage {
+  readonly declared: number
+  /** The routes to which no test has sent a request. They do not affect the verdict. */
+  readonly unreached: readonly string[]
+}

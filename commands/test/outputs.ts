@@ -16,6 +16,7 @@ import type { RouteFinding } from '../../service-checks/in-suite/check/merge-att
 import { parsedIfJson } from '../../service-checks/search/data/values.ts'
 import { secretValues } from '../../sim/process/secret-variables.ts'
 import type { Ledger } from '../../service-checks/in-suite/check/ledger.ts'
+import { learnProviderSecrets } from './provider-secrets.ts'
 import { DEFAULT_NAME, type TestOptions } from './test-options.ts'
 
 export interface FinishedCheck {
@@ -54,12 +55,16 @@ function reportOf(check: FinishedCheck): CheckReport {
   const unmasked = ledger.result(options.finding)
   // The first pass learns the credentials that have a name somewhere, and the second masks them everywhere.
   secrets.redactData(unmasked)
+  learnProviderSecrets(secrets, ledger.providerTargets, JSON.stringify(unmasked))
   const { result, findings } = secrets.redactData(unmasked)
-  const failures = findings.map((one) => failureOfFinding(one.finding, secrets.redact(repeatCommand(check, one))))
+  const routeCoverage = secrets.redactData(ledger.declaredRoutes.compareWith(ledger.seenRoutes))
+  const failures = findings.map((one) =>
+    failureOfFinding(one.finding, secrets.redact(repeatCommand(check, one)), secrets),
+  )
   const manifest = existsSync(definedIn) ? readFileSync(definedIn, 'utf8') : ''
   const embedded = EMBEDDED_DATABASES.filter((name) => manifest.includes(`"${name}"`))
   return withSuiteOutcome(
-    checkReport(options.name, result, failures),
+    { ...checkReport(options.name, result, failures), routeCoverage },
     outcome,
     embedded,
     findOtherTestScripts(manifest, check.command),

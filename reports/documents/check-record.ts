@@ -2,6 +2,7 @@
 import type { RouteResult } from '../../checks/check-result.ts'
 import type { SourceLocation } from '../../checks/finding-cause.ts'
 import type { RecordedFinding } from '../../checks/operation-results.ts'
+import type { RouteCoverage } from '../../checks/suite-results.ts'
 import type { VerdictName } from '../../checks/verdict.ts'
 
 /** Its paths start at the root of the repository, where CI services look for them. */
@@ -15,6 +16,8 @@ export interface CheckRecord {
   readonly findings: readonly RecordedFinding[]
   /** Missing if the check has no result, or if a version before 0.5 saved it. */
   readonly routes?: readonly RouteResult[] | undefined
+  /** Set by `petrel test` if the framework lists its routes. */
+  readonly routeCoverage?: RouteCoverage | undefined
   /** What the check has masked or left out. Missing likewise. */
   readonly notes?: readonly string[] | undefined
   /** The accepted findings that did not occur, although their routes were checked. */

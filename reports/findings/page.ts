@@ -90,6 +90,11 @@ function routesHtml(report: CheckReport): string {
 <th class="number">Races</th><th class="number">Faults</th><th>Findings and gaps</th></tr></thead><tbody>${rows.join('\n')}</tbody></table></div>`
 }
 
+function unreachedHtml({ routeCoverage }: CheckReport): string {
+  const items = list(routeCoverage?.unreached ?? [])
+  return items && `<h2 id="untested">Writing routes that no test reaches</h2>${items}`
+}
+
 function section(report: CheckReport, failure: CheckFailure, number: number): string {
   const parts = partsOf(failure.violation, report)
   const timeline = failure.reportPath === undefined ? '' : `<a href="${timelineOf(failure)}">Timeline</a> · `
@@ -108,6 +113,6 @@ export function reportPage(report: CheckReport): string {
   const body = `<body><h1>${escapeMarkup(title)}</h1><div class="totals">${totals.join('')}<a href="#notes">Masks and limits</a></div>
 ${routesHtml(report)}${list([...problems, ...warnings])}
 ${failures.map((failure, index) => section(report, failure, index + 1)).join('\n')}
-<h2 id="notes">Masks and limits</h2>${list(allNotesOf(report))}</body>`
+${unreachedHtml(report)}<h2 id="notes">Masks and limits</h2>${list(allNotesOf(report))}</body>`
   return htmlFile({ title, policy: "default-src 'none'; style-src 'unsafe-inline'", style: STYLE, body })
 }

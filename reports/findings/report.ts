@@ -6,9 +6,11 @@ import {
   type OperationFinding,
   type ReportedFinding,
 } from '../../checks/operation-results.ts'
+import type { RouteCoverage } from '../../checks/suite-results.ts'
 import type { VerdictName, Violation } from '../../checks/verdict.ts'
 import type { Coverage } from '../../explore/coverage.ts'
 import type { UndeclaredCall } from '../../explore/undeclared.ts'
+import type { Secrets } from '../activity/secrets.ts'
 import { readableStory } from '../failure/readable-story.ts'
 import type { Story } from '../failure/story.ts'
 import { describeCheck } from '../operations/check-text.ts'
@@ -17,6 +19,7 @@ import type { OptionSyntax } from '../operations/hints.ts'
 import { locationOf } from '../operations/parts.ts'
 import { patternOf } from '../operations/patterns.ts'
 import { remediesFor } from '../operations/remedies.ts'
+import { narrowReplies } from '../operations/reply-columns.ts'
 import { plural } from '../text/words.ts'
 
 /** A finding or another failure of a check, with its credentials masked. */
@@ -39,6 +42,7 @@ export interface CheckReport extends CheckText {
   readonly failures: readonly CheckFailure[]
   /** From the simulator, such as what a database engine leaves out. Unlike the `notes` of the check, a pass shows them. */
   readonly notices?: readonly string[]
+  readonly routeCoverage?: RouteCoverage | undefined
   readonly undeclared?: readonly UndeclaredCall[] | undefined
   readonly reportPath?: string | undefined
   /** The path of the manual's recipes, from the place where the report is read. */
@@ -52,8 +56,12 @@ export function allNotesOf({ notes, notices = [] }: CheckReport): readonly strin
   return [...notes, ...notices]
 }
 
-export function failureOfFinding(finding: OperationFinding, replay?: string): CheckFailure {
-  return { violation: { ...violationOf(finding), atMs: 0, operations: [] }, token: '', replay }
+export function failureOfFinding(finding: OperationFinding, replay?: string, secrets?: Secrets): CheckFailure {
+  return {
+    violation: { ...violationOf(narrowReplies(finding), { secrets }), atMs: 0, operations: [] },
+    token: '',
+    replay,
+  }
 }
 
 export function failureOfStory(story: Story): CheckFailure {

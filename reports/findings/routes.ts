@@ -62,6 +62,12 @@ function rowOf({ result, failures }: CheckReport, route: RouteResult): RouteRow 
   }
 }
 
+function describeCoverage({ routeCoverage }: CheckReport): readonly (readonly [label: string, text: string])[] {
+  if (routeCoverage === undefined || routeCoverage.unreached.length === 0) return []
+  const { declared, unreached } = routeCoverage
+  return [['Untested', `no test reaches ${unreached.length} of ${plural(declared, 'writing route')}`]]
+}
+
 export function totalsOf(report: CheckReport): readonly (readonly [label: string, text: string])[] {
   const { failures, result } = report
   const rows = routeRows(report)
@@ -79,6 +85,7 @@ export function totalsOf(report: CheckReport): readonly (readonly [label: string
       .reduce((sum, count) => sum + count.trials, 0)
   return [
     [result.unit === 'route' ? 'Routes' : 'Operations', `${ofRoutes.join(' | ') || 'none'} (${rows.length})`],
+    ...describeCoverage(report),
     ['Findings', [...ofFindings, ...(known === 0 ? [] : [`${known} known`])].join(' | ')],
     ['Trials', `${plural(trials(true), 'race')} | ${plural(trials(false), 'fault')}`],
   ]

@@ -1,7 +1,8 @@
 /** Words what a serial run gives and what the trial gave, as Expected and Received. */
 import type { CallSummary, OperationFinding } from '../../checks/operation-results.ts'
+import { omitQueueIndexes } from '../../checks/queued-jobs.ts'
 import { plural } from '../text/words.ts'
-import { brief, sidesOf, type Sides } from './differences.ts'
+import { brief, describeRemainder, pathText, sidesOf, type Sides } from './differences.ts'
 
 export interface Comparison {
   readonly expected: readonly string[]
@@ -10,24 +11,53 @@ export interface Comparison {
 
 const TIME = /^"<time[^>]*>"$/
 
+type ShownDifference = OperationFinding['differences'][number]
+
+/** Differences that read the same. */
+interface Entry extends Sides {
+  readonly difference: ShownDifference
+  readonly times: number
+}
+
+/** Beyond `maxDifferences`, each further table still gets one entry, and the remaining paths are named. */
 export function comparisonOf(finding: OperationFinding, maxDifferences: number): Comparison {
-  const rankOf = ({ isMinor, now = '', serial = '' }: OperationFinding['differences'][number]): number =>
-    isMinor === true ? 2 : Number(TIME.test(now) && TIME.test(serial))
-  const counted = new Map<string, Sides & { readonly times: number }>()
-  for (const sides of [...finding.differences].sort((a, b) => rankOf(a) - rankOf(b)).map(sidesOf)) {
-    const key = JSON.stringify(sides)
-    counted.set(key, { ...sides, times: 1 + (counted.get(key)?.times ?? 0) })
-  }
-  const ofData = [...counted.values()].slice(0, maxDifferences).map(({ expected, received, times }) => ({
-    expected,
-    received: times === 1 ? received : `${received} (${times} times)`,
-  }))
-  const all = [...ofResponses(finding), ...ofData]
-  const more = counted.size - ofData.length
+  const entries = listEntries(omitQueueIndexes(finding.differences))
+  const isFirstOfTable = (entry: Entry): boolean =>
+    entry === entries.find(({ difference }) => difference.table === entry.difference.table)
+  const shown = entries.filter(
+    (entry, index) => index < maxDifferences || (isFirstOfTable(entry) && entry.difference.isMinor !== true),
+  )
+  const responses = ofResponses(finding)
+  const remainders = [...new Set(finding.remainingChanges?.map(describeRemainder))]
   return {
-    expected: [...new Set(all.map(({ expected }) => expected))],
-    received: [...all.map(({ received }) => received), ...(more > 0 ? [`and ${plural(more, 'more difference')}`] : [])],
+    expected: [...new Set([...responses, ...shown].map(({ expected }) => expected))],
+    received: [
+      ...responses.map(({ received }) => received),
+      ...remainders.slice(0, maxDifferences).map((text) => `remains: ${text}`),
+      ...shown.map(({ received, times }) => (times === 1 ? received : `${received} (${times} times)`)),
+      ...nameOmitted(entries.filter((entry) => !shown.includes(entry))),
+    ],
   }
+}
+
+function rankDifference({ isMinor, now = '', serial = '' }: ShownDifference): number {
+  return isMinor === true ? 2 : Number(TIME.test(now) && TIME.test(serial))
+}
+
+function listEntries(differences: readonly ShownDifference[]): readonly Entry[] {
+  const entries = new Map<string, Entry>()
+  for (const difference of [...differences].sort((a, b) => rankDifference(a) - rankDifference(b))) {
+    const sides = sidesOf(difference)
+    const key = JSON.stringify(sides)
+    entries.set(key, { ...sides, difference, times: 1 + (entries.get(key)?.times ?? 0) })
+  }
+  return [...entries.values()]
+}
+
+function nameOmitted(omitted: readonly Entry[]): readonly string[] {
+  if (omitted.length === 0) return []
+  const paths = new Set(omitted.map(({ difference }) => pathText(difference)))
+  return [`and ${plural(omitted.length, 'more difference')} in ${[...paths].join(', ')}`]
 }
 
 function ofResponses({

@@ -1,11 +1,13 @@
 /** Shows how the data of a trial differs from that of a serial run. */
 import type { Difference, OperationFinding } from '../../checks/operation-results.ts'
+import { type QueuedJob, readJob } from '../../checks/queued-jobs.ts'
 import { isSecretName } from '../../sim/secrets/policy.ts'
 import { FENCING_TOKEN, Secrets } from '../activity/secrets.ts'
 import { durationText } from './words.ts'
 
 type ShownDifference = OperationFinding['differences'][number]
 
+const NUMBERED_MASK = /\[secret-\d+\]/g
 const MAX_VALUE_LENGTH = 150
 /** An id of more than 20 characters, of which the ends are enough to recognise it. */
 const LONG_ID = /(?<=")([\da-z]{6})(?=[\w-]*\d)[\da-z-]{12,}([\da-z]{3})(?=")/gi
@@ -13,8 +15,7 @@ const LONG_ID = /(?<=")([\da-z]{6})(?=[\w-]*\d)[\da-z-]{12,}([\da-z]{3})(?=")/gi
 const PLACEHOLDER = /^"<[^"]*>"$/
 
 /** Masks the columns and fields whose names say that they hold credentials. Equal values get equal masks. */
-export function withoutCredentials(finding: OperationFinding): OperationFinding {
-  const secrets = new Secrets()
+export function withoutCredentials(finding: OperationFinding, secrets: Secrets = new Secrets()): OperationFinding {
   const differences = maskedDifferences(finding.differences, secrets)
   const maskNumbers = (sql: string): string =>
     sql.replaceAll(/(\w+) = (\d+)\b/g, (all, name: string, value: string) =>
@@ -27,8 +28,17 @@ export function withoutCredentials(finding: OperationFinding): OperationFinding 
   const { serialCalls, ...bodies } = secrets.redactData(
     secrets.redactData({ requests, calls, serialCalls: finding.serialCalls }),
   )
+  const damages = finding.related.damages?.map((damage) => ({
+    ...damage,
+    differences: maskedDifferences(damage.differences, secrets),
+  }))
   return {
     ...finding,
+    related: { ...finding.related, damages },
+    remainingChanges: finding.remainingChanges && maskedDifferences(finding.remainingChanges, secrets),
+    // The number of a mask differs between runs, so options must not depend on it.
+    known: finding.known.map((entry) => entry.replaceAll(NUMBERED_MASK, '[secret]')),
+    hints: finding.hints.map((hint) => ({ ...hint, path: hint.path.replaceAll(NUMBERED_MASK, '*') })),
     differences,
     serialCalls,
     trial: { ...finding.trial, ...bodies },
@@ -102,6 +112,12 @@ function valuesOf(difference: ShownDifference): Sides {
     const isUnrelated = serial === undefined || serial === now
     return { expected: isUnrelated ? `${path} has another id` : sharedWith(serial), received: sharedWith(now) }
   }
+  const job = readJob(difference)
+  if (job !== undefined) {
+    const name = describeJob(job)
+    if (now === undefined) return { expected: name, received: `missing ${name}` }
+    return { expected: `no further ${name}`, received: `extra ${name}` }
+  }
   if (column === undefined) {
     const noun = isCall ? 'call' : 'row'
     const item = `${noun} ${brief(now ?? serial, true)}`.replace(/ \{\}$/, '')
@@ -117,4 +133,22 @@ function valuesOf(difference: ShownDifference): Sides {
     expected: `${path} = ${brief(serial, false)}${context && ` (${context})`}`,
     received: `${path} = ${brief(now, false)}`,
   }
+}
+
+export function describeJob({ name, queue }: Pick<QueuedJob, 'name' | 'queue'>): string {
+  return `job "${name}" in the queue "${queue}"`
+}
+
+/** Words a change that a failed request has left behind. Its `serial` is the value before the request. */
+export function describeRemainder(change: ShownDifference): string {
+  const { column, row, now, serial, isCall } = change
+  const job = readJob(change)
+  if (job !== undefined) return describeJob(job)
+  if (column !== undefined) {
+    const context = [row && brief(row, false), `was ${brief(serial, false)}`].filter(Boolean).join(', ')
+    return `${pathText(change)} = ${brief(now, false)} (${context})`
+  }
+  const rowKind = now === undefined ? 'deleted row' : 'new row'
+  const values = brief(now ?? serial, true)
+  return `${pathText(change)}: ${isCall ? 'call' : rowKind}${values === '{}' ? '' : ` ${values}`}`
 }

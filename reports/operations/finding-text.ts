@@ -8,6 +8,7 @@ import { laneLines } from './lanes.ts'
 import { codeFrameOf, type FindingParts, partsOf } from './parts.ts'
 import { type Fix, RECIPES } from './remedy-words.ts'
 import { withReplies } from './replies.ts'
+import { narrowReplies } from './reply-columns.ts'
 
 /** A finding fits the smallest common terminal, apart from paths and code to paste. */
 export const FINDING_COLUMNS = 80
@@ -67,7 +68,7 @@ function fixLines(fixes: readonly Fix[], recipes: string, width: number, style: 
 /** Adds what only the trace knows to the violation of a finding, and explains it in `because`. Others stay as they are. */
 export function explainedViolation(given: Violation, activity: Activity | undefined): Violation {
   if (given.finding === undefined) return given
-  const finding = withReplies(given.finding, activity)
+  const finding = narrowReplies(withReplies(given.finding, activity))
   // Lanes break and cut their lines, after which a credential could no longer be recognised.
   const violation = { ...given, finding: activity?.secrets.redactData(finding) ?? finding }
   const parts = partsOf(violation)

@@ -7,11 +7,14 @@ import type {
   RequestSummary,
   WarningReason,
 } from '../../checks/operation-results.ts'
+import { omitQueueIndexes, readJob } from '../../checks/queued-jobs.ts'
 import type { Violation } from '../../checks/verdict.ts'
+import type { Secrets } from '../activity/secrets.ts'
 import { journeyLines } from '../journeys/finding.ts'
 import { comparisonOf } from './comparison.ts'
-import { brief, pathText, withoutCredentials } from './differences.ts'
+import { brief, describeJob, withoutCredentials } from './differences.ts'
 import { offersOf } from './hints.ts'
+import { describeOtherDamage } from './other-damage.ts'
 import { patternOf } from './patterns.ts'
 import { crashText, literal } from './words.ts'
 
@@ -23,14 +26,21 @@ export const LETTERS = ['A', 'B'] as const
 /** The finding as the failure of the run that shows it. Reports add its cause and its fixes, which need the trace. */
 export function violationOf(
   given: OperationFinding,
-  { ordinal }: { readonly ordinal?: number } = {},
+  { ordinal, secrets }: { readonly ordinal?: number; readonly secrets?: Secrets | undefined } = {},
 ): Omit<Violation, 'atMs' | 'operations'> {
-  const finding = withoutCredentials(given)
+  const finding = withoutCredentials(given, secrets)
   const offers = offersOf(finding).map(({ sentence, code }) => `${sentence} ${code}`)
   const { expected, received } = comparisonOf(finding, MAX_DIFFERENCES)
   const comparison =
     expected.length === 0 ? [] : [`Expected: ${expected.join('; ')}`, `Received: ${received.join('; ')}`]
-  const because = [...comparison, ...requestLines(finding), ...adviceLines(finding), ...detailLines(finding), ...offers]
+  const because = [
+    ...comparison,
+    ...requestLines(finding),
+    ...adviceLines(finding),
+    ...describeOtherDamage(finding),
+    ...detailLines(finding),
+    ...offers,
+  ]
   // Failures of one shape are merged, also between shards. Tokens without an ordinal expect the id alone.
   const isWarning = ordinal !== undefined && finding.severity === 'warning'
   const shape = `${finding.id}${isWarning ? ' (warning)' : ''}${ordinal ? ` #${ordinal + 1}` : ''}`
@@ -39,7 +49,11 @@ export function violationOf(
 
 /** What goes wrong, and in which data. */
 export function headlineOf(finding: OperationFinding): string {
-  const tables = [...new Set(finding.differences.map(({ table }) => table))]
+  const names = omitQueueIndexes(finding.differences).map((difference) => {
+    const job = readJob(difference)
+    return job === undefined ? difference.table : describeJob(job)
+  })
+  const tables = [...new Set(names)]
   const more = tables.length > MAX_HEADLINE_TABLES ? ` and ${tables.length - MAX_HEADLINE_TABLES} more` : ''
   // These tables often lack the effect, so they must not read as the part that remains.
   const lead = finding.symptom.kind === 'half done' ? 'see ' : ''
@@ -81,6 +95,8 @@ export function warningText(finding: OperationFinding): string {
       return `${withoutService(reason.table)}.${reason.column} is only bookkeeping`
     case 'sort key':
       return `two rows can get one ${reason.column}, but it only sorts them`
+    case 'job':
+      return `the job "${reason.name}" can be lost, but the request tolerates that`
     case 'mail':
       return 'a mail can be lost, but it has no code or link'
     case 'server error':
@@ -159,7 +175,10 @@ export function requestLines({ trial, cause }: OperationFinding): readonly strin
     return `${LETTERS[index]}: ${sent}${responses && ` -> ${responses}`}`
   })
   const isShownByLanes = kind === 'race' && cause?.kind === 'stale read' && !trial.isOnTwoReplicas
-  return isShownByLanes ? lines : [...lines, `When: ${circumstancesOf(trial)}`]
+  const jobStep = cause?.steps.find(({ job, name }) => job !== undefined && trial.step?.name?.endsWith(name))
+  const stepName =
+    jobStep === undefined ? trial.step?.name : trial.step?.name?.replace(jobStep.name, () => jobStep.text)
+  return isShownByLanes ? lines : [...lines, `When: ${circumstancesOf(trial, stepName)}`]
 }
 
 /** The further routes or operations that have the same cause. */
@@ -204,8 +223,6 @@ export function adviceLines({ symptom, trial, retry, mocks = [], doubt }: Operat
 /** How the trial went, and which others have the same cause. */
 export function detailLines(finding: OperationFinding): readonly string[] {
   const { id, trial, serialCalls, differences, related } = finding
-  const ownPaths = new Set(differences.map(pathText))
-  const otherPaths = related.paths.filter((path) => !ownPaths.has(path)).slice(0, MAX_DIFFERENCES)
   const all = [
     ...(finding.journey === undefined ? [] : journeyLines(finding.journey)),
     trial.step?.source !== undefined && `Step: ${trial.step.name} (${trial.step.source})`,
@@ -214,17 +231,15 @@ export function detailLines(finding: OperationFinding): readonly string[] {
     differences.some(({ isCall, isDuplicate }) => isCall && isDuplicate === true) &&
       'If the other system recognises a repeated call by a header or field, name that in "idempotencyKeys".',
     related.ids.length > 1 && `Probably the same cause: ${related.ids.filter((other) => other !== id).join('; ')}.`,
-    related.trials > 1 &&
-      `Seen in ${related.trials} trials${otherPaths.length === 0 ? '' : `, some of which also differ in ${otherPaths.join(', ')}`}.`,
+    related.trials > 1 && `Seen in ${related.trials} trials.`,
   ]
   return all.filter((line) => typeof line === 'string')
 }
 
-function circumstancesOf(trial: FindingTrial): string {
+function circumstancesOf(trial: FindingTrial, at = 'a step that was not reached'): string {
   const { kind, operations, step, isOnTwoReplicas, keepsConnection, stallMs = 0, repeats, holdsCommit, status } = trial
   const [a, b] = LETTERS
   const inTurn = LETTERS.slice(0, operations.length).join(' and then ')
-  const at = step?.name ?? 'a step that was not reached'
   const replicas = isOnTwoReplicas ? ' on another replica' : ''
   return {
     serial: `${inTurn || 'nothing'} is called, without faults`,

@@ -4,6 +4,7 @@ import type { OperationFinding } from '../../checks/operation-results.ts'
 import { colours, glyphsOf, type Style } from '../text/style.ts'
 import { printable, wrap } from '../text/text.ts'
 import { LETTERS } from './finding.ts'
+import { pickFields } from './reply-columns.ts'
 
 export interface Lanes {
   readonly titles: readonly [string, string]
@@ -31,6 +32,9 @@ export const ROLE_TITLES: Readonly<Record<CauseRole, string>> = {
   committed: 'committed',
   missing: 'never happened',
   repeated: 'happened again',
+  'caught error': 'failed, and was caught',
+  'rolled back': 'answered with ROLLBACK',
+  'empty transaction': 'empty transaction',
 }
 
 const MAX_CELLS = 8
@@ -46,7 +50,8 @@ export function lanesOf({ cause, trial }: Pick<OperationFinding, 'cause' | 'tria
     cause.steps.find(({ call }) => call === 0) ??
     cause.steps[0]!
   ).call
-  const laneOf = ({ call, role }: CauseStep): 0 | 1 => ((isRace ? call === left : role === 'committed') ? 0 : 1)
+  const laneOf = ({ call, role }: CauseStep): 0 | 1 =>
+    (isRace ? call === left : role === 'committed' || role === 'empty transaction') ? 0 : 1
   // A long list keeps its middle, where the committed steps end and the others begin.
   const turn = cause.steps.findIndex((step) => laneOf(step) === 1)
   const start = Math.max(0, Math.min(turn - MAX_CELLS / 2, cause.steps.length - MAX_CELLS))
@@ -71,14 +76,12 @@ export function lanesOf({ cause, trial }: Pick<OperationFinding, 'cause' | 'tria
   return { titles: [nameOf(left), nameOf(right.call)], cells }
 }
 
-/** Of a wide row, only the columns that the other write changes. An ORM may prefix their names with that of the table. */
+/** Of a wide row, only the columns that the other write changes. */
 function replyOf({ role, reply }: CauseStep, cause: Cause): string | undefined {
   if (reply === undefined || (role !== 'stale read' && role !== 'read' && reply.errorCode === undefined))
     return undefined
   const columns = cause.kind === 'stale read' && reply.rows === 1 ? cause.data.columns : []
-  const fields = Array.from(reply.text.matchAll(/"?([\w.]+)"?: ?("(?:[^"\\]|\\.)*"|[^,{}[\]]+)/g))
-  const wanted = fields.filter(([, name]) => columns.some((column) => name === column || name!.endsWith(`_${column}`)))
-  return wanted.length === 0 ? reply.text : wanted.map(([, name, value]) => `${name}: ${value}`).join(', ')
+  return pickFields(reply.text, columns).join(', ') || reply.text
 }
 
 function widthOf(text: string): number {

@@ -6,8 +6,9 @@ import { type Comparison, comparisonOf } from './comparison.ts'
 import { adviceLines, detailLines, otherRoutesLine, requestLines, sentenceOf } from './finding.ts'
 import { type Offer, offersOf, type OptionSyntax } from './hints.ts'
 import { type Lanes, lanesOf } from './lanes.ts'
-import { remediesFor } from './remedies.ts'
-import { type Fix, fixOf } from './remedy-words.ts'
+import { describeFixes } from './library-fixes.ts'
+import { describeOtherDamage } from './other-damage.ts'
+import type { Fix } from './remedy-words.ts'
 
 export interface FindingParts {
   readonly id: string
@@ -56,7 +57,7 @@ export function partsOf(
     const none = { comparison, requests: [], lanes: undefined, location: undefined, fixes: [], advice: [], offers: [] }
     return { id, severity: 'error', headline: `${summary}.`, context: because, ...none }
   }
-  const fixes = remediesFor(finding).map(fixOf)
+  const fixes = describeFixes(finding)
   return {
     id,
     severity: finding.severity ?? 'error',
@@ -67,7 +68,7 @@ export function partsOf(
     location: locationOf(finding),
     fixes: isBrief ? fixes.slice(0, 1) : fixes,
     advice: adviceLines(finding),
-    context: [...otherRoutesLine(finding), ...(isBrief ? [] : detailLines(finding))],
+    context: [...describeOtherDamage(finding), ...otherRoutesLine(finding), ...(isBrief ? [] : detailLines(finding))],
     offers: offersOf(finding, options.optionSyntax, isBrief),
   }
 }
@@ -75,6 +76,7 @@ export function partsOf(
 export function locationOf({ cause, symptom, trial }: OperationFinding): SourceLocation | undefined {
   const { steps = [] } = cause ?? {}
   const ranked = [
+    ...steps.filter(({ role }) => role === 'caught error' || role === 'empty transaction'),
     ...steps.filter(({ statement }) => statement?.verb === 'commit'),
     ...ROLES_TO_FIX.flatMap((role) => steps.filter((step) => step.role === role)),
   ]

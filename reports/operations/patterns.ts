@@ -54,6 +54,7 @@ export function patternOf({
 }
 
 function ofInterruption(steps: readonly CauseStep[]): BugPattern | undefined {
+  if (withRole(steps, 'caught error').length > 0) return 'swallowed error'
   const [committed, missing] = [withRole(steps, 'committed'), withRole(steps, 'missing')]
   if (missing.some(({ statement }) => statement?.verb === 'commit')) return 'ignored commit error'
   if (committed.length === 0 || missing.length === 0) return undefined

@@ -10,6 +10,7 @@ export function remediesFor(finding: Subject): readonly Remedy[] {
   const { cause } = finding
   const pattern = patternOf(finding)
   if (pattern === 'ignored commit error') return [{ kind: 'checked-commit' }]
+  if (pattern === 'swallowed error') return [{ kind: 'checked-commit', isRolledBack: true }]
   if (pattern === 'deadlock') return [{ kind: 'lock-order', tables: tablesOf(cause!.steps) }]
   if (cause?.kind === 'overlap') return forOverlap(finding, cause.steps)
   if (cause?.kind === 'stale read') return forStaleRead(finding, cause)
@@ -26,7 +27,11 @@ function tablesOf(steps: readonly CauseStep[]): readonly string[] {
 }
 
 function callsOf(steps: readonly CauseStep[]): readonly string[] {
-  return [...new Set(steps.map(({ to, name }) => `${to}: ${name}`))]
+  return [
+    ...new Set(
+      steps.map(({ to, name, job }) => (job ? `the job "${job.name}" to the queue "${job.queue}"` : `${to}: ${name}`)),
+    ),
+  ]
 }
 
 function onlyRepeatsCalls(differences: Subject['differences']): boolean {
@@ -131,7 +136,9 @@ function forInterruption({ symptom }: Subject, steps: readonly CauseStep[]): rea
   const local = own.filter(({ from, to }) => from === database.from && to === database.to)
   const remote = own.filter((step) => !local.includes(step))
   const tables = tablesOf(local)
-  if (remote.length === 0) return [{ kind: 'one-transaction', tables, isAcknowledged: symptom.kind === 'lost' }]
+  const hasEmptyTransaction = withRole(local, 'empty transaction').length > 0 || undefined
+  if (remote.length === 0)
+    return [{ kind: 'one-transaction', tables, isAcknowledged: symptom.kind === 'lost', hasEmptyTransaction }]
   return [{ kind: 'outbox', tables, calls: callsOf(remote), isCallFirst: withRole(remote, 'committed').length > 0 }]
 }
 

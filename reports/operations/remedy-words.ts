@@ -53,11 +53,14 @@ function wordingOf(remedy: Remedy): Wording {
     case 'unique-constraint':
       return uniqueConstraint(remedy)
     case 'one-transaction':
-      return {
-        sentence: `Make the writes to ${listed(remedy.tables)} in one transaction, on one connection.`,
-        notes: remedy.isAcknowledged ? ['Answer only after it has committed, and let an error fail the request.'] : [],
-      }
+      return oneTransaction(remedy)
     case 'checked-commit':
+      if (remedy.isRolledBack === true)
+        return {
+          sentence:
+            'COMMIT was answered with ROLLBACK, because the error of this statement was caught. Let it fail the request.',
+          notes: ['If the statement is optional, run it after the COMMIT, or within a SAVEPOINT.'],
+        }
       return { sentence: 'Wait for the COMMIT, and let its error fail the request.', notes: [] }
     case 'lock-order':
       return {
@@ -71,11 +74,21 @@ function wordingOf(remedy: Remedy): Wording {
   }
 }
 
+function oneTransaction({ tables, isAcknowledged, hasEmptyTransaction }: Of<'one-transaction'>): Wording {
+  const notes = isAcknowledged ? ['Answer only after it has committed, and let an error fail the request.'] : []
+  if (hasEmptyTransaction !== true)
+    return { sentence: `Make the writes to ${listed(tables)} in one transaction, on one connection.`, notes }
+  return {
+    sentence: `The transaction was empty. Make the writes to ${listed(tables)} on its connection, before it ends.`,
+    notes: ['A synchronous transaction, as in better-sqlite3, commits at the first await.', ...notes],
+  }
+}
+
 function listed(names: readonly string[]): string {
   return names.length < 2 ? names.join() : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
 }
 
-function sqlName(name: string, store: StatementStore): string {
+export function sqlName(name: string, store: StatementStore): string {
   const isPlain = (part: string): boolean =>
     (store === 'mysql' ? /^[a-z_]\w*$/i : /^[a-z_][a-z\d_]*$/).test(part) && !RESERVED.has(part.toLowerCase())
   const quote = store === 'mysql' ? '`' : '"'
@@ -191,9 +204,12 @@ function indexStatement({ store, table, columns = [], where = [] }: Of<'unique-c
   return store === 'mysql' ? `${head} (${names}, (IF(${condition}, 1, NULL)))` : `${head} (${names}) WHERE ${condition}`
 }
 
-function uniqueConstraint(remedy: Of<'unique-constraint'>): Wording {
+export function uniqueConstraint(
+  remedy: Of<'unique-constraint'>,
+  error: string = DUPLICATE_ERRORS[remedy.store],
+): Wording {
   const { store, table, columns, where = [] } = remedy
-  const reaction = `catch ${DUPLICATE_ERRORS[store]} and do what the code does when the row exists`
+  const reaction = `catch ${error} and do what the code does when the row exists`
   const afterRollback = store === 'mysql' || store === 'sqlite' ? [] : ['Inside a transaction, roll back first.']
   if (columns === undefined)
     return {

@@ -31,7 +31,7 @@ export function withReplies(finding: OperationFinding, activity: Activity | unde
     const { title, preview = '', result, failure, rows, errorCode } = seen
     // SQL has a text of its own. The documents of an insert are long, and explain nothing.
     const { store, verb } = step.statement ?? {}
-    const showsArguments = store === 'redis' || (store === 'mongodb' && verb !== 'insert')
+    const showsArguments = (store === 'redis' && step.job === undefined) || (store === 'mongodb' && verb !== 'insert')
     const text = showsArguments ? `${title} ${preview.replaceAll(/,(?=")|(?<="):/g, '$& ')}`.trim() : step.text
     const reply = step.role === 'missing' ? failure : (failure ?? result)
     return { ...step, text, ...(reply !== undefined && { reply: { text: reply, rows, errorCode } }) }

@@ -34,7 +34,10 @@ export interface CheckSource {
 }
 
 /** A report, or what is known of a check that has ended without a result. */
-type Outcome = Pick<CheckReport, 'name' | 'verdict' | 'problems' | 'failures' | 'undeclared' | 'optionSyntax'> & {
+type Outcome = Pick<
+  CheckReport,
+  'name' | 'verdict' | 'problems' | 'failures' | 'undeclared' | 'optionSyntax' | 'routeCoverage'
+> & {
   readonly result?: CheckResult | undefined
 }
 
@@ -109,6 +112,7 @@ export function recordOf({ definedIn, sourceFiles = [] }: CheckSource, outcome: 
     problems,
     findings,
     routes: result?.routes,
+    routeCoverage: outcome.routeCoverage,
     notes: result && describeCheck(result).notes,
     unusedKnown,
   }

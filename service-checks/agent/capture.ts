@@ -1,5 +1,6 @@
 /** The part of the agent that `petrel test` and `petrel record` share: it catches requests, however they are sent. */
 import { preloadInChildren } from './children.ts'
+import { declareKoaRoutes, noteExpressLayer, noteExpressMount } from './entries/declared-routes.ts'
 import { watchHono, watchRouteFile } from './entries/fetch-handlers.ts'
 import { watchHttp } from './entries/node-http.ts'
 import { type Observer, setObserver } from './entries/originals.ts'
@@ -22,6 +23,9 @@ export function captureRequests(observer: Observer, preloadOption: string, hooks
   setObserver(observer)
   editAsLoaded(
     {
+      declareKoaRoutes,
+      noteExpressLayer,
+      noteExpressMount,
       watchHono,
       watchJob,
       watchRouteFile,

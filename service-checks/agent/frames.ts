@@ -3,6 +3,7 @@ import { createHook, executionAsyncResource } from 'node:async_hooks'
 import { existsSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { findDataLibrary } from '../../checks/data-libraries.ts'
 import type { Frame } from './protocol.ts'
 import { isInTrial, state } from './state.ts'
 
@@ -13,6 +14,8 @@ const MAX_HOPS = 80
 const NEAR_FRAMES = 12
 /** Prisma copies its runtime into the project. */
 const PACKAGE_FILE = /[\\/]node_modules[\\/]|[\\/]runtime[\\/](?:client|library|wasm[\w-]*)\.[cm]?js$/
+/** Mongoose runs its hooks with this package. */
+const HOOK_RUNNER = /[\\/]node_modules[\\/]kareem[\\/]/
 const AGENT_FILE = fileURLToPath(import.meta.url)
 
 interface Trace {
@@ -68,11 +71,23 @@ export function ownFramesOf(error: unknown): Frame[] {
 /** Innermost first. Undefined unless lines are being traced. */
 export function tracedFrames(): readonly Frame[] | undefined {
   let trace = isTracing ? currentTrace() : undefined
+  let library: Frame['library']
+  let hookFrames: readonly Frame[] | undefined
   for (let hops = 0; trace !== undefined && hops < MAX_HOPS; trace = trace.parent, hops++) {
-    const frames = ownFramesOf(trace.error)
-    if (frames.length > 0) return frames
+    const lines = String(trace.error.stack).split('\n')
+    const ownAt = lines.findIndex((line) => ownFramesOf({ stack: line }).length > 0)
+    library ??= findDataLibrary(ownAt < 0 ? lines : lines.slice(0, ownAt))
+    if (ownAt < 0) continue
+
+    const frames = ownFramesOf(trace.error).map((frame) => ({ ...frame, library }))
+    const callee = lines[ownAt - 1] ?? ''
+    const caller = lines[ownAt + 1] ?? ''
+    // A hook that calls next() only resumes the write that another line has begun.
+    if (HOOK_RUNNER.test(callee)) hookFrames ??= frames
+    else if (hookFrames === undefined) return frames
+    else if (findDataLibrary([callee]) === 'mongoose' && !HOOK_RUNNER.test(caller)) return frames
   }
-  return undefined
+  return hookFrames
 }
 
 /** The nearest callers outside the agent, without source maps. Those of Node itself have files such as `node:timers`. */

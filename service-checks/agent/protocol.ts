@@ -1,5 +1,5 @@
 /** What `petrel test` (the hub) and the agent in each process of a suite send each other, as lines of JSON. */
-import type { StoreKind } from '../../checks/finding-cause.ts'
+import type { DataLibrary, StoreKind } from '../../checks/finding-cause.ts'
 import type { Obstacle } from '../../checks/suite-results.ts'
 import type { SqliteDump } from '../../stores/databases/sqlite/dump.ts'
 import type { HttpHeaders } from '../../sim/protocols/http.ts'
@@ -34,6 +34,12 @@ export interface HttpResponse {
   readonly body: Base64
 }
 
+/** `path` is in the syntax of its framework. */
+export interface DeclaredRoute {
+  readonly method: string
+  readonly path: string
+}
+
 /** A request of the tests, once the application has answered it. */
 export interface CapturedRequest {
   readonly id: number
@@ -45,6 +51,8 @@ export interface CapturedRequest {
   readonly response: HttpResponse
   /** The pattern that the framework has matched, in its own syntax. */
   readonly pattern: string | undefined
+  /** Set for the first request to an application whose framework lists its routes. */
+  readonly declaredRoutes?: readonly DeclaredRoute[] | undefined
   readonly clientPort: number | undefined
   readonly usesLastingPool?: boolean | undefined
   /** Set if it cannot be repeated. */
@@ -61,6 +69,8 @@ export interface Frame {
   /** An absolute path. */
   readonly file: string
   readonly line: number
+  /** The library that the line calls, directly or not. */
+  readonly library?: DataLibrary | undefined
 }
 
 /** The server of an outgoing connection. `host` is a path if `port` is 0. */

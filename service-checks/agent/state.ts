@@ -1,7 +1,7 @@
 /** What the parts of the agent share. There is one agent in each thread. */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { Obstacle } from '../../checks/suite-results.ts'
-import type { OriginId } from './protocol.ts'
+import type { DeclaredRoute, OriginId } from './protocol.ts'
 import type { AnyFunction } from './native.ts'
 
 /** Follows a request through all the asynchronous work that it causes. */
@@ -13,6 +13,7 @@ export interface Origin extends OriginId {
   /** True if it has used a pool that is older than the body of its test. */
   usesLastingPool?: boolean | undefined
   pattern?: string | undefined
+  declaredRoutes?: readonly DeclaredRoute[] | undefined
   /** Is told of each call to a mock. The name may be empty. */
   onMockCall?: ((mock: object, name: string) => void) | undefined
 }

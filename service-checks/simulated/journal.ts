@@ -13,6 +13,7 @@ import type { JournalStep } from '../search/data/journal.ts'
 import { unique } from '../search/data/lists.ts'
 import { isProgram, type Spec } from '../search/data/spec.ts'
 import { helperLines, type Line, lineOf, sourceOf, withTellingLines } from '../search/run/sources.ts'
+import { findDataLibrary } from '../../checks/data-libraries.ts'
 
 /** Bounds the size of a result for a service that polls often. */
 const MAX_ENTRIES = 2000
@@ -129,6 +130,7 @@ export class Journal implements EventListener {
         isLost: isLost && step === hit,
         statement: (request as Partial<StoreRequest>).describe?.(),
         sent: { node: link.client, event: request.events[1], position: alike.indexOf(request) },
+        library: findDataLibrary(request.source?.stack?.map(({ file }) => file) ?? []),
         source: asPetrel(() => sourceOf({ request, lines }, helpers, root)),
       }
     })

@@ -1,10 +1,12 @@
 /** Applications that tests call as a function from a Request to a Response: Hono, and the route files of Next.js. */
-import { fromBase64, type HttpRequest, type HttpResponse, toBase64 } from '../protocol.ts'
+import { type DeclaredRoute, fromBase64, type HttpRequest, type HttpResponse, toBase64 } from '../protocol.ts'
 import { type AnyFunction, type Arguments, clearTimeout, intercept, isThenable, setTimeout } from '../native.ts'
 import { origins, state } from '../state.ts'
+import { declareRoutes } from './declared-routes.ts'
 import { isNewRequest, Original, type RouteContext } from './originals.ts'
 
 interface Hono {
+  readonly routes?: readonly DeclaredRoute[]
   readonly router: { match(method: string, path: string): [[[unknown, { method: string; path: string }]][]] }
 }
 
@@ -32,10 +34,14 @@ export function watchHono(app: Hono): void {
     const { method, url } = request as Request
     const [matches] = app.router.match(method, new URL(url).pathname)
     const pattern = matches.map(([[, route]]) => route).find((route) => route?.method === method)?.path
-    if (isNewRequest()) return capture({ app, method, pattern, request, handle: (one) => proceed([one, ...rest]) })
+    const handle = (one: Request | undefined): unknown => {
+      declareRoutes(origins.getStore(), app, () => app.routes ?? [])
+      return proceed([one, ...rest])
+    }
+    if (isNewRequest()) return capture({ app, method, pattern, request, handle })
     const origin = origins.getStore()
     if (origin !== undefined) origin.pattern ??= pattern
-    return proceed()
+    return handle(request)
   })
 }
 

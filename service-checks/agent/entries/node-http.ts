@@ -3,18 +3,24 @@ import { subscribe } from 'node:diagnostics_channel'
 import http from 'node:http'
 import https from 'node:https'
 import type { Socket } from 'node:net'
-import { type HttpResponse, toBase64 } from '../protocol.ts'
+import { type DeclaredRoute, type HttpResponse, toBase64 } from '../protocol.ts'
 import { type AnyFunction, bytesOf, clearTimeout, intercept, setImmediate, setTimeout } from '../native.ts'
 import { origins } from '../state.ts'
 import { requestHeaders, sentHeaders, tapRequest, tapResponse } from './bodies.ts'
+import { declareExpressRoutes, declareRoutes, expandRoute, type ExpressApp } from './declared-routes.ts'
 import { privateServers, repeaterFor } from './in-memory-http.ts'
 import { type Answer, type Entry, isNewRequest, observer, Original } from './originals.ts'
 
 /** What Express adds to a request. */
-type Request = http.IncomingMessage & { readonly baseUrl?: string; readonly route?: { readonly path: unknown } }
+type Request = http.IncomingMessage & {
+  readonly app?: ExpressApp
+  readonly baseUrl?: string
+  readonly route?: { readonly path: unknown }
+}
 
 interface Fastify {
   readonly routing: http.RequestListener
+  addHook(name: 'onRoute', hook: (route: { method: string | string[]; url: string }) => void): void
   addHook(
     name: 'onRequest',
     hook: (request: FastifyRequest, reply: { raw: http.ServerResponse }, done: () => void) => void,
@@ -59,10 +65,13 @@ export function watchHttp(): void {
 
 /** Every form of `inject` ends in this hook, which is the first because no other code has seen the instance yet. */
 function watchFastify(fastify: Fastify): void {
+  const routes: DeclaredRoute[] = []
+  fastify.addHook('onRoute', ({ method, url }) => void routes.push(...expandRoute([method].flat(), [url])))
   fastify.addHook('onRequest', ({ raw: request, routeOptions }, { raw: response }, done) => {
     const proceed = (): void => {
       const origin = origins.getStore()
       if (origin !== undefined) origin.pattern ??= routeOptions?.url
+      declareRoutes(origin, fastify, () => routes)
       done()
     }
     if (!('_lightMyRequest' in response && isNewRequest())) return proceed()
@@ -101,6 +110,7 @@ function capture({ app, entry, listener, request, response, hold }: Arrival): Or
   }
   const responseBody = tapResponse(response, {
     beforeEnd: () => {
+      if (typeof request.app === 'function') declareExpressRoutes(original, request.app)
       if (original.pattern !== undefined || typeof request.route?.path !== 'string') return
       original.routerPattern = request.route.path
       original.pattern = withRouterPrefix(request.route.path, head.path)

@@ -66,6 +66,7 @@ export class Original implements Origin {
   pattern: string | undefined
   /** The pattern as Express has it, without the prefix of its router. */
   routerPattern: string | undefined
+  declaredRoutes: Origin['declaredRoutes']
   onMockCall: Origin['onMockCall']
 
   constructor(app: object, entry: Entry, repeat: Repeat) {

@@ -132,6 +132,21 @@ const EDITS: readonly Edit[] = [
     ],
   },
   {
+    name: 'express',
+    file: /^(?:express\/lib\/router|router\/lib)\/layer\.js$/,
+    changes: [[/\bthis\.handle = fn\b/, `${HOOKS}?.noteExpressLayer(this, arguments[0]); $&`]],
+  },
+  {
+    name: 'express',
+    file: /^express\/lib\/application\.js$/,
+    changes: [[/\bfn\.parent = this;/, `$& ${HOOKS}?.noteExpressMount(this, fn);`]],
+  },
+  {
+    name: 'koa',
+    file: /^koa\/lib\/application\.js$/,
+    changes: [[/\bhandleRequest ?\(ctx, fnMiddleware\) \{/, `$& ${HOOKS}?.declareKoaRoutes(this);`]],
+  },
+  {
     name: 'hono',
     file: /^hono\/dist\/(?:cjs\/)?hono-base\.js$/,
     changes: [[/\bObject\.assign\(this, \w+\);/, `$& ${HOOKS}?.watchHono(this);`]],

@@ -15,6 +15,7 @@ import { Hindsight } from './hindsight.ts'
 import { KnownOrigins } from './known-origins.ts'
 import { mergeAttempts, type RouteFinding } from './merge-attempts.ts'
 import { isExcluded, type SuiteRules } from './options.ts'
+import { DeclaredRoutes } from './route-coverage.ts'
 import { findRouteGaps, type RouteRecord, unsupported } from './route-gaps.ts'
 
 /** A route with many optional fields has as many kinds of write, which seldom differ in their races. */
@@ -29,6 +30,9 @@ export class Ledger implements SharedKnowledge {
   /** One writing request of each kind. */
   readonly kinds = new Map<string, ObservedRequest>()
   readonly secrets = new Secrets()
+  /** The paths and queries of the calls to providers. */
+  readonly providerTargets = new Set<string>()
+  readonly declaredRoutes = new DeclaredRoutes()
   readonly origins = new KnownOrigins()
   readonly clocks = new Map<string, Clock>()
   readonly hindsight = new Hindsight()
@@ -70,6 +74,8 @@ export class Ledger implements SharedKnowledge {
   noteRequest(request: ObservedRequest): void {
     const { route, status, writes, obstacle } = request
     this.requests++
+    this.declaredRoutes.add(request.captured.declaredRoutes)
+    for (const call of request.calls) this.providerTargets.add(call.request.path)
     this.hindsight.add(request)
     this.writingSteps.set(route, new Set([...(this.writingSteps.get(route) ?? []), ...listWritingSteps(request)]))
     if (obstacle?.kind === 'shared object') this.stopRoute(route, obstacle)

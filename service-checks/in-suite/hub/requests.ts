@@ -69,14 +69,18 @@ export function redirectIn({ status, headers }: HttpResponse): string | undefine
   return redirectOf(status, headerOf(headers, 'location'))
 }
 
-export function routeOf({ request, pattern }: CapturedRequest): Pick<SeenRequest, 'route' | 'isRead'> {
-  const { method } = request
-  const path = pattern === undefined || WILDCARD.test(pattern) ? request.path.split('?')[0]! : pattern
+export function normalizeRoutePath(path: string): string {
   // The pattern of Express lacks the parameters of its router's prefix.
   const segments = path
     .split('/')
     .map((segment) => (/^[:[]/.test(segment) ? PARAMETER : withoutIds(segment, PARAMETER)))
-  const message = { method, path, route: segments.join('/').replace(/(?<=.)\/$/, ''), json: bodyOf(request) }
+  return segments.join('/').replace(/(?<=.)\/$/, '')
+}
+
+export function routeOf({ request, pattern }: CapturedRequest): Pick<SeenRequest, 'route' | 'isRead'> {
+  const { method } = request
+  const path = pattern === undefined || WILDCARD.test(pattern) ? request.path.split('?')[0]! : pattern
+  const message = { method, path, route: normalizeRoutePath(path), json: bodyOf(request) }
   return { route: routeNameOf(message), isRead: isDeclaredRead(message) }
 }
 

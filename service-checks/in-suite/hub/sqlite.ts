@@ -172,5 +172,6 @@ function replyOf({ error, rows, changedRows }: ExecutedStatement): CauseStep['re
   const counted = (count: number): string => `${count} ${count === 1 ? 'row' : 'rows'}`
   if (error !== undefined) return { text: error.message, errorCode: error.code }
   if (rows !== undefined) return { text: counted(rows), rows }
+  if (changedRows === 0) return { text: '0 rows changed', outcome: 'no rows' }
   return changedRows === undefined ? undefined : { text: `${counted(changedRows)} changed` }
 }

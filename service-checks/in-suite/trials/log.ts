@@ -96,6 +96,8 @@ export class TrialLog {
         isLost: isLost && entry === hit,
         isFollowUp: exchange.isFollowUp,
         statement: (request as Partial<StoreRequest>).describe?.(),
+        library: exchange.frames?.[0]?.library,
+        outcome: exchange.reply && exchange.request.summarize(exchange.reply)?.outcome,
         sent: { node: API, event: seenAt, position: 0 },
         source: sourceOf(one, helpers, process.cwd()),
       }

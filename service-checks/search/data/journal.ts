@@ -3,13 +3,14 @@ import type { DataAccess } from '../../../stores/contract/data-access.ts'
 
 /** A request to a store or a fake, in a trial that had a world of its own. */
 export interface JournalStep
-  extends DataAccess, Pick<CauseStep, 'call' | 'from' | 'to' | 'name' | 'statement' | 'source' | 'sent'> {
+  extends DataAccess, Pick<CauseStep, 'call' | 'from' | 'to' | 'name' | 'statement' | 'source' | 'sent' | 'library'> {
   readonly id: string
   /** As it was sent. */
   readonly label: string
   /** Equal for the steps on one connection. */
   readonly connection: number
   readonly beginsTransaction: boolean
+  readonly outcome?: NonNullable<CauseStep['reply']>['outcome']
   /** Positions in the order of all requests and responses. A held request is seen before it arrives. */
   readonly seenAt: number
   readonly answeredAt?: number | undefined

@@ -4,11 +4,17 @@ import type { Spec } from '../data/spec.ts'
 import { type Anomaly, checkOf } from '../judge/anomaly.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
 import { faultCause } from './fault-cause.ts'
+import { nameJobSteps } from './queued-jobs.ts'
 import { RaceExplainer } from './race-cause.ts'
 import { actionsOf } from './timeline.ts'
 
 /** Undefined if the steps show no cause, as for a bug in memory, or if the trial has shared its world. */
 export function causeOf(spec: Pick<Spec, 'fakes'>, anomaly: Anomaly, serial: SerialRuns): Cause | undefined {
+  const cause = findCause(spec, anomaly, serial)
+  return cause && nameJobSteps(cause, anomaly)
+}
+
+function findCause(spec: Pick<Spec, 'fakes'>, anomaly: Anomaly, serial: SerialRuns): Cause | undefined {
   const { result, symptom } = anomaly
   const check = checkOf(anomaly)
   // Calls that miss data on a lagging replica come in turn, so no write of one overtakes a read of the other.

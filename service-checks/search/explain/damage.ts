@@ -1,5 +1,6 @@
 import type { Damage } from '../../../checks/finding-cause.ts'
-import type { Difference } from '../../../checks/operation-results.ts'
+import type { Difference, TrialDamage } from '../../../checks/operation-results.ts'
+import { pathOf } from '../data/paths.ts'
 import { type Anomaly, checkOf } from '../judge/anomaly.ts'
 
 /** The worst that an anomaly does. Without `isSideEffect`, all data counts alike. */
@@ -10,4 +11,20 @@ export function damageOf(anomaly: Anomaly, isSideEffect: (difference: Difference
   if (symptom.kind === 'both succeed') return 'data'
   if (differences.length === 0) return 'response'
   return differences.every(isSideEffect) ? 'side effect' : 'data'
+}
+
+/** Keeps the first difference in each table or column, and the first trial with each symptom that leaves the data right. */
+export function selectDistinctDamages(damages: readonly TrialDamage[]): readonly TrialDamage[] {
+  const paths = new Set<string>()
+  const selected: TrialDamage[] = []
+  for (const damage of damages) {
+    const differences: TrialDamage['differences'][number][] = []
+    for (const difference of damage.differences) {
+      if (!paths.has(pathOf(difference))) differences.push(difference)
+      paths.add(pathOf(difference))
+    }
+    const isNewSymptom = damage.differences.length === 0 && !selected.some(({ symptom }) => symptom === damage.symptom)
+    if (differences.length > 0 || isNewSymptom) selected.push({ ...damage, differences })
+  }
+  return selected
 }

@@ -6,11 +6,15 @@ import type { TrialResult } from '../data/trial.ts'
 import type { Anomaly } from '../judge/anomaly.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
 import { type Action, actionsOf, causeStep } from './timeline.ts'
+import { explainRolledBackCommit, findEmptyTransaction } from './transactions.ts'
 
 const idOf = ({ step }: Action): string => step.id
 
 export function faultCause(spec: Pick<Spec, 'fakes'>, anomaly: Anomaly, serial: SerialRuns): Cause | undefined {
   const { result, symptom, differences } = anomaly
+  const { journal: trialSteps = [] } = result
+  const rolledBack = symptom.kind === 'lost' ? explainRolledBackCommit(trialSteps) : undefined
+  if (rolledBack !== undefined) return rolledBack
   const [label] = result.trial.operations
   const usual = (label === undefined ? serial.of() : serial.once(label)).find(({ journal }) => journal !== undefined)
   if (usual === undefined) return undefined
@@ -52,7 +56,11 @@ export function faultCause(spec: Pick<Spec, 'fakes'>, anomaly: Anomaly, serial: 
       ? []
       : absent.filter((action) => isDamaged(action) || isHandOver(action) || isMock(action) || onlyMocksRemain)
   if (missing.length === 0 && (symptom.kind !== 'refused but done' || committed.length === 0)) return undefined
+  const empty = findEmptyTransaction(trialSteps)
+  const isBypassed =
+    empty !== undefined && committed.some(({ step, isInTransaction }) => step.to === empty.to && !isInTransaction)
   const steps = [
+    ...(isBypassed ? [empty] : []),
     ...committed.map((action) => causeStep('committed', action)),
     ...missing.map((action) => missingStep(action, result)),
     ...(symptom.kind === 'lost' ? failedCommitOf(result) : []),

@@ -2,11 +2,14 @@
 import type { Damage } from '../../../checks/finding-cause.ts'
 import type {
   CallSummary,
+  Difference,
   FindingTrial,
   Hint,
   OperationFinding,
   RequestSummary,
+  TrialDamage,
 } from '../../../checks/operation-results.ts'
+import { omitQueueIndexes, parseRow, readJob } from '../../../checks/queued-jobs.ts'
 import type { GroupFacts } from '../data/executor.ts'
 import { distinct, minus, unique } from '../data/lists.ts'
 import { pathOf, serviceOf, shortPath } from '../data/paths.ts'
@@ -15,7 +18,7 @@ import { LEAK_REPEATS, type SentRequest, STALL_MS, type TrialResult } from '../d
 import { type Anomaly, checkOf, idOf, namesIn } from '../judge/anomaly.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
 import { causeOf } from './cause.ts'
-import { damageOf } from './damage.ts'
+import { damageOf, selectDistinctDamages } from './damage.ts'
 import type { Advice } from './hints.ts'
 import { knownEntriesFor } from './known.ts'
 import { actionsOf } from './timeline.ts'
@@ -35,16 +38,46 @@ export function groupFactsOf(
 ): GroupFacts {
   const paths = unique(group.flatMap(({ differences }) => differences.map((one) => shortPath(spec, pathOf(one)))))
   const operations = unique(group.flatMap(({ result }) => namesIn(spec, result)))
+  const damages = selectDistinctDamages(group.map((anomaly) => describeDamage(spec, anomaly)))
   const isWarning = group.every(({ warning }) => warning !== undefined)
   // The report shows the first trial, so it offers options only if they clear that one.
   const offered = advice[0]?.hints.length === 0 ? [] : advice
   return {
-    related: { trials, ids: unique(group.map((anomaly) => idOf(spec, anomaly))), paths, operations },
+    related: { trials, ids: unique(group.map((anomaly) => idOf(spec, anomaly))), paths, operations, damages },
     warningReasons: isWarning ? distinct(group.flatMap(({ warning }) => warning!)) : [],
     hints: distinct(offered.flatMap(({ hints }) => hints.map((hint) => withShortPaths(spec, hint)))),
     isPossiblyHarmless: advice.length > 0 && advice.every(({ isPossiblyHarmless }) => isPossiblyHarmless),
     known: knownEntriesFor(spec, group),
     damage,
+  }
+}
+
+function describeDifference(spec: Spec, difference: Difference): OperationFinding['differences'][number] {
+  const { table, column, row, before, now, serial, isDuplicate, isReference, lifetimeMs, isMinor } = difference
+  const values = { column, row, before, now, serial, isDuplicate, isReference, lifetimeMs, isMinor }
+  return { table: shortPath(spec, table), ...values, isCall: spec.fakes.includes(serviceOf(table)) }
+}
+
+function describeDamage(spec: Spec, anomaly: Anomaly): TrialDamage {
+  return {
+    id: idOf(spec, anomaly),
+    symptom: anomaly.symptom.kind,
+    responses: anomaly.result.calls.map(({ text }) => text),
+    differences: omitQueueIndexes(anomaly.differences).map((difference) => describeDifference(spec, difference)),
+  }
+}
+
+/** A row that remains is right in itself, and any of its texts may be a credential. */
+function omitTexts(change: Difference): Difference {
+  if (change.column !== undefined || readJob(change) !== undefined) return change
+  const keepNumbers = (row: string): string => {
+    const fields = Object.entries(parseRow(row)).filter(([, value]) => typeof value === 'number')
+    return JSON.stringify(Object.fromEntries(fields))
+  }
+  return {
+    table: change.table,
+    now: change.now && keepNumbers(change.now),
+    serial: change.serial && keepNumbers(change.serial),
   }
 }
 
@@ -61,21 +94,7 @@ export function findingOf(
   serialRuns?: SerialRuns,
 ): OperationFinding {
   const { symptom, result, serial, remains, retry } = anomaly
-  const differences = anomaly.differences.map(
-    ({ table, column, row, before, now, serial: expected, isDuplicate, isReference, lifetimeMs, isMinor }) => ({
-      table: shortPath(spec, table),
-      column,
-      row,
-      before,
-      now,
-      serial: expected,
-      isDuplicate,
-      isReference,
-      lifetimeMs,
-      isMinor,
-      isCall: spec.fakes.includes(serviceOf(table)),
-    }),
-  )
+  const differences = anomaly.differences.map((difference) => describeDifference(spec, difference))
   const isAboutBodies = symptom.kind === 'wrong response' || symptom.kind === 'same response'
   const requests = serialRuns && result.trial.operations.map((label) => requestsOf(label, serialRuns))
   return {
@@ -86,10 +105,12 @@ export function findingOf(
     serialCalls: serial && callsOf(serial, isAboutBodies),
     differences,
     remains: remains && unique(remains.map(({ table }) => shortPath(spec, table))),
+    remainingChanges: remains && omitQueueIndexes(remains).map((change) => describeDifference(spec, omitTexts(change))),
     retry,
     cause: serialRuns && causeOf(spec, anomaly, serialRuns),
     ...facts,
-    hints: facts.hints.filter((hint) => !isUnfinishedState(spec, hint, anomaly)),
+    // The options clear the trial only together.
+    hints: facts.hints.some((hint) => isUnfinishedState(spec, hint, anomaly)) ? [] : facts.hints,
     severity: anomaly.warning === undefined ? 'error' : 'warning',
     failsCheck: wouldFail(spec, anomaly),
   }

@@ -2,6 +2,7 @@
  * The entries of `known`. An id such as `half done: pay` accepts every finding of that kind in that operation. The
  * entries that reports offer add the cause and the data, so that they do not accept the next bug.
  */
+import { omitQueueIndexes } from '../../../checks/queued-jobs.ts'
 import { groupBy, unique } from '../data/lists.ts'
 import { pathOf, shortPath } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'
@@ -10,6 +11,8 @@ import { type Anomaly, checkOf, idOf, namesIn } from '../judge/anomaly.ts'
 
 type KnownSpec = Pick<Spec, 'operations' | 'services'>
 
+/** What a report puts in place of a credential in a provider's path. */
+const MASK = /\[(?:secret|[A-Z][A-Z\d_]*)\]/
 const BEFORE_PATHS = ' in '
 const BETWEEN_PATHS = ', '
 /** An entry with this ending accepts no error. */
@@ -42,7 +45,7 @@ function headOf(spec: KnownSpec, anomaly: Anomaly): string {
 }
 
 function pathsOf(spec: KnownSpec, { differences }: Anomaly): string[] {
-  return unique(differences.map((difference) => shortPath(spec, pathOf(difference))))
+  return unique(omitQueueIndexes(differences).map((difference) => shortPath(spec, pathOf(difference))))
 }
 
 /** Entries from version 0.4 do not list lost times, so an entry needs those only where nothing else differs. */
@@ -78,6 +81,15 @@ export function acceptingEntry(spec: KnownSpec & Pick<Spec, 'known'>, anomaly: A
     if (entry === id || (entry === head && paths.length === 0)) return true
     if (!entry.startsWith(head + BEFORE_PATHS)) return false
     const listed = entry.slice(head.length + BEFORE_PATHS.length).split(BETWEEN_PATHS)
-    return paths.every((path) => listed.includes(path))
+    return paths.every((path) => listed.some((one) => namesPath(one, path)))
   })
+}
+
+function namesPath(listed: string, path: string): boolean {
+  const patterns = listed.split('/')
+  const segments = path.split('/')
+  return (
+    patterns.length === segments.length &&
+    patterns.every((pattern, index) => pattern === segments[index] || MASK.test(pattern))
+  )
 }

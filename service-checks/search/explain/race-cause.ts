@@ -10,7 +10,7 @@ import type { Anomaly } from '../judge/anomaly.ts'
 import { numberIn } from '../judge/comparer.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
 import { majorTablesOf } from './groups.ts'
-import { type Action, causeStep, tableNameOf } from './timeline.ts'
+import { type Action, causeStep, changesNoRow, tableNameOf } from './timeline.ts'
 import { indexFor } from './unique-index.ts'
 
 interface StaleRead {
@@ -64,10 +64,21 @@ export class RaceExplainer {
 
   /** Leaves out bookkeeping, such as the time at which a session was last used. */
   private matters({ step, tables }: Action): boolean {
+    if (this.isIdleWrite(step)) return false
     // A job can change a call's row, while the damage is in a copy of that row, such as a history.
     const calls = step.call === undefined ? [undefined, ...this.anomaly.result.calls.keys()] : [step.call]
     const effects = calls.flatMap((call) => this.effectOf(call))
     return tables.some((table) => this.damaged.has(table) || effects.some((one) => one.table === table))
+  }
+
+  /** A sweep of expired rows changes nothing in any call. A write that has lost a race changes a row when it comes first. */
+  private isIdleWrite(step: Action['step']): boolean {
+    if (!changesNoRow(step)) return false
+    const { result } = this.anomaly
+    const runs = [result, ...result.trial.operations.flatMap((label) => this.serial.of(label))]
+    const isSameStatement = ({ id, statement }: Action['step']): boolean =>
+      id === step.id && statement?.matches?.join() === step.statement?.matches?.join()
+    return runs.every(({ journal = [] }) => journal.filter(isSameStatement).every(changesNoRow))
   }
 
   /** The candidates, the most likely first. */
@@ -204,7 +215,7 @@ export class RaceExplainer {
     return {
       table: name,
       key,
-      columns: columnsOf(changed.filter((one) => wasNull(one) || !MASKED_VALUE.test(one.now ?? ''))),
+      columns: columnsOf(preferScalars(changed.filter((one) => wasNull(one) || !MASKED_VALUE.test(one.now ?? '')))),
       nullColumns: columnsOf(changed.filter(wasNull)),
       counters: columnsOf(counters),
       debits: columnsOf(counters.filter(({ now, serial }) => numberIn(serial) < numberIn(now))),
@@ -285,6 +296,12 @@ function dependsOn({ step }: Action, { table, column }: Difference): boolean {
 
 function columnsOf(differences: readonly Difference[]): readonly string[] {
   return unique(differences.flatMap(({ column }) => column || []))
+}
+
+/** A status detects another write as well as the list of all statuses does, and is simpler to compare. */
+function preferScalars(changes: readonly Difference[]): readonly Difference[] {
+  const scalars = changes.filter(({ column, now = '' }) => column !== undefined && !/^[[{]/.test(now))
+  return scalars.length > 0 ? scalars : changes
 }
 
 function wasNull({ before }: Difference): boolean {

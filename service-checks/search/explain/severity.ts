@@ -10,6 +10,7 @@ import { judge, type Judgement } from '../judge/judge.ts'
 import { hasSameWinners } from '../judge/race.ts'
 import { SerialRuns } from '../judge/serial-runs.ts'
 import { isPlainLogEntry, isPlainNotice, leavesOf, repeatsAmount } from './contents.ts'
+import { findOptionalJobs } from './queued-jobs.ts'
 
 type DataReason = Extract<WarningReason, { table: string }>
 
@@ -48,6 +49,8 @@ export class SeverityRules {
     if (aboutMocks !== undefined) return aboutMocks
     if (isOutage(anomaly)) return undefined
     if (differences.length === 0) return this.ofResponses(anomaly)
+    const jobs = findOptionalJobs(anomaly)
+    if (jobs.length > 0 && !jobs.some(({ table }) => this.serial.comparer.isStrict(table))) return jobs
     if (differences.every((one) => this.isBriefOvercount(one, anomaly)))
       return distinct(differences.map(({ table }) => ({ kind: 'counter', table }) as const))
     // A failed call is as harmless if it leaves only its log entry, as if it lacks only that.

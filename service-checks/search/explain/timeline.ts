@@ -32,7 +32,8 @@ export function actionsOf({ fakes }: Pick<Spec, 'fakes'>, { journal = [], change
     // A transaction of MongoDB belongs to a session, which can use any connection of the pool.
     const session = JSON.stringify(statement?.store === 'mongodb' ? [to, step.sent?.node, step.call] : step.connection)
     const at = step.answeredAt ?? step.seenAt
-    if (statement?.verb === 'commit') for (const write of open.get(session) ?? []) write.visibleAt = at
+    if (statement?.verb === 'commit' && step.outcome !== 'rolled back')
+      for (const write of open.get(session) ?? []) write.visibleAt = at
     if (statement?.verb === 'commit' || statement?.verb === 'rollback') {
       open.delete(session)
       continue
@@ -50,13 +51,19 @@ export function actionsOf({ fakes }: Pick<Spec, 'fakes'>, { journal = [], change
       named === 'all'
         ? Object.keys(changes.tables).filter((table) => serviceOf(table) === to)
         : named.map((table) => `${to}/${table}`)
-    const hasEffect = isWriting && changed?.length !== 0
+    const hasEffect = isWriting && !changesNoRow(step)
     const visibleAt = hasEffect && effect === 'commit' ? at : undefined
     const action = { step, isWrite: isWriting, isCall, tables, at, isInTransaction: open.has(session), visibleAt }
     if (hasEffect && effect === 'write') open.set(session, [...(open.get(session) ?? []), action])
     if (isWriting || tables.length > 0) actions.push(action)
   }
   return actions.sort((a, b) => a.at - b.at)
+}
+
+export function changesNoRow({ changed, outcome, statement }: JournalStep): boolean {
+  if (changed !== undefined) return changed.length === 0
+  // The row count of any other statement, such as one with a WITH clause, does not cover all its writes.
+  return outcome === 'no rows' && (statement?.verb === 'update' || statement?.verb === 'delete')
 }
 
 export function tableNameOf(path: string): string {
@@ -67,7 +74,7 @@ export function causeStep(
   role: CauseRole,
   { step, tables, isCall }: Pick<Action, 'step' | 'tables' | 'isCall'>,
 ): CauseStep {
-  const { call, from, to, name, label, statement, source, sent } = step
+  const { call, from, to, name, label, statement, source, sent, library } = step
   const text = statement?.text ?? label
   return {
     role,
@@ -80,6 +87,7 @@ export function causeStep(
     isCall,
     statement: statement && { ...statement, text: undefined },
     source,
+    library,
     sent,
   }
 }

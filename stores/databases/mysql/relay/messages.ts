@@ -54,6 +54,8 @@ export function withSql(body: Uint8Array, sql: string, replacement: string): Uin
 export function summarize({ results, error }: MysqlResponse, isBinary: boolean): CauseStep['reply'] {
   if (error !== undefined) return { text: `ERROR ${error.errno}: ${error.message}`, errorCode: String(error.errno) }
   const { rows = [], columns: definitions = [], affectedRows = 0 } = results[0] ?? {}
+  if (results.length === 1 && rows.length + affectedRows === 0)
+    return { text: countOf(0, 'row'), rows: 0, outcome: 'no rows' }
   if (rows.length !== 1) return { text: countOf(rows.length || affectedRows, 'row'), rows: rows.length }
   const columns = definitions.map(columnOf)
   const values = rowOf(rows[0]!, columns, isBinary)

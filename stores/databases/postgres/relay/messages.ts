@@ -64,6 +64,9 @@ export function summarize(reply: Buffer): CauseStep['reply'] {
   }
   if (rows.length !== 1) {
     const { text, rowCount } = readCommandTag(tag?.body ?? Buffer.alloc(0))
+    const isOnlyStatement = all('C').length === 1
+    if (isOnlyStatement && text === 'ROLLBACK') return { text, rows: 0, outcome: 'rolled back' }
+    if (isOnlyStatement && rowCount === 0) return { text: countOf(0, 'row'), rows: 0, outcome: 'no rows' }
     return { text: rowCount === undefined ? text : countOf(rowCount, 'row'), rows: rows.length }
   }
   const columns = readRowDescription(description?.body ?? Buffer.alloc(0))

@@ -1,0 +1,166 @@
+/** The fixes in the API of each data library. `.ci/extended libraries` runs every snippet against its library. */
+import type { DataLibrary, StatementStore } from '../../checks/finding-cause.ts'
+
+/** The names for a snippet. Its free variables are the key columns, `amount`, `changes`, and `row` for what was read. */
+export interface Target {
+  readonly table: string
+  /** The table as an identifier, such as `orderLines`, and as a class, such as `OrderLines`. */
+  readonly model: string
+  readonly entity: string
+  readonly key: readonly string[]
+  /** The fields of an object that selects the row, such as `id, state: row.state`. */
+  readonly where: string
+  readonly conditions: readonly Condition[]
+  readonly quote: (column: string) => string
+}
+
+export interface Condition {
+  readonly column: string
+  /** An expression. */
+  readonly value: string
+  readonly mayBeNull: boolean
+}
+
+export interface Counter {
+  readonly column: string
+  readonly sign: '+' | '-'
+}
+
+export interface LibrarySnippets {
+  readonly title: string
+  readonly increment: (target: Target, counters: readonly Counter[]) => string
+  /** Both set `count` to the number of changed rows. */
+  readonly update: (target: Target, store: StatementStore) => string
+  readonly delete: (target: Target, store: StatementStore) => string
+  /** Runs within `transaction`. MongoDB has no such lock. */
+  readonly lock?: (target: Target) => string
+  readonly transaction: string
+  /** How a statement joins that transaction. */
+  readonly joining: string
+  /** The condition under which `error` is that of a unique constraint. `code` is the driver's. */
+  readonly isDuplicate: (code: string) => string
+}
+
+function listCounters(counters: readonly Counter[], write: (counter: Counter) => string): string {
+  return counters.map((counter) => `${counter.column}: ${write(counter)}`).join(', ')
+}
+
+function listAmounts(counters: readonly Counter[]): string {
+  return listCounters(counters, ({ sign }) => (sign === '-' ? '-amount' : 'amount'))
+}
+
+function writeDrizzleWhere({ model, conditions }: Target): string {
+  const tests = conditions.map(({ column, value, mayBeNull }) => {
+    const isNull = `isNull(${model}.${column})`
+    const isEqual = `eq(${model}.${column}, ${value})`
+    if (value === 'null') return isNull
+    return mayBeNull ? `${value} === null ? ${isNull} : ${isEqual}` : isEqual
+  })
+  return tests.length === 1 ? `where(${tests[0]})` : `where(and(${tests.join(', ')}))`
+}
+
+function countDrizzleRows(query: string, store: StatementStore): string {
+  if (store === 'mysql') return `const [{ affectedRows: count }] = await ${query}`
+  return `const { length: count } = await ${query}.returning()`
+}
+
+/** TypeORM ignores or rejects a plain null in a condition. */
+function writeTypeOrmWhere({ conditions }: Target): string {
+  const fields = conditions.map(({ column, value, mayBeNull }) => {
+    if (value === column) return column
+    if (value === 'null') return `${column}: IsNull()`
+    return mayBeNull ? `${column}: ${value} ?? IsNull()` : `${column}: ${value}`
+  })
+  return `{ ${fields.join(', ')} }`
+}
+
+export const LIBRARY_SNIPPETS: Readonly<Record<DataLibrary, LibrarySnippets>> = {
+  prisma: {
+    title: 'Prisma',
+    increment: ({ model, where }, counters) => {
+      const data = listCounters(counters, ({ sign }) => `{ ${sign === '-' ? 'decrement' : 'increment'}: amount }`)
+      return `await prisma.${model}.updateMany({ where: { ${where} }, data: { ${data} } })`
+    },
+    update: ({ model, where }) =>
+      `const { count } = await prisma.${model}.updateMany({ where: { ${where} }, data: changes })`,
+    delete: ({ model, where }) => `const { count } = await prisma.${model}.deleteMany({ where: { ${where} } })`,
+    lock: ({ table, key, quote }) => {
+      const condition = key.map((column) => `${quote(column)} = \${${column}}`).join(' AND ')
+      const statement = `SELECT * FROM ${quote(table)} WHERE ${condition} FOR UPDATE`
+      return `const [row] = await tx.$queryRaw\`${statement.replaceAll('`', '\\`')}\``
+    },
+    transaction: 'await prisma.$transaction(async (tx) => { ... })',
+    joining: 'Use tx instead of prisma for every query in it.',
+    isDuplicate: () => "error.code === 'P2002'",
+  },
+  drizzle: {
+    title: 'Drizzle',
+    increment: (target, counters) => {
+      const values = listCounters(
+        counters,
+        ({ column, sign }) => `sql\`\${${target.model}.${column}} ${sign} \${amount}\``,
+      )
+      return `await db.update(${target.model}).set({ ${values} }).${writeDrizzleWhere(target)}`
+    },
+    update: (target, store) =>
+      countDrizzleRows(`db.update(${target.model}).set(changes).${writeDrizzleWhere(target)}`, store),
+    delete: (target, store) => countDrizzleRows(`db.delete(${target.model}).${writeDrizzleWhere(target)}`, store),
+    lock: (target) =>
+      `const [row] = await tx.select().from(${target.model}).${writeDrizzleWhere(target)}.for('update')`,
+    transaction: 'await db.transaction(async (tx) => { ... })',
+    joining: 'Use tx instead of db for every query in it.',
+    isDuplicate: (code) => `(error.cause ?? error).code === ${code}`,
+  },
+  typeorm: {
+    title: 'TypeORM',
+    increment: ({ entity, where }, counters) => {
+      const calls = counters.map(
+        ({ column, sign }) =>
+          `await manager.${sign === '-' ? 'decrement' : 'increment'}(${entity}, { ${where} }, '${column}', amount)`,
+      )
+      return calls.join('; ')
+    },
+    update: (target) =>
+      `const { affected: count } = await manager.update(${target.entity}, ${writeTypeOrmWhere(target)}, changes)`,
+    delete: (target) =>
+      `const { affected: count } = await manager.delete(${target.entity}, ${writeTypeOrmWhere(target)})`,
+    lock: ({ entity, where }) =>
+      `const row = await tx.findOne(${entity}, { where: { ${where} }, lock: { mode: 'pessimistic_write' } })`,
+    transaction: 'await manager.transaction(async (tx) => { ... })',
+    joining: 'Use tx or tx.getRepository() for every query in it.',
+    isDuplicate: (code) => `error.driverError?.code === ${code}`,
+  },
+  sequelize: {
+    title: 'Sequelize',
+    increment: ({ entity, where }, counters) =>
+      `await ${entity}.increment({ ${listAmounts(counters)} }, { where: { ${where} } })`,
+    update: ({ entity, where }) => `const [count] = await ${entity}.update(changes, { where: { ${where} } })`,
+    delete: ({ entity, where }) => `const count = await ${entity}.destroy({ where: { ${where} } })`,
+    lock: ({ entity, where }) =>
+      `const row = await ${entity}.findOne({ where: { ${where} }, transaction: tx, lock: tx.LOCK.UPDATE })`,
+    transaction: 'await sequelize.transaction(async (tx) => { ... })',
+    joining: 'Pass { transaction: tx } to every query in it.',
+    isDuplicate: () => "error.name === 'SequelizeUniqueConstraintError'",
+  },
+  knex: {
+    title: 'Knex',
+    increment: ({ table, where }, counters) =>
+      `await knex('${table}').where({ ${where} }).increment({ ${listAmounts(counters)} })`,
+    update: ({ table, where }) => `const count = await knex('${table}').where({ ${where} }).update(changes)`,
+    delete: ({ table, where }) => `const count = await knex('${table}').where({ ${where} }).delete()`,
+    lock: ({ table, where }) => `const row = await tx('${table}').where({ ${where} }).forUpdate().first()`,
+    transaction: 'await knex.transaction(async (tx) => { ... })',
+    joining: 'Use tx instead of knex for every query in it.',
+    isDuplicate: (code) => `error.code === ${code}`,
+  },
+  mongoose: {
+    title: 'Mongoose',
+    increment: ({ entity, where }, counters) =>
+      `await ${entity}.updateOne({ ${where} }, { $inc: { ${listAmounts(counters)} } })`,
+    update: ({ entity, where }) => `const { matchedCount: count } = await ${entity}.updateOne({ ${where} }, changes)`,
+    delete: ({ entity, where }) => `const { deletedCount: count } = await ${entity}.deleteOne({ ${where} })`,
+    transaction: 'await mongoose.connection.transaction(async (tx) => { ... })',
+    joining: 'Pass { session: tx } to every query in it. MongoDB needs a replica set for this.',
+    isDuplicate: (code) => `error.code === ${code}`,
+  },
+}

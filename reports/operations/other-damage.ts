@@ -1,0 +1,27 @@
+/** Words the damage of a cause that Expected and Received leave out, so that accepting a finding accepts nothing unseen. */
+import type { OperationFinding, TrialDamage } from '../../checks/operation-results.ts'
+import { pathText, sidesOf } from './differences.ts'
+
+export function describeOtherDamage(finding: OperationFinding): readonly string[] {
+  const shownPaths = new Set(finding.differences.map(pathText))
+  const shownSymptoms = new Set([finding.symptom.kind])
+  const lines: string[] = []
+  for (const damage of finding.related.damages ?? []) {
+    const label = damage.id === finding.id ? 'Also' : `Also (${damage.id})`
+    if (damage.differences.length === 0 && !shownSymptoms.has(damage.symptom)) {
+      shownSymptoms.add(damage.symptom)
+      lines.push(`${label}: ${describeResponses(damage)}`)
+    }
+    for (const difference of damage.differences) {
+      if (shownPaths.has(pathText(difference))) continue
+      shownPaths.add(pathText(difference))
+      const { expected, received } = sidesOf(difference)
+      lines.push(`${label}: ${received}, expected ${expected}`)
+    }
+  }
+  return lines
+}
+
+function describeResponses({ symptom, responses }: TrialDamage): string {
+  return responses.length === 0 ? symptom : `${symptom} (${responses.join(' and ')})`
+}

@@ -1,0 +1,32 @@
+/** Compares the writing routes that the applications declare with the requests of the tests. */
+import type { RouteCoverage } from '../../../checks/suite-results.ts'
+import type { DeclaredRoute } from '../../agent/protocol.ts'
+import { matchesRoute } from '../../journeys/format/routes.ts'
+import { normalizeRoutePath } from '../hub/requests.ts'
+
+const WRITING_METHODS = new Set(['POST', 'PUT', 'PATCH', 'DELETE'])
+/** A pattern with a wildcard or an optional part stands for an unknown number of routes. */
+const OPEN_PATTERN = /[*?]|\{[/.:]/
+
+export class DeclaredRoutes {
+  private readonly names = new Set<string>()
+
+  add(routes: readonly DeclaredRoute[] = []): void {
+    for (const { method, path } of routes)
+      if (WRITING_METHODS.has(method) && !OPEN_PATTERN.test(path))
+        this.names.add(`${method} ${normalizeRoutePath(path)}`)
+  }
+
+  /** Returns undefined if no framework has listed a writing route. */
+  compareWith(seenRoutes: readonly string[]): RouteCoverage | undefined {
+    if (this.names.size === 0) return undefined
+    const unreached = new Set(this.names)
+    for (const seen of seenRoutes) {
+      // The name of a GraphQL route continues with its field.
+      const route = seen.split(' ', 2).join(' ')
+      const declared = this.names.has(route) ? route : [...this.names].find((name) => matchesRoute(route, name))
+      if (declared !== undefined) unreached.delete(declared)
+    }
+    return { declared: this.names.size, unreached: [...unreached].sort() }
+  }
+}

@@ -1,0 +1,61 @@
+import { describe, expect, test, vi } from 'vitest'
+import { MongoClient } from 'mongodb'
+import { describeFixes } from '../../../reports/operations/library-fixes.ts'
+import { sharedServer, startMongodb, startPostgres } from '../../support/real-databases.ts'
+import { PASSWORD, sql, startPetrel, summaryOf } from './support.ts'
+
+/** An installed copy of `.ci/libraries`. Set by `.ci/extended libraries`. */
+const PROJECT = process.env['PETREL_TEST_LIBRARY_PROJECT']
+
+async function startReplicaSet() {
+  const url = `${await startMongodb('--replSet', 'rs')}/?directConnection=true`
+  const client = new MongoClient(url)
+  await client.db('admin').command({ replSetInitiate: {} })
+  await vi.waitUntil(async () => (await client.db('admin').command({ hello: 1 }))['isWritablePrimary'], 60_000)
+  await client.close()
+  return url
+}
+
+async function check(file: string, name: string, variables: Record<string, string>) {
+  return summaryOf(await startPetrel(PROJECT!, ['test', '--json', '--', 'node', file, name], variables).ended)
+}
+
+describe.runIf(PROJECT)('petrel test', { timeout: 600_000 }, () => {
+  const server = sharedServer(() => startPostgres(PASSWORD))
+
+  const replicaSet = sharedServer(startReplicaSet)
+
+  async function createDatabase(name: string) {
+    await sql(`${server()}/postgres`, `CREATE DATABASE ${name}`)
+    return `${server()}/${name}`
+  }
+
+  test.concurrent.each(['prisma', 'drizzle', 'typeorm', 'sequelize', 'knex', 'mongoose', 'mongoose7'])(
+    'prints fixes that work with %s',
+    async (name) => {
+      const isMongoose = name.startsWith('mongoose')
+      const DATABASE_URL = isMongoose ? replicaSet().replace('?', `${name}?`) : await createDatabase(name)
+      const { record, stderr } = await check('service.mjs', name, { DATABASE_URL })
+      expect({ findings: record.findings.length, stderr }).toEqual({ findings: isMongoose ? 5 : 6, stderr })
+
+      const snippets: Record<string, string | undefined> = {}
+      for (const finding of record.findings) {
+        const route = finding.trial.operations[0]!
+        const fix = describeFixes(finding)[route === 'POST /lock' ? 1 : 0]!
+        snippets[route] = fix.code ?? /the error with (.+) and do/.exec(fix.sentence)?.[1]
+        expect(finding.fixes.join()).toContain(snippets[route])
+        for (const { source } of finding.cause!.steps) expect(source?.code).toMatch(/await /)
+      }
+      const fixed = await check('service.mjs', name, { DATABASE_URL, SNIPPETS: JSON.stringify(snippets) })
+      expect([fixed.code, fixed.findings, fixed.stderr]).toEqual([0, [], fixed.stderr])
+    },
+  )
+
+  test.concurrent.each(['express', 'express4', 'fastify', 'hono', 'koa', 'nest'])(
+    'passes, and lists the untested routes of %s',
+    async (name) => {
+      const { code, record } = await check('frameworks.mjs', name, { DATABASE_URL: await createDatabase(name) })
+      expect([code, record.routeCoverage]).toEqual([0, { declared: 2, unreached: ['DELETE /api/notes/:id'] }])
+    },
+  )
+})
