@@ -64,8 +64,11 @@ const tests = {
     Put(PATTERN)(Notes.prototype, 'save', methods.save)
     Delete(PATTERN)(Notes.prototype, 'remove', methods.remove)
     Controller()(Notes)
-    Module({ controllers: [Notes] })(Notes)
-    const app = await NestFactory.create(Notes, { logger: false })
+    class Root {
+      name = 'root'
+    }
+    Module({ controllers: [Notes] })(Root)
+    const app = await NestFactory.create(Root, { abortOnError: false })
     return await send(await app.setGlobalPrefix('api').listen(0, '127.0.0.1'))
   },
 }

@@ -69,6 +69,8 @@ for (const table of TABLES) {
 const server = createServer(async ({ url }, response) => {
   try {
     if ((await routes[url](snippets?.[`POST ${url}`])) === false) response.statusCode = 409
+    // Two deletions may both succeed, unless each gives its caller something.
+    else if (url === '/redeem') response.setHeader('set-cookie', 'admitted=yes')
     response.end()
   } catch (error) {
     response.writeHead(500).end(error.message)

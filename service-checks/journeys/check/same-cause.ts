@@ -40,6 +40,7 @@ export function hasSameCause(first: StateFinding, other: StateFinding): boolean 
 
   if (failsInSharedCode(first.finding, other.finding)) return true
   if (losesSameWrite(first, other)) return true
+  if (splitsSameWrites(first, other)) return true
   if (copiesSameRead(first.finding, other.finding)) return true
   if (takesOtherBranch(first.finding, other.finding)) return false
 
@@ -81,7 +82,25 @@ function losesSameWrite(first: StateFinding, other: StateFinding): boolean {
   const otherWrite = findOnlyLostWrite(other.finding)
   if (write === undefined || otherWrite === undefined) return false
   if (write.name !== otherWrite.name || write.to !== otherWrite.to) return false
-  return write.statement?.verb === 'insert' || first.routes[0] === other.routes[0] || isSameLine(write, otherWrite)
+  if (first.routes[0] === other.routes[0] || isSameLine(write, otherWrite)) return true
+  // A route that loses further writes needs a fix of its own.
+  const losesAsMany = listSteps(first.finding, 'missing').length === listSteps(other.finding, 'missing').length
+  return write.statement?.verb === 'insert' && losesAsMany
+}
+
+/** One transaction keeps the writes of a route together, whether the route has answered with success or with an error. */
+function splitsSameWrites(first: StateFinding, other: StateFinding): boolean {
+  if (first.routes[0] !== other.routes[0] || first.finding.severity !== other.finding.severity) return false
+  const writes = listSplitWrites(first.finding)
+  const otherWrites = listSplitWrites(other.finding)
+  return writes.length > 0 && writes.length === otherWrites.length && writes.every((name) => otherWrites.includes(name))
+}
+
+function listSplitWrites(finding: OperationFinding): readonly string[] {
+  const committed = listSteps(finding, 'committed')
+  const missing = listSteps(finding, 'missing')
+  if (committed.length === 0 || missing.length === 0) return []
+  return unique([...committed, ...missing].map(({ name }) => name))
 }
 
 /** Returns the entry or the call that follows a route's own writes, such as a row of a history, if nothing else is lost. */

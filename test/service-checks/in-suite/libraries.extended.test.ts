@@ -47,7 +47,7 @@ describe.runIf(PROJECT)('petrel test', { timeout: 600_000 }, () => {
         for (const { source } of finding.cause!.steps) expect(source?.code).toMatch(/await /)
       }
       const fixed = await check('service.mjs', name, { DATABASE_URL, SNIPPETS: JSON.stringify(snippets) })
-      expect([fixed.code, fixed.findings, fixed.stderr]).toEqual([0, [], fixed.stderr])
+      expect([fixed.code, fixed.findings, fixed.record.problems]).toEqual([0, [], []])
     },
   )
 

@@ -119,3 +119,18 @@ test('a route with only a warning does not get the error that has the same id', 
   const merged = mergeResults(0, [{ result: { ...mergeResults(0, [], []), trials } }], [error, warning])
   expect(merged.trials.map(({ findings }) => findings)).toEqual([[ofPay, ofShip], [ofShip]])
 })
+
+test.each([
+  ['the same writes of one route', 'reset', ['tokens'], 1],
+  ['other writes of that route', 'reset', ['mails'], 2],
+  ['the same writes of another route', 'join', ['tokens'], 2],
+])('an acknowledged and a failed request that separate %s', (_case, route, lost, findings) => {
+  const split = (check: string, name: string, missing: string[]) => {
+    const steps = [
+      { role: 'committed', name: 'users' },
+      ...missing.map((table) => ({ role: 'missing', name: table, tables: [table] })),
+    ]
+    return { ...changed(race(check), { check, cause: { kind: 'interrupted', steps } }), routes: [name] }
+  }
+  expect(groupFindings([split('lost', 'reset', ['tokens']), split('half done', route, lost)])).toHaveLength(findings)
+})
