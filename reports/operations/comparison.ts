@@ -28,7 +28,9 @@ export function comparisonOf(finding: OperationFinding, maxDifferences: number):
     (entry, index) => index < maxDifferences || (isFirstOfTable(entry) && entry.difference.isMinor !== true),
   )
   const responses = ofResponses(finding)
-  const remainders = [...new Set(finding.remainingChanges?.map(describeRemainder))]
+  // After a refusal, the differences themselves are what remains.
+  const changes = finding.symptom.kind === 'half done' ? finding.remainingChanges : []
+  const remainders = [...new Set(changes?.map(describeRemainder))]
   return {
     expected: [...new Set([...responses, ...shown].map(({ expected }) => expected))],
     received: [
