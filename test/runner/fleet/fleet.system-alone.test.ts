@@ -29,12 +29,11 @@ async function idOf(run: Running): Promise<string> {
   return id
 }
 
-/** The JSON output of a run, without the wall time. */
+/** The JSON output of a run, without the wall times of its passes. */
 async function documentOf(run: Running): Promise<object> {
   const { stdout, stderr } = await run.ended
   if (stdout === '') throw new Error(stderr)
-  const { wallMs: _wall, ...document } = JSON.parse(stdout)
-  return document
+  return JSON.parse(stdout, (key, value) => (key === 'wallMs' ? undefined : value))
 }
 
 /** Opens the queue of a run and subscribes to its events. */
@@ -135,6 +134,15 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
       const run = start(folder, ['fleet', 'run', ...options, '--redis', REDIS_URL, '--json'])
       expect(await documentOf(run)).toEqual(await documentOf(start(folder, ['run', ...options, '--json'])))
     }
+  })
+
+  test('runs the third pass, and finds the same failure in it as a single process', async () => {
+    const folder = join(ROOT, 'test/explore/strategies/support/handover')
+    const options = ['--bug', 'stuck', '--runs', '100', '--no-shrink', '--json']
+    worker(folder)
+    const result = await documentOf(start(folder, ['fleet', 'run', ...options, '--redis', REDIS_URL]))
+    expect(result).toMatchObject({ thirdPass: { runs: 25 }, failures: [{ strategy: 'aftermath' }] })
+    expect(result).toEqual(await documentOf(start(folder, ['run', ...options, '--jobs', '1'])))
   })
 
   test('removes its Redis keys when interrupted', async () => {
