@@ -7,17 +7,18 @@ import { readFileSync, writeFileSync } from 'node:fs'
 
 /** A command that runs until it is interrupted gets Ctrl+C when it has printed `output`. */
 const EXPECTED = {
-  'npx petrel demo': { exitCode: 1, output: /duplicate on retry/ },
   'npx petrel run': { exitCode: 0, output: /PASS.*1,?000/ },
   'npm test': { exitCode: 0, output: /fail 0/ },
+  'npx petrel run raft-kv --bug R19 --bail': { exitCode: 1, output: /VIOLATED linearizable[^]*shrunk: / },
+  'npx petrel replay raft-kv --bug R19 --seed 1': { exitCode: 1, output: /REPRODUCED/ },
+  'npx petrel demo': { exitCode: 1, output: /duplicate on retry/ },
+  // Without a terminal, a lesson can only be printed.
+  'npx petrel learn 3': { exitCode: 0, output: /vote/, flags: ['--auto'] },
   'npx petrel test -- npm test': { exitCode: 1, output: /lost update/ },
   'npx petrel record -- npm test': { exitCode: 0, output: /1 journey written/ },
   'node journeys/check.mjs': { exitCode: 1, output: /crashes with an uncaught error/ },
   'npx petrel init --service': { exitCode: 0, output: /\.test\./ },
-  'npx petrel run raft-kv --bug R14 --bail': { exitCode: 1, output: /petrel replay/ },
   'npx petrel up raft-kv': { output: /leads in term/, runsUntilInterrupted: true },
-  // Without a terminal, a lesson can only be printed.
-  'npx petrel learn 3': { exitCode: 0, output: /vote/, flags: ['--auto'] },
 }
 
 const usesPnpm = process.argv[2] === 'pnpm'

@@ -1,4 +1,4 @@
-/** Follows docs/getting-started.md in a copy of its project, with a real server for the ordinary tests. */
+/** Follows the service tutorial and its sequel in a copy of their project, with a real server for the ordinary tests. */
 import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -12,9 +12,12 @@ import { startPostgres } from '../support/real-databases.ts'
 import { temporaryFolder } from '../support/temp-folder.ts'
 
 const EXAMPLE = join(ROOT, 'examples/tutorial')
-const PAGE = readFileSync(join(ROOT, 'docs/getting-started.md'), 'utf8')
+const TUTORIAL = readFileSync(join(ROOT, 'docs/getting-started.md'), 'utf8')
+const SEQUEL = readFileSync(join(ROOT, 'docs/guides/journeys.md'), 'utf8')
+  .split(/^## /m)
+  .find((section) => section.startsWith('An example'))!
 const blocksIn = (language: string): readonly string[] =>
-  blocksOf(PAGE)
+  blocksOf(TUTORIAL + SEQUEL)
     .filter((block) => block.language === language)
     .map(({ code }) => code)
 
