@@ -9,6 +9,10 @@ export function areConnected({ truth }: ClusterView, one: NodeId, other: NodeId)
 /** The mistakes that one observer is making, each with the time when it began. */
 export type Mistakes = Map<string, Millis>
 
+export function forgetEndedMistakes(known: Mistakes, current: readonly string[]): void {
+  for (const mistake of known.keys()) if (!current.includes(mistake)) known.delete(mistake)
+}
+
 /**
  * Replaces `known` with the `current` mistakes and returns one that has lasted too long. Message loss makes every failure
  * detector wrong now and then, so only a lasting mistake is a bug.
@@ -19,7 +23,7 @@ export function lastingMistake(
   nowMs: Millis,
   maxMs: Millis,
 ): string | undefined {
-  for (const mistake of known.keys()) if (!current.includes(mistake)) known.delete(mistake)
+  forgetEndedMistakes(known, current)
   for (const mistake of current) if (!known.has(mistake)) known.set(mistake, nowMs)
   return current.find((mistake) => nowMs - known.get(mistake)! > maxMs)
 }

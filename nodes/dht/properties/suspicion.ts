@@ -1,6 +1,11 @@
 import type { AlwaysProperty, ClusterView, Received } from '../../../checks/property.ts'
 import type { Millis, NodeId } from '../../../sim/machine/machine.ts'
-import { areConnected, lastingMistake, type Mistakes } from '../../failure-detection/ground-truth.ts'
+import {
+  areConnected,
+  forgetEndedMistakes,
+  lastingMistake,
+  type Mistakes,
+} from '../../failure-detection/ground-truth.ts'
 import { followsModel, type Step } from '../../node-model.ts'
 import { isDoubtful } from '../membership/doubt.ts'
 import { othersOf } from '../membership/membership.ts'
@@ -47,7 +52,8 @@ function matchesTruth(options: DhtOptions): AlwaysProperty {
     initial: (): { gossipedMs: Millis; mistakes: Mistakes } => ({ gossipedMs: 0, mistakes: new Map() }),
     check: (model, { id, state, view, truth }) => {
       if (state.standing === 'idle') model.mistakes.clear()
-      if (truth.recoveryMs() < 0 || model.gossipedMs === state.gossipedMs) return undefined
+      const isNewRound = model.gossipedMs !== state.gossipedMs
+      if (truth.recoveryMs() < 0 || (!isNewRound && model.mistakes.size === 0)) return undefined
       model.gossipedMs = state.gossipedMs
       const detector = detectorOf(state, options, truth.clockMs(id))
       const mistakes = othersOf(state).flatMap((member) => {
@@ -57,7 +63,10 @@ function matchesTruth(options: DhtOptions): AlwaysProperty {
           ? `${id} keeps suspecting ${member.uri}, which is up and reachable`
           : `${id} keeps trusting ${member.uri}, which is down or cut off`
       })
-      return lastingMistake(model.mistakes, mistakes, view.nowMs, options.suspectAfterMs + SPREAD_MS)
+      if (isNewRound) return lastingMistake(model.mistakes, mistakes, view.nowMs, options.suspectAfterMs + SPREAD_MS)
+      // Between two rounds a heartbeat can end a suspicion, and a request that times out can begin another.
+      forgetEndedMistakes(model.mistakes, mistakes)
+      return undefined
     },
   })
 }

@@ -9,6 +9,7 @@ import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { handover as built } from './support/handover/petrel.config.ts'
+import { distriSearch } from '../../../scenarios/distrisearch.ts'
 import { distriSearchHealing } from '../../../scenarios/distrisearch-healing.ts'
 
 const handover = built as unknown as Scenario
@@ -71,4 +72,9 @@ describe('an aftermath plan', () => {
 
 test("the model of DistriSearch's circuit breakers sees the trial request of a search that ends at once", () => {
   expect(executeRun(distriSearchHealing, plan(distriSearchHealing, 86)).violations).toEqual([])
+})
+
+test('repeated timeouts on slow disks are not one lasting suspicion', () => {
+  const scenario = distriSearch as unknown as Scenario
+  expect(executeRun(scenario, plan(scenario, 867)).verdict).toBe('ok')
 })
