@@ -11,13 +11,10 @@ import { otherCode } from '../support/other-code.ts'
 
 /** The next version sends its coordinator a message type that this version does not know. */
 const NEXT_VERSION = {
-  'nodes/distrisearch/messages/protocol.js': [
-    "Heeded: { transport: 'local', schema: schemas.Heeded },",
-    "Heeded: { transport: 'local', schema: schemas.Heeded }, Greeting: { transport: contents },",
-  ],
+  'nodes/distrisearch/messages/protocol.js': ['Heeded: {', 'Greeting: { transport: contents }, Heeded: {'],
   'nodes/distrisearch/roster/roster.js': [
-    "ctx.send(from, { type: 'Holding',",
-    "ctx.send(from, { type: 'Greeting' }); ctx.note('greets'); ctx.send(from, { type: 'Holding',",
+    'roster.holdings = holdings;',
+    "roster.holdings = holdings; ctx.send(from, { type: 'Greeting' }); ctx.note('greets');",
   ],
 } as const
 

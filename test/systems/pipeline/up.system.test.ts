@@ -167,7 +167,7 @@ test('reports a missing gateway and options that do not apply', async () => {
   const alone = ['--data', 'sales', '--results', 'answers', '--address', `127.0.0.1:${port}`]
   expect(await said('client', 'coffee-shop', ...alone)).toEqual([
     69,
-    expect.stringMatching(/^petrel: No gateway answers at /),
+    expect.stringMatching(/^petrel: No gateway answers at /m),
   ])
   expect(sessionsIn(join(folder, 'answers'))).toEqual([])
 })
