@@ -48,6 +48,13 @@ function stateBefore(request: ObservedRequest, other: ObservedRequest): SavedSta
   return new Map([...other.before, ...request.before])
 }
 
+/** A request that succeeds in a new state may reach a store that only earlier requests of the test have used. */
+function addOtherStores(state: SavedState, earlier: readonly ObservedRequest[]): SavedState {
+  const services = new Set(Array.from(state.values(), ({ service }) => service))
+  const others = earlier.flatMap(({ after }) => [...after]).filter(([, { service }]) => !services.has(service))
+  return new Map([...state, ...others])
+}
+
 /** `test` ends with the request. `kinds` has one request of each kind that the suite has sent so far. */
 export function goalsFor(test: readonly ObservedRequest[], kinds: readonly ObservedRequest[]): Goal[] {
   const request = test.at(-1)!
@@ -70,7 +77,8 @@ function boundaryGoals(test: readonly ObservedRequest[]): Goal[] {
   return boundaries.map(({ last, refused, identity }) => {
     const rival = { ...asSent(refused), redirect: last.route === refused.route ? last.redirect : undefined }
     const requests = isSameRequest(last, refused) ? ([asSent(last)] as const) : ([asSent(last), rival] as const)
-    return { key: identity, requests, states: [stateBefore(last, refused)], isGuess: true }
+    const state = addOtherStores(stateBefore(last, refused), test.slice(0, test.indexOf(last)))
+    return { key: identity, requests, states: [state], isGuess: true }
   })
 }
 
@@ -100,7 +108,7 @@ export function borrowRivals(test: readonly ObservedRequest[], pool: RivalPool, 
   return pool.add(request, process).map((rival) => ({
     key: JSON.stringify(['borrowed', identifyPair(rival.request, request)]),
     requests: [asSent(request), asSent(rival.request)],
-    states: [request.before],
+    states: [addOtherStores(request.before, test)],
     isGuess: true,
     adaptRival: () => adaptRival(rival, test, process),
   }))

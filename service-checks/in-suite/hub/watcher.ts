@@ -52,6 +52,7 @@ export class Watcher implements Controller {
   readonly process: SuiteProcess
   hasUsedStore = false
   private hasStayedBusy = false
+  private hasKeptTransaction = false
   private readonly runner = new TestRunner()
   private readonly listener: RequestListener
   private readonly outside: OutsideCalls
@@ -126,7 +127,18 @@ export class Watcher implements Controller {
       this.hasStayedBusy = true
       throw new Obstructed('busy', process.busyLinks[0]?.current?.step?.key)
     }
-    if (process.hasOpenTransaction) throw new Obstructed('open transaction')
+    await this.untilTransactionsHaveEnded()
+  }
+
+  /** A worker in the process may be in a transaction at any moment. Throws if one stays open. */
+  private async untilTransactionsHaveEnded(): Promise<void> {
+    const isDone = (): boolean => !this.process.hasOpenTransaction
+    if (isDone()) return
+    // A suite that rolls back its tests would otherwise wait at each request.
+    await this.untilQuiet(this.hasKeptTransaction ? {} : { isDone })
+    if (isDone()) return
+    this.hasKeptTransaction = true
+    throw new Obstructed('open transaction')
   }
 
   /** A short timer of a request may flush a buffer that trials would add to. */
@@ -236,6 +248,8 @@ export class Watcher implements Controller {
       if (!isPlainRead && this.listener.needsRows) {
         const isAlone = (): boolean => [...this.running.values()].every(({ isAnswered }) => isAnswered)
         await this.pausingIfSlow(this.untilQuiet({ givesUp: () => !isAlone() }))
+        // Its writes may not be committed, and so not be seen.
+        if (own.before.size > 0 && isAlone()) await this.pausingIfSlow(this.untilTransactionsHaveEnded())
         own.mayWriteUnseen ||= (await this.process.call('status')).nextTimerMs !== undefined
         for (const { database, peer } of own.mayWriteUnseen ? this.process.links.values() : [])
           if (database !== undefined) own.databases.set(database, serviceNameOf(peer))
@@ -247,9 +261,6 @@ export class Watcher implements Controller {
           if (changed !== undefined) throw new Obstructed('shared object', changed)
           if (before.get(database)!.image.structure !== now.image.structure) throw new Obstructed('schema change')
         }
-        // Its writes may not be committed, and so not be seen.
-        if (own.before.size > 0 && isAlone() && this.process.hasOpenTransaction)
-          throw new Obstructed('open transaction')
       }
     } catch (error) {
       own.obstacle ??= obstacleOf(error)

@@ -5,11 +5,15 @@ import type { Rules } from '../data/spec.ts'
 import type { Changes, TableChanges } from '../data/trial.ts'
 import { forEachLeaf } from '../data/values.ts'
 
-/** The changes without the rows in a failure state, and without the calls that cancel each other. */
+/**
+ * The changes without the rows in a failure state, and without the calls that cancel each other.
+ * With `undoesLostCall`, one compensation belongs to a call that never reached `faultyService`, and not to its retry.
+ */
 export function withoutDeclaredFailures(
   changes: Changes,
   { failureStates, compensations }: Rules,
   faultyService?: string,
+  undoesLostCall = false,
 ): Changes {
   const tables = new Map(Object.entries(changes.tables))
   for (const [entry, values] of Object.entries(failureStates)) {
@@ -30,8 +34,9 @@ export function withoutDeclaredFailures(
     // A service cannot know that its failed call never arrived, so it has to undo that one too.
     const lostCalls = serviceOf(undoing[0]) === faultyService ? 1 : 0
     const count = Math.min((done?.[1].added.length ?? 0) + lostCalls, undoing[1].added.length)
-    for (const [table, rows] of done === undefined ? [undoing] : [done, undoing])
-      tables.set(table, withoutRows(rows, rows.added.slice(0, count)))
+    const undoneCount = undoesLostCall ? Math.max(0, count - lostCalls) : count
+    tables.set(undoing[0], withoutRows(undoing[1], undoing[1].added.slice(0, count)))
+    if (done !== undefined) tables.set(done[0], withoutRows(done[1], done[1].added.slice(0, undoneCount)))
   }
   return { ...changes, tables: Object.fromEntries(tables) }
 }

@@ -105,11 +105,14 @@ export class SerialRuns {
   }
 
   /** The state as it is, and also without the remains that the test allows if a call has failed. */
-  private readingsOf({ calls, hit }: TrialResult, changes: Changes): readonly Changes[] {
+  private readingsOf({ trial, calls, hit }: TrialResult, changes: Changes): readonly Changes[] {
     const { failureStates, compensations } = this.spec
     const isDeclared = Object.keys({ ...failureStates, ...compensations }).length > 0
     const hasFailed = calls.some(({ outcome }) => outcome !== 'ok')
-    return isDeclared && hasFailed ? [withoutDeclaredFailures(changes, this.spec, hit?.service), changes] : [changes]
+    if (!isDeclared || !hasFailed) return [changes]
+    const readings = [withoutDeclaredFailures(changes, this.spec, hit?.service), changes]
+    if (trial.kind === 'lose') readings.push(withoutDeclaredFailures(changes, this.spec, hit?.service, true))
+    return readings
   }
 
   /** `observe` is not called before a trial, so its earlier value comes from the run without operations. */

@@ -1,0 +1,109 @@
+/** Services with pollers, mocks, middleware and locks. Each file of `mature/` is correct, and has one bug with BUG=1. */
+import { cpSync, symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { ROOT } from '../../support/compiler.ts'
+import { POSTGRES_BINS } from '../../support/databases.ts'
+import { EXTENDED, sample } from '../../support/extended.ts'
+import { sharedServer, startPostgres, startRedis } from '../../support/real-databases.ts'
+import { temporaryFolder } from '../../support/temp-folder.ts'
+import { PASSWORD, startPetrel, summaryOf } from './support.ts'
+
+const PACKAGES = process.env['PETREL_TEST_SUITE_PACKAGES']
+const race = (route: string, rival = route) => `race: ${route} || ${rival}`
+
+const RULES = [
+  ['rules/mocked-charge', 'half done: POST /orders'],
+  ['rules/failed-invalidation', 'lost: PUT /page'],
+  ['rules/open-limiter', race('PUT /star')],
+  ['rules/redis-lock', 'stuck: POST /deposits'],
+  ['rules/row-lease', 'half done: POST /publish'],
+  ['rules/last-active', 'half done: POST /notes.create'],
+  ['rules/separate-tests', race('POST /accept', 'POST /invitations/:id/revoke')],
+  ['rules/one-route', race('PATCH /claims/:id')],
+]
+const GUIDES = [
+  ['guides/table-queue', race('POST /invoices/:id/send')],
+  ['guides/bullmq-worker', 'lost: POST /reports/:id/export'],
+  ['guides/database-sessions', 'half done: POST /lists'],
+  ['guides/fixed-window', race('POST /comments')],
+  ['guides/login-throttle', race('POST /login')],
+  ['guides/mocked-logger', 'half done: POST /transfers'],
+  ['guides/mocked-mailer', race('POST /users')],
+  ['guides/mocked-payments', 'repeated: POST /payments'],
+  ['guides/polled-outbox', 'half done: POST /orders'],
+  ['guides/redis-sessions', 'lost: POST /logout'],
+  ['guides/sliding-window', race('POST /polls/:id/votes')],
+]
+
+describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
+  const postgres = sharedServer(() => startPostgres(PASSWORD))
+  const redis = sharedServer(() => startRedis(PASSWORD))
+
+  async function check(
+    name: string,
+    variables: Record<string, string> = {},
+    rules = {},
+    packages = join(ROOT, 'node_modules'),
+  ) {
+    const folder = temporaryFolder({ 'package.json': '{}', 'petrel-test.json': JSON.stringify(rules) })
+    cpSync(join(import.meta.dirname, 'mature'), folder, { recursive: true })
+    symlinkSync(packages, join(folder, 'node_modules'))
+    const env = { DATABASE_URL: `${postgres()}/postgres`, REDIS_URL: redis(), ...variables }
+    return summaryOf(await startPetrel(folder, ['test', '--json', '--', 'node', `${name}.mjs`], env).ended)
+  }
+
+  test.each([...RULES, ...sample(GUIDES, 1)])('passes %s, and finds in its twin %s', async (name, finding) => {
+    expect(await check(name)).toMatchObject({ code: 0, obstacles: [] })
+    expect(await check(name, { BUG: '1' })).toMatchObject({ code: 1, findings: expect.arrayContaining([finding]) })
+  })
+
+  test('lets a lease expire before the last retry', async () => {
+    expect(await check('rules/row-lease', { KEY: '1' })).toMatchObject({ code: 0, findings: [] })
+  })
+
+  test('passes a saga with the option that it offers, but not one that forgets a step', async () => {
+    const rules = { compensations: { 'localhost/POST /hotels': 'localhost/POST /cancellations' } }
+    expect(await check('guides/compensating-saga', {}, rules)).toMatchObject({ code: 0, findings: [] })
+    expect(await check('guides/compensating-saga', { BUG: '1' }, rules)).toMatchObject({ code: 1 })
+  })
+
+  test.each(['0', '1'])('advises no transaction across a mock, with BUG=%s', async (BUG) => {
+    const { code, record } = await check('rules/mocked-refund', { BUG })
+    expect(code).toBe(1)
+    expect(new Set(record.findings.flatMap(({ remedies }) => remedies.map(({ kind }) => kind)))).toEqual(
+      new Set(['outbox']),
+    )
+  })
+
+  test('names a mocked lock in the race that it explains, and passes a spy', async () => {
+    expect((await check('rules/mocked-lock', { BUG: '1' })).record.findings[0]!.text).toContain(
+      'Mocks called: exclusively',
+    )
+    expect(await check('rules/mocked-lock')).toMatchObject({ code: 0, findings: [] })
+  })
+
+  test('finds the deadlock of a list that is written in its own order', async () => {
+    expect((await check('rules/reorder', { BUG: '1' })).record.findings).toMatchObject([{ pattern: 'deadlock' }])
+    if (EXTENDED) expect(await check('rules/reorder')).toMatchObject({ code: 0, findings: [] })
+  })
+
+  test('lists a conflicting pair that has no common state', async () => {
+    const { code, record } = await check('rules/no-common-state')
+    expect(code).toBe(0)
+    expect(JSON.stringify(record)).toContain('POST /close || POST /open')
+  })
+
+  test.runIf(PACKAGES).each(sample(['node-cron', 'cron', 'croner', 'node-schedule'], 1))(
+    'lets a job of %s excuse only the table that it reads',
+    async (SCHEDULER) => {
+      const unrelated = await check('rules/scheduled-job', { SCHEDULER, JOB_READS: 'reminders' }, {}, PACKAGES)
+      expect(unrelated).toMatchObject({ code: 1, findings: ['half done: POST /move'] })
+      const related = await check('rules/scheduled-job', { SCHEDULER, JOB_READS: 'pots' }, {}, PACKAGES)
+      expect(related.code).toBe(2)
+      expect(related.record.findings).toMatchObject([
+        { doubt: { source: expect.stringMatching(/^rules.scheduled-job/) } },
+      ])
+    },
+  )
+})
