@@ -112,7 +112,7 @@ describe('the message of a failed simulation test', () => {
     expect(message).toContain('echo: no server was restarted does not hold: a restarted server answered')
     expect(message).toMatch(/kill of n\d/)
     expect(message).toContain(`petrel.config.ts)\n${summary.failures[0]!.token}`)
-    expect(message).toMatch(/PETREL_SEED=0x[0-9a-f]+ npx vitest run .*vitest\.test\.ts/)
+    expect(message).toMatch(/PETREL_SEED=0x[0-9a-f]+ npx vitest run .*vitest\.slow\.test\.ts/)
     expect(message).toContain('petrel.config.ts')
     expect(
       Math.max(
@@ -138,7 +138,7 @@ describe('the message of a failed simulation test', () => {
   test("has a stack trace that points to the user's file", () => {
     const { stack } = new SimulationFailure('wet', site)
     expect(stack!.split('\n')[0]).toBe('SimulationFailure: wet')
-    expect(stack!.split('\n')[1]).toContain('vitest.test.ts')
+    expect(stack!.split('\n')[1]).toContain('vitest.slow.test.ts')
   })
 })
 

@@ -218,7 +218,7 @@ describe('the simulation callback', () => {
     const line = readFileSync(import.meta.filename, 'utf8')
       .split('\n')
       .findIndex((code) => code.includes('this line'))
-    expect(report).toContain(`simulation.test.ts:${line + 1}`)
+    expect(report).toContain(`simulation.slow.test.ts:${line + 1}`)
   })
 
   test('recorded operations are checked for linearizability', async () => {
