@@ -40,6 +40,11 @@ export class Secrets {
     }
   }
 
+  /** Keeps new masks apart from those that `text` already has, which may stand for other credentials. */
+  reserveMasksIn(text: string): void {
+    for (const [, number] of text.matchAll(/\[secret-(\d+)\]/g)) this.count = Math.max(this.count, Number(number))
+  }
+
   /** Registers a credential and returns its mask. An authentication scheme stays readable. */
   mask(credential: string): string {
     // Text may be redacted more than once.

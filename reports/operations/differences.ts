@@ -16,6 +16,7 @@ const PLACEHOLDER = /^"<[^"]*>"$/
 
 /** Masks the columns and fields whose names say that they hold credentials. Equal values get equal masks. */
 export function withoutCredentials(finding: OperationFinding, secrets: Secrets = new Secrets()): OperationFinding {
+  secrets.reserveMasksIn(JSON.stringify(finding))
   const differences = maskedDifferences(finding.differences, secrets)
   const maskNumbers = (sql: string): string =>
     sql.replaceAll(/(\w+) = (\d+)\b/g, (all, name: string, value: string) =>
