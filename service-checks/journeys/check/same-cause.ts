@@ -82,10 +82,18 @@ function losesSameWrite(first: StateFinding, other: StateFinding): boolean {
   const otherWrite = findOnlyLostWrite(other.finding)
   if (write === undefined || otherWrite === undefined) return false
   if (write.name !== otherWrite.name || write.to !== otherWrite.to) return false
-  if (first.routes[0] === other.routes[0] || isSameLine(write, otherWrite)) return true
+  if (first.routes[0] === other.routes[0]) return true
+  if (write.statement?.verb === 'insert' && needSeparateTransactions(first.finding, other.finding)) return false
+  if (isSameLine(write, otherWrite)) return true
   // A route that loses further writes needs a fix of its own.
   const losesAsMany = listSteps(first.finding, 'missing').length === listSteps(other.finding, 'missing').length
   return write.statement?.verb === 'insert' && losesAsMany
+}
+
+/** The transaction that fixes a half-done request begins at its first write, and helps only the routes that share it. */
+function needSeparateTransactions(first: OperationFinding, other: OperationFinding): boolean {
+  const isHalfDone = first.check === 'half done' || other.check === 'half done'
+  return isHalfDone && !isSameLine(listSteps(first, 'committed')[0], listSteps(other, 'committed')[0])
 }
 
 /** One transaction keeps the writes of a route together, whether the route has answered with success or with an error. */

@@ -134,3 +134,18 @@ test.each([
   }
   expect(groupFindings([split('lost', 'reset', ['tokens']), split('half done', route, lost)])).toHaveLength(findings)
 })
+
+test.each([
+  ['one shared write', 1, 1],
+  ['a write of their own', 2, 2],
+])('two routes that fail at one insert, after %s', (_case, otherLine, findings) => {
+  const insert = { name: 'INSERT', tables: ['orders'], statement: { verb: 'insert' }, source: { file: 'a', line: 9 } }
+  const halfDone = (route: string, line: number) => {
+    const steps = [
+      { role: 'committed', name: 'UPDATE', source: { file: 'a', line } },
+      { role: 'missing', ...insert },
+    ]
+    return { ...changed(race(route), { check: 'half done', cause: { kind: 'interrupted', steps } }), routes: [route] }
+  }
+  expect(groupFindings([halfDone('register', 1), halfDone('refresh', otherLine)])).toHaveLength(findings)
+})
