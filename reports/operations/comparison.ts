@@ -1,6 +1,6 @@
 /** Words what a serial run gives and what the trial gave, as Expected and Received. */
 import type { CallSummary, OperationFinding } from '../../checks/operation-results.ts'
-import { omitQueueIndexes } from '../../checks/queued-jobs.ts'
+import { omitQueueIndexes } from './queued-jobs.ts'
 import { plural } from '../text/words.ts'
 import { brief, describeRemainder, pathText, sidesOf, type Sides } from './differences.ts'
 

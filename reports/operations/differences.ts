@@ -1,6 +1,6 @@
 /** Shows how the data of a trial differs from that of a serial run. */
 import type { Difference, OperationFinding } from '../../checks/operation-results.ts'
-import { type QueuedJob, readJob } from '../../checks/queued-jobs.ts'
+import { type QueuedJob, readJob } from './queued-jobs.ts'
 import { isSecretName } from '../../sim/secrets/policy.ts'
 import { FENCING_TOKEN, Secrets } from '../activity/secrets.ts'
 import { durationText } from './words.ts'

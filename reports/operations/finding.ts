@@ -7,7 +7,7 @@ import type {
   RequestSummary,
   WarningReason,
 } from '../../checks/operation-results.ts'
-import { omitQueueIndexes, readJob } from '../../checks/queued-jobs.ts'
+import { omitQueueIndexes, readJob } from './queued-jobs.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import type { Secrets } from '../activity/secrets.ts'
 import { journeyLines } from '../journeys/finding.ts'

@@ -9,7 +9,7 @@ import type {
   RequestSummary,
   TrialDamage,
 } from '../../../checks/operation-results.ts'
-import { omitQueueIndexes, parseRow, readJob } from '../../../checks/queued-jobs.ts'
+import { omitQueueIndexes, parseRow, readJob } from '../../../reports/operations/queued-jobs.ts'
 import type { GroupFacts } from '../data/executor.ts'
 import { distinct, minus, unique } from '../data/lists.ts'
 import { pathOf, serviceOf, shortPath } from '../data/paths.ts'

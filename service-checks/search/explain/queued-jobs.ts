@@ -1,7 +1,7 @@
 /** Explains and grades findings about the jobs of BullMQ. */
 import type { Cause, CauseStep } from '../../../checks/finding-cause.ts'
 import type { WarningReason } from '../../../checks/operation-results.ts'
-import { omitQueueIndexes, type QueuedJob, readJob } from '../../../checks/queued-jobs.ts'
+import { omitQueueIndexes, type QueuedJob, readJob } from '../../../reports/operations/queued-jobs.ts'
 import type { Anomaly } from '../judge/anomaly.ts'
 import { isPlainText } from './contents.ts'
 

@@ -1,5 +1,5 @@
 /** Recognises a job of BullMQ among the keys of Redis, so that it counts as one effect. */
-import type { Difference } from './operation-results.ts'
+import type { Difference } from '../../checks/operation-results.ts'
 
 export interface QueuedJob {
   readonly queue: string
