@@ -128,7 +128,7 @@ export const LIBRARY_SNIPPETS: Readonly<Record<DataLibrary, LibrarySnippets>> = 
       `const row = await tx.findOne(${entity}, { where: { ${where} }, lock: { mode: 'pessimistic_write' } })`,
     transaction: 'await manager.transaction(async (tx) => { ... })',
     joining: 'Use tx or tx.getRepository() for every query in it.',
-    isDuplicate: (code) => `error.driverError?.code === ${code}`,
+    isDuplicate: (code) => `error.code === ${code}`,
   },
   sequelize: {
     title: 'Sequelize',
@@ -160,7 +160,8 @@ export const LIBRARY_SNIPPETS: Readonly<Record<DataLibrary, LibrarySnippets>> = 
     update: ({ entity, where }) => `const { matchedCount: count } = await ${entity}.updateOne({ ${where} }, changes)`,
     delete: ({ entity, where }) => `const { deletedCount: count } = await ${entity}.deleteOne({ ${where} })`,
     transaction: 'await mongoose.connection.transaction(async (tx) => { ... })',
-    joining: 'Pass { session: tx } to every query in it. MongoDB needs a replica set for this.',
+    joining:
+      'Pass { session: tx } to every query in it, as in Model.create([document], { session: tx }). MongoDB needs a replica set for this.',
     isDuplicate: (code) => `error.code === ${code}`,
   },
 }
