@@ -114,13 +114,14 @@ async function attemptUnderAnyClock(goal: Goal, options: AttemptOptions): Promis
   return { status: 'obstructed', obstacle: { kind, subject: refusal }, isTooLate }
 }
 
-/** Whether a request still succeeds, and takes the steps of its original, on the rows that the original found. */
-export async function isRepeatable(request: Sendable, options: AttemptOptions): Promise<boolean> {
+/** Says why a request no longer succeeds with the steps of its original, on the rows that the original found. */
+export async function findRepeatObstacle(request: Sendable, options: AttemptOptions): Promise<Obstacle | undefined> {
   const { before } = request.original
   const goal: Goal = { key: '', requests: [request], states: [before], isGuess: false }
   const [clock] = chooseClocks(goal, options.knowledge)
   const attempt = await new GoalSearch(goal, clock!, options).run(before, 'only repeat')
-  return attempt.isTooLate !== true
+  if (attempt.isTooLate !== true) return undefined
+  return attempt.status === 'obstructed' ? attempt.obstacle : { kind: 'other steps' }
 }
 
 function dependsOnServerClock({ requests }: Goal): boolean {

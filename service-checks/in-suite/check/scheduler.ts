@@ -1,10 +1,11 @@
 /** Decides when the goals of one process are attempted, in which order, and for how long. */
+import type { Obstacle } from '../../../checks/suite-results.ts'
 import type { SentRequest } from '../../search/data/trial.ts'
 import type { ObservedRequest } from '../hub/requests.ts'
 import type { TestRunner } from '../hub/test-runner.ts'
 import type { Watcher } from '../hub/watcher.ts'
 import type { Sendable } from '../trials/calls.ts'
-import { type Attempt, attemptGoal, type AttemptOptions, isRepeatable } from './attempt.ts'
+import { type Attempt, attemptGoal, type AttemptOptions, findRepeatObstacle } from './attempt.ts'
 import { type Goal, isWriting, listRoutes } from './goals.ts'
 import type { Ledger } from './ledger.ts'
 import type { TimeBudget } from './time-budget.ts'
@@ -152,8 +153,9 @@ export class Scheduler {
       onTrial: () => progress.trialBegan(listRoutes(goal)),
     }
     this.lastCheckedRoute = request.route
-    if (isPostponed && goal.isGuess && !(await this.verifyRequests(goal, options))) {
-      const attempt = { status: 'obstructed', obstacle: { kind: 'other steps' }, isTooLate: true } as const
+    const lateObstacle = isPostponed && goal.isGuess ? await this.verifyRequests(goal, options) : undefined
+    if (lateObstacle !== undefined) {
+      const attempt = { status: 'obstructed', obstacle: lateObstacle, isTooLate: true } as const
       return ledger.record(goal, attempt, file)
     }
     do await this.attempt(queued, options)
@@ -169,15 +171,16 @@ export class Scheduler {
   }
 
   /** A guess whose requests fail is dropped in silence. That is right only if they still do what they did in the test. */
-  private async verifyRequests({ requests }: Goal, options: AttemptOptions): Promise<boolean> {
+  private async verifyRequests({ requests }: Goal, options: AttemptOptions): Promise<Obstacle | undefined> {
     const isInDoubt = ({ original }: Sendable): boolean =>
       this.unverified.has(original) && (requests.length === 1 || isWriting(original))
     for (const request of requests) {
       if (!isInDoubt(request)) continue
-      if (!(await isRepeatable(request, options))) return false
+      const obstacle = await findRepeatObstacle(request, options)
+      if (obstacle !== undefined) return obstacle
       this.unverified.delete(request.original)
     }
-    return true
+    return undefined
   }
 
   private async attempt({ goal, request, file }: QueuedGoal, options: AttemptOptions): Promise<void> {
