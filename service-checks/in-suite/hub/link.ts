@@ -30,6 +30,8 @@ export interface LinkRequest extends RelayedRequest {
 }
 
 export interface Exchange extends Pick<Written, 'origin' | 'frames'> {
+  /** When the hub has received the request, which may then have waited behind others. */
+  readonly arrivedMs: number
   readonly link: Link
   readonly request: LinkRequest
   /** The most significant of its steps. Undefined if all are routine. */
@@ -95,6 +97,7 @@ export class Link implements RelayClient {
   /** `handle` executes a request and sends its reply. */
   written({ bytes, origin, frames: ownFrames }: Written, handle: (exchange: Exchange) => Promise<void>): void {
     if (origin?.id !== this.failedOrigin?.id) this.failedOrigin = undefined
+    const arrivedMs = performance.now()
     this.enqueue(async (relay) => {
       for (const request of relay.split(fromBase64(bytes))) {
         this.database = request.database ?? this.database
@@ -104,7 +107,7 @@ export class Link implements RelayClient {
         const step = ranked.find(({ effect }) => effect !== 'routine')
         const frames = ownFrames ?? this.framesOfPreparation
         this.framesOfPreparation = step === undefined ? frames : undefined
-        if (!this.isClosed) await handle((this.current = { link: this, request, step, origin, frames }))
+        if (!this.isClosed) await handle((this.current = { link: this, request, step, origin, frames, arrivedMs }))
       }
       this.current = undefined
     })

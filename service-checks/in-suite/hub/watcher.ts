@@ -190,7 +190,7 @@ export class Watcher implements Controller {
     const fails = writes && origin?.isTrial === true
     if (writes && own === undefined) this.wroteOutsideRequest(exchange, `${service} ${step.key}`)
     if (writes && !fails && database !== undefined && this.listener.needsRows)
-      await this.saveBeforeWrite(database, service)
+      await this.saveBeforeWrite(exchange, database, service)
     link.send(await request.execute({ usesCopy: false, fails }))
   }
 
@@ -205,12 +205,15 @@ export class Watcher implements Controller {
     if (origin.isTrial || unanswered.length === 0) this.listener.wroteLate(origin, step)
   }
 
-  private async saveBeforeWrite(database: SuiteDatabase, service: string): Promise<void> {
+  private async saveBeforeWrite(exchange: Exchange, database: SuiteDatabase, service: string): Promise<void> {
+    // SQLite does not wait for the hub, which may still be reading the set-up of a test when its request has begun.
+    const executedMs = exchange.request.executed === undefined ? Infinity : exchange.arrivedMs
+    const affected = [...this.running.values()].filter(({ beganMs }) => beganMs <= executedMs)
     let saving: Promise<SavedDatabase> | undefined
-    for (const { before } of this.running.values())
+    for (const { before } of affected)
       if (!before.has(database)) before.set(database, (saving ??= this.save(database, service)))
     // A failure concerns the check of these requests, and not the statement.
-    await Promise.allSettled(Array.from(this.running.values(), ({ before }) => before.get(database)))
+    await Promise.allSettled(affected.map(({ before }) => before.get(database)))
   }
 
   private async save(database: SuiteDatabase, service: string): Promise<SavedDatabase> {

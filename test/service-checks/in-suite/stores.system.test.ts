@@ -234,6 +234,14 @@ describe.runIf(EXTENDED && MONGODB_BIN !== '')('petrel test on a MongoDB replica
 // better-sqlite3 has prebuilt binaries only for the versions of Node.js that have node:sqlite. `.ci/run` uses one of them.
 describe.runIf(isBuiltin('node:sqlite'))('petrel test on SQLite', () => {
   const drivers = ['node:sqlite', ...(PACKAGES === undefined ? [] : ['better-sqlite3'])]
+
+  test('finds a race although it reads the set-up of the test only after the request has begun', async () => {
+    const folder = temporaryFolder({ 'package.json': '{}' })
+    cpSync(join(import.meta.dirname, 'late-hub.mjs'), join(folder, 'late-hub.mjs'))
+    const { ended } = startPetrel(folder, ['test', '--json', '--', 'node', 'late-hub.mjs'], {})
+    expect(summaryOf(await ended).findings).toEqual(['race: POST /redemptions || POST /redemptions'])
+  })
+
   const copiesIn = (folder: string) => readdirSync(folder).filter((name) => name.startsWith('petrel_copy_')).length
   const cases: [service: string, path: string, expected: object][] = [
     ['racy', 'shop.db', finds(RACE)],
