@@ -22,7 +22,7 @@ function page(...blocks: readonly (readonly [info: string, code: string])[]): st
 }
 
 describe('the code in the documentation does what it says', () => {
-  // The generated pages hold declarations, not examples. generated.test.ts compares them with the build.
+  // The generated pages hold declarations, not examples. generated.slow.test.ts checks them.
   const pages = projectFiles(['README.md', 'docs'], /\.md$/).filter((path) => !path.startsWith('docs/generated/'))
   test.each(pages)('%s', { timeout: 600_000 }, (path) => {
     // The commands on these pages sweep the bundled systems, which have tests of their own.
