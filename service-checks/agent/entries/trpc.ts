@@ -34,7 +34,7 @@ const STATUSES = new Map([
 
 /** That of the router for which a caller was last made. A procedure does not know its own. */
 let transformer: Transformer | undefined
-/** By their paths. */
+/** The procedures of the routers, by path. */
 const procedures = new Map<string, Procedure>()
 const contextIds = new WeakMap<object, number>()
 

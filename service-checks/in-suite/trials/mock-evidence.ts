@@ -80,7 +80,7 @@ function hasSucceeded({ outcome }: MockCall): boolean {
   return outcome === 'returned' || outcome === 'resolved'
 }
 
-/** Such as a tax rate or a feature flag. */
+/** A lookup only reads a value, such as a tax rate or a feature flag. */
 function isLookup({ parameters, result }: MockCall): boolean {
   if (result.length === 0) return false
   if (result.every(({ name, value }) => typeof value === 'number' && !REFERENCE_COLUMN.test(name))) return true

@@ -219,7 +219,7 @@ export interface LaterState {
 export interface MockStep {
   /** The id of the step, which differs between two mocks of one name. */
   readonly id: string
-  /** Such as `mocks/charge`. */
+  /** The table under which the calls are compared, such as `mocks/charge`. */
   readonly table: string
   /** True if the mock returns a promise, which a fault can reject. */
   readonly canFail: boolean

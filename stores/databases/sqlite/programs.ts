@@ -12,7 +12,7 @@ interface Instruction {
 }
 
 const READING = new Set(['OpenRead', 'ReopenIdx'])
-/** These change the schema, or use a table that has no pages. */
+/** The opcodes that change the schema, or use a table that has no pages. */
 const OPAQUE = new Set(['CreateBtree', 'Destroy', 'ParseSchema', 'SetCookie', 'VOpen', 'VUpdate', 'Vacuum'])
 
 /** An empty database with the schema of another. */
