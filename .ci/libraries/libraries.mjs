@@ -11,8 +11,8 @@ function defineModels(define) {
 async function openPrisma() {
   const { PrismaClient } = await import('@prisma/client')
   const { PrismaPg } = await import('@prisma/adapter-pg')
-  // With the default of ten connections, requests hang after the faults of a few routes.
-  const prisma = new PrismaClient({ adapter: new PrismaPg({ connectionString: url, max: 40 }) })
+  // A small pool is soon empty if trials lose connections.
+  const prisma = new PrismaClient({ adapter: new PrismaPg({ connectionString: url, max: 3 }) })
   return {
     scope: { prisma },
     find: async (table) => await prisma[table].findFirst({ where: { id: 1 } }),

@@ -25,6 +25,9 @@ const LATER_DEADLINE = `$& + (${HOOKS}?.pausedMs() ?? 0)`
 /** A full pool calls back as a part of whatever has freed a connection, which may be another request or a finished trial. */
 const KEEP_ORIGIN = `$& $1 = ${HOOKS}?.keepOrigin($1) ?? $1;`
 
+/** Prisma 6 never releases a connection whose COMMIT has failed, so the faults of trials would empty the suite's pool. */
+const RELEASE_AFTER_FAILED_COMMIT = `$&.catch(async (error) => { if (${HOOKS}?.isInTrial()) await $1.rollback(); throw error })`
+
 const RUNNER = `${HOOKS}?.runner`
 const VITEST_RUNNER = { name: 'vitest', file: /^(?:@vitest\/runner|vitest)\/dist\// }
 const JEST_RUNNER = { name: 'jest', file: /^jest-circus\/build\/(?:run|jestAdapterInit)\.js$/ }
@@ -200,6 +203,11 @@ const EDITS: readonly Edit[] = [
     name: 'node-schedule',
     file: /^node-schedule\/lib\/Job\.js$/,
     changes: [[/this\.job = name && [^;]*;/, `$& ${HOOKS}?.watchJob('long-timeout', this.job, this, new Date());`]],
+  },
+  {
+    name: '@prisma/client',
+    file: /^@prisma\/client\/runtime\/client\.m?js$/,
+    changes: [[/\.executeRaw\(\w+\)\)(?=,await (\w+\.transaction)\.commit\(\))/, RELEASE_AFTER_FAILED_COMMIT]],
   },
   { name: 'pg', file: /^pg-pool\/index\.js$/, changes: [[/\bconnect ?\((cb)\) \{/, KEEP_ORIGIN]] },
   {

@@ -45,6 +45,8 @@ const IDLE_CPU_SHARE = 0.08
 const MAX_SILENCE_MS = 1500
 /** A rival that repeats a step this much more often than usual polls for a lock. */
 const POLLING_REPEATS = 3
+/** A rival that retries without a pause, as after a write conflict, gets enough repeats for a bounded loop to give up. */
+const SPINNING_REPEATS = 25
 /** Bounds the work for a timer that always sets another. */
 const MAX_TIMERS = 20
 /** A call that is silent for this long hangs. It exceeds the backoff of common retries. */
@@ -272,7 +274,8 @@ export class SuiteTrial implements Caller {
       const ended = this.endsMs.length
       calls.push(this.call(operations[1]!))
       const until = Promise.race([calls[1], ...(target === undefined ? [traffic.rivalBegan.fired] : [])])
-      await this.wait({ until, isEnough: (rest) => this.isRivalStuck(rest, gapMs) })
+      const isSpinning = (): boolean => traffic.log.mostRepeats(1) >= this.setting.usualRepeats + SPINNING_REPEATS
+      await this.wait({ until, isSpinning, isEnough: (rest) => this.isRivalStuck(rest, gapMs) })
       // While the first call is still open, its pending timers are timeouts.
       if (target !== undefined && this.endsMs.length > ended)
         await this.pause(ended > 0 ? this.setting.spec.settleMs : 0)

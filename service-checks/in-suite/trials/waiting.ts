@@ -39,12 +39,15 @@ export interface Wait {
   readonly until?: Promise<unknown>
   /** Is asked whenever the process has nothing to do. */
   readonly isEnough: (rest: Rest) => boolean
+  /** Ends the wait for a process that would never come to rest. */
+  readonly isSpinning?: () => boolean
   /** The connection whose step is held. */
   readonly held: () => Link | undefined
 }
 
-/** Returns undefined if `until` has ended the wait. Throws if the process never comes to rest. */
-export async function waitFor(process: SuiteProcess, { until, isEnough, held }: Wait): Promise<Rest | undefined> {
+/** Returns undefined if `until` or `isSpinning` has ended the wait. Throws if the process never comes to rest. */
+export async function waitFor(process: SuiteProcess, wait: Wait): Promise<Rest | undefined> {
+  const { until, isEnough, isSpinning, held } = wait
   const dueMs = performance.now() + LIMIT_MS
   const ending = until ?? new Promise(() => {})
   let since: { readonly activity: number; readonly atMs: number; readonly cpuMs: number } | undefined
@@ -64,6 +67,7 @@ export async function waitFor(process: SuiteProcess, { until, isEnough, held }: 
       }
       if (isEnough(rest)) return rest
     }
+    if (isSpinning?.() === true) return undefined
     if (await settlesWithin(ending, pollMs)) return undefined
   }
   throw new Obstructed('hang')

@@ -47,9 +47,7 @@ describe.runIf(PROJECT)('petrel test', { timeout: 600_000 }, () => {
         for (const { source } of finding.cause!.steps) expect(source?.code).toMatch(/await /)
       }
       const fixed = await check('service.mjs', name, { DATABASE_URL, SNIPPETS: JSON.stringify(snippets) })
-      // A known limit: in Mongoose 7, a trial of connection.transaction() gets no response, so that route is unknown.
-      if (name === 'mongoose7') expect([fixed.findings, fixed.obstacles]).toEqual([[], ['hang']])
-      else expect([fixed.code, fixed.findings, fixed.record.problems]).toEqual([0, [], []])
+      expect([fixed.code, fixed.findings, fixed.record.problems]).toEqual([0, [], []])
     },
   )
 
