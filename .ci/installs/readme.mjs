@@ -10,7 +10,7 @@ const EXPECTED = {
   'npx petrel run': { exitCode: 0, output: /PASS.*1,?000/ },
   'npm test': { exitCode: 0, output: /fail 0/ },
   'npx petrel run raft-kv --bug R19 --bail': { exitCode: 1, output: /VIOLATED linearizable[^]*shrunk: / },
-  'npx petrel replay raft-kv --bug R19 --seed 1': { exitCode: 1, output: /REPRODUCED/ },
+  'npx petrel replay raft-kv --bug R19 --seed 1': { exitCode: 1, output: /FAIL: this seed has a violation/ },
   'npx petrel demo': { exitCode: 1, output: /duplicate on retry/ },
   // Without a terminal, a lesson can only be printed.
   'npx petrel learn 3': { exitCode: 0, output: /vote/, flags: ['--auto'] },

@@ -92,6 +92,9 @@ export async function replayCommand(given: string, options: ReplayOptions): Prom
     const full = options.full === true || (ofSeed !== undefined && replay.violation === undefined)
     const compared = await outsidePromises(() => withBaseline(run.scenario, run.content.plan, result))
     for (const text of terminalReport(run, compared, replay, full)) print(text)
+    const isSeedResult = ofSeed !== undefined && replay.outcome === 'reproduced'
+    const lastLines = isSeedResult ? seedConclusion(result) : conclusion(run, compared, replay)
+    for (const text of lastLines) print(text)
   }
   return exitCodeOf(replay.outcome, result)
 }
@@ -164,7 +167,17 @@ function* terminalReport(run: TokenRun, result: RunResult, replay: Replay, full:
   if (violation !== undefined) yield failureReport(storyOfToken(run, result, violation), style)
   yield* outputLines(result.trace, style)
   if (full) yield* fullTrace(result.trace!, style, violation)
-  yield* conclusion(run, result, replay)
+}
+
+const SEED_VERDICTS = {
+  ok: 'PASS: this seed has no violation (exit 0)',
+  violated: 'FAIL: this seed has a violation (exit 1)',
+  unknown: 'UNKNOWN: this seed has no verdict (exit 2)',
+} as const
+
+/** A seed, unlike a token, holds no earlier result, so its replay cannot claim to have reproduced one. */
+function seedConclusion({ verdict, traceHash }: RunResult): readonly string[] {
+  return [SEED_VERDICTS[verdict], `  trace hash ${traceHash}, with the current code`]
 }
 
 function conclusion(

@@ -11,7 +11,8 @@ test('a scenario name instead of a token shows the trace of a seed, even if it p
   const { status, stdout } = petrel(sharedProject(), ['replay', 'register', '--seed', '5', '--nemesis', 'none'])
   expect(stdout).toMatch(/^ *#1 /)
   expect(stdout).not.toMatch(/ (?:kill|partition)\b/)
-  expect(stdout).toContain('REPRODUCED: it passes again (exit 0)')
+  expect(stdout).toContain('PASS: this seed has no violation (exit 0)')
+  expect(stdout).not.toMatch(/REPRODUCED|as recorded/)
   expect(status).toBe(0)
 })
 
