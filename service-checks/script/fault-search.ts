@@ -1,4 +1,4 @@
-/** Decides the faults of each run of a script test. See docs/internals/search.md. */
+/** Decides the faults of each run of a script test. See contributing/search.md. */
 import type { DirectedRun, DirectedRuns } from '../../explore/scenario/directed-search.ts'
 import type { ChoiceFault } from '../../sim/faults/faults.ts'
 import { isWrite } from '../../sim/protocols/steps.ts'

@@ -1,4 +1,4 @@
-/** Learns from serial runs, tries races and faults, and confirms what it finds. See docs/internals/verdicts.md. */
+/** Learns from serial runs, tries races and faults, and confirms what it finds. See contributing/verdicts.md. */
 import type { OperationsResult } from '../../checks/operation-results.ts'
 import type { SearchControl } from '../../explore/scenario/directed-search.ts'
 import { type Background, learnBackground, tryJobs, withPass } from './background/background.ts'

@@ -1,4 +1,4 @@
-/** What Petrel must know about a kind of database. "Adding a store" in docs/internals/stores.md lists the steps. */
+/** What Petrel must know about a kind of database. "Adding a store" in contributing/stores.md lists the steps. */
 import type { StoreKind } from '../../checks/finding-cause.ts'
 import type { Side } from '../../sim/protocols/decoder.ts'
 import type { StepReader } from '../../sim/protocols/steps.ts'

@@ -27,6 +27,6 @@ export class AmqpError extends Error {
 export function notModelled(feature: string): UsageError {
   return new UsageError(
     'bad-option',
-    `rabbitmq() is a model of RabbitMQ and does not support ${feature}. See docs/guides/queues-and-storage.md.`,
+    `rabbitmq() is a model of RabbitMQ and does not support ${feature}. See docs/reference/limits.md#rabbitmq.`,
   )
 }

@@ -1,4 +1,4 @@
-/** The judge is a pure function of recorded trials. See docs/internals/verdicts.md. */
+/** The judge is a pure function of recorded trials. See contributing/verdicts.md. */
 import type { TrialResult } from '../data/trial.ts'
 import type { Anomaly, Ruling } from './anomaly.ts'
 import { judgeFault, judgePendingJob } from './fault.ts'

@@ -1,5 +1,5 @@
 // The memory that the supervisor shares with all processes of a server. Only one of them runs at a time, so it needs no
-// locks. docs/internals/databases.md explains the design.
+// locks. contributing/databases.md explains the design.
 #include <stdbool.h>
 #include <stdint.h>
 #include <string.h>

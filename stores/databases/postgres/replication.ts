@@ -1,4 +1,4 @@
-/** Real hot standbys, to which Petrel ships the log of the primary. See docs/internals/databases.md. */
+/** Real hot standbys, to which Petrel ships the log of the primary. See contributing/databases.md. */
 import type { Driver, Failover, Server } from '../engine/driver.ts'
 import { unavailable } from '../engine/installation.ts'
 import type { DatabaseNode } from '../engine/node.ts'
