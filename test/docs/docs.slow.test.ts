@@ -2,11 +2,19 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { ROOT } from '../support/compiler.ts'
-import { projectFiles } from '../tidy/source.ts'
 import { blocksOf, commandsOf, infoFindings } from './blocks.ts'
+import { FURTHER_PAGES, MANUAL_PAGES } from './pages.ts'
 import { notPrinted } from './prints.ts'
 import { compileFindings, createWorkspace, runFindings } from './workspace.ts'
 import { EXTENDED } from '../support/extended.ts'
+
+/** The commands on these pages take long and have tests of their own, so only the extended tests run them. */
+const PAGES_WITH_SLOW_COMMANDS = new Set([
+  'docs/guides/learning.md',
+  'docs/guides/model-checking.md',
+  'docs/guides/understanding-a-failure.md',
+  'docs/reference/command-line.md',
+])
 
 /** Checks the code blocks of a page and returns all problems. */
 function check(markdown: string, runsCommands = true): readonly string[] {
@@ -22,11 +30,9 @@ function page(...blocks: readonly (readonly [info: string, code: string])[]): st
 }
 
 describe('the code in the documentation does what it says', () => {
-  // The generated pages hold declarations, not examples. generated.slow.test.ts checks them.
-  const pages = projectFiles(['README.md', 'docs'], /\.md$/).filter((path) => !path.startsWith('docs/generated/'))
+  const pages = EXTENDED ? [...MANUAL_PAGES, ...FURTHER_PAGES] : MANUAL_PAGES
   test.each(pages)('%s', { timeout: 600_000 }, (path) => {
-    // The commands on these pages sweep the bundled systems, which have tests of their own.
-    const runsCommands = EXTENDED || !path.startsWith('docs/systems/')
+    const runsCommands = EXTENDED || !PAGES_WITH_SLOW_COMMANDS.has(path)
     expect(check(readFileSync(join(ROOT, path), 'utf8'), runsCommands)).toEqual([])
   })
 })

@@ -14,15 +14,15 @@ function missing(markdown: string, names: readonly string[]): readonly string[] 
   return names.filter((name) => !rows.some((row) => row.includes(`\`${name}\``)))
 }
 
-const page = (name: string): string => readFileSync(join(ROOT, 'docs', name), 'utf8')
+const page = (name: string): string => readFileSync(join(ROOT, name), 'utf8')
 
 test.each([
-  ['guides/histories.md', 'model', subjects.map(({ name }) => name)],
-  ['reference/checkers.md', 'judge', JUDGES.map(({ name }) => name)],
-  ['reference/checkers.md', 'weaker consistency', CONSISTENCIES.map(({ name }) => name)],
-  ['internals/search.md', 'strategy', STRATEGY_NAMES],
+  ['docs/guides/histories.md', 'model', subjects.map(({ name }) => name)],
+  ['docs/reference/checkers.md', 'judge', JUDGES.map(({ name }) => name)],
+  ['docs/reference/checkers.md', 'weaker consistency', CONSISTENCIES.map(({ name }) => name)],
+  ['contributing/search.md', 'strategy', STRATEGY_NAMES],
   // One row covers several of the strong levels.
-  ['reference/transactions.md', 'isolation level', ISOLATION_LEVELS.filter((level) => !level.startsWith('strong-'))],
+  ['checks/README.md', 'isolation level', ISOLATION_LEVELS.filter((level) => !level.startsWith('strong-'))],
 ])('%s lists every %s', (name, _what, names) => {
   expect(missing(page(name), names)).toEqual([])
 })

@@ -2,19 +2,17 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { blocksOf } from '../docs/blocks.ts'
+import { MANUAL_PAGES } from '../docs/pages.ts'
 import { compileFindings, createWorkspace, runFindings } from '../docs/workspace.ts'
 import { ROOT } from '../support/compiler.ts'
-import { projectFiles } from '../tidy/source.ts'
 import { releases } from './support/releases.ts'
 
 /** The programs of a page, without comments. */
-function codeOf(page: string): string {
+function listPrograms(page: string): readonly string[] {
   return blocksOf(page)
     .filter(({ language }) => language === 'ts' || language === 'diff')
     .map(({ options, code }) => `${options.join(' ')} ${code}`)
-    .join('\n')
-    .replaceAll(/(?:^|\s)\/\/ .*|\/\*\*[^]*?\*\//g, '')
-    .replaceAll(/\s+/g, ' ')
+    .map((program) => program.replaceAll(/(?:^|\s)\/\/ .*|\/\*\*[^]*?\*\//g, '').replaceAll(/\s+/g, ' '))
 }
 
 /** Keyed by their code, so that programs that several releases share run once. */
@@ -23,15 +21,19 @@ const pages = new Map(
     const folder = join(ROOT, 'test', 'released', release, 'programs')
     return readdirSync(folder).map((page) => {
       const text = readFileSync(join(folder, page), 'utf8')
-      return [codeOf(text), { release, page, text }] as const
+      return [listPrograms(text).join('\n'), { release, page, text }] as const
     })
   }),
 )
-// test/docs runs the programs that are still in the manual.
-for (const path of projectFiles(['README.md', 'docs'], /\.md$/))
-  pages.delete(codeOf(readFileSync(join(ROOT, path), 'utf8')))
+const manual = MANUAL_PAGES.map((path) => listPrograms(readFileSync(join(ROOT, path), 'utf8')))
 
-test.each([...pages.values()])(
+/** test/docs already runs a released page if one page of today's manual has all its programs. */
+function isInManual(page: string): boolean {
+  const released = listPrograms(page)
+  return manual.some((programs) => released.every((program) => programs.includes(program)))
+}
+
+test.each([...pages.values()].filter(({ text }) => !isInManual(text)))(
   'the programs in $page of $release compile and run',
   { timeout: 300_000 },
   ({ text }) => {

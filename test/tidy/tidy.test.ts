@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { FURTHER_PAGES } from '../docs/pages.ts'
 import { ROOT } from '../support/compiler.ts'
 import { forbiddenImports, importCycles, importsOf, lazyImportCycles, roomCycles } from './imports.ts'
 import { leftovers } from './leftovers.ts'
@@ -61,12 +62,12 @@ describe('the project is tidy', () => {
   })
 
   test('the README and docs have no broken links', () => {
-    const pages = projectFiles(['README.md', 'docs', 'examples'], /\.md$/)
+    const pages = [...projectFiles(['README.md', 'docs', 'examples'], /\.md$/), ...FURTHER_PAGES]
     expect(pages.flatMap((page) => brokenLinks(page, read(page) ?? '', read))).toEqual([])
   })
 
   test('the files named in the README and docs exist', () => {
-    const pages = projectFiles(['README.md', 'docs'], /\.md$/)
+    const pages = [...projectFiles(['README.md', 'docs'], /\.md$/), ...FURTHER_PAGES]
     const exists = (path: string): boolean => read(path) !== undefined
     const folders = [...LIBRARY, 'test', 'docs', 'examples']
     expect(pages.flatMap((page) => missingPlaces(page, read(page) ?? '', folders, exists))).toEqual([])

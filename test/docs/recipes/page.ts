@@ -1,10 +1,12 @@
-/** Reads the recipes from the manual's page, so that the code that is run is the code that readers see. */
+/** Reads the recipes from the manual and its examples, so that the code that is run is the code that readers see. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../support/compiler.ts'
 import { type Block, blocksOf, patched } from '../blocks.ts'
 
 export const RECIPES_PAGE = readFileSync(join(ROOT, 'docs/guides/recipes.md'), 'utf8')
+/** The checks, reports and fixes for ORMs, in sections with the same titles as in the manual. */
+const EXAMPLES_PAGE = readFileSync(join(ROOT, 'examples/recipes/README.md'), 'utf8')
 
 export const ORMS = ['prisma', 'drizzle'] as const
 export type Orm = (typeof ORMS)[number]
@@ -34,8 +36,17 @@ function blocksByRole(markdown: string): ReadonlyMap<string, Block> {
   )
 }
 
-function recipeOf(section: string): readonly Recipe[] {
-  const title = section.slice(0, section.indexOf('\n'))
+/** Joins the sections of both pages that have the same title. */
+function joinSections(): ReadonlyMap<string, string> {
+  const sections = new Map<string, string>()
+  for (const section of [RECIPES_PAGE, EXAMPLES_PAGE].flatMap((page) => page.split(/^## /m))) {
+    const title = section.slice(0, section.indexOf('\n'))
+    sections.set(title, (sections.get(title) ?? '') + section)
+  }
+  return sections
+}
+
+function recipeOf([title, section]: readonly [string, string]): readonly Recipe[] {
   const blocks = blocksByRole(section)
   if (blocks.size === 0 || blocks.has('helpers')) return []
   const required = (role: string): Block => {
@@ -52,6 +63,6 @@ function recipeOf(section: string): readonly Recipe[] {
   return [{ title, bug, options: required('options').code, report: required('report').code, migration, fix, ormFixes }]
 }
 
-export const RECIPES: readonly Recipe[] = RECIPES_PAGE.split(/^## /m).flatMap(recipeOf)
-export const SCHEMA = blocksByRole(RECIPES_PAGE).get('schema')!.code
-export const HELPERS = blocksByRole(RECIPES_PAGE).get('helpers')!.code
+export const RECIPES: readonly Recipe[] = [...joinSections()].flatMap(recipeOf)
+export const SCHEMA = blocksByRole(EXAMPLES_PAGE).get('schema')!.code
+export const HELPERS = blocksByRole(EXAMPLES_PAGE).get('helpers')!.code

@@ -1,9 +1,10 @@
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type * as tokens from '../../../explore/run/token.ts'
 import type * as shipped from '../../../runner/project/shipped-scenarios.ts'
 import { blocksOf } from '../../docs/blocks.ts'
+import { FURTHER_PAGES } from '../../docs/pages.ts'
 import type { Build } from './petrel.ts'
 
 interface Found {
@@ -79,14 +80,17 @@ export function makePrograms(build: Build, folder: string): void {
   mkdirSync(join(folder, 'programs'))
   const names = readdirSync(join(build.root, 'docs'), { recursive: true, encoding: 'utf8' })
   const pages = ['README.md', ...names.filter((name) => name.endsWith('.md')).map((name) => `docs/${name}`)]
+  const furtherPages = FURTHER_PAGES.filter((path) => existsSync(join(build.root, path)))
   // The generated reference holds declarations, not programs.
-  for (const page of pages.filter((path) => !path.startsWith('docs/generated/'))) {
+  for (const page of [...pages, ...furtherPages].filter((path) => !path.startsWith('docs/generated/'))) {
     const blocks = blocksOf(readFileSync(join(build.root, page), 'utf8')).filter(
       ({ language }) => language === 'ts' || language === 'diff',
     )
     const texts = blocks.map(
       ({ language, options, code }) => `\`\`\`${[language, ...options].join(' ')}\n${code}\`\`\`\n`,
     )
-    if (texts.length > 0) writeFileSync(join(folder, 'programs', basename(page)), texts.join('\n'))
+    // Most pages outside the manual are named README.md, so their folders tell them apart.
+    const name = furtherPages.includes(page) ? page.replaceAll('/', '-') : basename(page)
+    if (texts.length > 0) writeFileSync(join(folder, 'programs', name), texts.join('\n'))
   }
 }
