@@ -2,7 +2,7 @@ import { hasReceivedDatagrams } from '../../nodejs/machine.ts'
 import type { Flow, Segment, Socket } from '../../sim/delivery/connection.ts'
 import type { SourceLine } from '../../sim/machine/kernel.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
-import { httpDecoder } from '../../sim/protocols/http.ts'
+import { httpDecoder, type HttpMessage } from '../../sim/protocols/http.ts'
 import { httpSteps } from '../../sim/protocols/http-steps.ts'
 import {
   acceptedMail,
@@ -72,6 +72,10 @@ interface Connection extends Link {
   lastStatus?: number | undefined
   /** The nth status answers the nth request. It may be sent before that request is complete. */
   readonly statuses: number[]
+  /** The responses of HTTP/1, in the order of `statuses`. */
+  readonly responses: HttpResponse[]
+  /** What the client has sent, even if it has never arrived. Only for HTTP/1. */
+  readonly sentBytes: Uint8Array[]
   requests: number
 }
 
@@ -82,6 +86,12 @@ const UNKNOWN: StepRequest = { label: 'data', key: 'data', effect: 'commit' }
 
 function requestLine(bytes: Uint8Array): string | undefined {
   return REQUEST_LINE.exec(Buffer.from(bytes.subarray(0, MAX_REQUEST_LINE_BYTES)).toString('latin1'))?.[1]
+}
+
+type HttpResponse = Extract<HttpMessage, { type: 'response' }>
+
+export interface AnsweredRequest extends ServiceRequest {
+  readonly response?: Pick<HttpResponse, 'headers' | 'body'> | undefined
 }
 
 /** A mail, and the replica that accepted it. */
@@ -151,6 +161,7 @@ export class Traffic {
     const isResponse = flow.from.id < 0
     if (isResponse && isDecoded(connection)) this.undecoded.push([connection, 'server', bytes])
     this.chooseReader(connection, flow, bytes)
+    if (!isResponse && connection.decoder !== undefined) connection.sentBytes.push(bytes)
     const isSameInstant = connection.last?.flow === flow && connection.lastSentUs === this.world.nowUs
     const message = isSameInstant ? connection.last! : this.begin(connection, flow, segment)
     const add = (call: Call): void => {
@@ -196,6 +207,25 @@ export class Traffic {
   requests(): readonly ServiceRequest[] {
     this.decode()
     return this.decoded.map(([request, { statuses }, index]) => ({ ...request, status: statuses[index] }))
+  }
+
+  answeredRequests(): readonly AnsweredRequest[] {
+    return this.requests().map((request, position) => {
+      const [, { responses }, index] = this.decoded[position]!
+      return { ...request, response: responses[index] }
+    })
+  }
+
+  /** Returns the path and query of each request to a service, including the requests that a fault has dropped. */
+  listTargets(service: string): readonly string[] {
+    this.decode()
+    const targets = this.decoded.filter(([, { to }]) => to === service).map(([{ path }]) => path)
+    for (const { to, sentBytes } of this.connections.values()) {
+      if (to !== service) continue
+      for (const message of httpDecoder().push('client', Buffer.concat(sentBytes)))
+        if (message.type === 'request') targets.push(message.path)
+    }
+    return targets
   }
 
   mails(): readonly AcceptedMail[] {
@@ -247,7 +277,10 @@ export class Traffic {
         this.decoded.push([{ from: connection.client, to: connection.server, ...request }, connection, stream])
       for (const message of connection.decoder?.push(side, bytes) ?? []) {
         connection.readAwsCall(message)
-        if (message.type === 'response') connection.statuses.push(message.status)
+        if (message.type === 'response') {
+          connection.statuses.push(message.status)
+          connection.responses.push(message)
+        }
         if (message.type === 'websocket' && side === 'client' && message.opcode < FIRST_CONTROL_OPCODE)
           connection.hasFrames = true
         if (message.type !== 'request') continue
@@ -314,6 +347,8 @@ export class Traffic {
           () => clock.wallMs(this.world.nowUs),
         ),
         statuses: [],
+        responses: [],
+        sentBytes: [],
         requests: 0,
       }
       this.connections.set(client, connection)

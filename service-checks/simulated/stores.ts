@@ -6,13 +6,12 @@ import type { ScriptRun } from '../script/script-run.ts'
 import { queryContext } from '../script/service-handle.ts'
 import type { StoredRow, StoreQuery, StoreState } from '../../stores/contract/service-provider.ts'
 import type { ServiceRequest } from '../script/types.ts'
-import { groupBy } from '../search/data/lists.ts'
 import { ID_RANGES } from '../search/data/masks.ts'
 import { isProgram, type Spec } from '../search/data/spec.ts'
 import type { TableChanges } from '../search/data/trial.ts'
 import { valuesIn } from '../search/data/values.ts'
 import { AwsState, comparesAwsCalls } from './aws/aws-state.ts'
-import { fakeEffects, mailEffects } from '../search/run/fake-effects.ts'
+import { fakeEffects, mailEffects, tabulateEffects } from '../search/run/fake-effects.ts'
 import { SqliteState } from './sqlite-state.ts'
 
 interface TrackedStore {
@@ -146,12 +145,11 @@ export class Stores {
       const isOwn = ({ to }: { readonly to: string }): boolean => nodes.has(to)
       const isInContents = (request: ServiceRequest): boolean =>
         awsActionOf({ ...request, headers: Object.entries(request.headers) }) !== undefined
-      const received = traffic.requests().slice(this.requestsBefore).filter(isOwn)
+      const received = traffic.answeredRequests().slice(this.requestsBefore).filter(isOwn)
       const requests = comparesAwsCalls(this.spec, fake) ? received : received.filter((one) => !isInContents(one))
       const mails = await Promise.all(traffic.mails().slice(this.mailsBefore).filter(isOwn).map(readMail))
       const effects = [...fakeEffects(requests, idempotencyKeys), ...mailEffects(mails, idempotencyKeys)]
-      for (const [route, group] of groupBy(effects, (effect) => effect.route))
-        tables[`${fake}/${route}`] = { key: [], removed: [], added: group.map(({ row }) => row) }
+      Object.assign(tables, tabulateEffects(fake, effects))
     }
     return tables
   }

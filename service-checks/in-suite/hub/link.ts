@@ -2,7 +2,7 @@
 import type { Relay, RelayClient, RelayedRequest } from '../../../stores/databases/relay.ts'
 import { STORES } from '../../../stores/databases/stores.ts'
 import { accessOfRequests, type DataAccess } from '../../../stores/contract/data-access.ts'
-import type { ServiceRequest } from '../../script/types.ts'
+import type { AnsweredRequest } from '../../script/traffic.ts'
 import { isLoopback } from '../../../stores/databases/addresses.ts'
 import type { Envelope } from '../../../sim/protocols/smtp.ts'
 import { STEP_EFFECTS, type StepRequest } from '../../../sim/protocols/steps.ts'
@@ -21,7 +21,7 @@ export { API }
 /** A request to a store, or to a provider whose replies are replayed. */
 export interface LinkRequest extends RelayedRequest {
   /** What a provider would have received. Set once it has been executed. */
-  call?: ServiceRequest | undefined
+  call?: AnsweredRequest | undefined
   mail?: Envelope | undefined
   /** Set for HTTP: the bytes of a response with this status. */
   readonly errorResponse?: (status: number) => Buffer

@@ -123,6 +123,7 @@ function httpStandIn(link: Link, findResponse: FindResponse): Relay['split'] {
         headers: Object.fromEntries(headers),
         body: Buffer.from(body).toString(),
         status,
+        response,
       }
       return encodeResponse(response)
     }

@@ -4,7 +4,7 @@ import type { CauseStep } from '../../../checks/finding-cause.ts'
 import type { JournalStep } from '../../search/data/journal.ts'
 import { groupBy, unique } from '../../search/data/lists.ts'
 import type { Hit, SeenStep, TableChanges } from '../../search/data/trial.ts'
-import { fakeEffects, mailEffects } from '../../search/run/fake-effects.ts'
+import { fakeEffects, mailEffects, tabulateEffects } from '../../search/run/fake-effects.ts'
 import { autocommitOf } from '../../search/run/observations.ts'
 import { helperLines, type Line, lineOf, sourceOf } from '../../search/run/sources.ts'
 import type { StoreRequest } from '../../../stores/contract/data-access.ts'
@@ -118,8 +118,7 @@ export class TrialLog {
       const calls = own.flatMap(({ request }) => request.call ?? [])
       const mails = await Promise.all(own.flatMap(({ request }) => request.mail ?? []).map(readMail))
       const effects = [...fakeEffects(calls, idempotencyKeys), ...mailEffects(mails, idempotencyKeys)]
-      for (const [route, group] of groupBy(effects, (effect) => effect.route))
-        tables[`${service}/${route}`] = { key: [], removed: [], added: group.map(({ row }) => row) }
+      Object.assign(tables, tabulateEffects(service, effects))
     }
     return tables
   }

@@ -158,6 +158,8 @@ export interface TableChanges {
   readonly key: readonly string[]
   readonly removed: readonly StoredRow[]
   readonly added: readonly StoredRow[]
+  /** For a route of a provider: how many calls name only ids that no earlier call to that provider has sent or received. */
+  readonly unrelatedCalls?: number
   /** True if rows with `expires: true` expire. */
   readonly canExpire?: boolean
   /** The longest remaining lifetime among them. */

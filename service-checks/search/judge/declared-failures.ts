@@ -33,8 +33,12 @@ export function withoutDeclaredFailures(
     if (undoing === undefined) continue
     // A service cannot know that its failed call never arrived, so it has to undo that one too.
     const lostCalls = serviceOf(undoing[0]) === faultyService ? 1 : 0
-    const count = Math.min((done?.[1].added.length ?? 0) + lostCalls, undoing[1].added.length)
-    const undoneCount = undoesLostCall ? Math.max(0, count - lostCalls) : count
+    const isSameProvider = done !== undefined && serviceOf(done[0]) === serviceOf(undoing[0])
+    const { added, unrelatedCalls = 0 } = undoing[1]
+    const matchingCalls = added.length - (isSameProvider ? unrelatedCalls : 0)
+    const pairs = Math.min(done?.[1].added.length ?? 0, matchingCalls)
+    const count = Math.min(pairs + lostCalls, added.length)
+    const undoneCount = undoesLostCall ? Math.max(0, count - lostCalls) : pairs
     tables.set(undoing[0], withoutRows(undoing[1], undoing[1].added.slice(0, count)))
     if (done !== undefined) tables.set(done[0], withoutRows(done[1], done[1].added.slice(0, undoneCount)))
   }

@@ -2,14 +2,19 @@
 import { httpStep } from '../../../sim/protocols/http-steps.ts'
 import { digestOf } from '../../script/mail.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
-import type { ReceivedMail, ServiceRequest } from '../../script/types.ts'
+import type { AnsweredRequest } from '../../script/traffic.ts'
+import type { ReceivedMail } from '../../script/types.ts'
 import { argumentsOf, listArguments } from '../data/arguments.ts'
+import { groupBy } from '../data/lists.ts'
 import { MAILS } from '../data/paths.ts'
+import type { TableChanges } from '../data/trial.ts'
+import { isUnrelatedCall } from './unrelated-calls.ts'
 
 /** One effect on the outside system. `route` is its table, such as `POST /charges`. */
 export interface FakeEffect {
   readonly route: string
   readonly row: StoredRow
+  readonly isUnrelated?: true
 }
 
 /**
@@ -43,10 +48,11 @@ export function isIdempotencyKey(field: string, ownKeyNames: readonly string[]):
  * counts, and of the PUT or DELETE calls to one resource the last. `ownKeyNames` is the option `idempotencyKeys`.
  */
 export function fakeEffects(
-  requests: readonly ServiceRequest[],
+  requests: readonly AnsweredRequest[],
   ownKeyNames: readonly string[],
 ): readonly FakeEffect[] {
   const effects = new Map<string | number, FakeEffect>()
+  const routes = requests.map(({ method, path }) => httpStep(method, path).key)
   for (const [index, { method, path: target, headers, body: text, status = 200 }] of requests.entries()) {
     if (READING_METHODS.has(method) || (status >= 400 && status < 500)) continue
     const { path, query, body } = argumentsOf(target, headers['content-type'], text)
@@ -61,7 +67,12 @@ export function fakeEffects(
       ...(target.includes('?') && { query }),
       ...(text !== '' && { body: body ?? text }),
     }
-    const effect = { route: step.key, row }
+    const earlier = requests.slice(0, index).filter((_, position) => routes[position] !== step.key)
+    const effect: FakeEffect = {
+      route: step.key,
+      row,
+      ...(isUnrelatedCall(requests[index]!, earlier) && { isUnrelated: true }),
+    }
     if (keys.length > 0) {
       const identity = JSON.stringify([method, path, keys.map(({ value }) => value)])
       if (!effects.has(identity)) effects.set(identity, effect)
@@ -90,4 +101,14 @@ export function mailEffects(mails: readonly ReceivedMail[], ownKeyNames: readonl
     if (!effects.has(identity)) effects.set(identity, { route: MAILS, row })
   }
   return [...effects.values()]
+}
+
+export function tabulateEffects(service: string, effects: readonly FakeEffect[]): Record<string, TableChanges> {
+  const tables: Record<string, TableChanges> = {}
+  for (const [route, group] of groupBy(effects, (effect) => effect.route)) {
+    const unrelatedCalls = group.filter(({ isUnrelated }) => isUnrelated).length
+    const added = group.map(({ row }) => row)
+    tables[`${service}/${route}`] = { key: [], removed: [], added, ...(unrelatedCalls > 0 && { unrelatedCalls }) }
+  }
+  return tables
 }

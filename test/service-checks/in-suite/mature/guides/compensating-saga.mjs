@@ -8,7 +8,7 @@ route('POST /trips', async ({ body }) => {
   const id = randomUUID()
   const undo = []
   try {
-    if (!BUG) undo.unshift(() => provider('/cancellations', { id }, `${id}:cancel`))
+    if (!BUG) undo.unshift(() => provider('/cancellations', { id: process.env.WRONG_ID ?? id }, `${id}:cancel`))
     await provider('/hotels', { id, card: body.card }, `${id}:book`)
     undo.unshift(() => query('DELETE FROM trips WHERE id = $1', id))
     return await query('INSERT INTO trips VALUES ($1) RETURNING id', id)
