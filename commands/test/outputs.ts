@@ -16,7 +16,7 @@ import type { RouteFinding } from '../../service-checks/in-suite/check/merge-att
 import { parsedIfJson } from '../../service-checks/search/data/values.ts'
 import { secretValues } from '../../sim/process/secret-variables.ts'
 import type { Ledger } from '../../service-checks/in-suite/check/ledger.ts'
-import { learnProviderSecrets } from './provider-secrets.ts'
+import { learnProviderSecrets } from '../../service-checks/search/explain/provider-secrets.ts'
 import { DEFAULT_NAME, type TestOptions } from './test-options.ts'
 
 export interface FinishedCheck {

@@ -7,7 +7,7 @@ import { durationText } from './words.ts'
 
 type ShownDifference = OperationFinding['differences'][number]
 
-const NUMBERED_MASK = /\[secret-\d+\]/g
+const NUMBERED_MASK = /\[(?:secret-|URL_PART_)\d+\]/g
 const MAX_VALUE_LENGTH = 150
 /** An id of more than 20 characters, of which the ends are enough to recognise it. */
 const LONG_ID = /(?<=")([\da-z]{6})(?=[\w-]*\d)[\da-z-]{12,}([\da-z]{3})(?=")/gi
@@ -67,10 +67,10 @@ function maskedDifferences(differences: readonly ShownDifference[], secrets: Sec
   })
 }
 
-/** Shortens JSON for reading. In a whole row, null and the current time say nothing. */
+/** Shortens JSON for reading. In a whole row, null, the current time and an omitted text say nothing. */
 export function brief(json: string | undefined, isRow: boolean): string {
   const text = (json ?? 'absent')
-    .replaceAll(/"[^"]*":(?:null|"<time>"),?/g, (field) => (isRow ? '' : field))
+    .replaceAll(/"[^"]*":(?:null|"<time>"|"…"),?/g, (field) => (isRow ? '' : field))
     .replaceAll(',}', '}')
     .replaceAll(LONG_ID, '$1…$2')
     .replaceAll(/"(<[^"]*>)"/g, '$1')
@@ -80,6 +80,12 @@ export function brief(json: string | undefined, isRow: boolean): string {
 
 export function pathText({ table, column }: Pick<ShownDifference, 'table' | 'column'>): string {
   return column === undefined || column === '' ? table : `${table}.${column}`
+}
+
+/** Returns a key that is equal for the same kind of damage. A missing and an extra row of one table are two kinds. */
+export function identifyDamage(difference: Difference): string {
+  const isMissingRow = difference.column === undefined && difference.now === undefined
+  return JSON.stringify([pathText(difference), isMissingRow])
 }
 
 /** For a value that two worlds should have in common. */

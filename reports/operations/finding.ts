@@ -8,6 +8,7 @@ import type {
   WarningReason,
 } from '../../checks/operation-results.ts'
 import { omitQueueIndexes, readJob } from './queued-jobs.ts'
+import { narrowRows } from './row-columns.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import type { Secrets } from '../activity/secrets.ts'
 import { journeyLines } from '../journeys/finding.ts'
@@ -28,7 +29,7 @@ export function violationOf(
   given: OperationFinding,
   { ordinal, secrets }: { readonly ordinal?: number; readonly secrets?: Secrets | undefined } = {},
 ): Omit<Violation, 'atMs' | 'operations'> {
-  const finding = withoutCredentials(given, secrets)
+  const finding = narrowRows(withoutCredentials(given, secrets))
   const offers = offersOf(finding).map(({ sentence, code }) => `${sentence} ${code}`)
   const { expected, received } = comparisonOf(finding, MAX_DIFFERENCES)
   const comparison =

@@ -1,9 +1,9 @@
 /** Words the damage of a cause that Expected and Received leave out, so that accepting a finding accepts nothing unseen. */
 import type { OperationFinding, TrialDamage } from '../../checks/operation-results.ts'
-import { pathText, sidesOf } from './differences.ts'
+import { identifyDamage, sidesOf } from './differences.ts'
 
 export function describeOtherDamage(finding: OperationFinding): readonly string[] {
-  const shownPaths = new Set(finding.differences.map(pathText))
+  const shownDamages = new Set(finding.differences.map(identifyDamage))
   const shownSymptoms = new Set([finding.symptom.kind])
   const lines: string[] = []
   for (const damage of finding.related.damages ?? []) {
@@ -13,8 +13,8 @@ export function describeOtherDamage(finding: OperationFinding): readonly string[
       lines.push(`${label}: ${describeResponses(damage)}`)
     }
     for (const difference of damage.differences) {
-      if (shownPaths.has(pathText(difference))) continue
-      shownPaths.add(pathText(difference))
+      if (shownDamages.has(identifyDamage(difference))) continue
+      shownDamages.add(identifyDamage(difference))
       const { expected, received } = sidesOf(difference)
       lines.push(`${label}: ${received}, expected ${expected}`)
     }

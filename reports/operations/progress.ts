@@ -19,7 +19,11 @@ export function progressText(
 }
 
 export function announcementOf(finding: OperationFinding): string {
-  return new Secrets().redact(`found ${finding.id}. ${headlineOf(finding)}.`)
+  // The path of a call may have a credential, which only the final report can recognise.
+  const differences = finding.differences.map((one) =>
+    one.isCall ? { ...one, table: one.table.split('/', 1)[0]! } : one,
+  )
+  return new Secrets().redact(`found ${finding.id}. ${headlineOf({ ...finding, differences })}.`)
 }
 
 export function resetCostText(cost: ResetCost): string {

@@ -12,6 +12,8 @@ export interface QueuedJob {
 /** BullMQ stores a job as a hash with these fields, under `prefix:queue:id`. */
 const JOB_FIELDS = ['name', 'data', 'opts', 'timestamp']
 const JOB_KEY = /^(.+:([^:]+):)[^:]+$/
+/** A string is matched too, so that a mask within it is skipped. */
+const STRING_OR_MASKED_NUMBER = /"(?:[^"\\]|\\.)*"|[-\d.]*\[(?:secret-\d+|[A-Z]\w*)\][\d.]*/g
 /** The keys in which a queue lists and counts its jobs. */
 const INDEX_KEYS = [
   'id',
@@ -40,10 +42,11 @@ export function readJob({ column, now, serial }: Difference): QueuedJob | undefi
 }
 
 export function parseRow(json: string): Record<string, unknown> {
+  const quote = (value: string): string => (value.startsWith('"') ? value : `"${value}"`)
   try {
-    return Object(JSON.parse(json))
+    return Object(JSON.parse(json.replaceAll(STRING_OR_MASKED_NUMBER, quote)))
   } catch {
-    // The mask of a numeric credential is no JSON.
+    // A mask can also have replaced a quote or a part of an escape.
     return {}
   }
 }

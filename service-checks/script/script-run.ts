@@ -63,6 +63,8 @@ export class ScriptRun implements Director {
   readonly traps = new Set<Trap>()
   isOver = false
   violation: Violation | undefined
+  /** Words the failure again with further masks. This may start git, so it is called after the body has ended. */
+  maskFailure: (() => ScriptFailure) | undefined
   /** Undefined when a version 3 token is replayed. */
   readonly script: ScriptPlan | undefined
   /** The faults of the plan, by the occurrence and the id of their step. */

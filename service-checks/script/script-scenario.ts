@@ -26,8 +26,9 @@ const bodyPasses: HistoryProperty = {
   name: BODY_PROPERTY,
   clientVisible: true,
   check: (_history, view) => {
-    const { violation, isOver } = runOf(view)
-    if (violation !== undefined) return { verdict: 'violated', steps: 0, violations: [violation] }
+    const { violation, isOver, maskFailure } = runOf(view)
+    if (violation !== undefined)
+      return { verdict: 'violated', steps: 0, violations: [{ ...violation, ...maskFailure?.() }] }
     if (!isOver) return { verdict: 'unknown', steps: 0, reason: 'the run ended before the body had finished' }
     return { verdict: 'ok', steps: 0 }
   },

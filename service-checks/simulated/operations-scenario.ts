@@ -2,7 +2,6 @@
 import type { OperationFinding } from '../../checks/operation-results.ts'
 import type { DirectedRuns, ScriptPlan, SearchControl } from '../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { violationOf } from '../../reports/operations/finding.ts'
 import { describeCheck } from '../../reports/operations/check-text.ts'
 import { toMs } from '../script/duration.ts'
 import type { ScriptRun } from '../script/script-run.ts'
@@ -20,6 +19,7 @@ import { startDeadline } from './deadline.ts'
 import { inSimulation } from './executor.ts'
 import { prepareWorld, runExperiment, specFor } from './experiment.ts'
 import { watchOutside } from './outside.ts'
+import { failWithFinding } from './report-finding.ts'
 import { mayBreakSetup } from './variation.ts'
 import { searchOperations } from '../search/search.ts'
 import type { OperationsSetup } from '../search/types.ts'
@@ -31,7 +31,7 @@ export function operationsScenario(name: string, setup: OperationsSetup<unknown>
   const body = async (sim: Simulation, run: ScriptRun): Promise<void> => {
     const experiment = experimentFor(spec, run)
     const { lesson, finding } = await runTrials(spec, experiment, sim, run)
-    if (finding !== undefined) run.fail(violationOf(finding, experiment.confirms))
+    if (finding !== undefined) failWithFinding(run, spec, experiment, finding)
     run.lesson = lesson
     run.isOver = true
   }

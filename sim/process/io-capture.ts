@@ -49,6 +49,11 @@ export class IoCapture {
     return { ...trace, processes, halfOpen: listHalfOpen?.(), secrets: this.secrets }
   }
 
+  /** `values`: each secret with the name that becomes its mask. */
+  addSecrets(values: ReadonlyMap<string, string>): void {
+    for (const [value, name] of values) if (!this.secrets.has(value)) this.secrets.set(value, name)
+  }
+
   private collectSecrets(probe: ProcessProbe | undefined): void {
     for (const [value, name] of secretValues(probe?.environment() ?? {})) this.secrets.set(value, name)
   }

@@ -88,7 +88,8 @@ export class SecretVariables {
     this.register(secretValues({ [name]: value }))
   }
 
-  private register(values: ReadonlyMap<string, string>): void {
+  /** `values`: each secret with the name that becomes its mask. */
+  register(values: ReadonlyMap<string, string>): void {
     for (const [value, name] of values)
       for (const spelling of spellingsOf(value))
         if (!this.spellings.some(([known]) => known === spelling)) this.spellings.push([spelling, name])

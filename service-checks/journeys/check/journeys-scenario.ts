@@ -1,12 +1,10 @@
 /** Presents a check of journeys as a scenario, so that test runners, workers and replays treat it like any other. */
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import type { OperationFinding } from '../../../checks/operation-results.ts'
 import { type Branching, type Facts, type SearchControl, startOf } from '../../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { Place } from '../../../nodejs/helpers/place.ts'
 import { describeCheck } from '../../../reports/operations/check-text.ts'
-import { violationOf } from '../../../reports/operations/finding.ts'
 import { EPOCH_MS } from '../../../sim/node/clock.ts'
 import { aFunction, aText, type Fields, fits, listOf, mustPass, oneOf } from '../../../sim/validation/checked.ts'
 import { withAccepted } from '../../search/baseline.ts'
@@ -16,6 +14,7 @@ import { runTrials, withExperiments } from '../../simulated/operations-scenario.
 import { checkFakes, OPERATIONS_FIELDS } from '../../search/options.ts'
 import { prepareWorld } from '../../simulated/experiment.ts'
 import { watchOutside } from '../../simulated/outside.ts'
+import { failWithFinding } from '../../simulated/report-finding.ts'
 import { toMs } from '../../script/duration.ts'
 import { withInlineFakes } from '../../script/fake-service.ts'
 import type { ScriptRun } from '../../script/script-run.ts'
@@ -141,10 +140,11 @@ async function body(subject: Subject, task: Task, sim: Simulation, run: ScriptRu
   else if ('explore' in task) run.lesson = await new Explorer(subject, run).explore(task.explore, sim)
   else if ('examine' in task) run.lesson = await new Explorer(subject, run).examine(task.examine, sim)
   else {
-    const { lesson, finding } = await runTrials(stateSpec(subject, task.state, run), task, sim, run)
+    const spec = stateSpec(subject, task.state, run)
+    const { lesson, finding } = await runTrials(spec, task, sim, run)
     if (finding !== undefined && task.defersFinding !== true) {
       const journey = findingJourneyOf(subject.catalogue, task.state, finding.trial.operations)
-      run.fail(violationOf({ ...finding, journey } satisfies OperationFinding, task.confirms))
+      failWithFinding(run, spec, task, { ...finding, journey })
     }
     run.lesson = { ...lesson, finding }
   }

@@ -1,6 +1,6 @@
 import type { Damage } from '../../../checks/finding-cause.ts'
 import type { Difference, TrialDamage } from '../../../checks/operation-results.ts'
-import { pathOf } from '../data/paths.ts'
+import { identifyDamage } from '../../../reports/operations/differences.ts'
 import { type Anomaly, checkOf } from '../judge/anomaly.ts'
 
 /** The worst that an anomaly does. Without `isSideEffect`, all data counts alike. */
@@ -13,15 +13,15 @@ export function damageOf(anomaly: Anomaly, isSideEffect: (difference: Difference
   return differences.every(isSideEffect) ? 'side effect' : 'data'
 }
 
-/** Keeps the first difference in each table or column, and the first trial with each symptom that leaves the data right. */
+/** Keeps the first difference of each kind, and the first trial with each symptom that leaves the data right. */
 export function selectDistinctDamages(damages: readonly TrialDamage[]): readonly TrialDamage[] {
-  const paths = new Set<string>()
+  const seen = new Set<string>()
   const selected: TrialDamage[] = []
   for (const damage of damages) {
     const differences: TrialDamage['differences'][number][] = []
     for (const difference of damage.differences) {
-      if (!paths.has(pathOf(difference))) differences.push(difference)
-      paths.add(pathOf(difference))
+      if (!seen.has(identifyDamage(difference))) differences.push(difference)
+      seen.add(identifyDamage(difference))
     }
     const isNewSymptom = damage.differences.length === 0 && !selected.some(({ symptom }) => symptom === damage.symptom)
     if (differences.length > 0 || isNewSymptom) selected.push({ ...damage, differences })

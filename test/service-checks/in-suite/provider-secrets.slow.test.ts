@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { learnProviderSecrets } from '../../../commands/test/provider-secrets.ts'
+import { learnProviderSecrets } from '../../../service-checks/search/explain/provider-secrets.ts'
 import { Secrets } from '../../../reports/activity/secrets.ts'
 import { spawnSync } from '../../support/child-process.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'

@@ -1,3 +1,5 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { beforeEach, describe, expect, test } from 'vitest'
 import { useTemporaryReports } from '../script/support.ts'
 import { checkCase, type Checked, HAS_DATABASES } from './support/cases.ts'
@@ -52,4 +54,16 @@ describe.runIf(HAS_DATABASES)('a report', { timeout: 600_000 }, () => {
       summary: { findings: [{ severity: 'warning' }] },
     })
   })
+})
+
+test.runIf(HAS_DATABASES)("no output has the secrets in a provider's URL", { timeout: 600_000 }, async () => {
+  const checked = await checkCase('causes/webhook', false)
+  const entries = readdirSync(process.env['PETREL_REPORT_DIR']!, { recursive: true, withFileTypes: true })
+  const files = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name))
+  expect(files).toContainEqual(expect.stringMatching(/\.html$/))
+  expect(checked.report).toContain('/hooks/[URL_PART_1]')
+  const outputs = JSON.stringify([checked, files.map((file) => readFileSync(file, 'utf8'))])
+  expect(outputs.match(/ZQ(?:letters|7fK2|query|4never).{0,80}/g)).toBeNull()
+  const known = checked.findings.flatMap((finding) => finding.known)
+  expect((await checkCase('causes/webhook', false, { known })).verdict).toBe('PASS')
 })

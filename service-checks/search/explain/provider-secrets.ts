@@ -1,7 +1,7 @@
 /** The URL of a webhook is a credential, and no name says so. Only what the repository already shows may be reported. */
 import { spawnSync } from 'node:child_process'
-import type { Secrets } from '../../reports/activity/secrets.ts'
-import { MIN_FOUND_LENGTH } from '../../sim/secrets/value-finder.ts'
+import type { Secrets } from '../../../reports/activity/secrets.ts'
+import { MIN_FOUND_LENGTH } from '../../../sim/secrets/value-finder.ts'
 
 /** A resource such as `payment_intents` stands in the provider's SDK, which is not committed. */
 const RESOURCE_NAME = /^[a-z]{1,13}(?:[_.][a-z]{1,13}){0,2}$/
@@ -12,13 +12,24 @@ const SEARCH_TIMEOUT_MS = 10_000
 
 /** Registers the parts of `targets`, which are paths with their queries, that `report` shows and the source lacks. */
 export function learnProviderSecrets(secrets: Secrets, targets: Iterable<string>, report: string, folder = '.'): void {
+  const shown = listParts(targets).filter((part) => report.includes(part.slice(0, SHORTENED_LENGTH)))
+  for (const part of selectUncommitted(shown, folder)) secrets.mask(part)
+}
+
+/** Returns all parts of `targets` that the source lacks. */
+export function findProviderSecrets(targets: Iterable<string>): readonly string[] {
+  return selectUncommitted(listParts(targets), '.')
+}
+
+function listParts(targets: Iterable<string>): readonly string[] {
   const parts = new Set([...targets].flatMap(splitTarget))
-  const shown = [...parts].filter(
-    (part) => part.length >= MIN_FOUND_LENGTH && report.includes(part.slice(0, SHORTENED_LENGTH)),
-  )
-  if (shown.length === 0) return
-  const committed = searchCommittedSource(shown, folder)
-  for (const part of shown) if (!committed.includes(part)) secrets.mask(part)
+  return [...parts].filter(({ length }) => length >= MIN_FOUND_LENGTH)
+}
+
+function selectUncommitted(parts: readonly string[], folder: string): readonly string[] {
+  if (parts.length === 0) return []
+  const committed = searchCommittedSource(parts, folder)
+  return parts.filter((part) => !committed.includes(part))
 }
 
 function splitTarget(target: string): string[] {
