@@ -17,6 +17,8 @@ export interface Statement {
   readonly matches?: readonly string[] | undefined
   /** The further columns that this condition requires to be null. */
   readonly matchesNull?: readonly string[] | undefined
+  /** The column that its condition compares with a list of values, as with `IN`. */
+  readonly matchesList?: string | undefined
   /** The columns that it sets to a value which does not depend on their present one. */
   readonly overwrites?: readonly string[] | undefined
   readonly isLocking?: boolean | undefined
@@ -122,6 +124,10 @@ export interface ContestedData {
   readonly writesOtherRows?: boolean | undefined
   /** True if the reader takes other steps when it comes second. */
   readonly isCheck?: boolean | undefined
+  /** True if the relying write follows another statement in its transaction. */
+  readonly isWithinTransaction?: boolean | undefined
+  /** True if the reader sends the relying write more than once, as in a loop. */
+  readonly repeatsWrite?: boolean | undefined
   /** Those of `counters` that each call lowers. */
   readonly debits?: readonly string[] | undefined
   /** The index that enforces what the read has looked for, if it holds in every serial state that was seen. */
@@ -145,6 +151,10 @@ interface RemedyOnRow {
   readonly key: readonly string[]
   /** The other operation, if it needs the same change. */
   readonly alsoIn: string | undefined
+  /** Set if the code finds the row by other columns than `key`, which it then knows only after that read. */
+  readonly lookup?: { readonly columns: readonly string[]; readonly nullColumns: readonly string[] } | undefined
+  /** True if one request can change several rows in this way. */
+  readonly hasSeveralRows?: boolean | undefined
 }
 
 /** A change that removes the cause. Each `kind` is a section of the manual's recipes. */
@@ -171,9 +181,16 @@ export type Remedy =
       readonly table: string
       readonly columns: readonly string[] | undefined
       readonly where?: UniqueIndex['where']
+      /** True if the error would abort a transaction that has begun earlier. */
+      readonly needsSavepoint?: boolean | undefined
     }
-  /** With `isRolledBack`, the error that was ignored is that of an earlier statement. */
-  | { readonly kind: 'checked-commit'; readonly isRolledBack?: boolean | undefined }
+  | {
+      readonly kind: 'checked-commit'
+      /** True if the error that was ignored is that of an earlier statement. */
+      readonly isRolledBack?: boolean | undefined
+      /** The response, such as `401`, into which the code has turned an error although the writes took effect. */
+      readonly refusal?: string | undefined
+    }
   | { readonly kind: 'lock-order'; readonly tables: readonly string[] }
   | {
       readonly kind: 'one-transaction'

@@ -2,14 +2,21 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import pg from 'pg'
-import { LIBRARIES, TABLES } from './libraries.mjs'
+import { setTimeout as delay } from 'node:timers/promises'
+import { connectKnex, LIBRARIES, store, TABLES } from './libraries.mjs'
 
 const name = process.argv[2]
-const isSql = !name.startsWith('mongoose')
+const hasRowLocks = store === 'postgres' || store === 'mysql'
 const snippets = process.env.SNIPPETS && JSON.parse(process.env.SNIPPETS)
-const { scope, find, set, insert, remove } = await LIBRARIES[name]()
-const AsyncFunction = find.constructor
+const { scope, find: read, set, insert, remove, transact } = await LIBRARIES[name]()
+const AsyncFunction = read.constructor
+
+/** With a synchronous driver, requests can only overlap while one waits for something else. */
+async function find(...parameters) {
+  const row = await read(...parameters)
+  if (store === 'sqlite') await delay(1)
+  return row
+}
 
 function evaluate(code, variables) {
   const all = { ...scope, set, id: 1, _id: 1, ...variables }
@@ -24,8 +31,8 @@ const routes = {
     return await set('counters', row.n - 2)
   },
   '/lock': async (fix) => {
-    if (fix) return await evaluate(fix.replace('...', "await set('seats', row.n + 1, tx)"))
-    const row = await find('seats')
+    if (fix) return await evaluate(fix.replace('...', "await set('seats', row.n + 1, tx)"), { id: 0, code: 7 })
+    const row = await find('seats', { code: 7 })
     return await set('seats', row.n + 1)
   },
   '/claim': async (fix) => {
@@ -49,21 +56,40 @@ const routes = {
       throw error
     }
   },
+  // As under a middleware, the transaction is opened elsewhere and must stay usable.
+  '/join': (fix) =>
+    transact(async (tx) => {
+      if (await find('members', undefined, tx)) return true
+      if (!fix) return await insert('members', tx)
+      try {
+        return await evaluate(fix.replace('...', "await insert('members', tx)"), { insert, tx })
+      } catch (error) {
+        if (!(await evaluate(`return ${snippets['POST /register']}`, { error }))) throw error
+        return await find('members', undefined, tx)
+      }
+    }),
   '/move': async (fix) => {
+    if (fix?.includes('async') === false)
+      return await evaluate(
+        fix.replace('...', 'tx.update(debits).set({ n: 5 }).run(); tx.update(credits).set({ n: 15 }).run()'),
+      )
     if (fix) return await evaluate(fix.replace('...', "await set('debits', 5, tx); await set('credits', 15, tx)"))
     await set('debits', 5)
     return await set('credits', 15)
   },
 }
 
-if (isSql) {
-  const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL })
-  for (const table of TABLES) await pool.query(`CREATE TABLE IF NOT EXISTS ${table} (id int PRIMARY KEY, n int)`)
-  await pool.end()
-} else delete routes['/lock']
+if (store !== 'mongodb') {
+  const knex = await connectKnex()
+  for (const table of TABLES)
+    await knex.raw(`CREATE TABLE IF NOT EXISTS ${table} (id int PRIMARY KEY, n int, code int DEFAULT 7)`)
+  await knex.destroy()
+}
+if (!hasRowLocks) delete routes['/lock']
+if (store !== 'postgres') delete routes['/join']
 for (const table of TABLES) {
   await remove(table)
-  if (table !== 'names') await insert(table)
+  if (table !== 'names' && table !== 'members') await insert(table)
 }
 
 const server = createServer(async ({ url }, response) => {
@@ -85,5 +111,5 @@ for (const path of Object.keys(routes)) {
 }
 const values = []
 for (const table of TABLES) values.push((await find(table))?.n)
-assert.deepEqual(values, [8, isSql ? 11 : 10, 0, undefined, 10, 5, 15])
+assert.deepEqual(values, [8, hasRowLocks ? 11 : 10, 0, undefined, 10, 5, 15, store === 'postgres' ? 10 : undefined])
 process.exit(0)

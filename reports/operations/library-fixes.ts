@@ -14,15 +14,14 @@ import { type Fix, fixOf, sqlName, uniqueConstraint } from './remedy-words.ts'
 type RowRemedy = Extract<Remedy, { key: readonly string[] }>
 
 const IDENTIFIER = /^[a-z_]\w*$/i
-/** The `code` of a driver's error for a duplicate key, as JavaScript. */
-const DUPLICATE_CODES: Readonly<Partial<Record<StatementStore, string>>> = {
-  postgres: "'23505'",
-  mysql: "'ER_DUP_ENTRY'",
-  sqlite: "'SQLITE_CONSTRAINT_UNIQUE'",
-  mongodb: '11000',
+/** Each writes the JavaScript that tests the `code` of a driver's error for a duplicate key. */
+const DUPLICATE_TESTS: Readonly<Partial<Record<StatementStore, (code: string) => string>>> = {
+  postgres: (code) => `${code} === '23505'`,
+  mysql: (code) => `${code} === 'ER_DUP_ENTRY'`,
+  sqlite: (code) => `/^SQLITE_CONSTRAINT_(UNIQUE|PRIMARYKEY)/.test(${code})`,
+  mongodb: (code) => `${code} === 11000`,
 }
-const SYNCHRONOUS_TRANSACTION =
-  'With a synchronous driver, the callback must not be async. End each query in it with .run(), .get() or .all().'
+const REPLACE_READ = 'Make the checks on this row, and not on one that was read before the lock.'
 
 export function describeFixes(finding: OperationFinding): readonly Fix[] {
   const remedies = remediesFor(finding)
@@ -37,24 +36,26 @@ function translateFix(remedy: Remedy, snippets: LibrarySnippets, store: Statemen
   const fix = fixOf(remedy)
   if ('store' in remedy && remedy.store !== store) return fix
   if (remedy.kind === 'unique-constraint') {
-    const error = `the error with ${snippets.isDuplicate(DUPLICATE_CODES[store]!)}`
-    return { ...fix, ...uniqueConstraint(remedy, error) }
+    const error = `the error with ${snippets.isDuplicate(DUPLICATE_TESTS[store]!)}`
+    return { ...fix, ...uniqueConstraint(remedy, error, snippets.execute) }
   }
   if (remedy.kind === 'one-transaction') {
     const notes = [snippets.joining, ...fix.notes]
-    if (store === 'sqlite' && snippets === LIBRARY_SNIPPETS.drizzle)
-      return { ...fix, code: 'db.transaction((tx) => { ... })', notes: [SYNCHRONOUS_TRANSACTION, ...notes] }
+    const special = store === 'sqlite' ? snippets.sqliteTransaction : undefined
+    if (special !== undefined) return { ...fix, code: special.code, notes: [special.note, ...notes] }
     return { ...fix, code: snippets.transaction, notes }
   }
   const code = 'key' in remedy ? writeRowSnippet(remedy, snippets) : undefined
   if (code === undefined) return fix
-  const joining = remedy.kind === 'row-lock' ? [snippets.joining] : []
+  const joining = remedy.kind === 'row-lock' ? [REPLACE_READ, snippets.joining] : []
   return { ...fix, code, notes: [...joining, ...fix.notes, `Adapt the names to your ${snippets.title} code.`] }
 }
 
 function writeRowSnippet(remedy: RowRemedy, snippets: LibrarySnippets): string | undefined {
   const columns = remedy.kind === 'row-lock' ? [] : remedy.columns
-  const hasPlainNames = [...remedy.key, ...columns].every((name) => IDENTIFIER.test(name))
+  const hasPlainNames = [...listConditions(remedy).map(({ column }) => column), ...columns].every((name) =>
+    IDENTIFIER.test(name),
+  )
   if (remedy.key.length === 0 || !hasPlainNames) return undefined
   const target = describeTarget(remedy)
   if (remedy.kind === 'conditional-update') return snippets[remedy.verb](target, remedy.store)
@@ -67,7 +68,7 @@ function writeRowSnippet(remedy: RowRemedy, snippets: LibrarySnippets): string |
 }
 
 function describeTarget(remedy: RowRemedy): Target {
-  const { table, key, store } = remedy
+  const { table, store } = remedy
   const withoutSchema = table.split('.').at(-1)!
   const name = withoutSchema.replaceAll(/[_ -]+(.)/g, (_match, letter: string) => letter.toUpperCase())
   const conditions = listConditions(remedy)
@@ -75,7 +76,6 @@ function describeTarget(remedy: RowRemedy): Target {
     table,
     model: name.charAt(0).toLowerCase() + name.slice(1),
     entity: name.charAt(0).toUpperCase() + name.slice(1),
-    key,
     where: conditions.map(({ column, value }) => (value === column ? column : `${column}: ${value}`)).join(', '),
     conditions,
     quote: (column) => sqlName(column, store),
@@ -83,7 +83,14 @@ function describeTarget(remedy: RowRemedy): Target {
 }
 
 function listConditions(remedy: RowRemedy): readonly Condition[] {
-  const onKey = remedy.key.map((column) => ({ column, value: column, mayBeNull: false }))
+  const { key, lookup } = remedy
+  // The lock replaces the read, so the key is not known yet.
+  if (remedy.kind === 'row-lock' && lookup !== undefined)
+    return [
+      ...lookup.columns.map((column) => ({ column, value: column, mayBeNull: false })),
+      ...lookup.nullColumns.map((column) => ({ column, value: 'null', mayBeNull: true })),
+    ]
+  const onKey = key.map((column) => ({ column, value: lookup ? `row.${column}` : column, mayBeNull: false }))
   if (remedy.kind !== 'conditional-update') return onKey
   const asRead = remedy.columns.map((column) => ({
     column,

@@ -1,13 +1,12 @@
 /** The fixes in the API of each data library. `.ci/extended libraries` runs every snippet against its library. */
 import type { DataLibrary, StatementStore } from '../../checks/finding-cause.ts'
 
-/** The names for a snippet. Its free variables are the key columns, `amount`, `changes`, and `row` for what was read. */
+/** The names for a snippet. Its free variables are the columns that find the row, `amount`, `changes`, and `row` for what was read. */
 export interface Target {
   readonly table: string
   /** The table as an identifier, such as `orderLines`, and as a class, such as `OrderLines`. */
   readonly model: string
   readonly entity: string
-  readonly key: readonly string[]
   /** The fields of an object that selects the row, such as `id, state: row.state`. */
   readonly where: string
   readonly conditions: readonly Condition[]
@@ -35,10 +34,13 @@ export interface LibrarySnippets {
   /** Runs within `transaction`. MongoDB has no such lock. */
   readonly lock?: (target: Target) => string
   readonly transaction: string
+  readonly sqliteTransaction?: { readonly code: string; readonly note: string }
+  /** Runs SQL within `transaction`. */
+  readonly execute?: (sql: string) => string
   /** How a statement joins that transaction. */
   readonly joining: string
-  /** The condition under which `error` is that of a unique constraint. `code` is the driver's. */
-  readonly isDuplicate: (code: string) => string
+  /** The condition under which `error` is that of a unique constraint. `testCode` tests the driver's code. */
+  readonly isDuplicate: (testCode: (code: string) => string) => string
 }
 
 function listCounters(counters: readonly Counter[], write: (counter: Counter) => string): string {
@@ -84,12 +86,15 @@ export const LIBRARY_SNIPPETS: Readonly<Record<DataLibrary, LibrarySnippets>> = 
     update: ({ model, where }) =>
       `const { count } = await prisma.${model}.updateMany({ where: { ${where} }, data: changes })`,
     delete: ({ model, where }) => `const { count } = await prisma.${model}.deleteMany({ where: { ${where} } })`,
-    lock: ({ table, key, quote }) => {
-      const condition = key.map((column) => `${quote(column)} = \${${column}}`).join(' AND ')
+    lock: ({ table, conditions, quote }) => {
+      const condition = conditions
+        .map(({ column, value }) => `${quote(column)} ${value === 'null' ? 'IS NULL' : `= \${${value}}`}`)
+        .join(' AND ')
       const statement = `SELECT * FROM ${quote(table)} WHERE ${condition} FOR UPDATE`
       return `const [row] = await tx.$queryRaw\`${statement.replaceAll('`', '\\`')}\``
     },
     transaction: 'await prisma.$transaction(async (tx) => { ... })',
+    execute: (sql) => `await tx.$executeRaw\`${sql}\``,
     joining: 'Use tx instead of prisma for every query in it.',
     isDuplicate: () => "error.code === 'P2002'",
   },
@@ -108,8 +113,13 @@ export const LIBRARY_SNIPPETS: Readonly<Record<DataLibrary, LibrarySnippets>> = 
     lock: (target) =>
       `const [row] = await tx.select().from(${target.model}).${writeDrizzleWhere(target)}.for('update')`,
     transaction: 'await db.transaction(async (tx) => { ... })',
+    sqliteTransaction: {
+      code: 'db.transaction((tx) => { ... })',
+      note: 'With a synchronous driver, the callback must not be async. End each query in it with .run(), .get() or .all().',
+    },
+    execute: (sql) => `await tx.execute(sql\`${sql}\`)`,
     joining: 'Use tx instead of db for every query in it.',
-    isDuplicate: (code) => `(error.cause ?? error).code === ${code}`,
+    isDuplicate: (testCode) => testCode('(error.cause ?? error).code'),
   },
   typeorm: {
     title: 'TypeORM',
@@ -124,11 +134,12 @@ export const LIBRARY_SNIPPETS: Readonly<Record<DataLibrary, LibrarySnippets>> = 
       `const { affected: count } = await manager.update(${target.entity}, ${writeTypeOrmWhere(target)}, changes)`,
     delete: (target) =>
       `const { affected: count } = await manager.delete(${target.entity}, ${writeTypeOrmWhere(target)})`,
-    lock: ({ entity, where }) =>
-      `const row = await tx.findOne(${entity}, { where: { ${where} }, lock: { mode: 'pessimistic_write' } })`,
+    lock: (target) =>
+      `const row = await tx.findOne(${target.entity}, { where: ${writeTypeOrmWhere(target)}, lock: { mode: 'pessimistic_write' } })`,
     transaction: 'await manager.transaction(async (tx) => { ... })',
+    execute: (sql) => `await tx.query('${sql}')`,
     joining: 'Use tx or tx.getRepository() for every query in it.',
-    isDuplicate: (code) => `error.code === ${code}`,
+    isDuplicate: (testCode) => testCode('error.code'),
   },
   sequelize: {
     title: 'Sequelize',
@@ -139,6 +150,7 @@ export const LIBRARY_SNIPPETS: Readonly<Record<DataLibrary, LibrarySnippets>> = 
     lock: ({ entity, where }) =>
       `const row = await ${entity}.findOne({ where: { ${where} }, transaction: tx, lock: tx.LOCK.UPDATE })`,
     transaction: 'await sequelize.transaction(async (tx) => { ... })',
+    execute: (sql) => `await sequelize.query('${sql}', { transaction: tx })`,
     joining: 'Pass { transaction: tx } to every query in it.',
     isDuplicate: () => "error.name === 'SequelizeUniqueConstraintError'",
   },
@@ -150,18 +162,25 @@ export const LIBRARY_SNIPPETS: Readonly<Record<DataLibrary, LibrarySnippets>> = 
     delete: ({ table, where }) => `const count = await knex('${table}').where({ ${where} }).delete()`,
     lock: ({ table, where }) => `const row = await tx('${table}').where({ ${where} }).forUpdate().first()`,
     transaction: 'await knex.transaction(async (tx) => { ... })',
+    sqliteTransaction: {
+      code: "await knex.transaction(async (tx) => { ... }).catch(async (error) => { if (error.code === 'SQLITE_BUSY' && error.message.startsWith('COMMIT')) await knex.raw('ROLLBACK'); throw error })",
+      note: 'SQLite keeps a transaction open if its COMMIT finds the database busy, and Knex does not roll it back.',
+    },
+    execute: (sql) => `await tx.raw('${sql}')`,
     joining: 'Use tx instead of knex for every query in it.',
-    isDuplicate: (code) => `error.code === ${code}`,
+    isDuplicate: (testCode) => testCode('error.code'),
   },
   mongoose: {
     title: 'Mongoose',
     increment: ({ entity, where }, counters) =>
       `await ${entity}.updateOne({ ${where} }, { $inc: { ${listAmounts(counters)} } })`,
-    update: ({ entity, where }) => `const { matchedCount: count } = await ${entity}.updateOne({ ${where} }, changes)`,
+    // Mongoose 5 has only `n`.
+    update: ({ entity, where }) =>
+      `const { n, matchedCount: count = n } = await ${entity}.updateOne({ ${where} }, changes)`,
     delete: ({ entity, where }) => `const { deletedCount: count } = await ${entity}.deleteOne({ ${where} })`,
     transaction: 'await mongoose.connection.transaction(async (tx) => { ... })',
     joining:
-      'Pass { session: tx } to every query in it, as in Model.create([document], { session: tx }). MongoDB needs a replica set for this.',
-    isDuplicate: (code) => `error.code === ${code}`,
+      'Pass { session: tx } to every query in it, as in Model.create([document], { session: tx }). The callback can run again, so load and change documents within it. MongoDB needs a replica set for this.',
+    isDuplicate: (testCode) => testCode('error.code'),
   },
 }

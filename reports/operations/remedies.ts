@@ -9,6 +9,8 @@ type Subject = Pick<OperationFinding, 'cause' | 'symptom' | 'differences'> &
 export function remediesFor(finding: Subject): readonly Remedy[] {
   const { cause } = finding
   const pattern = patternOf(finding)
+  const refusal = finding.symptom.kind === 'refused but done' ? finding.trial?.calls.at(-1)?.response : undefined
+  if (refusal !== undefined) return [{ kind: 'checked-commit', refusal }]
   if (pattern === 'ignored commit error') return [{ kind: 'checked-commit' }]
   if (pattern === 'swallowed error') return [{ kind: 'checked-commit', isRolledBack: true }]
   if (pattern === 'deadlock') return [{ kind: 'lock-order', tables: tablesOf(cause!.steps) }]
@@ -61,6 +63,12 @@ function forOverlap({ differences, serialCalls, trial }: Subject, steps: readonl
   return takesKey ? [{ kind: 'idempotency-key', tables: [], calls: callsOf(steps) }] : []
 }
 
+function findLookup({ statement }: CauseStep, key: readonly string[]): Extract<Remedy, { kind: 'row-lock' }>['lookup'] {
+  const { matches = [], matchesNull = [] } = statement ?? {}
+  const isByKey = key.length > 0 && key.every((column) => matches.includes(column))
+  return isByKey || matches.length === 0 ? undefined : { columns: matches, nullColumns: matchesNull }
+}
+
 function forStaleRead(
   { symptom, differences }: Subject,
   cause: Extract<Cause, { kind: 'stale read' }>,
@@ -73,9 +81,16 @@ function forStaleRead(
   if (store === undefined || fillsCache || !data.isWrittenBack) return []
   const { table, key, alsoIn } = data
 
-  const onRow = { store, table, key, alsoIn }
+  const readsListOfKeys = key.length === 1 && read.statement?.matchesList === key[0]
+  const hasSeveralRows = readsListOfKeys || (data.repeatsWrite === true && relying.tables.includes(table))
+  const rows = data.parent === undefined && {
+    lookup: findLookup(read, key),
+    hasSeveralRows: hasSeveralRows || undefined,
+  }
+  const onRow = { store, table, key, alsoIn, ...rows }
+  const needsSavepoint = (store === 'postgres' && data.isWithinTransaction) || undefined
   const changesRow = other.statement?.verb === 'update' || other.statement?.verb === 'delete'
-  const isOnRow = changesRow && read.reply?.rows === 1 && read.statement?.isAggregate !== true
+  const isOnRow = changesRow && (read.reply?.rows === 1 || readsListOfKeys) && read.statement?.isAggregate !== true
   const lock: Remedy[] =
     store === 'postgres' || store === 'mysql'
       ? [{ kind: 'row-lock', ...onRow, ...data.parent, isOnRow: isOnRow || data.parent !== undefined }]
@@ -90,6 +105,7 @@ function forStaleRead(
         store,
         table: relying.tables.includes(table) ? table : relying.tables[0]!,
         columns: undefined,
+        needsSavepoint,
       },
     ]
   }
@@ -103,7 +119,7 @@ function forStaleRead(
   }
 
   if (isDuplicateInsert(cause) && data.index !== undefined)
-    return [{ kind: 'unique-constraint', store, table, ...data.index }]
+    return [{ kind: 'unique-constraint', store, table, ...data.index, needsSavepoint }]
   const counters = data.counters.filter((column) => relying.statement?.overwrites?.includes(column))
   if (counters.length > 0 && (isOnRow || store === 'redis'))
     return [{ kind: 'atomic-update', ...onRow, columns: counters, debits: data.debits }, ...lock]

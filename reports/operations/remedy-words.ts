@@ -35,11 +35,24 @@ const DUPLICATE_ERRORS: Readonly<Record<StatementStore, string>> = {
   mysql: 'ER_DUP_ENTRY (1062)',
   mongodb: 'the duplicate key error (11000)',
   redis: 'the error',
-  sqlite: 'SQLITE_CONSTRAINT_UNIQUE',
+  sqlite: 'SQLITE_CONSTRAINT_UNIQUE or SQLITE_CONSTRAINT_PRIMARYKEY',
 }
 
+const USE_SAVEPOINT = 'The error aborts the open transaction, so within your try block, wrap the insert in a savepoint:'
+
 export function fixOf(remedy: Remedy): Fix {
-  return { kind: remedy.kind, ...wordingOf(remedy) }
+  const wording = wordingOf(remedy)
+  return { kind: remedy.kind, ...wording, notes: [...wording.notes, ...describeLoop(remedy)] }
+}
+
+function describeLoop(remedy: Remedy): readonly string[] {
+  if (!('key' in remedy) || remedy.hasSeveralRows !== true || remedy.store === 'redis') return []
+  if (remedy.kind === 'row-lock' && !remedy.isOnRow) return []
+  const order = listed(remedy.lookup?.columns ?? remedy.key) || 'their key'
+  return [
+    `A request can change several rows, so do this for each, sorted by ${order} to avoid deadlocks.`,
+    'Use one transaction for the loop and the other writes, and throw to refuse, which undoes the earlier rows.',
+  ]
 }
 
 function wordingOf(remedy: Remedy): Wording {
@@ -55,13 +68,7 @@ function wordingOf(remedy: Remedy): Wording {
     case 'one-transaction':
       return oneTransaction(remedy)
     case 'checked-commit':
-      if (remedy.isRolledBack === true)
-        return {
-          sentence:
-            'COMMIT was answered with ROLLBACK, because the error of this statement was caught. Let it fail the request.',
-          notes: ['If the statement is optional, run it after the COMMIT, or within a SAVEPOINT.'],
-        }
-      return { sentence: 'Wait for the COMMIT, and let its error fail the request.', notes: [] }
+      return checkedCommit(remedy)
     case 'lock-order':
       return {
         sentence: `Lock the rows of ${listed(remedy.tables)} in the same order in every transaction, before changing any.`,
@@ -72,6 +79,23 @@ function wordingOf(remedy: Remedy): Wording {
     case 'outbox':
       return outbox(remedy)
   }
+}
+
+function checkedCommit({ isRolledBack, refusal }: Of<'checked-commit'>): Wording {
+  if (refusal !== undefined)
+    return {
+      sentence: `Answer with a 5xx status when the database or a provider fails. ${refusal} tells the client that nothing has happened.`,
+      notes: [
+        'Catch only the errors that mean a refusal, and rethrow the others. A transaction does not help, because the reply to its COMMIT can be lost too.',
+      ],
+    }
+  if (isRolledBack === true)
+    return {
+      sentence:
+        'COMMIT was answered with ROLLBACK, because the error of this statement was caught. Let it fail the request.',
+      notes: ['If the statement is optional, run it after the COMMIT, or within a SAVEPOINT.'],
+    }
+  return { sentence: 'Wait for the COMMIT, and let its error fail the request.', notes: [] }
 }
 
 function oneTransaction({ tables, isAcknowledged, hasEmptyTransaction }: Of<'one-transaction'>): Wording {
@@ -140,12 +164,14 @@ function atomicUpdate({ store, table, key, columns, debits = [], alsoIn }: Of<'a
   }
 }
 
-function rowLock({ store, table, key, isOnRow, alsoIn }: Of<'row-lock'>): Wording {
+function rowLock({ store, table, key, lookup, isOnRow, alsoIn }: Of<'row-lock'>): Wording {
+  const nullTests = (lookup?.nullColumns ?? []).map((column) => sqlCondition({ column, value: null }, store))
+  const condition = [keyCondition(lookup?.columns ?? key, store), ...nullTests].join(' AND ')
   const other = alsoIn === undefined ? [] : [`Take the same lock in ${alsoIn}, before it reads anything.`]
   if (isOnRow)
     return {
       sentence: `Read and write in one transaction that begins by locking the row of ${table}:`,
-      code: `SELECT ... FROM ${sqlName(table, store)} WHERE ${keyCondition(key, store)} FOR UPDATE`,
+      code: `SELECT ... FROM ${sqlName(table, store)} WHERE ${condition} FOR UPDATE`,
       notes: other,
     }
   const advisory = store === 'postgres' ? ', or call pg_advisory_xact_lock(id)' : ''
@@ -204,18 +230,28 @@ function indexStatement({ store, table, columns = [], where = [] }: Of<'unique-c
   return store === 'mysql' ? `${head} (${names}, (IF(${condition}, 1, NULL)))` : `${head} (${names}) WHERE ${condition}`
 }
 
+/** `execute` returns the code that runs a statement in the open transaction. */
+function writeSavepoint(execute: (sql: string) => string): string {
+  const rollBack = execute('ROLLBACK TO SAVEPOINT attempt')
+  return `${execute('SAVEPOINT attempt')}; try { ... } catch (error) { ${rollBack}; throw error }`
+}
+
 export function uniqueConstraint(
   remedy: Of<'unique-constraint'>,
   error: string = DUPLICATE_ERRORS[remedy.store],
+  execute: (sql: string) => string = (sql) => `await client.query('${sql}')`,
 ): Wording {
   const { store, table, columns, where = [] } = remedy
   const reaction = `catch ${error} and do what the code does when the row exists`
-  const afterRollback = store === 'mysql' || store === 'sqlite' ? [] : ['Inside a transaction, roll back first.']
-  if (columns === undefined)
-    return {
-      sentence: `A unique constraint of ${table} rejects the second insert. At that insert, ${reaction}.`,
-      notes: afterRollback,
-    }
+  const savepoint = remedy.needsSavepoint === true ? writeSavepoint(execute) : undefined
+  const rollbackNote =
+    savepoint === undefined ? 'Inside a transaction, roll back first.' : `${USE_SAVEPOINT} ${savepoint}`
+  const afterRollback = store === 'mysql' || store === 'sqlite' ? [] : [rollbackNote]
+  if (columns === undefined) {
+    const sentence = `A unique constraint of ${table} rejects the second insert. At that insert, ${reaction}.`
+    if (savepoint === undefined) return { sentence, notes: afterRollback }
+    return { sentence: `${sentence} ${USE_SAVEPOINT}`, code: savepoint, notes: [] }
+  }
   const forMariaDb = store === 'mysql' && where.length > 0 ? ['In MariaDB, put the IF into a generated column.'] : []
   return {
     sentence: `Let the database reject the second row of ${table}:`,

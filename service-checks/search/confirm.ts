@@ -16,7 +16,7 @@ import {
 } from './data/trial.ts'
 import { causeKeyOf, causeOf } from './explain/cause.ts'
 import { findingOf, groupFactsOf, wouldFail } from './explain/finding.ts'
-import { type Group, groupByCause, majorTablesOf, subjectOf } from './explain/groups.ts'
+import { type Group, groupByCause, isFalseRefusal, majorTablesOf, subjectOf } from './explain/groups.ts'
 import { Adviser } from './explain/hints.ts'
 import { acceptingEntry } from './explain/known.ts'
 import type { Outcome } from './explain/result.ts'
@@ -245,6 +245,7 @@ export class Confirmer {
         ordinal: this.worlds.ordinalOf(this.idOf(group[0]), [
           anomaly!.warning === undefined,
           majorTablesOf(anomaly!.differences),
+          isFalseRefusal(anomaly!),
         ]),
       }
       experiments.push({ ...preparation, trials: [anomaly!.result.trial], confirms })

@@ -2,9 +2,11 @@ import { describe, expect, test } from 'vitest'
 import type { Cause, CauseRole, CauseStep, ContestedData, Statement } from '../../checks/finding-cause.ts'
 import type { OperationFinding, Symptom } from '../../checks/operation-results.ts'
 import { laneLines, lanesOf } from '../../reports/operations/lanes.ts'
+import { describeFixes } from '../../reports/operations/library-fixes.ts'
 import { patternOf } from '../../reports/operations/patterns.ts'
 import { remediesFor } from '../../reports/operations/remedies.ts'
 import { fixOf } from '../../reports/operations/remedy-words.ts'
+import { describeSql } from '../../stores/databases/sql/statement.ts'
 
 type Changes = Omit<Partial<CauseStep>, 'statement'> & { statement?: Partial<Statement> }
 
@@ -216,4 +218,45 @@ test.each<[string | undefined, Parameters<typeof race>[0]]>([
 ])('a race is named %s only if its steps show that', (name, parts) => {
   const differences = [{ table: 'orders', column: 'total', now: '1', serial: '2', isCall: false }]
   expect(patternOf({ cause: race(parts), differences })).toBe(name)
+})
+
+describe('the fixes for Knex', () => {
+  function fixesOf(condition: string, parts: Parameters<typeof race>[0] = {}) {
+    const statement = describeSql(`SELECT * FROM orders WHERE ${condition}`, 'postgres', [])
+    const cause = race({ ...parts, read: { library: 'knex', statement, ...parts.read } })
+    return describeFixes({
+      cause,
+      symptom: { kind: 'no serial order' },
+      differences: [],
+    } as unknown as OperationFinding)
+  }
+
+  test.each([
+    ['id = 1', '{ id }', '{ id, total'],
+    ['code = 7 AND deleted_at IS NULL', '{ code, deleted_at: null }', '{ id: row.id, total'],
+  ])('use the values that the code has when it reads by %s', (condition, locked, updated) => {
+    const [lock, update] = fixesOf(condition)
+    expect(lock!.code).toContain(locked)
+    expect(update!.code).toContain(updated)
+  })
+
+  test.each([
+    ['(orders.id IN (1, 2))', 2, false, true],
+    ['id = ANY($1)', 1, false, true],
+    ['id = 1', 1, true, true],
+    ["id = 1 AND state IN ('a', 'b')", 1, false, false],
+  ])('describe a loop only if there is one: %s', (condition, count, repeatsWrite, hasLoop) => {
+    const [fix] = fixesOf(condition, { ...COUNTER, read: rows(count), data: { ...COUNTER.data, repeatsWrite } })
+    expect([fix!.kind, fix!.notes.join().includes('for each, sorted by id')]).toEqual(['atomic-update', hasLoop])
+  })
+
+  test.each([true, false])('have a savepoint only within a transaction: %s', (isWithinTransaction) => {
+    const [fix] = fixesOf('id = 1', { other: INSERT, relying: failing('23505'), data: { isWithinTransaction } })
+    expect(JSON.stringify(fix).includes("tx.raw('SAVEPOINT attempt')")).toBe(isWithinTransaction)
+  })
+
+  test("give way to Prisma's own error code", () => {
+    const [fix] = fixesOf('id = 1', { read: { library: 'prisma' }, other: INSERT, relying: failing('23505') })
+    expect(fix!.sentence).toContain("error.code === 'P2002'")
+  })
 })

@@ -206,7 +206,7 @@ const EDITS: readonly Edit[] = [
   },
   {
     name: '@prisma/client',
-    file: /^@prisma\/client\/runtime\/client\.m?js$/,
+    file: /^[@.]prisma\/[^/]+\/runtime\/client\.m?js$/,
     changes: [[/\.executeRaw\(\w+\)\)(?=,await (\w+\.transaction)\.commit\(\))/, RELEASE_AFTER_FAILED_COMMIT]],
   },
   { name: 'pg', file: /^pg-pool\/index\.js$/, changes: [[/\bconnect ?\((cb)\) \{/, KEEP_ORIGIN]] },

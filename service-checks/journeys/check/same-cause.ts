@@ -3,7 +3,7 @@ import type { CauseRole, CauseStep } from '../../../checks/finding-cause.ts'
 import type { OperationFinding } from '../../../checks/operation-results.ts'
 import { unique } from '../../search/data/lists.ts'
 import { pathOf } from '../../search/data/paths.ts'
-import { crashSiteOf, majorTablesOf, mayBeSameDamage, subjectOf } from '../../search/explain/groups.ts'
+import { crashSiteOf, isFalseRefusal, majorTablesOf, mayBeSameDamage, subjectOf } from '../../search/explain/groups.ts'
 
 /** A finding of one state. */
 export interface StateFinding {
@@ -28,6 +28,7 @@ export function isSelfRace({ finding, routes }: StateFinding): boolean {
 export function isRecurrence(first: OperationFinding, other: OperationFinding): boolean {
   if (first.severity !== other.severity) return false
   if (subjectOf(first.warningReasons) !== subjectOf(other.warningReasons)) return false
+  if (isFalseRefusal(first) !== isFalseRefusal(other)) return false
   if (!first.related.ids.includes(other.id)) return false
   return first.check !== 'race' || mayBeSameDamage(first.differences, other.differences)
 }
@@ -37,6 +38,7 @@ export function hasSameCause(first: StateFinding, other: StateFinding): boolean 
   const subject = subjectOf(first.finding.warningReasons)
   const otherSubject = subjectOf(other.finding.warningReasons)
   if (subject !== undefined || otherSubject !== undefined) return subject === otherSubject
+  if (isFalseRefusal(first.finding) !== isFalseRefusal(other.finding)) return false
 
   if (failsInSharedCode(first.finding, other.finding)) return true
   if (losesSameWrite(first, other)) return true

@@ -49,6 +49,7 @@ export function groupByCause(
     const isNamesake = (other: Anomaly): boolean =>
       identityOf(spec, other) === identityOf(spec, anomaly) &&
       subjectOf(other.warning) === subjectOf(anomaly.warning) &&
+      isFalseRefusal(other) === isFalseRefusal(anomaly) &&
       (checkOf(anomaly) !== 'race' || mayBeSameDamage(anomaly.differences, other.differences))
     // Only the first anomaly defines the cause, or chains of similar ones would merge different bugs.
     const group =
@@ -58,6 +59,11 @@ export function groupByCause(
     else group.members.push(anomaly)
   }
   return groups.map(({ members }) => members)
+}
+
+/** A refusal of work that was done has the id of a half-done write, but no transaction fixes it. */
+export function isFalseRefusal({ symptom }: { readonly symptom: Symptom }): boolean {
+  return symptom.kind === 'refused but done'
 }
 
 /** Two races of the same operations are two bugs if they damage different tables. */
@@ -98,5 +104,6 @@ function causesOf(spec: Spec, anomaly: Anomaly, adviser: Pick<Adviser, 'adviceFo
   if (symptom.kind === 'lost' && result.trial.kind === 'lose' && result.calls.length === 1 && commit !== undefined)
     return [{ commit }]
   const paths = unique(differences.map(pathOf)).sort()
-  return paths.length === 0 ? [] : [{ isRace: checkOf(anomaly) === 'race', step, paths }]
+  if (paths.length === 0) return []
+  return [{ isRace: checkOf(anomaly) === 'race', isFalseRefusal: isFalseRefusal(anomaly), step, paths }]
 }

@@ -224,6 +224,8 @@ export class RaceExplainer {
       ownWrite: ownVerb === 'update' || ownVerb === 'delete' ? ownVerb : undefined,
       writesOtherRows: changesOtherRows || this.insertsOtherRows({ table, read, other, relying }),
       isCheck: this.stepsUntilDecision(read) !== undefined,
+      isWithinTransaction: relying.followsInTransaction,
+      repeatsWrite: ownWrites.filter(({ step }) => step.id === relying.step.id).length > 1,
       isWrittenBack: ownWrites.length > 0,
       alsoIn: readsFirst && writer !== reader ? (writer ?? other.step.from) : undefined,
       isRefusedSerially: this.inTurn().some(({ calls }) => calls.some(({ outcome }) => outcome === 'refused')),

@@ -16,6 +16,8 @@ export interface Action {
   /** The position at which the server carried it out. */
   readonly at: number
   readonly isInTransaction: boolean
+  /** False for the first statement of a transaction, which an ORM may have opened only for that statement. */
+  readonly followsInTransaction: boolean
   /** The position from which others could see it. Undefined if it has changed nothing, or was never committed. */
   visibleAt: number | undefined
 }
@@ -27,6 +29,8 @@ export function actionsOf({ fakes }: Pick<Spec, 'fakes'>, { journal = [], change
   const actions: Action[] = []
   /** The writes of each open transaction. */
   const open = new Map<string, Action[]>()
+  /** The sessions with an action since their latest transaction began. */
+  const used = new Set<string>()
   for (const step of journal.filter(({ isFollowUp, isLost }) => !isFollowUp && !isLost)) {
     const { to, statement, effect, reads, writes, changed } = step
     // A transaction of MongoDB belongs to a session, which can use any connection of the pool.
@@ -38,7 +42,10 @@ export function actionsOf({ fakes }: Pick<Spec, 'fakes'>, { journal = [], change
       open.delete(session)
       continue
     }
-    if (step.beginsTransaction) open.set(session, [])
+    if (step.beginsTransaction) {
+      open.set(session, [])
+      used.delete(session)
+    }
 
     const isFake = fakes.includes(to)
     // Of the steps of a mail, only the last has an effect.
@@ -53,9 +60,13 @@ export function actionsOf({ fakes }: Pick<Spec, 'fakes'>, { journal = [], change
         : named.map((table) => `${to}/${table}`)
     const hasEffect = isWriting && !changesNoRow(step)
     const visibleAt = hasEffect && effect === 'commit' ? at : undefined
-    const action = { step, isWrite: isWriting, isCall, tables, at, isInTransaction: open.has(session), visibleAt }
+    const isInTransaction = open.has(session)
+    const followsInTransaction = isInTransaction && used.has(session)
+    const action = { step, isWrite: isWriting, isCall, tables, at, isInTransaction, followsInTransaction, visibleAt }
     if (hasEffect && effect === 'write') open.set(session, [...(open.get(session) ?? []), action])
-    if (isWriting || tables.length > 0) actions.push(action)
+    if (!isWriting && tables.length === 0) continue
+    actions.push(action)
+    if (statement?.verb !== 'other' || isWriting) used.add(session)
   }
   return actions.sort((a, b) => a.at - b.at)
 }

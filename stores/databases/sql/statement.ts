@@ -47,6 +47,7 @@ export function describeSql(sql: string, dialect: Dialect, parameters: readonly 
     text: textOf(abridged(tokens), parameters),
     matches: comparisons && columnsOf(comparisons.filter(({ isNull }) => !isNull)),
     matchesNull: comparisons && columnsOf(comparisons.filter(({ isNull }) => isNull)),
+    matchesList: relations.length === 1 ? findListedColumn(tokens.slice(findKeyword(tokens, WHERE))) : undefined,
     overwrites: first === 'update' ? overwrittenColumns(tokens) : undefined,
     isLocking: isRead && (keywords.has('for') || keywords.has('lock')) && keywords.has('update'),
     isAggregate: isRead && [...AGGREGATES].some((word) => keywords.has(word)),
@@ -85,6 +86,16 @@ function comparisonsIn(condition: readonly Token[]): (Comparison | undefined)[] 
     const isEquality = isSymbol(part[end], '=') && isValue(operand)
     return [column !== undefined && (isNull || isEquality) ? { column, isNull } : undefined]
   })
+}
+
+function findListedColumn(condition: readonly Token[]): string | undefined {
+  for (const [at, token] of condition.entries()) {
+    const [operator, operand] = condition.slice(at + 1, at + 3)
+    const isList = wordOf(operator) === 'in' || (isSymbol(operator, '=') && wordOf(operand) === 'any')
+    const column = isList && isName(token) && wordOf(token) !== 'not' ? token.text : findListedColumn(token.items)
+    if (column !== undefined) return column
+  }
+  return undefined
 }
 
 /** Prisma casts the value of an enum. */

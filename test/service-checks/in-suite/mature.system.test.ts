@@ -7,6 +7,7 @@ import { POSTGRES_BINS } from '../../support/databases.ts'
 import { EXTENDED, sample } from '../../support/extended.ts'
 import { sharedServer, startPostgres, startRedis } from '../../support/real-databases.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
+import { expectOffersToWork } from '../search/support/offers.ts'
 import { PASSWORD, startPetrel, summaryOf } from './support.ts'
 
 const PACKAGES = process.env['PETREL_TEST_SUITE_PACKAGES']
@@ -58,14 +59,22 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     expect(await check(name, { BUG: '1' })).toMatchObject({ code: 1, findings: expect.arrayContaining([finding]) })
   })
 
+  const TWINS = [...RULES, ...GUIDES].map(([name]) => name!)
+  const OTHER_TWINS = ['guides/compensating-saga', 'rules/mocked-refund', 'rules/mocked-lock', 'rules/reorder']
+  test.runIf(EXTENDED).each([...TWINS, ...OTHER_TWINS])('offers options that work for the twin of %s', async (name) => {
+    const findWith = async (rules: object) => (await check(name, { BUG: '1' }, rules)).record.findings
+    expect(await expectOffersToWork(findWith)).toBeGreaterThan(0)
+  })
+
   test('lets a lease expire before the last retry', async () => {
     expect(await check('rules/row-lease', { KEY: '1' })).toMatchObject({ code: 0, findings: [] })
   })
 
-  test('passes a saga with the option that it offers, but not one that forgets a step', async () => {
+  test('passes a saga with the option that it offers, but not one that forgets a step or undoes another', async () => {
     const rules = { compensations: { 'localhost/POST /hotels': 'localhost/POST /cancellations' } }
     expect(await check('guides/compensating-saga', {}, rules)).toMatchObject({ code: 0, findings: [] })
     expect(await check('guides/compensating-saga', { BUG: '1' }, rules)).toMatchObject({ code: 1 })
+    expect(await check('guides/compensating-saga', { WRONG_ID: 'trip_0' }, rules)).toMatchObject({ code: 1 })
   })
 
   test.each(['0', '1'])('advises no transaction across a mock, with BUG=%s', async (BUG) => {

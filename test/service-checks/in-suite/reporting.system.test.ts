@@ -3,13 +3,14 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../support/compiler.ts'
 import { POSTGRES_BINS, REDIS_BIN } from '../../support/databases.ts'
-import { EXTENDED } from '../../support/extended.ts'
+import { EXTENDED, sample } from '../../support/extended.ts'
 import { sharedServer, startPostgres, startRedis } from '../../support/real-databases.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { PASSWORD, sql, startPetrel, summaryOf } from './support.ts'
 
 describe.skipIf(POSTGRES_BINS.length === 0)('the report of petrel test', { timeout: 300_000 }, () => {
   const server = sharedServer(() => startPostgres(PASSWORD))
+  let databaseCount = 0
 
   /** With `triesKnown`, a second run must pass with the entries that the first has offered. */
   async function check(name: string, { variables = {}, triesKnown = EXTENDED } = {}) {
@@ -17,8 +18,9 @@ describe.skipIf(POSTGRES_BINS.length === 0)('the report of petrel test', { timeo
     for (const file of ['mature/kit.mjs', `reporting/${name}.mjs`])
       cpSync(join(ROOT, 'test/service-checks/in-suite', file), join(folder, file))
     symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
-    await sql(`${server()}/postgres`, `CREATE DATABASE "${name}"`)
-    const env = { DATABASE_URL: `${server()}/${name}`, PETREL_REPORT_DIR: join(folder, 'reports'), ...variables }
+    const database = `report_${++databaseCount}`
+    await sql(`${server()}/postgres`, `CREATE DATABASE ${database}`)
+    const env = { DATABASE_URL: `${server()}/${database}`, PETREL_REPORT_DIR: join(folder, 'reports'), ...variables }
     const run = async () =>
       summaryOf(await startPetrel(folder, ['test', '--json', '--', 'node', `reporting/${name}.mjs`], env).ended)
 
@@ -47,6 +49,19 @@ describe.skipIf(POSTGRES_BINS.length === 0)('the report of petrel test', { timeo
       "UPDATE codes SET tries = 1 WHERE name = 'pin'",
     ])
   })
+
+  const FIXES: [applied: string, remaining: string[]][] = [
+    ['', ['checked-commit', 'one-transaction']],
+    ['transaction', ['checked-commit']],
+    ['status', ['one-transaction']],
+  ]
+  test.each(sample(FIXES, 1))(
+    'separates a false refusal from a partial write, after the fix %j',
+    async (FIX, kinds) => {
+      const { findings } = await check('false-refusal', { variables: { FIX } })
+      expect(findings.map(({ remedies }) => remedies[0]?.kind).sort()).toEqual(kinds)
+    },
+  )
 
   test('has one finding for an error that two routes swallow', async () => {
     const { findings, texts } = await check('swallowed-error')

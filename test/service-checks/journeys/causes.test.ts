@@ -20,6 +20,7 @@ function race(
   const finding = {
     id,
     check: 'race',
+    symptom: { kind: 'no serial order' },
     trial: { kind: 'race', step: { name: step }, calls: [{ response }] },
     differences: [{ table }],
     related: { ids: [id] },

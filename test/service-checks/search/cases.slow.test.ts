@@ -3,7 +3,7 @@ import { postgres } from '../../../runner/testing/index.ts'
 import { POSTGRES_BINS } from '../../support/databases.ts'
 import { EXTENDED, sample } from '../../support/extended.ts'
 import { useVerboseReports } from '../script/support.ts'
-import { check, checkCase, type Checked, HAS_DATABASES, offeredIn, pathOf } from './support/cases.ts'
+import { check, checkCase, HAS_DATABASES, offeredIn, pathOf } from './support/cases.ts'
 
 useVerboseReports()
 
@@ -77,14 +77,6 @@ const CORRECT: [name: string, offered: string[], isFixed?: boolean][] = [
 
 const { default: PRUNING, schema: PRUNING_SCHEMA } = await import(pathOf('pruning/checks'))
 
-/** The options that a report offers must clear the trials that it shows. */
-async function expectOptionsToClear(name: string, { findings, report }: Checked) {
-  const advised = findings.filter(({ hints }) => hints.length > 0)
-  if (advised.length === 0) return
-  const after = await checkCase(name, false, offeredIn(report))
-  for (const { id, trial } of advised) expect(after.findings).not.toContainEqual(expect.objectContaining({ id, trial }))
-}
-
 describe.runIf(HAS_DATABASES)('checkOperations', { timeout: 600_000 }, () => {
   test.for([...sample(BUGS, 1), ...ON_OTHER_STORES])(
     '%s has the finding %s, and its fix does not',
@@ -93,7 +85,6 @@ describe.runIf(HAS_DATABASES)('checkOperations', { timeout: 600_000 }, () => {
       expect(bug).toMatchObject({ ids: expect.arrayContaining([finding]) })
       expect(bug.findings[0]!.damage === 'response' || bug.findings[0]!.severity === 'error').toBe(true)
       expect(bug.findings[0]!.isPossiblyHarmless).toBe(false)
-      if (EXTENDED) await expectOptionsToClear(name, bug)
       const fix = await checkCase(name, true)
       expect(fix).toMatchObject({ verdict: remaining.length === 0 ? 'PASS' : 'FAIL', ids: remaining })
     },

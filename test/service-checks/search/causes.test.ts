@@ -155,3 +155,14 @@ test.each([
   const facts = groupFactsOf(specWith(), [anomaly!], 1, [{ hints, isPossiblyHarmless: false }])
   expect(findingOf(specWith(), anomaly!, facts).hints).toHaveLength(offers)
 })
+
+test.each([
+  [{ status: 'paid', history: ['open', 'paid'] }, 'status'],
+  [{ history: ['open', 'paid'] }, 'history'],
+])('after a change to %j, a conditional update compares only %s', (after, column) => {
+  const paid = { 'db/orders': update({ status: 'open', history: ['open'] }, after) }
+  const references = [serial([]), serial(['a'], paid), serial(['a', 'a 409'], paid)]
+  const runs = new SerialRuns(specWith(), masksWith(), references)
+  const result = recorded('race', ['a', 'a'], paid, journalOf('0 read orders', '1 update orders', '0 update orders'))
+  expect(causeOf(specWith(), judge(result, runs).anomalies[0]!, runs)).toMatchObject({ data: { columns: [column] } })
+})

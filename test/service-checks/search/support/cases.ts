@@ -56,7 +56,7 @@ export async function check(options: Options): Promise<Checked> {
   return checked
 }
 
-async function checkOnce(options: Options): Promise<Checked> {
+export async function checkOnce(options: Options): Promise<Checked> {
   let summary!: SimulationSummary
   const error: unknown = await checkOperations({ ...options, onSummary: (given) => (summary = given) }).catch(
     (thrown) => thrown,
@@ -77,6 +77,10 @@ export async function checkCase(
   more: Partial<Options> = {},
   description = {},
 ): Promise<Checked> {
+  return await check({ ...(await loadCase(name, isFixed, description)), ...more })
+}
+
+export async function loadCase(name: string, isFixed: boolean, description = {}): Promise<Options> {
   const { default: spec } = await import(pathOf(name))
   const { uses = ['pg'], replicas = 2 } = spec
   const schema = typeof spec.schema === 'function' ? spec.schema(isFixed, description) : spec.schema
@@ -93,13 +97,12 @@ export async function checkCase(
     ...(uses.includes('ext') && { ext: { run: pathOf('ext') } }),
     ...(spec.worker && { worker: { run, env: { ...env, ROLE: 'worker' }, ready: /ready/ } }),
   }
-  return await check({
+  return {
     name: name.replace('/', '-'),
     services,
     fakes: services.ext ? ['ext'] : [],
     ...spec.test(HTTP, description),
-    ...more,
-  })
+  }
 }
 
 /** The options that a report offers, apart from `known`. */

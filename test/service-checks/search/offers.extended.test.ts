@@ -1,0 +1,30 @@
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { useTemporaryReports } from '../script/support.ts'
+import { checkOnce, HAS_DATABASES, loadCase } from './support/cases.ts'
+import { expectOffersToWork } from './support/offers.ts'
+
+useTemporaryReports()
+
+const HELPERS = ['pruning/checks', 'pruning/server']
+const FILES = readdirSync(join(import.meta.dirname, 'cases'), { recursive: true, encoding: 'utf8' })
+const CASES = FILES.flatMap((file) => /^(\w+\/[\w-]+)\.mjs$/.exec(file)?.[1] ?? []).filter(
+  (name) => !HELPERS.includes(name),
+)
+/** These cases build their service from a description. */
+const DESCRIPTIONS: Record<string, object> = {
+  'jobs/periodic-total': { pauseMs: 59_750 },
+  'statements/next-number': { form: 'simple' },
+  'providers/unchecked-status': { retriesFrom: 500 },
+  'masked/stale-time': { digits: 3 },
+  'jobs/stored-schedule': { cron: '0/60 9 * * *' },
+}
+/** Correct services, and bugs beyond a stated limit. */
+const MAY_PASS = /^correct\/|\/(?:in-memory|stale-form|endless)$/
+
+test.runIf(HAS_DATABASES).for(CASES.sort())('the offered options work for %s', { timeout: 600_000 }, async (name) => {
+  const options = await loadCase(name, false, DESCRIPTIONS[name])
+  const count = await expectOffersToWork(async (more) => (await checkOnce({ ...options, ...more })).findings)
+  expect(count > 0 || MAY_PASS.test(name)).toBe(true)
+})
