@@ -7,11 +7,9 @@ import { expectOffersToWork } from './support/offers.ts'
 
 useTemporaryReports()
 
-const HELPERS = ['pruning/checks', 'pruning/server']
+const HELPERS = new Set(['pruning/checks', 'pruning/server'])
 const FILES = readdirSync(join(import.meta.dirname, 'cases'), { recursive: true, encoding: 'utf8' })
-const CASES = FILES.flatMap((file) => /^(\w+\/[\w-]+)\.mjs$/.exec(file)?.[1] ?? []).filter(
-  (name) => !HELPERS.includes(name),
-)
+const CASES = FILES.flatMap((file) => /^(\w+\/[\w-]+)\.mjs$/.exec(file)?.[1] ?? []).filter((name) => !HELPERS.has(name))
 /** These cases build their service from a description. */
 const DESCRIPTIONS: Record<string, object> = {
   'jobs/periodic-total': { pauseMs: 59_750 },

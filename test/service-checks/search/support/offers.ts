@@ -8,7 +8,7 @@ export async function expectOffersToWork(findWith: (options: object) => Promise<
   for (const finding of findings.filter(({ hints }) => hints.length > 0)) {
     const fields = offersOf({ ...finding, known: [] }, 'json').map(({ code }) => code)
     const remaining = await findWith(JSON.parse(`{${fields.join()}}`))
-    expect(remaining.map(identifyTrial), fields.join()).not.toContainEqual(identifyTrial(finding))
+    expect(remaining.map(identifyTrial)).not.toContainEqual(identifyTrial(finding))
   }
   if (findings.length > 0) {
     const remaining = await findWith({ known: findings.flatMap(({ known }) => known) })
