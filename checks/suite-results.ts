@@ -1,5 +1,8 @@
 /** What `petrel test` finds beyond the result of its check. `reports/suite` turns it into sentences. */
 
+/** Petrel keeps the rows of a database in memory, at several times their size on disk. This fits into Node's default heap. */
+export const MAX_DATABASE_MIB = 128
+
 /** Why a request cannot be checked inside a running suite, or only in part. */
 export interface Obstacle {
   readonly kind:
@@ -26,6 +29,7 @@ export interface Obstacle {
     | 'unknown version'
     | 'stream'
     | 'large body'
+    | 'large database'
     | 'nested'
     | 'busy'
     | 'not repeatable'

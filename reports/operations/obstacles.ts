@@ -1,5 +1,5 @@
 /** Words why `petrel test` could not check a route, and the way out. */
-import type { Obstacle } from '../../checks/suite-results.ts'
+import { MAX_DATABASE_MIB, type Obstacle } from '../../checks/suite-results.ts'
 
 const SIMULATE = 'Simulation can check it'
 
@@ -33,6 +33,7 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
   'unknown version': (name) => `Petrel does not know this version of ${name}`,
   stream: () => 'its response is streamed, aborted or returned synchronously, so it cannot be held',
   'large body': () => 'its body is over the limit of 1 MiB. Add a test with a smaller one',
+  'large database': () => `its database is over the limit of ${MAX_DATABASE_MIB} MiB. Run the tests on less data`,
   nested: () => 'only other routes call it. Add a test that calls it directly',
   busy: (step) =>
     `its process was busy with other work for a minute${step ? ` (${step})` : ''}. Let the tests wait for that work, or turn it off`,

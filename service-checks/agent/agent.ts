@@ -6,9 +6,11 @@ import { syncBuiltinESMExports } from 'node:module'
 import type { AgentSettings, HubMessage } from './protocol.ts'
 import { captureRequests } from './capture.ts'
 import { openChannel, send } from './channel.ts'
-import { METHODS } from './checks.ts'
+import { beginTrial, METHODS } from './checks.ts'
 import { watchEmbeddedDatabases } from './embedded.ts'
 import { raiseFences } from './fences.ts'
+import { shortenKeyDerivations } from './hashing/key-derivations.ts'
+import { watchHashing } from './hashing/libraries.ts'
 import { HUB_OBSERVER, release } from './held-requests.ts'
 import { type AnyFunction, nextTick } from './native.ts'
 import { watchMocha } from './runners/mocha.ts'
@@ -37,12 +39,14 @@ export function start(settings: AgentSettings): void {
     pausedMs,
     unknownVersion,
     runner,
+    watchHashing,
     sandboxCreated: installTrialClock,
   })
   watchNodeTests()
   excludeSkippedFiles()
   watchSockets(settings)
   watchTimers()
+  shortenKeyDerivations()
   raiseFences()
   watchEmbeddedDatabases({ followsSqlite: true })
   syncBuiltinESMExports()
@@ -67,6 +71,8 @@ function receive(message: HubMessage): void {
     case 'pause':
     case 'resume':
       return setPaused(message.type === 'pause')
+    case 'begin trial':
+      return beginTrial(message)
     case 'aim':
       return aimAt(message.aim)
     case 'end hold':

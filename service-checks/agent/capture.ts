@@ -5,6 +5,7 @@ import { watchHono, watchRouteFile } from './entries/fetch-handlers.ts'
 import { watchHttp } from './entries/node-http.ts'
 import { type Observer, setObserver } from './entries/originals.ts'
 import { watchProcedure, watchRouter } from './entries/trpc.ts'
+import type { watchHashing } from './hashing/libraries.ts'
 import { watchJob } from './jobs.ts'
 import { editAsLoaded } from './loading/loaders.ts'
 import { beforeSinonCall, nextImplementation, watchNodeMocks } from './mocks/libraries.ts'
@@ -15,6 +16,7 @@ export interface CommandHooks {
   /** The functions that follow the test runner. A recording has none. */
   readonly runner?: object
   readonly sandboxCreated?: (realm: typeof globalThis) => void
+  readonly watchHashing?: typeof watchHashing
   pausedMs(): number
   unknownVersion(packageName: string): void
 }

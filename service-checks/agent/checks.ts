@@ -2,11 +2,12 @@
 import { secretValues } from '../../sim/process/secret-variables.ts'
 import { listJobs, runJob } from './jobs.ts'
 import { failMockAt } from './mocks/steps.ts'
-import type { AgentMethods } from './protocol.ts'
+import type { AgentMethods, HubMessage } from './protocol.ts'
 import { fenceForCheck } from './fences.ts'
 import { traceLines } from './frames.ts'
+import { forgetTrialSalts } from './hashing/key-derivations.ts'
 import { admitWaitingRequests, originalOf } from './held-requests.ts'
-import { forgetTrialCalls, takeMockCalls } from './mocks/calls.ts'
+import { forgetTrialCalls, hasCalledMocks, takeMockCalls } from './mocks/calls.ts'
 import { setImmediate } from './native.ts'
 import { endPretendedConnections, isConnecting } from './sockets.ts'
 import { databaseOf, dropCopies, leaveCopy } from './sqlite/databases.ts'
@@ -45,6 +46,13 @@ function inTrial<Result>(id: number, original: Origin | undefined, work: () => R
   return origins.run(copy, work)
 }
 
+export function beginTrial({ tracesLines, clock }: Extract<HubMessage, { type: 'begin trial' }>): void {
+  takeMockCalls()
+  traceLines(tracesLines)
+  setTrialClock(clock)
+  state.hasHadTrials = true
+}
+
 export const METHODS: Implementation = {
   status: async () => {
     await untilIdle()
@@ -54,6 +62,7 @@ export const METHODS: Implementation = {
       isConnecting: isConnecting(),
       nextTimerMs: nextTimerMs(),
       leftTimerMs: leftTimerMs(),
+      hasCalledMocks: hasCalledMocks(),
     }
   },
   beginCheck: () => {
@@ -66,17 +75,12 @@ export const METHODS: Implementation = {
     endPretendedConnections()
     await untilIdle()
     forgetTrialCalls()
+    forgetTrialSalts()
     dropCopies()
     for (const undo of undoings.splice(0)) undo()
     state.isChecking = false
     // The hub must learn of the end before it gets their statements.
     setImmediate(admitWaitingRequests)
-  },
-  beginTrial: ({ tracesLines, clock }) => {
-    takeMockCalls()
-    traceLines(tracesLines)
-    setTrialClock(clock)
-    state.hasHadTrials = true
   },
   endTrial: () => {
     traceLines(false)

@@ -96,6 +96,8 @@ export interface AgentStatus {
   readonly nextTimerMs: number | undefined
   /** The same for any request of the tests, even one that has been answered. */
   readonly leftTimerMs: number | undefined
+  /** True once a trial of the current check has called a mock. */
+  readonly hasCalledMocks: boolean
 }
 
 export interface TrialClock {
@@ -185,7 +187,6 @@ export interface AgentMethods {
   /** The values of the secret variables, each with its name. */
   secrets(): readonly (readonly [value: string, name: string])[]
   endCheck(): void
-  beginTrial(options: { readonly tracesLines: boolean; readonly clock: TrialClock }): void
   endTrial(): void
   /** Returns the response, or the message of an error. */
   sendCopy(order: CopyOrder): HttpResponse | string
@@ -222,6 +223,7 @@ export type HubMessage =
   | { readonly type: 'continue test'; readonly test: number }
   /** A statement of another process, which delays the suite as one of this process does. */
   | { readonly type: 'relaying' | 'relayed'; readonly statement: number }
+  | { readonly type: 'begin trial'; readonly tracesLines: boolean; readonly clock: TrialClock }
   | { readonly type: 'aim'; readonly aim: Aim | undefined }
   | { readonly type: 'pause' | 'resume' | 'goodbye' | 'end hold' }
 

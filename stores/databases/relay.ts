@@ -1,5 +1,6 @@
 /** What `petrel test` needs of a store: to relay a suite's connections, and to send its trials to a copy. */
 import type { CauseStep } from '../../checks/finding-cause.ts'
+import { MAX_DATABASE_MIB, Obstructed } from '../../checks/suite-results.ts'
 import type { ChangeTracker } from '../contract/service-provider.ts'
 import type { StepRequest } from '../../sim/protocols/steps.ts'
 import type { TableImage } from './data/table-copy.ts'
@@ -63,6 +64,11 @@ export function findChangedObject(
   return [...before.keys(), ...after.keys()].find((name) => before.get(name) !== after.get(name))
 }
 
+/** Call this before reading any row. */
+export function refuseLargeDatabase(sizeBytes: number): void {
+  if (sizeBytes > MAX_DATABASE_MIB * 2 ** 20) throw new Obstructed('large database')
+}
+
 /** The committed contents of a database at one moment. Images share the tables that have not changed. */
 export interface DatabaseImage {
   readonly tables: ReadonlyMap<string, TableImage>
@@ -79,6 +85,8 @@ export interface DatabaseCopy {
   load(image: DatabaseImage, firstId: number, spacing: number, ranges: number): Promise<ChangeTracker>
   /** Throws `Obstructed` if a trial has reached beyond the copy since `load`. */
   verify?(): Promise<void>
+  /** Compares all tables. Returns false if the tracker has missed a write, and then reads all of them from there on. */
+  confirmWrites?(): Promise<boolean>
   /** Frees what the copy does not need until its next `load`. */
   release?(): Promise<void>
   /** Its present rows. */
@@ -87,15 +95,19 @@ export interface DatabaseCopy {
 
 /** A database that the suite uses. Petrel only ever reads it. */
 export interface SuiteDatabase {
+  /** Set if the copies of several databases share something, so that their checks must take turns. */
+  readonly sharedResource?: object
   image(): Promise<DatabaseImage>
+  /** Returns a text that is equal for equal schemas, also in another run. Call `image` first. */
+  describeSchema(): Promise<string>
   /** Makes or reuses a copy with the present structure. Throws `Obstructed` if trials could reach the original. */
   copy(): Promise<DatabaseCopy>
 }
 
 export interface RelayedServer {
   relay(client: RelayClient): Relay
-  /** A suite may use a new database for each test. */
-  dropUnusedCopies(): Promise<void>
+  /** A suite may use a new database for each test. `isBusy` is true for a database that another check is using. */
+  dropUnusedCopies(isBusy: (database: SuiteDatabase) => boolean): Promise<void>
   /** Removes the copies. */
   close(): Promise<void>
 }

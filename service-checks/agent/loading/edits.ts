@@ -1,6 +1,7 @@
 /** Edits the few packages that have no public hook, as they load. An edit never changes a line number, or a file on disk. */
 import { createRequire } from 'node:module'
 import type * as Acorn from 'acorn'
+import type { HashingLibrary } from '../hashing/libraries.ts'
 
 export const HOOKS_KEY = 'petrel.test.hooks'
 const HOOKS = `globalThis[Symbol.for('${HOOKS_KEY}')]`
@@ -11,6 +12,8 @@ interface Edit {
   readonly file: RegExp
   /** The first pattern that occurs is replaced. */
   readonly changes: readonly (readonly [pattern: RegExp, replacement: string])[]
+  /** Code for the end of the file, if no pattern occurs. */
+  readonly appended?: string
   /** Marks a file without whose edit a trial would disturb the tests, or a route would go unnoticed. */
   readonly requiredIf?: string
 }
@@ -103,8 +106,41 @@ const RUNNER_EDITS: readonly Edit[] = [
   { ...POOLS, changes: [[/\b(?:connect|getConnection) ?\(cb\) \{/, `$& ${RUNNER}?.poolUsed(this);`]] },
 ]
 
+function watchExports(library: HashingLibrary): string {
+  return `if (typeof module === 'object') ${HOOKS}?.watchHashing?.('${library}', module.exports)`
+}
+
+/** The functions that an ES module declares can be assigned, and its exports then follow. */
+function watchDeclarations(library: HashingLibrary, names: string): string {
+  return `;if (${HOOKS}?.watchHashing) ({ ${names} } = ${HOOKS}.watchHashing('${library}', { ${names} })); $&`
+}
+
+const BCRYPT_FUNCTIONS = 'genSalt, genSaltSync, hash, hashSync, compare, compareSync, getRounds'
+
+const HASHING_EDITS: readonly Edit[] = [
+  {
+    name: 'bcrypt',
+    file: /^(?:bcrypt\/bcrypt|(?:bcryptjs|bcryptjs\/umd|@node-rs\/bcrypt)\/index)\.js$/,
+    changes: [[/^export default \{/m, watchDeclarations('bcrypt', BCRYPT_FUNCTIONS)]],
+    appended: watchExports('bcrypt'),
+  },
+  {
+    name: 'argon2',
+    file: /^(?:argon2\/argon2|@node-rs\/argon2\/index)\.c?js$/,
+    changes: [],
+    appended: watchExports('argon2'),
+  },
+  {
+    name: '@noble/hashes',
+    file: /^@noble\/hashes\/(?:esm\/)?scrypt\.js$/,
+    changes: [[/^export async function scryptAsync\(/m, watchDeclarations('noble scrypt', 'scrypt, scryptAsync')]],
+    appended: watchExports('noble scrypt'),
+  },
+]
+
 const EDITS: readonly Edit[] = [
   ...RUNNER_EDITS,
+  ...HASHING_EDITS,
   {
     name: 'vitest',
     file: /^(?:@vitest\/spy|vitest)\/dist\//,
@@ -222,8 +258,17 @@ const EDITS: readonly Edit[] = [
   },
 ]
 
-/** The edited packages that can be ES modules. */
-export const EDITED_MODULES = ['vitest', 'hono', '@trpc/server', 'sinon', 'node-cron', 'croner']
+/** The edited packages that can be ES modules. better-auth stands for @noble/hashes, which Petrel itself installs. */
+export const EDITED_MODULES = [
+  'vitest',
+  'hono',
+  '@trpc/server',
+  'sinon',
+  'node-cron',
+  'croner',
+  'bcryptjs/umd',
+  'better-auth',
+]
 
 const ROUTE_FILE = /^.*\/app((?:\/[^/]+)*)\/route\.[cm]?[jt]sx?$/
 /** How jest and vitest close the function around a module. */
@@ -246,8 +291,9 @@ export function editSource(path: string, source: string, isWrapped = false): str
   const route = path.includes('node_modules') ? undefined : ROUTE_FILE.exec(path.replaceAll('\\', '/'))?.[1]
   if (route !== undefined) return checked(append(source, routeFileCode(route))) ?? source
 
-  return editsFor(path).reduce((text, { name, changes, requiredIf }) => {
+  return editsFor(path).reduce((text, { name, changes, appended, requiredIf }) => {
     const change = changes.find(([pattern]) => pattern.test(text))
+    if (change === undefined && appended !== undefined) return checked(append(text, appended)) ?? text
     const edited = change && checked(text.replace(...change))
     if (edited !== undefined || requiredIf === undefined || !text.includes(requiredIf)) return edited ?? text
     return checked(append(text, `${HOOKS}?.unknownVersion(${JSON.stringify(name)})`)) ?? text

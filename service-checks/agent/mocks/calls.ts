@@ -59,3 +59,7 @@ export function forgetTrialCalls(): void {
   for (const { forget } of used.values()) forget()
   used.clear()
 }
+
+export function hasCalledMocks(): boolean {
+  return used.size > 0
+}

@@ -16,13 +16,14 @@ import { obstacleOf } from '../hub/suite-process.ts'
 import type { Watcher } from '../hub/watcher.ts'
 import type { Sendable } from '../trials/calls.ts'
 import { TrialDatabases } from '../trials/databases.ts'
-import { type ConfirmedFinding, SuiteExecutor } from '../trials/executor.ts'
+import { type ConfirmedFinding, NeedsStoreClock, SuiteExecutor } from '../trials/executor.ts'
 import { findDoubt, isRepairable } from './doubts.ts'
 import { type Goal, listRoutes } from './goals.ts'
 import type { KnownOrigins } from './known-origins.ts'
 import { cachedTable, counterInMemory } from './memory.ts'
 import { labelled, specFor, type SuiteRules } from './options.ts'
 import { comparesServerClock, findOmittedStep } from './original-steps.ts'
+import type { StoreClockWaits } from './store-clock.ts'
 
 export interface CheckedAttempt {
   readonly status: 'checked'
@@ -52,6 +53,7 @@ export interface SharedKnowledge {
   readonly rules: SuiteRules
   readonly secrets: Secrets
   readonly origins: KnownOrigins
+  readonly storeClock: StoreClockWaits
   /** The clock under which each route has been checked. */
   readonly clocks: Map<string, Clock>
 }
@@ -67,6 +69,8 @@ export interface AttemptOptions {
   readonly injectsFaults: boolean
   /** The end of the goal's share of the time budget, on the clock of `control`. Its races run even after that. */
   readonly faultsUntilMs: number
+  /** The rest of the whole time budget. */
+  readonly leftMs: number
   readonly onTrial: () => void
 }
 
@@ -86,6 +90,8 @@ const CAUSED_BY_TEST = new Set<Obstacle['kind']>([
   'process',
 ])
 const LEAVES_DAMAGE = new Set<Obstacle['kind']>(['hang', 'changed by trial', 'process ended'])
+/** With less of the time budget left, a search might not get to find its anomaly for a second time. */
+const REPEAT_MARGIN_MS = 20_000
 const NOT_APPLICABLE: Attempt = { status: 'not applicable' }
 
 export async function attemptGoal(goal: Goal, options: AttemptOptions): Promise<Attempt> {
@@ -138,16 +144,41 @@ function chooseClocks(goal: Goal, { clocks }: SharedKnowledge): readonly Clock[]
 
 async function attemptInAnyState(goal: Goal, clock: Clock, options: AttemptOptions): Promise<Attempt> {
   for (const state of goal.states) {
-    const attempt = await new GoalSearch(goal, clock, options).run(state, 'search')
+    const attempt = await attemptInState(goal, clock, state, options)
     if (attempt.status !== 'not applicable') return attempt
   }
   return NOT_APPLICABLE
+}
+
+/** Searches with the shortcuts first, and again without any that may have changed the result. */
+async function attemptInState(goal: Goal, clock: Clock, state: SavedState, options: AttemptOptions): Promise<Attempt> {
+  const search = new GoalSearch(goal, clock, options)
+  const attempt = await search.run(state, 'search')
+  if (attempt.status === 'obstructed' && attempt.obstacle.kind !== 'memory') return attempt
+  if (search.hasMissedWrites) return await attemptInState(goal, clock, state, options)
+  if (search.awaitsStoreClock || !search.hasBegunTrials || isPlainPass(attempt)) return attempt
+
+  const { storeClock } = options.knowledge
+  storeClock.require(listRoutes(goal))
+  const repeated = await attemptInState(goal, clock, state, options)
+  if (isPlainPass(repeated)) storeClock.noteFalseAlarm()
+  return repeated
+}
+
+function isPlainPass(attempt: Attempt): boolean {
+  if (attempt.status !== 'checked') return false
+  const { unknown, repaired, trials, resetCosts } = attempt.result
+  if (attempt.findings.length + repaired.length + resetCosts.length > 0) return false
+  return unknown.every(({ kind }) => kind === 'stopped') && !trials.some(({ hasKnownFinding }) => hasKnownFinding)
 }
 
 type Depth = 'only repeat' | 'search'
 
 /** One goal, in one state and under one clock. */
 class GoalSearch {
+  readonly awaitsStoreClock: boolean
+  hasBegunTrials = false
+  hasMissedWrites = false
   private readonly goal: Goal
   private readonly clock: Clock
   private readonly options: AttemptOptions
@@ -162,6 +193,9 @@ class GoalSearch {
     this.goal = goal
     this.clock = clock
     this.options = options
+    const shareMs = options.faultsUntilMs - options.control.elapsedMs()
+    const canRepeat = Math.min(options.leftMs, shareMs) > REPEAT_MARGIN_MS
+    this.awaitsStoreClock = clock === 'real' || !canRepeat || options.knowledge.storeClock.isNeeded(listRoutes(goal))
   }
 
   async run(state: SavedState, depth: Depth): Promise<Attempt> {
@@ -178,12 +212,12 @@ class GoalSearch {
   }
 
   private async prepare(state: SavedState): Promise<void> {
-    const { goal, databases, options } = this
+    const { goal, databases, options, awaitsStoreClock } = this
     const { watcher, knowledge, control, faultsUntilMs } = options
     const { hub, process } = watcher
     await watcher.untilAtRest()
     await this.learnSecrets()
-    await hub.dropUnusedCopies()
+    await hub.dropUnusedCopies(process)
     await databases.add(state)
     const requests = labelled(goal.requests)
     const routes = listRoutes(goal)
@@ -200,8 +234,12 @@ class GoalSearch {
       spec: this.spec,
       startMs: this.clock === 'original' ? Math.max(...requestTimesMs) : undefined,
       mustSkip: ({ kind }) => control.isStopping() || (kind === 'lose' && control.elapsedMs() > faultsUntilMs),
-      knownOrigins: knowledge.origins.of(routes),
-      keepOrigins: (origins) => knowledge.origins.add(routes, origins),
+      awaitsStoreClock,
+      knownOrigins: (awaitsStoreClock ? knowledge.storeClock : knowledge).origins.of(routes),
+      keepOrigins: (origins) => {
+        knowledge.origins.add(routes, origins)
+        if (awaitsStoreClock) knowledge.storeClock.origins.add(routes, origins)
+      },
     })
   }
 
@@ -247,7 +285,7 @@ class GoalSearch {
     return undefined
   }
 
-  /** Returns undefined for a wrong guess. */
+  /** Returns undefined for a wrong guess, and for a search that must be repeated. */
   private async search(): Promise<OperationsResult | undefined> {
     const { goal, spec, executor } = this
     const labels = Object.keys(spec.operations)
@@ -257,6 +295,7 @@ class GoalSearch {
     for (const label of labels.reverse()) {
       const result = goal.isGuess ? await executor.tryAlone(label) : await this.repeatOriginal(label)
       const hasEffect = isAccepted(result) && Object.keys(result.changes.tables).length > 0
+      if (!hasEffect && isAccepted(result)) await this.confirmWrites()
       if (!hasEffect && goal.isGuess) return undefined
       if (!hasEffect) throw new Obstructed('memory')
       singles.push(result)
@@ -264,7 +303,19 @@ class GoalSearch {
     this.hasRepeated = true
     if (singles.length === 1) await this.refuseCounterInMemory(labels[0]!, singles[0]!)
     else if (spec.prune && !mayConflict(spec, singles)) return undefined
-    return await executor.complete(searchOperations(spec, executor, this.options.control))
+    this.hasBegunTrials = true
+    try {
+      const result = await executor.complete(searchOperations(spec, executor, this.options.control))
+      await this.confirmWrites()
+      return result
+    } catch (error) {
+      if (error instanceof NeedsStoreClock) return undefined
+      throw error
+    }
+  }
+
+  private async confirmWrites(): Promise<void> {
+    this.hasMissedWrites = !(await this.databases.confirmWrites())
   }
 
   /** Throws unless the request succeeds again, and notes an obstacle if it takes another path. */

@@ -1,4 +1,5 @@
 /** Chooses what to check when a request has been answered. It applies the rules of journeys to the test so far. */
+import type { SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { conflictsOf } from '../../journeys/check/effects.ts'
 import { outlineOf, shapeOf } from '../../journeys/check/stops.ts'
 import { boundariesOf, writingRefusalsOf } from '../../journeys/rivals/boundaries.ts'
@@ -30,6 +31,10 @@ export function isWriting({ isOk, writes }: ObservedRequest): boolean {
 
 export function listRoutes({ requests }: Goal): readonly string[] {
   return requests.map(({ original }) => original.route)
+}
+
+export function listDatabases({ states }: Goal): readonly SuiteDatabase[] {
+  return [...new Set(states.flatMap((state) => [...state.keys()]))]
 }
 
 export function asSent(original: ObservedRequest): Sendable {

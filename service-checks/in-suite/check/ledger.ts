@@ -17,6 +17,7 @@ import { mergeAttempts, type RouteFinding } from './merge-attempts.ts'
 import { isExcluded, type SuiteRules } from './options.ts'
 import { DeclaredRoutes } from './route-coverage.ts'
 import { findRouteGaps, type RouteRecord, unsupported } from './route-gaps.ts'
+import { StoreClockWaits } from './store-clock.ts'
 
 /** A route with many optional fields has as many kinds of write, which seldom differ in their races. */
 const MAX_KINDS_PER_ROUTE = 3
@@ -34,6 +35,7 @@ export class Ledger implements SharedKnowledge {
   readonly providerTargets = new Set<string>()
   readonly declaredRoutes = new DeclaredRoutes()
   readonly origins = new KnownOrigins()
+  readonly storeClock: StoreClockWaits
   readonly clocks = new Map<string, Clock>()
   readonly hindsight = new Hindsight()
   readonly rivals = new RivalPool()
@@ -54,6 +56,7 @@ export class Ledger implements SharedKnowledge {
 
   constructor(rules: SuiteRules) {
     this.rules = rules
+    this.storeClock = new StoreClockWaits(rules.trials !== undefined)
   }
 
   /** The test files that another run needs, to check what this one could not. Undefined stands for an unknown one. */

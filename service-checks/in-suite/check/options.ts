@@ -21,11 +21,16 @@ export const RULE_NAMES = [
   'failOn',
 ] as const
 
+export const TRIAL_SELECTIONS = ['races', 'faults'] as const
+export type TrialSelection = (typeof TRIAL_SELECTIONS)[number]
+
 export interface SuiteRules extends Pick<OperationsSetup<unknown>, (typeof RULE_NAMES)[number]> {
   /** These three are patterns of routes. */
   readonly routes?: readonly string[] | undefined
   readonly exclude?: readonly string[] | undefined
   readonly retryable?: readonly string[] | undefined
+  /** Set if only one kind of trial runs, as in the replay of a finding. */
+  readonly trials?: TrialSelection | undefined
   /** False if no timer or job repairs what a failed request leaves, so that such damage is a finding. */
   readonly timersRepair?: boolean | undefined
 }

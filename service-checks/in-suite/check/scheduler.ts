@@ -6,7 +6,7 @@ import type { TestRunner } from '../hub/test-runner.ts'
 import type { Watcher } from '../hub/watcher.ts'
 import type { Sendable } from '../trials/calls.ts'
 import { type Attempt, attemptGoal, type AttemptOptions, findRepeatObstacle } from './attempt.ts'
-import { type Goal, isWriting, listRoutes } from './goals.ts'
+import { type Goal, isWriting, listDatabases, listRoutes } from './goals.ts'
 import type { Ledger } from './ledger.ts'
 import type { TimeBudget } from './time-budget.ts'
 
@@ -111,7 +111,7 @@ export class Scheduler {
   }
 
   private async run(queue: readonly QueuedGoal[], isPostponed: boolean): Promise<void> {
-    const { hub } = this.watcher
+    const { hub, process } = this.watcher
     if (!queue.some(({ goal }) => this.wants(goal))) return
     const waitingRoutes = queue
       .filter(({ goal }) => !goal.isGuess && this.wants(goal))
@@ -119,7 +119,10 @@ export class Scheduler {
     await hub.whilePaused(async () => {
       // Each attempt meets these failures again, and reports them.
       await Promise.allSettled([this.watcher.untilTimersHaveFired(), isPostponed && readSchemas(queue)])
-      for (const queued of orderByUse(queue)) await hub.inTurn(() => this.pursue(queued, isPostponed, waitingRoutes))
+      for (const queued of orderByUse(queue)) {
+        const { goal } = queued
+        await hub.inTurn(process, goal.key, listDatabases(goal), () => this.pursue(queued, isPostponed, waitingRoutes))
+      }
     })
   }
 
@@ -149,6 +152,7 @@ export class Scheduler {
       setupRequests,
       isPostponed,
       faultsUntilMs: budget.elapsedMs() + shareMs,
+      leftMs: budget.leftMs,
       injectsFaults: ledger.injectsFaults(goal),
       onTrial: () => progress.trialBegan(listRoutes(goal)),
     }

@@ -2,14 +2,19 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { RelayedServer } from '../../../stores/databases/relay.ts'
+import type { RelayedServer, SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { isLoopback, STORES } from '../../../stores/databases/stores.ts'
 import type { Peer } from '../../agent/protocol.ts'
 import type { RecordedCall } from './providers.ts'
+import { ResourceTurns } from './resource-turns.ts'
 import { type Controller, SuiteProcess } from './suite-process.ts'
 import type { TestRunner } from './test-runner.ts'
 
 const POLL_MS = 5
+
+function findResource(database: SuiteDatabase): object {
+  return database.sharedResource ?? database
+}
 
 export class Hub {
   readonly processes = new Set<SuiteProcess>()
@@ -34,7 +39,7 @@ export class Hub {
   private readonly listener = createServer()
   private pauses = 0
   private lastStatement = 0
-  private lastTurn: Promise<unknown> = Promise.resolve()
+  private readonly turns = new ResourceTurns()
 
   async listen(path: string, watcherFor: (process: SuiteProcess) => Controller): Promise<void> {
     this.listener.on('connection', (socket) => {
@@ -81,16 +86,22 @@ export class Hub {
     }
   }
 
-  /** Workers may share a database, and so its copy. */
-  inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
-    const result = this.lastTurn.then(work)
-    this.lastTurn = Promise.allSettled([result])
-    return result
+  /** Workers check at the same time, unless they need the same copy or have the same goal. */
+  inTurn(
+    process: SuiteProcess,
+    goalKey: string,
+    databases: readonly SuiteDatabase[],
+    work: () => Promise<void>,
+  ): Promise<void> {
+    return this.turns.take(process, [goalKey, ...databases.map(findResource)], work)
   }
 
-  async dropUnusedCopies(): Promise<void> {
+  async dropUnusedCopies(process: SuiteProcess): Promise<void> {
+    const isBusy = (database: SuiteDatabase): boolean => this.turns.isHeldByOther(findResource(database), process)
     // `close` reports a server that has gone, as that of a test container does.
-    await Promise.allSettled(Array.from(this.servers.values(), async (server) => (await server).dropUnusedCopies()))
+    await Promise.allSettled(
+      Array.from(this.servers.values(), async (server) => (await server).dropUnusedCopies(isBusy)),
+    )
   }
 
   /** Returns why a copy could not be removed. */
@@ -98,7 +109,7 @@ export class Hub {
     this.listener.close()
     await Promise.all(Array.from(this.processes, (process) => process.dismiss()))
     // A turn may be followed by another, which must record its goal before the report is made.
-    while (this.isPaused) await Promise.all([this.lastTurn, delay(POLL_MS)])
+    while (this.isPaused) await delay(POLL_MS)
     const results = await Promise.allSettled(
       Array.from(this.servers.values(), async (server) => (await server).close()),
     )

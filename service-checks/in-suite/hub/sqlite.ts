@@ -57,6 +57,10 @@ export class SqliteDatabase implements SuiteDatabase {
     return { tables, structure, idCounters: JSON.stringify(lastIds) }
   }
 
+  async describeSchema(): Promise<string> {
+    return this.structure
+  }
+
   /** The agent removes the copy at the end of the check. */
   async copy(): Promise<DatabaseCopy> {
     const { process, id: database, structure } = this

@@ -94,7 +94,12 @@ export class SuiteProcess implements LinkOwner {
 
   send(message: HubMessage): void {
     if (message.type !== 'call' && !('statement' in message)) this.activity++
-    if (this.socket.writable) this.socket.write(`${JSON.stringify(message)}\n`)
+    const { socket } = this
+    if (!socket.writable) return
+    // Each write wakes the process, so the messages of one tick go together.
+    socket.cork()
+    socket.write(`${JSON.stringify(message)}\n`)
+    process.nextTick(() => socket.uncork())
   }
 
   call<Name extends keyof AgentMethods>(

@@ -1,14 +1,13 @@
 /** The copies on which the trials of one state run. */
 import { Obstructed } from '../../../checks/suite-results.ts'
 import type { Ageing, CopyTracker } from '../../../stores/databases/data/ageing.ts'
-import type { TableImage } from '../../../stores/databases/data/table-copy.ts'
 import type { DatabaseCopy, SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { ID_RANGES } from '../../search/data/masks.ts'
 import type { TableChanges } from '../../search/data/trial.ts'
-import { valuesIn } from '../../search/data/values.ts'
 import type { SavedDatabase, SavedState } from '../hub/requests.ts'
 import { SqliteDatabase } from '../hub/sqlite.ts'
 import type { Aim } from '../../agent/protocol.ts'
+import { findStoredValues } from './stored-values.ts'
 
 interface Copy extends SavedDatabase {
   readonly copy: DatabaseCopy
@@ -18,9 +17,6 @@ interface Copy extends SavedDatabase {
 
 /** Keeps the ids of a prepared state apart from those of the tests, and from those that trials issue. */
 const PREPARATION_ID_OFFSET = 5000 - ID_RANGES.firstId / 2
-
-/** A large table is mostly the same in all states of a suite. */
-const valuesOfTable = new WeakMap<TableImage, ReadonlySet<string>>()
 
 export class TrialDatabases {
   private readonly copies = new Map<SuiteDatabase, Copy>()
@@ -89,6 +85,12 @@ export class TrialDatabases {
     if (this.isDirty) for (const { copy } of this.copies.values()) await copy.verify?.()
   }
 
+  /** Returns false if a trial has changed a table that none of its statements names. */
+  async confirmWrites(): Promise<boolean> {
+    const answers = await Promise.all(Array.from(this.copies.values(), ({ copy }) => copy.confirmWrites?.()))
+    return !answers.includes(false)
+  }
+
   async release(): Promise<void> {
     for (const { copy } of this.copies.values()) await copy.release?.()
   }
@@ -119,8 +121,6 @@ export class TrialDatabases {
   /** The values within `data` that the state has too. */
   oldValuesIn(data: unknown): string[] {
     const tables = [...this.copies.values()].flatMap(({ image }) => [...image.tables.values()])
-    for (const table of tables)
-      if (!valuesOfTable.has(table)) valuesOfTable.set(table, valuesIn(table.entries.flatMap(({ rows }) => rows)))
-    return [...valuesIn(data)].filter((value) => tables.some((table) => valuesOfTable.get(table)!.has(value)))
+    return findStoredValues(data, tables)
   }
 }

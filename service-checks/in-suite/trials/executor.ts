@@ -6,6 +6,7 @@ import { type Obstacle, Obstructed } from '../../../checks/suite-results.ts'
 import type { StepRequest } from '../../../sim/protocols/steps.ts'
 import { judgeConfirmation } from '../../search/confirm.ts'
 import type { Executor, ExperimentAnswer, ExperimentRequest, Planning } from '../../search/data/executor.ts'
+import { SECOND_MS } from '../../search/data/instants.ts'
 import type { Origin } from '../../search/data/masks.ts'
 import { type Spec, withDerivations } from '../../search/data/spec.ts'
 import {
@@ -33,6 +34,8 @@ export interface ExecutorOptions extends Stage {
   readonly keepOrigins: (origins: readonly Origin[]) => void
   /** The time at which each trial begins. Undefined for the real time. */
   readonly startMs: number | undefined
+  /** False if the twin with another clock need not wait for the next second of the stores. */
+  readonly awaitsStoreClock: boolean
   readonly mustSkip: (trial: Trial) => boolean
   readonly onTrial: (trial: Trial) => void
 }
@@ -59,7 +62,17 @@ export interface ConfirmedFinding {
 
 /** The clock of a store cannot be shifted. Its twin waits until even a time in whole seconds differs. */
 const CLOCK_TWIN_MS = 1000
+/** Most pairs of calls are quicker. A slower one is repeated from the start of a second. */
+const USUAL_PAIR_MS = 150
 const START = { canReset: true, digest: 0, setupEvents: 0, replicas: [] }
+
+/** Ends a search that has met an anomaly which may only be a time in whole seconds. */
+export class NeedsStoreClock extends Error {}
+
+function spansTwoSeconds({ changes }: TrialResult): boolean {
+  const [fromMs, untilMs] = changes.serverPeriod!
+  return Math.floor(fromMs / SECOND_MS) !== Math.floor(untilMs / SECOND_MS)
+}
 
 export class SuiteExecutor implements Executor {
   readonly seed = 0
@@ -80,6 +93,7 @@ export class SuiteExecutor implements Executor {
   private preparationMs = 0
   private twinShiftMs = CLOCK_TWIN_MS
   private lastPlainRunMs = 0
+  private pairMs = USUAL_PAIR_MS
   private usualRepeats = 0
   private readonly usualMockSteps = new Map<string | undefined, TrialResult['mockSteps']>()
 
@@ -145,12 +159,14 @@ export class SuiteExecutor implements Executor {
 
   private async answer(request: ExperimentRequest): Promise<ExperimentAnswer> {
     const { experiment, evidence, isSkippable } = request
-    const { databases, mustSkip } = this.options
+    const { databases, mustSkip, awaitsStoreClock } = this.options
     const { trials, checks = [], variation, confirms } = experiment
     // Durations differ in every real run, so the other twins show them too.
     if (variation?.elapsed !== undefined && variation.random === undefined)
       return { status: 'done', result: { start: undefined, results: [], checks: [], costs: [] } }
-    if (variation?.clock !== undefined)
+    const examinesAnomaly = confirms !== undefined || trials.some(({ seconds }) => seconds !== undefined)
+    if (examinesAnomaly && !awaitsStoreClock) throw new NeedsStoreClock()
+    if (variation?.clock !== undefined && awaitsStoreClock)
       await delay(Math.max(0, this.lastPlainRunMs + CLOCK_TWIN_MS - performance.now()))
     await databases.load(variation?.ids ?? 0)
     const results: TrialResult[] = []
@@ -162,6 +178,10 @@ export class SuiteExecutor implements Executor {
       const result = this.mocks.addTo(await trial.execute(), trial.mockCalls)
       if (this.hasExpiredInTwin(experiment, result)) {
         this.twinShiftMs = -CLOCK_TWIN_MS
+        return await this.answer(request)
+      }
+      if (planned.seconds === 'same' && this.pairMs < SECOND_MS && spansTwoSeconds(result)) {
+        this.pairMs = SECOND_MS
         return await this.answer(request)
       }
       this.refuseIfUnsound(result, trial.traffic.obstacles)
@@ -230,6 +250,7 @@ export class SuiteExecutor implements Executor {
       clientAddress: this.variesAddress ? `127.${octets.join('.')}` : undefined,
       keepsJournal: trials.length === 1 && variation === undefined,
       tracesLines: confirms !== undefined,
+      pairMs: this.pairMs,
       usualRepeats: this.usualRepeats,
       usualMockSteps: this.usualMockSteps.get(trial.operations[0]),
     }

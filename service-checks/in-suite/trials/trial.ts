@@ -29,6 +29,8 @@ export interface TrialSetting extends Stage {
   readonly clientAddress: string | undefined
   /** What `Date` shows when the trial begins. Undefined for the real time. */
   readonly startMs: number | undefined
+  /** How long two calls in a row are expected to take. */
+  readonly pairMs: number
   readonly keepsJournal: boolean
   readonly tracesLines: boolean
   /** How often any call repeats a step when it runs alone. */
@@ -75,7 +77,10 @@ export class SuiteTrial implements Caller {
   /** When each call ended, on the clock of the log. */
   private readonly endsMs: number[] = []
   private laterTimerMs: number | undefined
+  /** Holds until the process or a store does something. */
+  private lastRest: { readonly rest: Rest; readonly activity: number } | undefined
   private setsCookie = false
+  private hasCalledMocks = false
   private agedCells: AgedCells | undefined
 
   constructor(setting: TrialSetting, trial: Trial) {
@@ -96,7 +101,7 @@ export class SuiteTrial implements Caller {
       const steps = traffic.log.steps()
       const order = writesIn(steps, this.endsMs.at(-1) ?? 0)
       const timers = this.laterTimerMs === undefined ? [] : [{ service: API, delayMs: this.laterTimerMs, count: 1 }]
-      this.mockCalls = await setting.process.call('mockCalls')
+      if (this.hasCalledMocks || failingMock !== undefined) this.mockCalls = await setting.process.call('mockCalls')
       const mockSteps = traffic.mocks.listSteps(changes, setting.spec.idempotencyKeys, setting.usualMockSteps)
       traffic.disarm()
       traffic.isFollowUp = true
@@ -164,12 +169,14 @@ export class SuiteTrial implements Caller {
     const hasCrashed = (): boolean => traffic.crashes.length > crashes && traffic.heldLink === undefined
     const rest = await this.wait({
       until: answer,
+      isPatient: true,
       isEnough: ({ idleMs }) => idleMs > (hasCrashed() ? STUCK_MS : HANG_MS),
     })
     if (rest !== undefined && !hasCrashed()) throw new Obstructed('hang')
     const response = rest === undefined ? await answer : 'socket hang up'
     this.setsCookie ||=
       typeof response === 'object' && response.headers.some((field) => SET_COOKIE.test(field.join(': ')))
+    this.lastRest = undefined
     this.endsMs.push(traffic.elapsedMs)
     return response
   }
@@ -177,11 +184,12 @@ export class SuiteTrial implements Caller {
   /** Time cannot be skipped, but the timers of the trial's own calls can fire early. */
   async pause(ms: number): Promise<void> {
     for (let [leftMs, timers] = [ms, 0]; ; timers++) {
-      const { nextTimerMs } = (await this.wait({ isEnough: () => true }))!
+      const { nextTimerMs } = await this.untilAtRest()
       this.laterTimerMs = nextTimerMs
       if (nextTimerMs === undefined || nextTimerMs > leftMs || timers === MAX_TIMERS) return
       leftMs -= nextTimerMs
       this.traffic.skippedMs += nextTimerMs
+      this.lastRest = undefined
       await this.setting.process.call('runNextTimer')
     }
   }
@@ -229,13 +237,13 @@ export class SuiteTrial implements Caller {
     const { process, tracesLines } = this.setting
     process.trial = this.traffic
     const staysInOneSecond = this.trial.seconds === 'same'
-    // The clock of a database cannot be stopped, so the calls get as much of a second as possible.
-    if (staysInOneSecond) await untilNextSecond()
+    // The clock of a database cannot be stopped, so the calls need enough of its current second.
+    if (staysInOneSecond && nextSecond(Date.now()) - Date.now() < this.setting.pairMs) await untilNextSecond()
     this.beganWallMs = Date.now()
     const { startMs = this.beganWallMs } = this.setting
     this.clockOffsetMs = startMs - this.beganWallMs
     const clock = { offsetMs: this.clockOffsetMs, stopsAtMs: staysInOneSecond ? nextSecond(startMs) - 1 : undefined }
-    await process.call('beginTrial', { tracesLines, clock })
+    process.send({ type: 'begin trial', tracesLines, clock })
     this.traffic.arm()
     try {
       const result = await work()
@@ -289,6 +297,15 @@ export class SuiteTrial implements Caller {
     const isWaiting =
       idleMs > Math.max(STUCK_MS, Math.min(gapMs, MAX_SILENCE_MS)) && idleCpuMs < IDLE_CPU_SHARE * idleMs
     return isBlocked || isPolling || isWaiting || idleMs > Math.max(MAX_SILENCE_MS, gapMs)
+  }
+
+  private async untilAtRest(): Promise<Rest> {
+    const { process } = this.setting
+    if (this.lastRest?.activity === process.activity && process.busyLinks.length === 0) return this.lastRest.rest
+    const rest = (await this.wait({ isEnough: () => true }))!
+    this.lastRest = { rest, activity: process.activity }
+    this.hasCalledMocks = rest.hasCalledMocks
+    return rest
   }
 
   private wait(wait: Omit<Wait, 'held'>): Promise<Rest | undefined> {

@@ -12,7 +12,8 @@ export interface Rest extends AgentStatus {
   readonly idleCpuMs: number
 }
 
-const FIRST_POLL_MS = 8
+/** No server says by itself that a statement waits for a lock, so it is asked once a usual statement would have ended. */
+const FIRST_POLL_MS = 2
 const MAX_POLL_MS = 120
 /** Outlasts the timeouts of common pools and clients, even on a busy machine. */
 const LIMIT_MS = 20_000
@@ -37,6 +38,8 @@ export async function untilDoneOrBlocked(work: Promise<unknown>, { relay }: Link
 export interface Wait {
   /** Ends the wait at once. */
   readonly until?: Promise<unknown>
+  /** Set if nothing but a long silence could end the wait before `until`. */
+  readonly isPatient?: boolean
   /** Is asked whenever the process has nothing to do. */
   readonly isEnough: (rest: Rest) => boolean
   /** Ends the wait for a process that would never come to rest. */
@@ -47,28 +50,39 @@ export interface Wait {
 
 /** Returns undefined if `until` or `isSpinning` has ended the wait. Throws if the process never comes to rest. */
 export async function waitFor(process: SuiteProcess, wait: Wait): Promise<Rest | undefined> {
-  const { until, isEnough, isSpinning, held } = wait
+  const { until, isPatient, isEnough, isSpinning, held } = wait
   const dueMs = performance.now() + LIMIT_MS
   const ending = until ?? new Promise(() => {})
   let since: { readonly activity: number; readonly atMs: number; readonly cpuMs: number } | undefined
-  if (until !== undefined && (await settlesWithin(until, 2 * FIRST_POLL_MS))) return undefined
-  for (let pollMs = FIRST_POLL_MS; performance.now() < dueMs; pollMs = Math.min(2 * pollMs, MAX_POLL_MS)) {
+  const firstPollMs = isPatient === true ? MAX_POLL_MS : FIRST_POLL_MS
+  let pollMs = firstPollMs
+  let isSilent = until === undefined
+  while (performance.now() < dueMs) {
     const { activity } = process
-    const status = await process.call('status')
-    const busy = process.busyLinks.filter((link) => link !== held())
-    const blocked = await Promise.all(busy.map(({ relay }) => relay?.isBlocked()))
-    if (process.activity === activity && !status.isConnecting && blocked.every(Boolean)) {
+    const status = isSilent ? await askIfAtRest(process, held) : undefined
+    if (status !== undefined) {
       if (since?.activity !== activity) since = { activity, atMs: performance.now(), cpuMs: status.cpuMs }
-      const rest = {
-        ...status,
-        isBlocked: busy.length > 0,
-        idleMs: performance.now() - since.atMs,
-        idleCpuMs: status.cpuMs - since.cpuMs,
-      }
+      const rest = { ...status, idleMs: performance.now() - since.atMs, idleCpuMs: status.cpuMs - since.cpuMs }
       if (isEnough(rest)) return rest
     }
     if (isSpinning?.() === true) return undefined
     if (await settlesWithin(ending, pollMs)) return undefined
+    isSilent = process.activity === activity
+    pollMs = isSilent ? Math.min(2 * pollMs, MAX_POLL_MS) : firstPollMs
   }
   throw new Obstructed('hang')
+}
+
+/** Returns undefined if the process or one of its statements is still working. */
+async function askIfAtRest(
+  process: SuiteProcess,
+  held: Wait['held'],
+): Promise<Omit<Rest, 'idleMs' | 'idleCpuMs'> | undefined> {
+  const { activity } = process
+  const status = await process.call('status')
+  if (process.activity !== activity || status.isConnecting) return undefined
+  const busy = process.busyLinks.filter((link) => link !== held())
+  const blocked = await Promise.all(busy.map(({ relay }) => relay?.isBlocked()))
+  if (process.activity !== activity || !blocked.every(Boolean)) return undefined
+  return { ...status, isBlocked: busy.length > 0 }
 }

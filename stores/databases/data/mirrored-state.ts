@@ -48,8 +48,10 @@ export abstract class MirroredState implements StoreState {
 
   /** Replaces all rows with those of an image, which may be of another database, and tracks the changes from there. */
   async trackFrom(image: ReadonlyMap<string, TableImage>): Promise<CopyTracker> {
-    if (this.copies.size === 0) await this.refresh()
+    const isFirst = this.copies.size === 0
+    // The baseline comes first, so that the rows which are read can share its memory.
     this.setBaseline(image)
+    if (isFirst) await this.compareWithBaseline()
     await this.reset()
     return { changes: () => this.changes(), reset: () => this.reset(), age: (ageing) => this.age(ageing, image) }
   }
@@ -112,6 +114,7 @@ export abstract class MirroredState implements StoreState {
   private async changes(): Promise<StoreChanges> {
     const held = await this.refresh()
     const tables = this.sortedCopies()
+      .filter(([, copy]) => copy.differsFromBaseline)
       .map(([name, copy]) => [name, copy.difference()] as const)
       .filter(([, { removed, added }]) => removed.length + added.length > 0)
       .map(([name, difference]) => [name, { ...difference, ...this.expiryOf(name) }] as const)
@@ -121,9 +124,13 @@ export abstract class MirroredState implements StoreState {
   private async reset(): Promise<void> {
     await this.refresh()
     await this.restore()
-    await this.refresh()
     // A service may have written again in the meantime.
-    for (const copy of this.copies.values()) copy.isTouched = copy.added.length + copy.removed.length > 0
+    await this.compareWithBaseline()
+  }
+
+  private async compareWithBaseline(): Promise<void> {
+    await this.refresh()
+    for (const copy of this.copies.values()) copy.isTouched = copy.differsFromBaseline
   }
 
   private sortedCopies(): readonly (readonly [string, TableCopy])[] {

@@ -55,6 +55,10 @@ export class TableCopy {
     return (this.cachedRows ??= [...this.entries.values()].flatMap(({ rows }) => rows))
   }
 
+  get differsFromBaseline(): boolean {
+    return this.fresh.size + this.missing.size > 0
+  }
+
   get added(): readonly Entry[] {
     return [...this.fresh.values()]
   }
@@ -76,7 +80,7 @@ export class TableCopy {
     this.smallBaseline = image.entries.length <= MAX_REFILLED_ENTRIES ? image.entries : undefined
     for (const entry of image.entries) this.noteMissing(entry)
     for (const entry of this.entries.values()) this.add(entry)
-    this.isTouched = this.fresh.size + this.missing.size > 0
+    this.isTouched = this.differsFromBaseline
   }
 
   markBaseline(): void {
@@ -100,6 +104,15 @@ export class TableCopy {
     this.cachedRows = this.cachedImage = undefined
   }
 
+  /** Returns an equal entry that uses the memory of one which is already known, if there is one. */
+  shareContents(entry: Entry): Entry {
+    const current = this.entries.get(entry.id)
+    if (current?.exact === entry.exact && current.shape === entry.shape) return current
+    const inBaseline = this.missing.size === 0 ? undefined : this.missing.get(contentsOf(entry))?.[0]
+    if (inBaseline === undefined) return entry
+    return inBaseline.id === entry.id ? inBaseline : { ...inBaseline, id: entry.id }
+  }
+
   /** Takes the result of reading the whole table. */
   replace(found: readonly Entry[]): void {
     if (this.entries.size > 0 || found.length === 0) return this.update(this.entries.keys(), found)
@@ -121,9 +134,10 @@ export class TableCopy {
   }
 
   private noteMissing(entry: Entry): void {
-    const equals = this.missing.get(contentsOf(entry)) ?? []
-    equals.push(entry)
-    this.missing.set(contentsOf(entry), equals)
+    const contents = contentsOf(entry)
+    const equals = this.missing.get(contents)
+    if (equals === undefined) this.missing.set(contents, [entry])
+    else equals.push(entry)
   }
 
   private add(entry: Entry): void {

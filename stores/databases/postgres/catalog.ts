@@ -47,9 +47,10 @@ const IS_EXACT = (collation: string): string =>
 const namesOf = (numbers: string, relation: string): string =>
   `ARRAY(SELECT attname FROM unnest(${numbers}) WITH ORDINALITY k(n, at) JOIN pg_attribute ON attrelid = ${relation} AND attnum = n ORDER BY at)`
 
-/** An expression that changes with any DDL, since that gives rows of the catalog a new transaction id. */
-export const SCHEMA_VERSION = `concat_ws(' ', ${[
-  RELATIONS,
+const sumTransactionIds = (source: string): string =>
+  `(SELECT concat(count(*), '-', sum(xmin::text::bigint)) FROM ${source})`
+
+const DEFINITION_VERSIONS = [
   `pg_attribute WHERE attrelid >= 16384 AND attnum > 0 AND attrelid NOT IN (SELECT oid FROM pg_class WHERE ${USER_OBJECT} AND relpersistence = 't')`,
   'pg_index WHERE indexrelid >= 16384',
   'pg_inherits',
@@ -59,8 +60,16 @@ export const SCHEMA_VERSION = `concat_ws(' ', ${[
     (name) => `pg_${name} WHERE ${USER_OBJECT}`,
   ),
 ]
-  .map((source) => `(SELECT concat(count(*), '-', sum(xmin::text::bigint)) FROM ${source})`)
-  .join()})`
+  .map(sumTransactionIds)
+  .join()
+
+/** An expression that changes with any DDL, since that gives rows of the catalog a new transaction id. */
+export const SCHEMA_VERSION = `concat_ws(' ', ${sumTransactionIds(RELATIONS)},${DEFINITION_VERSIONS})`
+
+/** Like {@link SCHEMA_VERSION}, but unchanged by TRUNCATE, which many suites run before each test. */
+export const STRUCTURE_VERSION = `concat_ws(' ',
+  (SELECT md5(string_agg(concat_ws(' ', oid, relname, relnamespace), ',' ORDER BY oid)) FROM ${RELATIONS}),
+  ${DEFINITION_VERSIONS})`
 
 const COLUMNS = `SELECT json_build_object('name', attname,
     'comparison', CASE WHEN attgenerated <> '' OR NOT ${IS_EXACT('attcollation')} THEN NULL

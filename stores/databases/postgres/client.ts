@@ -58,7 +58,7 @@ async function connect(address: DatabaseAddress, options: ConnectOptions = {}): 
   return connection
 }
 
-async function requireRightToRestore(query: StoreQuery): Promise<void> {
+export async function requireRightToRestore(query: StoreQuery): Promise<void> {
   try {
     await query("SELECT set_config('session_replication_role', 'replica', true)")
   } catch (error) {
@@ -78,7 +78,7 @@ async function open(address: DatabaseAddress): Promise<LiveDatabase> {
   const [catalog] = await prepared(connection, async () => {
     await requireRightToRestore(query)
     // With this setting, a policy that hides rows causes an error instead of an incomplete comparison.
-    return await query<CatalogRow[]>(`SET row_security = off; ${catalogQuery()}`)
+    return await query<CatalogRow[]>(`SET row_security = off; ${catalogQuery(ONE_DATABASE.version)}`)
   })
   const knowledge = new Knowledge(false, [[database, schemaOf(catalog!, '', false)]])
   const state = (): PostgresState => new PostgresState(knowledge, database, () => connection, ONE_DATABASE)

@@ -1,11 +1,20 @@
 import { SMALL_OFFSETS, spreadId } from '../data/id-counters.ts'
 import { MirroredState } from '../data/mirrored-state.ts'
 import type { Channel } from '../engine/driver.ts'
-import { catalogQuery, type CatalogRow, type Schema, SCHEMA_VERSION, schemaOf, type Table } from './catalog.ts'
+import {
+  catalogQuery,
+  type CatalogRow,
+  type Schema,
+  SCHEMA_VERSION,
+  schemaOf,
+  STRUCTURE_VERSION,
+  type Table,
+} from './catalog.ts'
 import type { Knowledge } from './knowledge.ts'
-import { readChangedPages } from './page-reader.ts'
+import { readChangedPages, readWrittenTables } from './page-reader.ts'
 import type { Access } from './reports.ts'
 import { allEntriesOf, entriesOf, type RowsResult, rowsQuery, restoration } from './rows.ts'
+import type { WrittenTables } from './written-tables.ts'
 
 /** Which databases of a server a state reads and resets. */
 export interface PostgresScope {
@@ -34,8 +43,8 @@ export const WHOLE_SERVER: PostgresScope = {
 }
 
 export const ONE_DATABASE: PostgresScope = {
-  version: SCHEMA_VERSION,
-  status: `SELECT ${SCHEMA_VERSION} AS version, json_build_object(datname, oid::text) AS databases,
+  version: STRUCTURE_VERSION,
+  status: `SELECT ${STRUCTURE_VERSION} AS version, json_build_object(datname, oid::text) AS databases,
     EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE datid = d.oid AND backend_xid IS NOT NULL) AS "isWriting",
     (SELECT count(*) FROM pg_stat_get_activity(NULL) WHERE datid = d.oid AND ${IS_HOLDING})::int AS held
     FROM pg_database d WHERE datname = current_database()`,
@@ -82,9 +91,19 @@ export class PostgresState extends MirroredState {
   /** True until the log has every write that the copies may lack. */
   private needsEverything = true
   private readonly scope: PostgresScope
+  private readonly written: WrittenTables | undefined
 
-  constructor(knowledge: Knowledge, database: string, connect: (database: string) => Channel, scope: PostgresScope) {
+  /** `written` is for a single database whose statements pass a relay. */
+  constructor(
+    knowledge: Knowledge,
+    database: string,
+    connect: (database: string) => Channel,
+    scope: PostgresScope,
+    written?: WrittenTables,
+  ) {
     super()
+    this.written = written
+    written?.add('all')
     this.scope = scope
     this.knowledge = knowledge
     this.mainName = database
@@ -108,7 +127,29 @@ export class PostgresState extends MirroredState {
     }
   }
 
+  /** Reads all tables, and returns false if one has changed that no statement has named. */
+  async confirmWrittenTables(): Promise<boolean> {
+    const expected = await this.image()
+    await this.readEverything()
+    const unnamed = [...expected].filter(([name, image]) => this.copyOf(name).image !== image)
+    return unnamed.length === 0
+  }
+
   protected async refresh(): Promise<number> {
+    const written = this.written?.take() ?? 'all'
+    try {
+      if (written === 'all') return await this.readEverything()
+      const tables = this.knowledge.schemas.get(this.mainName)!.tables.filter(({ name }) => written.has(name))
+      await readWrittenTables(this.main.query, new Map(tables.map((table) => [table, this.copyOf(table.name)])))
+      // A relay knows by itself which connections hold a transaction.
+      return 0
+    } catch (error) {
+      this.written?.add('all')
+      throw error
+    }
+  }
+
+  private async readEverything(): Promise<number> {
     const logged = this.log.length
     const { version, isWriting, held } = await this.status()
     for (const database of this.databases.values()) {
@@ -132,10 +173,12 @@ export class PostgresState extends MirroredState {
 
   protected async restore(): Promise<void> {
     for (const { channel, tables } of this.databases.values()) {
-      const sql = tables.map((table) => restoration(table, this.copyOf(table.name))).join('')
+      const touched = tables.filter(({ name }) => this.copyOf(name).isTouched)
+      const sql = touched.map((table) => restoration(table, this.copyOf(table.name))).join('')
       if (sql === '') continue
       // This role turns off triggers and foreign keys.
       await channel.query(`SET LOCAL session_replication_role = replica; ${sql}`)
+      this.written?.add(new Set(touched.map(({ name }) => name)))
       this.release(channel)
     }
   }

@@ -1,4 +1,5 @@
 /** Reads a whole SQLite database with plain SQL, so that it works through any driver. */
+import { refuseLargeDatabase } from '../relay.ts'
 import { jsonOf, quoted } from '../../../nodejs/helpers/sqlite-expressions.ts'
 import { chooseCopyMethod, type CopyMethod } from './virtual-tables.ts'
 
@@ -60,8 +61,12 @@ export function storedColumns({ columns, rowId }: TableShape): readonly string[]
   return [...(rowId === 'hidden' ? ['_rowid_'] : []), ...columns.map(quoted)]
 }
 
+const SIZE = `SELECT CAST((page_count - freelist_count) * page_size AS TEXT)
+  FROM pragma_page_count, pragma_freelist_count, pragma_page_size`
+
 export function dumpOf(query: TextQuery): SqliteDump {
   const select = <Value>(sql: string): Value[] => query(sql).map((text) => JSON.parse(text) as Value)
+  refuseLargeDatabase(Number(query(SIZE)[0]))
   const objects = select<SchemaObject>(OBJECTS)
   const virtualNames = query(VIRTUAL_TABLES)
   const listVirtualTables = (method: CopyMethod): string[] =>

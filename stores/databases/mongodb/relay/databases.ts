@@ -2,8 +2,10 @@
 import type { Document } from 'bson'
 import { Obstructed } from '../../../../checks/suite-results.ts'
 import type { StoreQuery } from '../../../contract/service-provider.ts'
-import type { DatabaseImage, Relay, SuiteDatabase } from '../../relay.ts'
+import { type DatabaseImage, refuseLargeDatabase, type Relay, type SuiteDatabase } from '../../relay.ts'
 import { Turns } from '../../relaying/turns.ts'
+import { listCollections } from '../catalog.ts'
+import { canonicalText } from '../codec.ts'
 import { Knowledge } from '../knowledge.ts'
 import { MongodbState } from '../state.ts'
 import { dropCopiesOfKilledRuns, MongodbCopy } from './copy.ts'
@@ -82,7 +84,21 @@ export class MongodbDatabase implements SuiteDatabase {
   }
 
   image(): Promise<DatabaseImage> {
-    return this.turns.take(async () => ({ tables: await this.state.image(), structure: '', idCounters: '' }))
+    return this.turns.take(async () => {
+      const { dataSize } = await this.queryFor(this.name)<Document>('dbStats')
+      refuseLargeDatabase(Number(dataSize))
+      return { tables: await this.state.image(), structure: '', idCounters: '' }
+    })
+  }
+
+  async describeSchema(): Promise<string> {
+    const query = this.queryFor(this.name)
+    const lines: string[] = []
+    for (const { name, type, options } of await listCollections(query)) {
+      const indexes = type === 'view' ? [] : await query<Document[]>('listIndexes', [{ listIndexes: name }])
+      for (const definition of [options, ...indexes]) lines.push(canonicalText([{ name }, definition]))
+    }
+    return lines.sort().join('\n')
   }
 
   async copy(): Promise<MongodbCopy> {

@@ -7,8 +7,9 @@ export function relayMongodb(address: ServerAddress): RelayedServer {
   const databases = new MongodbDatabases()
   return {
     relay: (client) => new MongodbRelay(address, databases, client),
-    dropUnusedCopies: async () => {
-      for (const database of databases.byName.values()) if (database.sessions.size === 0) await database.dropCopy()
+    dropUnusedCopies: async (isBusy) => {
+      for (const database of databases.byName.values())
+        if (database.sessions.size === 0 && !isBusy(database)) await database.dropCopy()
     },
     close: async () => {
       try {

@@ -1,6 +1,6 @@
 /** A database of the suite. */
 import type { DatabaseAddress, ServerAddress } from '../../definition.ts'
-import type { DatabaseImage, SuiteDatabase } from '../../relay.ts'
+import { type DatabaseImage, refuseLargeDatabase, type SuiteDatabase } from '../../relay.ts'
 import { OwnConnection, withConnection } from '../../relaying/own-connection.ts'
 import { mysqlClient } from '../client.ts'
 import { Knowledge } from '../knowledge.ts'
@@ -14,6 +14,8 @@ const OBJECTS = [
 ]
 const ROUTINES =
   'SELECT routine_name, routine_definition FROM information_schema.routines WHERE routine_schema = database() ORDER BY 1'
+const SIZE = 'SELECT sum(data_length) AS bytes FROM information_schema.tables WHERE table_schema = database()'
+const SETTINGS = `SHOW GLOBAL VARIABLES WHERE variable_name IN ('version', 'sql_mode', 'tx_isolation', 'transaction_isolation')`
 
 export class MysqlDatabase implements SuiteDatabase {
   readonly name: string
@@ -43,6 +45,8 @@ export class MysqlDatabase implements SuiteDatabase {
 
   image(): Promise<DatabaseImage> {
     return this.connection.inTurn(async () => {
+      const [{ bytes }] = await this.connection.query<[{ bytes: string | null }]>(SIZE)
+      refuseLargeDatabase(Number(bytes))
       const tables = await this.state.image()
       const schema = this.knowledge.schema!
       const columns = schema.tables.map((table) => table.columns)
@@ -50,6 +54,17 @@ export class MysqlDatabase implements SuiteDatabase {
       this.structure = JSON.stringify([[...schema.catalog.relations.values()], columns, routines])
       const idCounters = JSON.stringify(schema.tables.map(({ name, lastId }) => [name, lastId]))
       return { tables, structure: this.structure, idCounters }
+    })
+  }
+
+  describeSchema(): Promise<string> {
+    const { query } = this.connection
+    return this.connection.inTurn(async () => {
+      const parts: unknown[] = [this.structure, await query(SETTINGS)]
+      for (const { path } of this.knowledge.schema!.tables) parts.push(await query(`SHOW CREATE TABLE ${path}`))
+      return JSON.stringify(parts)
+        .replaceAll(/ AUTO_INCREMENT=\d+/g, '')
+        .replaceAll(this.name, '')
     })
   }
 

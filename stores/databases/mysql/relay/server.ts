@@ -13,8 +13,9 @@ export function relayMysql(address: ServerAddress): RelayedServer {
   }
   return {
     relay: (client) => new MysqlRelay(server, client),
-    dropUnusedCopies: async () => {
-      for (const database of databases.values()) if (database.clients.size === 0) await database.dropCopy()
+    dropUnusedCopies: async (isBusy) => {
+      for (const database of databases.values())
+        if (database.clients.size === 0 && !isBusy(database)) await database.dropCopy()
     },
     close: async () => {
       for (const { connection } of databases.values()) await connection.close()

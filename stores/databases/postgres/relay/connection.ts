@@ -7,6 +7,7 @@ import { type DatabaseAddress, prepared } from '../../definition.ts'
 import type { Execution, Relay, RelayClient, RelayedRequest } from '../../relay.ts'
 import { SSL_REFUSAL, startupParameters } from '../startup.ts'
 import { postgresSteps } from '../steps.ts'
+import { findWrittenTables, WrittenTables } from '../written-tables.ts'
 import { AUTHENTICATION, Backend } from './backend.ts'
 import type { Client, PostgresDatabase } from './database.ts'
 import { exchangeFailing, exchangeHoldingCommit } from './faults.ts'
@@ -36,6 +37,8 @@ export class PostgresRelay implements Relay, Client {
   private readonly client: RelayClient
   private readonly decoder = postgresDecoder()
   private readonly preparedStatements = new PreparedStatements()
+  /** The writes of an open transaction are noted again with each statement, since any may commit them. */
+  private readonly uncommitted = new WrittenTables()
   private unsent: Message[] = []
   private parameters: ReadonlyMap<string, string> = new Map()
   private password = ''
@@ -206,7 +209,19 @@ export class PostgresRelay implements Relay, Client {
       return answer
     } finally {
       this.isUsingOriginal = false
+      this.noteWrites(database, messages, execution.usesCopy)
     }
+  }
+
+  private noteWrites(database: PostgresDatabase, messages: readonly Message[], usesCopy: boolean): void {
+    const { uncommitted, latest } = this
+    const catalog = database.knowledge.schemas.get(this.databaseName)?.catalog
+    const written = usesCopy ? database.currentCopy?.written : database.written
+    // After DDL, the catalog is out of date until everything has been read again.
+    const isCatalogStale = written?.names === 'all'
+    for (const { sql } of messages.filter(isStatement))
+      uncommitted.add(isCatalogStale ? 'all' : findWrittenTables(sql, catalog))
+    written?.add(latest?.isIdle === true ? uncommitted.take() : uncommitted.names)
   }
 
   /** If the server wants a password, the client is asked for it in clear, since Petrel needs sessions of its own. */

@@ -2,14 +2,18 @@
 import { Obstructed } from '../../../../checks/suite-results.ts'
 import type { ChangeTracker, StoreQuery } from '../../../contract/service-provider.ts'
 import type { TableImage } from '../../data/table-copy.ts'
-import type { DatabaseAddress, LiveDatabase } from '../../definition.ts'
+import type { Connection, DatabaseAddress } from '../../definition.ts'
 import { type DatabaseCopy, type DatabaseImage, findChangedObject, type SharedObjects } from '../../relay.ts'
 import { hasNoLocalOwner, newCopyName } from '../../relaying/copy-names.ts'
 import { withConnection } from '../../relaying/own-connection.ts'
 import { catalogQuery, type CatalogRow, quoted, schemaOf } from '../catalog.ts'
-import { postgresClient } from '../client.ts'
+import { postgresClient, requireRightToRestore } from '../client.ts'
+import { Knowledge } from '../knowledge.ts'
 import { dumpDatabase } from '../schema-dump.ts'
-import { readSharedObjects } from './shared-objects.ts'
+import { ONE_DATABASE, PostgresState } from '../state.ts'
+import { WrittenTables } from '../written-tables.ts'
+import { CounterWriter } from './counters.ts'
+import { prepareSharedObjects, readSharedObjects } from './shared-objects.ts'
 import { TypeIds } from './type-ids.ts'
 
 /** A live run always has a session on its copy. */
@@ -34,16 +38,18 @@ export class PostgresCopy implements DatabaseCopy {
   readonly name = newCopyName()
   readonly structure: string
   readonly typeIds = new TypeIds()
+  readonly written = new WrittenTables()
   private readonly original: DatabaseAddress
-  private readonly readSharedObjects: (query: StoreQuery) => Promise<SharedObjects>
+  private readonly isSuperuser: boolean
+  private readonly counters = new CounterWriter()
   private sharedObjects: SharedObjects | undefined
   private readonly shapes = new Map<string, string>()
   private readonly reshapedTables = new WeakMap<TableImage, TableImage>()
-  private live: LiveDatabase | undefined
-  private state: ReturnType<LiveDatabase['state']> | undefined
+  private live: Connection | undefined
+  private state: PostgresState | undefined
 
   constructor(original: DatabaseAddress, structure: string, isSuperuser: boolean) {
-    this.readSharedObjects = (query) => readSharedObjects(query, original.database, isSuperuser)
+    this.isSuperuser = isSuperuser
     this.original = original
     this.structure = structure
   }
@@ -76,28 +82,41 @@ export class PostgresCopy implements DatabaseCopy {
       await query(`${set!.sql}; ALTER ${target} SET ${quoted(parameter)} FROM CURRENT`)
     }
     await query(`ALTER DATABASE ${name} SET synchronous_commit = off`)
-    this.live = await postgresClient.open({ ...original, database: name })
-    this.state = this.live.state()
-    await this.typeIds.learn(query, this.live.query)
-    const [catalog] = await this.live.query<[CatalogRow]>(catalogQuery())
-    for (const table of schemaOf(catalog, '', false).tables) this.shapes.set(table.name, table.shape)
+    const live = (this.live = await postgresClient.connect({ ...original, database: name }))
+    await requireRightToRestore(live.query)
+    await prepareSharedObjects(live.query, original.database, this.isSuperuser)
+    await this.typeIds.learn(query, live.query)
+    const [catalog] = await live.query<[CatalogRow]>(`SET row_security = off; ${catalogQuery(ONE_DATABASE.version)}`)
+    const schema = schemaOf(catalog, '', false)
+    for (const table of schema.tables) this.shapes.set(table.name, table.shape)
+    this.state = new PostgresState(new Knowledge(false, [[name, schema]]), name, () => live, ONE_DATABASE, this.written)
   }
 
   async load(image: DatabaseImage, firstId: number, spacing: number, ranges: number): Promise<ChangeTracker> {
     if (image.structure !== this.structure) throw new Obstructed('schema change')
-    this.sharedObjects = await this.readSharedObjects(this.live!.query)
+    this.sharedObjects ??= await readSharedObjects(this.live!.query)
     const tables = Array.from(image.tables, ([name, table]) => [name, this.reshape(name, table)] as const)
     const tracker = await this.state!.trackFrom(new Map(tables))
-    await this.live!.query(image.idCounters)
-    await this.state!.spreadIds!(firstId, spacing, ranges)
+    await this.counters.write(this.live!.query, image.idCounters, { firstId, spacing, ranges })
     return tracker
   }
 
   async verify(): Promise<void> {
     const before = this.sharedObjects
-    this.sharedObjects = await this.readSharedObjects(this.live!.query)
+    this.sharedObjects = await readSharedObjects(this.live!.query)
     const changed = findChangedObject(before, this.sharedObjects)
     if (changed !== undefined) throw new Obstructed('changed by trial', changed)
+  }
+
+  async confirmWrites(): Promise<boolean> {
+    if (!this.written.isReliable) return true
+    this.written.isReliable = await this.state!.confirmWrittenTables()
+    return this.written.isReliable
+  }
+
+  /** The tests may change shared objects between two checks. */
+  async release(): Promise<void> {
+    this.sharedObjects = undefined
   }
 
   tables(): Promise<DatabaseImage['tables']> {
@@ -129,7 +148,7 @@ export class PostgresCopy implements DatabaseCopy {
   private reshape(name: string, table: TableImage): TableImage {
     const shape = this.shapes.get(name)
     if (shape === undefined) throw new Obstructed('schema change')
-    if (table.entries[0]?.shape === shape) return table
+    if (table.entries.length === 0 || table.entries[0]!.shape === shape) return table
     if (!this.reshapedTables.has(table))
       this.reshapedTables.set(table, { ...table, entries: table.entries.map((entry) => ({ ...entry, shape })) })
     return this.reshapedTables.get(table)!

@@ -3,16 +3,19 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Obstructed } from '../../../../checks/suite-results.ts'
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 import { type Connection, type DatabaseAddress, TIMEOUT_MS } from '../../definition.ts'
-import type { DatabaseImage, SuiteDatabase } from '../../relay.ts'
+import { type DatabaseImage, refuseLargeDatabase, type SuiteDatabase } from '../../relay.ts'
 import { OwnConnection } from '../../relaying/own-connection.ts'
 import { postgresClient } from '../client.ts'
 import { Knowledge } from '../knowledge.ts'
-import { saveSequences } from '../sequences.ts'
 import { ONE_DATABASE, PostgresState } from '../state.ts'
+import { WrittenTables } from '../written-tables.ts'
 import { dropCopiesOfKilledRuns, PostgresCopy } from './copy.ts'
+import { CounterReader } from './counters.ts'
+import { readDefinitions } from './definitions.ts'
 import { isPooler, refuseRowSecurity, refuseUncopyable } from './preflight.ts'
 import { CustomSettings } from './session-state.ts'
-import { readSharedObjects } from './shared-objects.ts'
+import { prepareSharedObjects, readSharedObjects } from './shared-objects.ts'
+import { Visitors } from './visitors.ts'
 
 /** A connection of the suite to this database. */
 export interface Client {
@@ -35,6 +38,8 @@ const STORED_CODE = `SELECT prosrc AS sql FROM pg_proc WHERE oid >= 16384
   UNION SELECT concat_ws(' ', qual, with_check) FROM pg_policies
   UNION SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef
   UNION SELECT pg_get_ruledef(oid) FROM pg_rewrite WHERE oid >= 16384`
+const SIZE = `SELECT coalesce(sum(pg_relation_size(oid) + coalesce(pg_relation_size(reltoastrelid), 0)), 0)::float8 AS bytes
+  FROM pg_class WHERE oid >= 16384 AND relkind = 'r' AND relpersistence <> 't'`
 
 export class PostgresDatabase implements SuiteDatabase {
   readonly knowledge = new Knowledge(false, [])
@@ -42,6 +47,7 @@ export class PostgresDatabase implements SuiteDatabase {
   /** The sessions that Petrel has opened for the suite. */
   readonly processIds = new Set<number>()
   readonly customSettings = new CustomSettings()
+  readonly written = new WrittenTables()
   currentCopy: PostgresCopy | undefined
   /** While this is set, no transaction may begin. */
   copying: Promise<unknown> | undefined
@@ -51,11 +57,15 @@ export class PostgresDatabase implements SuiteDatabase {
   private readonly connection = new OwnConnection(() => this.connect())
   private readonly query: StoreQuery = this.connection.query
   private readonly state: PostgresState
+  private readonly counters = new CounterReader()
+  private readonly visitors = new Visitors()
+  /** Undefined if the schema may have changed since it was read. */
+  private definitions: string | undefined
 
   constructor(address: DatabaseAddress) {
     const channel = { query: this.query, close: () => {} }
     this.account = address
-    this.state = new PostgresState(this.knowledge, address.database, () => channel, ONE_DATABASE)
+    this.state = new PostgresState(this.knowledge, address.database, () => channel, ONE_DATABASE, this.written)
   }
 
   /** A suite may migrate as a superuser, and run its application under a role with fewer rights. */
@@ -68,14 +78,24 @@ export class PostgresDatabase implements SuiteDatabase {
 
   image(): Promise<DatabaseImage> {
     return this.connection.inTurn(async () => {
+      if (this.currentCopy?.written.isReliable === false) this.written.isReliable = false
+      if (await this.visitors.mayHaveCome(this.query, this.processIds)) this.written.add('all')
+      const readsAll = this.written.names === 'all'
+      if (readsAll) this.definitions = undefined
+      await this.refuseIfLarge()
       const tables = await this.state.image().catch(async (error: unknown) => {
         await this.query('ROLLBACK')
         await refuseRowSecurity(this.query)
         throw error
       })
-      const sharedObjects = await readSharedObjects(this.query, this.account.database, this.hasSuperuser)
-      return { tables, sharedObjects, structure: this.structure(), idCounters: await saveSequences(this.query) }
+      const sharedObjects = await readSharedObjects(this.query)
+      const idCounters = await this.counters.read(this.query, readsAll)
+      return { tables, sharedObjects, structure: this.structure(), idCounters }
     })
+  }
+
+  describeSchema(): Promise<string> {
+    return this.connection.inTurn(async () => (this.definitions ??= await readDefinitions(this.query)))
   }
 
   copy(): Promise<PostgresCopy> {
@@ -113,13 +133,25 @@ export class PostgresDatabase implements SuiteDatabase {
     const connection = await postgresClient.connect(this.account)
     // A policy that hides rows then causes an error instead of an incomplete copy.
     await connection.query('SET row_security = off')
+    await prepareSharedObjects(connection.query, this.account.database, this.hasSuperuser)
+    // The suite may have replaced the database meanwhile.
+    this.written.add('all')
     return connection
   }
 
-  /** The first word of the version is left out, because TRUNCATE changes it. */
   private structure(): string {
-    const { version, tables } = this.knowledge.schemas.get(this.account.database)!
-    return JSON.stringify([version.split(' ').slice(1), tables.map(({ id, path }) => [id, path])])
+    return this.knowledge.schemas.get(this.account.database)!.version
+  }
+
+  /** Measures only the tables that are about to be read. */
+  private async refuseIfLarge(): Promise<void> {
+    const { names } = this.written
+    if (names !== 'all' && names.size === 0) return
+    const tables = this.knowledge.schemas.get(this.account.database)?.tables ?? []
+    const ids = names === 'all' ? undefined : tables.filter(({ name }) => names.has(name)).map(({ id }) => id)
+    const condition = ids === undefined ? '' : ` AND oid = ANY('{${ids.join()}}')`
+    const [{ bytes }] = await this.query<[{ bytes: number }]>(SIZE + condition)
+    refuseLargeDatabase(bytes)
   }
 
   /** A template may have no session, and Petrel can suspend only those of the suite. */

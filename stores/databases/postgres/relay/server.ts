@@ -19,8 +19,9 @@ export function relayPostgres({ host, port }: Pick<DatabaseAddress, 'host' | 'po
   }
   return {
     relay: (client) => new PostgresRelay(server, client),
-    dropUnusedCopies: async () => {
-      for (const database of databases.values()) if (database.clients.size === 0) await database.dropCopy()
+    dropUnusedCopies: async (isBusy) => {
+      for (const database of databases.values())
+        if (database.clients.size === 0 && !isBusy(database)) await database.dropCopy()
     },
     close: async () => {
       await server.disconnect()

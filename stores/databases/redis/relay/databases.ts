@@ -81,6 +81,15 @@ export class RedisDatabase implements SuiteDatabase {
     this.state = new RedisState(server.knowledge, this.connection, 'database')
   }
 
+  /** Channels belong to the whole server, and it has few numbers for copies. */
+  get sharedResource(): object {
+    return this.server
+  }
+
+  async describeSchema(): Promise<string> {
+    return ''
+  }
+
   image(): Promise<DatabaseImage> {
     return this.connection.inTurn(async () => {
       await this.server.prepare()

@@ -10,7 +10,9 @@ export async function relayRedis(address: ServerAddress): Promise<RelayedServer>
   return {
     relay: (client) => new RedisRelay(databases, client),
     // A copy is cheap, numbers are few, and the suite may have run FLUSHALL since the last check.
-    dropUnusedCopies: () => databases.dropCopies(),
+    dropUnusedCopies: async (isBusy) => {
+      if (![...databases.byNumber.values()].some(isBusy)) await databases.dropCopies()
+    },
     close: async () => {
       for (const { connection } of databases.byNumber.values()) await connection.close()
       await databases.dropCopies()
