@@ -32,6 +32,7 @@ export interface RouteCoverage {
   readonly name: string
   readonly gaps: readonly RouteGap[]
   readonly isExcluded?: boolean
+  readonly isReused?: boolean
 }
 
 /** The result for one route, or for one operation of `checkOperations`. */
@@ -44,6 +45,8 @@ export interface RouteResult {
   readonly findings: readonly string[]
   readonly hasKnownFinding: boolean
   readonly gaps: readonly RouteGap[]
+  /** True if `petrel test --cache` has taken all its results from an earlier check. */
+  readonly isReused?: boolean
 }
 
 export interface CheckResult {
@@ -91,7 +94,7 @@ export function withStatuses(parts: CheckParts): CheckResult {
   const unconfirmed = new Set(
     unknown.flatMap((one) => (one.kind === 'unconfirmed' ? (routesIn(one.id, names) ?? []) : [])),
   )
-  const routes = parts.routes.map(({ name, gaps: given, isExcluded }): RouteResult => {
+  const routes = parts.routes.map(({ name, gaps: given, isExcluded, isReused }): RouteResult => {
     if (isExcluded === true)
       return { name, status: 'excluded', trials: 0, findings: [], hasKnownFinding: false, gaps: [] }
     const own = counts.filter(({ operation, rival }) => operation === name || rival === name)
@@ -101,7 +104,7 @@ export function withStatuses(parts: CheckParts): CheckResult {
       hasKnownFinding: own.some(({ hasKnownFinding }) => hasKnownFinding),
       gaps: distinct<RouteGap>(unconfirmed.has(name) ? [...given, { reason: 'unconfirmed' }] : given),
     }
-    return { name, status: statusOf(facts), ...facts }
+    return { name, status: statusOf(facts), ...facts, ...(isReused === true && { isReused }) }
   })
   return { ...parts, routes }
 }

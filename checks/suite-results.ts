@@ -74,6 +74,8 @@ export interface SuiteOutcome {
   readonly runs: number
   /** The requests that Petrel has seen in all runs. */
   readonly requests: number
+  /** How many test files the runner has reported in the first run. */
+  readonly testFiles?: number | undefined
   /** Why a further run that was needed has not taken place. */
   readonly rerunPreventedBy?: 'outside calls' | 'option' | 'run limit' | undefined
   /** True if Petrel has stopped a run that was stuck after a trial. */

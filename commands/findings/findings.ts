@@ -20,12 +20,12 @@ export async function findingsCommand(folder: string | undefined, options: Findi
   const checks = readRecords(folder).map(({ record }) => record)
   const { json, reporter = json === true ? 'json' : 'terminal', outputFile } = options
   const style = styleFor(process.stdout)
-  if (outputFile !== undefined) writeReport('--output-file', outputFile, render(reporter, checks, style))
-  print(render(outputFile === undefined || json === true ? reporter : 'terminal', checks, style))
+  if (outputFile !== undefined) writeReport('--output-file', outputFile, renderChecks(reporter, checks, style))
+  print(renderChecks(outputFile === undefined || json === true ? reporter : 'terminal', checks, style))
   return ExitCode.pass
 }
 
-function render(
+export function renderChecks(
   reporter: NonNullable<FindingsOptions['reporter']>,
   checks: readonly CheckRecord[],
   style: Style,

@@ -14,7 +14,7 @@ export function addMerge(program: Command): Command {
         'merge shard-1.json shard-2.json',
       ),
     )
-    .argument('<file...>', 'JSON output of each petrel run --shard')
+    .argument('<file...>', 'JSON output of each petrel run --shard or petrel test --shard')
     .option(
       '--jobs <count>',
       'Number of parallel workers that shrink the failures (default: one per CPU core)',

@@ -6,7 +6,7 @@ import { listenForInterruption } from '../../runner/terminal/interruption.ts'
 import { sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
 import { ProgressLine } from '../../runner/terminal/progress.ts'
 import { localRunners } from '../../runner/sweep/worker-pool.ts'
-import { readShards, type ScenarioShard, type ShardFile } from '../../runner/sweep/shard-file.ts'
+import { parseShardFile, readShards, type ScenarioShard, type ShardFile } from '../../runner/sweep/shard-file.ts'
 import type { RunOptions } from './run-options.ts'
 import type { ScenarioOutcome } from './scenario-outcome.ts'
 import { shardOf } from './run-request.ts'
@@ -24,6 +24,10 @@ export type MergeOptions = Pick<
 
 /** Merges the shards of a sweep into the report that a single process would have produced. */
 export async function mergeCommand(paths: readonly string[], options: MergeOptions): Promise<number> {
+  if (Object(parseShardFile(paths[0]!)).command === 'test') {
+    const { mergeTestShards } = await import('../test/merge-shards.ts')
+    return mergeTestShards(paths, options)
+  }
   const catalogue = await loadCatalogue(options.config)
   const files = readShards(paths)
   checkOutputFile(options.outputFile)

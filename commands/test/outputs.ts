@@ -1,7 +1,11 @@
 /** Prints the report of `petrel test`, and saves it for `petrel findings` and `petrel accept`. */
 import { existsSync, readFileSync } from 'node:fs'
-import type { SuiteOutcome } from '../../checks/suite-results.ts'
+import { resolve } from 'node:path'
+import { problemsOf } from '../../checks/check-result.ts'
+import { RACE_KINDS } from '../../checks/operation-results.ts'
+import type { RouteCoverage, SuiteOutcome } from '../../checks/suite-results.ts'
 import type { VerdictName } from '../../checks/verdict.ts'
+import type { CheckRecord } from '../../reports/documents/check-record.ts'
 import { reportPage } from '../../reports/findings/page.ts'
 import { checkReport, type CheckReport, failureOfFinding } from '../../reports/findings/report.ts'
 import { reportText } from '../../reports/findings/text.ts'
@@ -9,24 +13,32 @@ import { withSuiteOutcome } from '../../reports/suite/report.ts'
 import { recordOf, saveRecord } from '../../runner/project/check-records.ts'
 import { recipesFrom, writeReportFile } from '../../runner/project/report-files.ts'
 import { pagePath, reportsFolder } from '../../runner/project/saved-page.ts'
+import { ExitCode } from '../../runner/terminal/exit-code.ts'
+import { writeReport } from '../../runner/terminal/output-file.ts'
 import { print, printJson, warn } from '../../runner/terminal/output.ts'
 import { shellCommand } from '../../runner/terminal/shell-command.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
-import type { RouteFinding } from '../../service-checks/in-suite/check/merge-attempts.ts'
+import {
+  type CheckSummary,
+  concludeCheck,
+  type RouteFinding,
+} from '../../service-checks/in-suite/check/merge-attempts.ts'
+import type { SuiteRules } from '../../service-checks/in-suite/check/options.ts'
 import { parsedIfJson } from '../../service-checks/search/data/values.ts'
-import { secretValues } from '../../sim/process/secret-variables.ts'
-import type { Ledger } from '../../service-checks/in-suite/check/ledger.ts'
-import { learnProviderSecrets } from '../../service-checks/search/explain/provider-secrets.ts'
+import { exportAttempts, type KnownSecrets, maskSecrets, seal } from './exported-data.ts'
 import { DEFAULT_NAME, type TestOptions } from './test-options.ts'
 
+/** Plain data, so that a shard can pass it on. */
 export interface FinishedCheck {
   readonly command: readonly string[]
   readonly options: TestOptions
-  /** The project's package.json. */
-  readonly definedIn: string
-  readonly ledger: Ledger
+  readonly rules: SuiteRules
+  readonly summary: CheckSummary
+  readonly routeCoverage: RouteCoverage | undefined
   readonly outcome: SuiteOutcome
 }
+
+export const EXIT_CODES = { ok: ExitCode.pass, violated: ExitCode.violated, unknown: ExitCode.unknown } as const
 
 /** Packages that keep a database within the process, where it has no connections to race. */
 const EMBEDDED_DATABASES = ['@electric-sql/pglite', 'pg-mem', 'sqlite3', '@libsql/client', 'sql.js', 'ioredis-mock']
@@ -34,41 +46,69 @@ const TEST_SCRIPT = /\b(?:tests?|e2e|integration|spec)\b/
 /** Such a script runs the same tests in another way, or runs around them. */
 const SCRIPT_VARIANT = /\b(?:watch|debug|cov|coverage)\b|^(?:pre|post)test/
 
-export function publishReport(check: FinishedCheck): VerdictName {
-  const { options, definedIn, outcome } = check
-  const report = reportOf(check)
-  const record = recordOf({ definedIn }, report)
-  // The result of a part would replace that of the whole check.
-  if (options.finding === undefined) saveRecord({ definedIn }, record)
-  const reportPath = writePage(report)
-  const isVerbose = options.verbose === true || options.finding !== undefined
-  if (options.json === true)
-    printJson({ schema: 1, command: 'test', verdict: report.verdict, suite: outcome, checks: [record] })
-  else print(reportText({ ...report, reportPath, recipes: recipesFrom('.') }, styleFor(process.stdout), { isVerbose }))
+/** The result of such a check must not replace that of a whole one. */
+export function isPartial({ finding, file, trials }: TestOptions): boolean {
+  return (finding ?? file ?? trials) !== undefined
+}
+
+export function publishReport(check: FinishedCheck, known: KnownSecrets): VerdictName {
+  const { options, outcome } = check
+  const { report, record } = saveReport(check, known)
+  const testShard = options.shard && seal(exportCheck(check, known))
+  const document = { schema: 1, command: 'test', verdict: report.verdict, suite: outcome, checks: [record], testShard }
+  if (options.outputFile !== undefined)
+    writeReport('--output-file', options.outputFile, JSON.stringify(document, undefined, 2))
+  if (options.json === true) printJson(document)
+  else print(describeReport(report, options))
   return report.verdict
 }
 
-function reportOf(check: FinishedCheck): CheckReport {
-  const { options, ledger, outcome, definedIn } = check
-  const { secrets } = ledger
-  secrets.addVariables(secretValues(process.env))
-  const unmasked = ledger.result(options.finding)
-  // The first pass learns the credentials that have a name somewhere, and the second masks them everywhere.
-  secrets.redactData(unmasked)
-  learnProviderSecrets(secrets, ledger.providerTargets, JSON.stringify(unmasked))
-  const { result, findings } = secrets.redactData(unmasked)
-  const routeCoverage = secrets.redactData(ledger.declaredRoutes.compareWith(ledger.seenRoutes))
+export function describeReport(report: CheckReport, { verbose, finding }: TestOptions): string {
+  const isVerbose = verbose === true || finding !== undefined
+  return reportText({ ...report, recipes: recipesFrom('.') }, styleFor(process.stdout), { isVerbose })
+}
+
+export function saveReport(check: FinishedCheck, known: KnownSecrets): { report: CheckReport; record: CheckRecord } {
+  const definedIn = resolve('package.json')
+  const report = buildReport(check, known, definedIn)
+  const record = recordOf({ definedIn }, report)
+  if (!isPartial(check.options)) saveRecord({ definedIn }, record)
+  return { report: { ...report, reportPath: writePage(report) }, record }
+}
+
+function exportCheck(check: FinishedCheck, known: KnownSecrets): FinishedCheck {
+  const summary = { ...check.summary, attempts: exportAttempts(check.summary.attempts, known) }
+  return maskSecrets({ ...check, summary }, known)
+}
+
+function buildReport(check: FinishedCheck, known: KnownSecrets, manifestPath: string): CheckReport {
+  const { options, outcome } = check
+  const { secrets } = known
+  const { result, findings } = maskSecrets(concludeCheck(check.summary, check.rules, options.finding), known)
+  const routeCoverage = options.file === undefined ? secrets.redactData(check.routeCoverage) : undefined
   const failures = findings.map((one) =>
     failureOfFinding(one.finding, secrets.redact(repeatCommand(check, one)), secrets),
   )
-  const manifest = existsSync(definedIn) ? readFileSync(definedIn, 'utf8') : ''
+  // A part of the trials cannot show that a known finding has gone.
+  const seenKnown = Object.entries(result.operations.known).filter(([, trials]) => trials > 0 || !isPartial(options))
+  const operations = { ...result.operations, known: Object.fromEntries(seenKnown) }
+  const report = checkReport(options.name, { ...result, operations }, failures)
+  const manifest = existsSync(manifestPath) ? readFileSync(manifestPath, 'utf8') : ''
   const embedded = EMBEDDED_DATABASES.filter((name) => manifest.includes(`"${name}"`))
   return withSuiteOutcome(
-    { ...checkReport(options.name, result, failures), routeCoverage },
+    { ...(options.shard === undefined ? report : asShard(report)), routeCoverage },
     outcome,
     embedded,
     findOtherTestScripts(manifest, check.command),
   )
+}
+
+/** A shard may own few routes or none, so only the merged result can say that too few were checked. */
+function asShard(report: CheckReport): CheckReport {
+  const warnings = [...report.warnings, 'This is one shard. petrel merge gives the verdict of the whole check.']
+  const hasOwnProblem = problemsOf(report.result).some(({ kind }) => kind !== 'too few routes')
+  if (report.verdict !== 'unknown' || hasOwnProblem) return { ...report, warnings }
+  return { ...report, warnings, verdict: 'ok', problems: [] }
 }
 
 function findOtherTestScripts(manifest: string, command: readonly string[]): readonly string[] {
@@ -78,12 +118,19 @@ function findOtherTestScripts(manifest: string, command: readonly string[]): rea
   )
 }
 
-function repeatCommand({ command, options }: FinishedCheck, { finding, routes }: RouteFinding): string {
+function repeatCommand(
+  { command, options, outcome }: FinishedCheck,
+  { finding, routes, testFiles = [] }: RouteFinding,
+): string {
+  const hasOtherFiles = options.file !== undefined || (outcome.testFiles ?? 0) > testFiles.length
   return shellCommand([
     ...'npx petrel test'.split(' '),
     ...routes.flatMap((route) => ['--route', route]),
     '--finding',
     finding.id,
+    '--trials',
+    RACE_KINDS.has(finding.trial.kind) ? 'races' : 'faults',
+    ...(hasOtherFiles ? testFiles.flatMap((file) => ['--file', file]) : []),
     ...(finding.severity === 'warning' ? ['--fail-on', 'warning'] : []),
     ...(options.name === DEFAULT_NAME ? [] : ['--name', options.name]),
     ...(options.allowRemoteDatabase === true ? ['--allow-remote-database'] : []),

@@ -4,6 +4,7 @@ import { plural } from '../../reports/text/words.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import { ProgressLine } from '../../runner/terminal/progress.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
+import type { CacheMiss } from '../../service-checks/in-suite/cache/result-cache.ts'
 import type { Attempt } from '../../service-checks/in-suite/check/attempt.ts'
 import type { Progress } from '../../service-checks/in-suite/check/scheduler.ts'
 import type { RerunReason } from './reruns.ts'
@@ -15,31 +16,60 @@ const RERUN_REASONS: Readonly<Record<RerunReason, string>> = {
   unfinished: 'some checks are left, so the tests run again',
   'needs all files': 'the command fails without the other test files, so all of them run again',
 }
+const CHANGES = {
+  schema: 'the schema has changed',
+  data: 'its requests or rows have changed',
+  code: 'code has changed',
+  files: 'a file has changed',
+  variables: 'a variable has changed',
+}
+
+function describeMiss(miss: CacheMiss | undefined): string {
+  if (miss === undefined) return ''
+  return ` (${miss.changed === 'new input' ? `${miss.name} is new` : CHANGES[miss.changed]})`
+}
 
 /** A line for each finished check, and on a terminal one for the current check. */
 export class SuiteProgress implements Progress {
   trials = 0
-  private trialsBefore = 0
+  /** The runs so far of each check in progress, by its title. */
+  private readonly runs = new Map<string, number>()
+  private wrongGuesses = 0
+  private runsOfWrongGuesses = 0
   private lastLineMs = performance.now()
   private readonly line = new ProgressLine()
 
   trialBegan(routes: readonly string[]): void {
-    const text = `checking ${routes.join(' || ')}: run ${++this.trials - this.trialsBefore}`
+    const title = routes.join(' || ')
+    const run = (this.runs.get(title) ?? 0) + 1
+    this.runs.set(title, run)
+    this.trials++
+    const text = `checking ${title}: run ${run}`
     this.line.draw((style, columns) => printable(text, style).slice(0, columns))
     if (!process.stderr.isTTY && performance.now() - this.lastLineMs >= LOG_INTERVAL_MS) this.say(text)
   }
 
-  attempted(routes: readonly string[], attempt: Attempt): void {
-    const runs = plural(this.trials - this.trialsBefore, 'run')
-    this.trialsBefore = this.trials
+  attempted(routes: readonly string[], attempt: Attempt, miss?: CacheMiss): void {
+    if (attempt.isReused === true) return
+    const title = routes.join(' || ')
+    const runs = this.runs.get(title) ?? 0
+    this.runs.delete(title)
     this.line.clear()
-    if (attempt.status === 'obstructed')
-      this.say(`skipped ${routes.join(' || ')}, because ${obstacleText(attempt.obstacle)}`)
-    if (attempt.status !== 'checked') return
+    if (attempt.status === 'obstructed') return this.say(`skipped ${title}, because ${obstacleText(attempt.obstacle)}`)
+    if (attempt.status === 'not applicable') {
+      this.wrongGuesses++
+      this.runsOfWrongGuesses += runs
+      return
+    }
     const found = attempt.findings.filter(({ obstacle }) => obstacle === undefined).map(({ finding }) => finding.check)
-    this.say(
-      `checked ${routes.join(' || ')} in ${runs}${found.length === 0 ? '' : `: ${[...new Set(found)].join(', ')}`}`,
-    )
+    const findings = found.length === 0 ? '' : `: ${[...new Set(found)].join(', ')}`
+    this.say(`checked ${title} in ${plural(runs, 'run')}${describeMiss(miss)}${findings}`)
+  }
+
+  finish(): void {
+    if (this.wrongGuesses === 0) return
+    const runs = plural(this.runsOfWrongGuesses, 'run')
+    this.say(`ruled out ${plural(this.wrongGuesses, 'other combination')} of requests in ${runs}`)
   }
 
   announceRerun(reason: RerunReason, skippedFiles: number): void {

@@ -13,11 +13,17 @@ export type RerunReason = 'disturbed' | 'unfinished' | 'needs all files'
 /** Decides after each run whether another is needed, and which test files that one can skip. */
 export class Reruns {
   skippedFiles: readonly string[] = []
+  /** The files of `--file`, until they turn out to need the others. */
+  onlyFiles: readonly string[] | undefined
   private readonly passedFiles = new Set<string>()
   private hasPassed = false
   private hasFailed = false
   private failsAlone = false
   private needsAllFiles = false
+
+  constructor(onlyFiles?: readonly string[]) {
+    this.onlyFiles = onlyFiles
+  }
 
   get status(): SuiteOutcome['status'] {
     if (this.hasPassed) return this.hasFailed ? 'disturbed' : 'passed'
@@ -34,14 +40,16 @@ export class Reruns {
     }
     const reason = this.findReason(run)
     this.needsAllFiles ||= reason === 'needs all files'
+    if (this.needsAllFiles) this.onlyFiles = undefined
     this.failsAlone = !this.hasPassed && reason === undefined
     this.skippedFiles = this.chooseSkippedFiles(run)
     return reason
   }
 
   private findReason({ exitCode, hadTrials, unfinishedFiles }: FinishedRun): RerunReason | undefined {
+    const hasSkipped = this.skippedFiles.length > 0 || this.onlyFiles !== undefined
     // A file may depend on an earlier one, and a threshold of coverage on all of them.
-    if (exitCode !== 0 && !hadTrials && this.skippedFiles.length > 0) return 'needs all files'
+    if (exitCode !== 0 && !hadTrials && hasSkipped) return 'needs all files'
     if (!this.hasPassed) return hadTrials ? 'disturbed' : undefined
     return unfinishedFiles.size > 0 ? 'unfinished' : undefined
   }

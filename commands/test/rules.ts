@@ -47,7 +47,14 @@ function readRules(): SuiteRules {
 }
 
 /** The baseline lists the check under the file `definedIn`. */
-export function rulesFor({ route, exclude = [], name, failOn }: TestOptions, definedIn: string): SuiteRules {
+export function rulesFor(
+  { route, exclude = [], name, failOn, trials, shard }: TestOptions,
+  definedIn: string,
+): SuiteRules {
   const rules = { ...readRules(), ...(failOn && { failOn }) }
-  return withAccepted({ ...rules, routes: route, exclude: [...(rules.exclude ?? []), ...exclude] }, name, definedIn)
+  return withAccepted(
+    { ...rules, trials, shard, routes: route, exclude: [...(rules.exclude ?? []), ...exclude] },
+    name,
+    definedIn,
+  )
 }

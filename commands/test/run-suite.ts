@@ -20,6 +20,7 @@ export interface SuiteRun extends Pick<Hub, 'hasCalledOutside' | 'fileResults' |
 export interface RunOptions extends SchedulerOptions, Pick<TestOptions, 'allowRemoteDatabase' | 'verbose'> {
   readonly signal: AbortSignal
   readonly skippedFiles: readonly string[]
+  readonly onlyFiles: readonly string[] | undefined
 }
 
 const MAX_OUTPUT_LENGTH = 200_000
@@ -34,7 +35,12 @@ const LAST_OUTPUT_MS = 500
 const HAS_PROCESS_GROUPS = process.platform !== 'win32'
 
 export async function runSuite(command: readonly string[], options: RunOptions): Promise<SuiteRun> {
-  const environment = prepareEnvironment(options.allowRemoteDatabase === true, options.skippedFiles)
+  const environment = prepareEnvironment({
+    allowsRemoteDatabase: options.allowRemoteDatabase === true,
+    skippedFiles: options.skippedFiles,
+    onlyFiles: options.onlyFiles,
+    cacheRoot: options.results?.root,
+  })
   const hub = new Hub()
   const checkers: Checker[] = []
   process.on('exit', environment.remove)

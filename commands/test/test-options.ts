@@ -1,12 +1,18 @@
 import { type Command, Option } from 'commander'
 import type { Severity } from '../../checks/operation-results.ts'
-import { parseDuration } from '../../runner/terminal/arguments.ts'
+import { parseDuration, parseShard, type Shard } from '../../runner/terminal/arguments.ts'
+import type { TrialSelection } from '../../service-checks/in-suite/check/options.ts'
 import { examples, HOUR_MS, jsonOption } from '../shared-options.ts'
 
 export interface TestOptions {
   readonly route?: readonly string[]
   readonly exclude?: readonly string[]
   readonly finding?: string
+  readonly file?: readonly string[]
+  readonly trials?: TrialSelection
+  readonly shard?: Shard
+  readonly cache?: boolean
+  readonly outputFile?: string
   readonly failOn?: Severity
   readonly timeBudget?: number
   /** False if the command may run only once. */
@@ -32,6 +38,12 @@ export function addTest(program: Command): Command {
     .option('--route <pattern>', 'Check only these routes; * stands for any text (repeatable)', collect)
     .option('--exclude <pattern>', 'Do not check these routes (repeatable)', collect)
     .option('--finding <id>', 'Report only this finding')
+    .option('--file <path>', 'Run only these test files (repeatable)', collect)
+    .addOption(
+      new Option('--trials <kind>', 'Try only this kind').choices(['races', 'faults'] satisfies TrialSelection[]),
+    )
+    .option('--cache', 'Reuse the results that no change can have affected')
+    .option('--shard <index/total>', 'Check one part of the routes, e.g. 1/4; petrel merge joins the parts', parseShard)
     .addOption(
       new Option('--fail-on <severity>', 'Lowest severity that fails (default: error)').choices([
         'error',
@@ -47,5 +59,6 @@ export function addTest(program: Command): Command {
     .option('--name <name>', 'Name of the check in reports and in the baseline', DEFAULT_NAME)
     .option('--allow-remote-database', 'Also make copies on a server that is not on a loopback address')
     .option('--verbose', 'Show the output of the tests, all details of findings, and all notes')
+    .option('--output-file <file>', 'Also write the result to a file, as JSON')
     .addOption(jsonOption())
 }

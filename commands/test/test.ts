@@ -1,21 +1,25 @@
+import { existsSync, realpathSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { SuiteOutcome } from '../../checks/suite-results.ts'
+import { UsageError } from '../../explore/usage-error.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
+import { checkOutputFile } from '../../runner/terminal/output-file.ts'
 import { Ledger } from '../../service-checks/in-suite/check/ledger.ts'
 import { isExcluded, type SuiteRules } from '../../service-checks/in-suite/check/options.ts'
 import { matchesPattern } from '../../service-checks/in-suite/check/route-patterns.ts'
+import { belongsToShard } from '../../service-checks/in-suite/check/shards.ts'
 import { type RouteCosts, TimeBudget } from '../../service-checks/in-suite/check/time-budget.ts'
-import { publishReport } from './outputs.ts'
+import { CacheFile } from './cache-file.ts'
+import { EXIT_CODES, isPartial, publishReport } from './outputs.ts'
 import { SuiteProgress } from './progress.ts'
 import { Reruns } from './reruns.ts'
 import { readRouteCosts, saveRouteCosts } from './route-costs.ts'
 import { rulesFor } from './rules.ts'
-import { runSuite, type SuiteRun } from './run-suite.ts'
+import { type RunOptions, runSuite, type SuiteRun } from './run-suite.ts'
 import type { TestOptions } from './test-options.ts'
 
 /** Each further run gets past one route that disturbs the tests. The run after these has no trials. */
 const MAX_RUNS_WITH_TRIALS = 3
-const EXIT_CODES = { ok: ExitCode.pass, violated: ExitCode.violated, unknown: ExitCode.unknown } as const
 /** The signals that end a process by default, apart from those of a crash and those that Node uses itself. */
 const SIGNALS: readonly NodeJS.Signals[] = [
   'SIGINT',
@@ -34,7 +38,10 @@ const CLEAN_UP_MS = 30_000
 
 export async function testCommand(command: readonly string[], options: TestOptions): Promise<number> {
   const definedIn = resolve('package.json')
+  checkOutputFile(options.outputFile)
+  const onlyFiles = options.file?.map(resolveTestFile)
   const ledger = new Ledger(rulesFor(options, definedIn))
+  const cache = options.cache === true ? new CacheFile(options.name, command, definedIn, ledger) : undefined
   const progress = new SuiteProgress()
   const savedCostsMs = readRouteCosts(options.name)
   const savedRoutes = Object.keys(savedCostsMs)
@@ -43,19 +50,37 @@ export async function testCommand(command: readonly string[], options: TestOptio
 
   const beganMs = performance.now()
   const forecast = Object.entries(savedCostsMs).filter(
-    ([route, costMs]) => costMs > 0 && !isExcluded(ledger.rules, route),
+    ([route, costMs]) => costMs > 0 && !isExcluded(ledger.rules, route) && belongsToShard([route], options.shard),
   )
   const budget = new TimeBudget(
     options.timeBudget ?? Infinity,
     Object.fromEntries(forecast),
     () => performance.now() - beganMs,
   )
-  const outcome = await runUntilDecided(command, { ...options, ledger, budget, progress })
-  const verdict = publishReport({ command, options, definedIn, ledger, outcome })
+  const outcome = await runUntilDecided(command, {
+    ...options,
+    ledger,
+    budget,
+    progress,
+    onlyFiles,
+    results: cache?.results,
+  })
+  progress.finish()
+  const routeCoverage = ledger.declaredRoutes.compareWith(ledger.seenRoutes)
+  const check = { command, options, outcome, routeCoverage, rules: ledger.rules, summary: ledger.summarize() }
+  const verdict = publishReport(check, ledger)
+  cache?.save()
   if (outcome.status === 'interrupted') return ExitCode.interrupted
-  if (ledger.requests > 0 && options.finding === undefined)
-    saveRouteCosts(options.name, collectCosts(ledger, { ...savedCostsMs, ...budget.costsMs }))
+  // A reused route has cost nothing, but may need its time again.
+  const measuredCosts = Object.entries(budget.costsMs).filter(([, costMs]) => costMs > 0)
+  if (ledger.requests > 0 && !isPartial(options))
+    saveRouteCosts(options.name, collectCosts(ledger, { ...savedCostsMs, ...Object.fromEntries(measuredCosts) }))
   return EXIT_CODES[verdict]
+}
+
+function resolveTestFile(path: string): string {
+  if (existsSync(path)) return realpathSync(path)
+  throw new UsageError('no-such-file', `--file ${path}: there is no such file.`)
 }
 
 /** A writing route that the budget has not reached is assumed to be as slow as the slowest. */
@@ -91,20 +116,22 @@ function listenForSignals(): AbortSignal {
 
 async function runUntilDecided(
   command: readonly string[],
-  options: TestOptions & { readonly ledger: Ledger; readonly budget: TimeBudget; readonly progress: SuiteProgress },
+  options: TestOptions &
+    Pick<RunOptions, 'ledger' | 'budget' | 'onlyFiles' | 'results'> & { readonly progress: SuiteProgress },
 ): Promise<SuiteOutcome> {
   const { ledger, budget, progress } = options
   const signal = listenForSignals()
   const isStopping = (): boolean => signal.aborted || budget.leftMs < 0 || ledger.run > MAX_RUNS_WITH_TRIALS
   const control = { elapsedMs: budget.elapsedMs, isStopping, announce: () => {} }
-  const reruns = new Reruns()
+  const reruns = new Reruns(options.onlyFiles)
   const runs: SuiteRun[] = []
   let rerunPreventedBy: SuiteOutcome['rerunPreventedBy']
   progress.say('running the tests')
   while (!signal.aborted) {
     ledger.run++
     const trialsBefore = progress.trials
-    const run = await runSuite(command, { ...options, control, signal, skippedFiles: reruns.skippedFiles })
+    const { skippedFiles, onlyFiles } = reruns
+    const run = await runSuite(command, { ...options, control, signal, skippedFiles, onlyFiles })
     runs.push(run)
     const hadTrials = progress.trials > trialsBefore
     const isAtLimit = ledger.run >= MAX_RUNS_WITH_TRIALS
@@ -130,6 +157,7 @@ async function runUntilDecided(
     exitCode,
     runs: runs.length,
     requests: ledger.requests,
+    testFiles: runs[0]!.fileResults.size,
     rerunPreventedBy,
     wasStuck: runs.some((run) => run.wasStuck),
     laterCalls: [...new Set(runs.flatMap((run) => [...run.laterCalls]))].map((call) => ledger.secrets.redact(call)),

@@ -59,7 +59,7 @@ function list(items: readonly string[]): string {
 
 function rowHtml(
   { result, failures }: CheckReport,
-  { name, outcome, races, faults, findings, gaps }: RouteRow,
+  { name, outcome, isReused, races, faults, findings, gaps }: RouteRow,
 ): string {
   const trials = result.operations.trials
     .filter(({ operation, rival }) => operation === name || rival === name)
@@ -81,7 +81,7 @@ function rowHtml(
     return `<a href="#finding-${number}">#${number} ${label}</a>`
   })
   const reasons = gaps.map((gap) => `<div class="muted">${escapeMarkup(gap)}</div>`)
-  return `<tr><th scope="row">${title}</th><td>${badge(outcome)}</td><td class="number">${races}</td><td class="number">${faults}</td><td>${links.join(', ')}${reasons.join('')}</td></tr>`
+  return `<tr><th scope="row">${title}</th><td>${badge(outcome)}${isReused ? ' <span class="muted">reused</span>' : ''}</td><td class="number">${races}</td><td class="number">${faults}</td><td>${links.join(', ')}${reasons.join('')}</td></tr>`
 }
 
 function routesHtml(report: CheckReport): string {

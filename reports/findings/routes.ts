@@ -21,6 +21,7 @@ export type RouteOutcome = keyof typeof OUTCOMES
 export interface RouteRow {
   readonly name: string
   readonly outcome: RouteOutcome
+  readonly isReused: boolean
   readonly races: number
   readonly faults: number
   /** The numbers of its findings in the report, from 1. */
@@ -55,6 +56,7 @@ function rowOf({ result, failures }: CheckReport, route: RouteResult): RouteRow 
   return {
     name,
     outcome: worst ?? withoutFindings,
+    isReused: route.isReused === true,
     races,
     faults: trials - races,
     findings: own.map((failure) => failures.indexOf(failure) + 1),
@@ -78,6 +80,7 @@ export function totalsOf(report: CheckReport): readonly (readonly [label: string
   const ofFindings = SEVERITIES.map((severity) =>
     plural(failures.filter((one) => severityOf(one) === severity).length, severity),
   )
+  const reused = rows.filter(({ isReused }) => isReused).length
   const known = Object.values(result.operations.known).filter((trials) => trials > 0).length
   const trials = (isRace: boolean): number =>
     result.operations.trials
@@ -86,6 +89,7 @@ export function totalsOf(report: CheckReport): readonly (readonly [label: string
   return [
     [result.unit === 'route' ? 'Routes' : 'Operations', `${ofRoutes.join(' | ') || 'none'} (${rows.length})`],
     ...describeCoverage(report),
+    ...(reused === 0 ? [] : [['Cache', `${plural(reused, 'route')} reused`] as const]),
     ['Findings', [...ofFindings, ...(known === 0 ? [] : [`${known} known`])].join(' | ')],
     ['Trials', `${plural(trials(true), 'race')} | ${plural(trials(false), 'fault')}`],
   ]

@@ -83,13 +83,13 @@ function findingBlocks(report: CheckReport, style: Style, isVerbose: boolean): r
 function tableLines(report: CheckReport, style: Style, isVerbose: boolean): readonly string[] {
   const rows = routeRows(report).filter(({ outcome }) => isVerbose || outcome !== 'excluded')
   const nameWidth = Math.min(MAX_NAME_WIDTH, Math.max(0, ...rows.map(({ name }) => shown(name, style).length)))
-  return rows.flatMap(({ name, outcome, races, faults, findings, gaps }) => {
+  return rows.flatMap(({ name, outcome, isReused, races, faults, findings, gaps }) => {
     const { unicode, ascii, colour } = MARKS[outcome]
     const paint = colours(style)[colour]
     const trials = (races + faults === 0 ? '' : plural(races + faults, 'trial')).padStart('999 trials'.length)
     const result = [outcome, ...findings.map((number) => `#${number}`)].join(' ')
     return [
-      ` ${paint(style.unicode ? unicode : ascii)} ${shown(name, style).padEnd(nameWidth)} ${trials}  ${paint(result)}`,
+      ` ${paint(style.unicode ? unicode : ascii)} ${shown(name, style).padEnd(nameWidth)} ${trials}  ${paint(result)}${isReused ? ' (reused)' : ''}`,
       ...gaps.flatMap((gap) => wrap(`     ${shown(gap, style)}`, FINDING_COLUMNS, 7)),
     ]
   })

@@ -75,7 +75,7 @@ export function readShards(paths: readonly string[]): readonly ShardFile[] {
 }
 
 function readShard(path: string): ShardFile {
-  const parsed = documentSchema.safeParse(parse(path))
+  const parsed = documentSchema.safeParse(parseShardFile(path))
   if (!parsed.success) {
     const [issue] = parsed.error.issues
     const where = issue === undefined || issue.path.length === 0 ? '' : ` (${issue.path.join('.')}: ${issue.message})`
@@ -89,7 +89,7 @@ function readShard(path: string): ShardFile {
   return { path, shard: { ...shard, scenarios } }
 }
 
-function parse(path: string): unknown {
+export function parseShardFile(path: string): unknown {
   try {
     const text = readText(path)
     if (isNestedTooDeep(text)) throw notAShard(path, 'is nested too deeply')
@@ -139,7 +139,7 @@ function words(value: unknown): string {
 }
 
 /** Checks that each shard is present exactly once. */
-function checkComplete(shards: readonly ShardFile[]): void {
+export function checkComplete(shards: readonly { path: string; shard: Pick<ShardRecord, 'index' | 'of'> }[]): void {
   const { of } = shards[0]!.shard
   const byIndex = new Map<number, string>()
   for (const { path, shard } of shards) {

@@ -12,11 +12,12 @@ import { raiseFences } from './fences.ts'
 import { shortenKeyDerivations } from './hashing/key-derivations.ts'
 import { watchHashing } from './hashing/libraries.ts'
 import { HUB_OBSERVER, release } from './held-requests.ts'
+import { trackInputs } from './inputs/tracker.ts'
 import { type AnyFunction, nextTick } from './native.ts'
 import { watchMocha } from './runners/mocha.ts'
 import { watchNodeTests } from './runners/node-test.ts'
 import * as testPhases from './runners/test-phases.ts'
-import { excludeSkippedFiles } from './runners/vitest.ts'
+import { allowSkippingAllFiles } from './runners/vitest.ts'
 import { deliver, watchSockets } from './sockets.ts'
 import { releaseHold } from './sqlite/holds.ts'
 import { aimAt } from './sqlite/statements.ts'
@@ -33,6 +34,8 @@ export function start(settings: AgentSettings): void {
   // Without its hub, a process has no database, and may be in the middle of a trial.
   openChannel(settings.hubPath, receiveLater, () => void (hasHubFinished || kill(process.pid, 'SIGKILL')))
   state.skippedFiles = settings.skippedFiles ?? []
+  state.onlyFiles = settings.onlyFiles
+  if (settings.cacheRoot !== undefined) trackInputs(settings.cacheRoot, settings.preloadOption)
   const runner = { ...testPhases, watchMocha }
   installTrialClock(globalThis)
   captureRequests(HUB_OBSERVER, settings.preloadOption, {
@@ -43,7 +46,7 @@ export function start(settings: AgentSettings): void {
     sandboxCreated: installTrialClock,
   })
   watchNodeTests()
-  excludeSkippedFiles()
+  allowSkippingAllFiles()
   watchSockets(settings)
   watchTimers()
   shortenKeyDerivations()

@@ -7,6 +7,7 @@ import { fenceForCheck } from './fences.ts'
 import { traceLines } from './frames.ts'
 import { forgetTrialSalts } from './hashing/key-derivations.ts'
 import { admitWaitingRequests, originalOf } from './held-requests.ts'
+import { inputTracker } from './inputs/tracker.ts'
 import { forgetTrialCalls, hasCalledMocks, takeMockCalls } from './mocks/calls.ts'
 import { setImmediate } from './native.ts'
 import { endPretendedConnections, isConnecting } from './sockets.ts'
@@ -39,6 +40,10 @@ async function untilIdle(): Promise<void> {
     await new Promise((resolve) => setImmediate(resolve))
 }
 
+function copyVariables(): NodeJS.ProcessEnv {
+  return { ...state.realm.process.env }
+}
+
 function inTrial<Result>(id: number, original: Origin | undefined, work: () => Result): Result {
   const implementations = new Map(Array.from(original?.implementations ?? [], ([mock, used]) => [mock, [...used]]))
   const copy = { id, isTrial: true, isOver: false, implementations }
@@ -66,11 +71,15 @@ export const METHODS: Implementation = {
     }
   },
   beginCheck: () => {
+    inputTracker?.collectModules()
     state.isChecking = true
     undoings.push(fenceForCheck(), bypassFakeTimers())
     return { obstacle: state.obstacle }
   },
-  secrets: () => [...secretValues({ ...state.realm.process.env })],
+  secrets: () => [...secretValues(inputTracker?.unwatched(copyVariables) ?? copyVariables())],
+  takeInputs: () => inputTracker!.takeInputs(),
+  readInputs: (inputs) => inputTracker!.readValues(inputs),
+  noteRepeatedCode: (units) => inputTracker!.log.noteRepeated(units),
   endCheck: async () => {
     endPretendedConnections()
     await untilIdle()
@@ -78,6 +87,7 @@ export const METHODS: Implementation = {
     forgetTrialSalts()
     dropCopies()
     for (const undo of undoings.splice(0)) undo()
+    inputTracker?.collectModules()
     state.isChecking = false
     // The hub must learn of the end before it gets their statements.
     setImmediate(admitWaitingRequests)

@@ -46,13 +46,10 @@ exec "$(PATH=$rest command -v node || echo ${shellLiteral(process.execPath)})" "
 `
 }
 
-export function prepareEnvironment(
-  allowsRemoteDatabase: boolean,
-  skippedFiles: readonly string[] = [],
-): SuiteEnvironment {
+export function prepareEnvironment(options: Omit<AgentSettings, 'hubPath' | 'preloadOption'>): SuiteEnvironment {
   const environment = prepareAgent('test', (folder, preloadOption): AgentSettings => {
     const hubPath = IS_WINDOWS ? `\\\\.\\pipe\\${basename(folder)}` : join(folder, 'hub')
-    return { hubPath, preloadOption, allowsRemoteDatabase, skippedFiles }
+    return { ...options, hubPath, preloadOption }
   })
   return { ...environment, hubPath: environment.settings.hubPath }
 }

@@ -18,6 +18,10 @@ export interface AgentSettings {
   readonly allowsRemoteDatabase: boolean
   /** The test files that this run does not need, as absolute paths. */
   readonly skippedFiles?: readonly string[]
+  /** Set if all other test files are skipped. */
+  readonly onlyFiles?: readonly string[] | undefined
+  /** Set with `--cache`: the folder to which the paths of inputs are relative. */
+  readonly cacheRoot?: string | undefined
 }
 
 export interface HttpRequest {
@@ -178,6 +182,26 @@ export interface Aim {
   readonly services: Readonly<Record<number, string>>
 }
 
+/** The names of what a result depends on within its process. */
+export interface Inputs {
+  readonly code: readonly string[]
+  readonly files: readonly string[]
+  readonly variables: readonly string[]
+}
+
+export interface UsedInputs extends Inputs {
+  /** The code that each repetition of a request runs anew, and on which other routes therefore do not depend. */
+  readonly repeatedCode: readonly string[]
+}
+
+export interface InputValues {
+  readonly codeHash: string
+  /** For each variable, its values at the start of the process and now. */
+  readonly variables: readonly (readonly (string | undefined)[])[]
+  /** A file or variable that the suite has used, and that is not among the inputs. */
+  readonly newInput: string | undefined
+}
+
 /** What the hub can ask an agent to do. */
 export interface AgentMethods {
   /** Answers once the process has handled everything that it has received. */
@@ -187,6 +211,10 @@ export interface AgentMethods {
   /** The values of the secret variables, each with its name. */
   secrets(): readonly (readonly [value: string, name: string])[]
   endCheck(): void
+  /** Returns the inputs of the trials since the previous call. This and the next two need `cacheRoot`. */
+  takeInputs(): UsedInputs
+  readInputs(inputs: Inputs): InputValues
+  noteRepeatedCode(units: readonly string[]): void
   endTrial(): void
   /** Returns the response, or the message of an error. */
   sendCopy(order: CopyOrder): HttpResponse | string

@@ -36,6 +36,7 @@ interface AgentState {
   hasNewRequests: boolean
   hasHadTrials: boolean
   skippedFiles: readonly string[]
+  onlyFiles: readonly string[] | undefined
 }
 
 export const state: AgentState = {
@@ -48,6 +49,7 @@ export const state: AgentState = {
   hasNewRequests: false,
   hasHadTrials: false,
   skippedFiles: [],
+  onlyFiles: undefined,
 }
 
 /** Whether the running code works for a trial, even one that has ended. */

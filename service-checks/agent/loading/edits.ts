@@ -1,7 +1,6 @@
 /** Edits the few packages that have no public hook, as they load. An edit never changes a line number, or a file on disk. */
-import { createRequire } from 'node:module'
-import type * as Acorn from 'acorn'
 import type { HashingLibrary } from '../hashing/libraries.ts'
+import { parseSource } from './parse-source.ts'
 
 export const HOOKS_KEY = 'petrel.test.hooks'
 const HOOKS = `globalThis[Symbol.for('${HOOKS_KEY}')]`
@@ -65,6 +64,15 @@ const RUNNER_EDITS: readonly Edit[] = [
       [
         /\brunSuite\(file, runner\)/,
         `$&.then(() => ${RUNNER}?.fileEnded(file.filepath, file.result?.state !== 'fail'))`,
+      ],
+    ],
+  },
+  {
+    ...VITEST_RUNNER,
+    changes: [
+      [
+        /\bfilterFiles\(testFiles, filters[^)]*\) \{/,
+        `$& testFiles = testFiles.filter((path) => !${RUNNER}?.isSkippedFile(path));`,
       ],
     ],
   },
@@ -287,7 +295,7 @@ export function isEdited(path: string): boolean {
 export function editSource(path: string, source: string, isWrapped = false): string {
   const append = (text: string, code: string): string =>
     isWrapped ? text.replace(WRAPPER_END, (end) => `\n;${code}${end}`) : `${text}\n;${code}`
-  const checked = (text: string): string | undefined => (isValid(text) ? text : undefined)
+  const checked = (text: string): string | undefined => (parseSource(text) === undefined ? undefined : text)
   const route = path.includes('node_modules') ? undefined : ROUTE_FILE.exec(path.replaceAll('\\', '/'))?.[1]
   if (route !== undefined) return checked(append(source, routeFileCode(route))) ?? source
 
@@ -305,17 +313,4 @@ function routeFileCode(folders: string): string {
   const pattern = JSON.stringify(folders.replaceAll(/\/\([^/]*\)/g, '') || '/')
   return `if (typeof __vite_ssr_exports__ === 'object') ${HOOKS}?.watchRouteFile(__vite_ssr_exports__, ${pattern});
     else if (typeof module === 'object' && ${HOOKS}) module.exports = ${HOOKS}.watchRouteFile(module.exports, ${pattern})`
-}
-
-function isValid(source: string): boolean {
-  // Most processes edit nothing, and need not load a parser.
-  const { parse } = createRequire(import.meta.url)('acorn') as typeof Acorn
-  return (['module', 'script'] as const).some((sourceType) => {
-    try {
-      parse(source, { sourceType, ecmaVersion: 'latest', allowReturnOutsideFunction: true })
-      return true
-    } catch {
-      return false
-    }
-  })
 }

@@ -6,6 +6,7 @@ import vm from 'node:vm'
 import { isMainThread, parentPort } from 'node:worker_threads'
 import { watchWebAssembly } from '../embedded.ts'
 import { nearFrames } from '../frames.ts'
+import { inputTracker } from '../inputs/tracker.ts'
 import { type Arguments, intercept } from '../native.ts'
 import { state } from '../state.ts'
 import { EDITED_MODULES, editSource, HOOKS_KEY } from './edits.ts'
@@ -27,24 +28,29 @@ export function editAsLoaded(hooks: object, sandboxCreated?: (realm: typeof glob
     if (!isSandbox) return context
     expose((state.realm = vm.runInContext('globalThis', context)))
     watchWebAssembly(state.realm)
+    inputTracker?.enterSandbox(state.realm)
     sandboxCreated?.(state.realm)
     return context
   })
   intercept(Module.prototype, '_compile', (proceed, [source, path, ...rest]) =>
-    proceed([edited(source, path), path, ...rest]),
+    proceed([edited(source, path, 'node'), path, ...rest]),
   )
   intercept(vm, 'compileFunction', (proceed, [source, ...rest]) =>
-    proceed([edited(source, rest[1]?.filename), ...rest]),
+    proceed([edited(source, rest[1]?.filename, 'runner'), ...rest]),
   )
   for (const name of ['runInThisContext', 'runInContext'])
-    intercept(vm, name, (proceed, [source, ...rest]) => proceed([edited(source, rest.at(-1)?.filename, true), ...rest]))
-  editInConstructor('Script', ([source, options]) => edited(source, options?.filename, true))
-  editInConstructor('SourceTextModule', ([source, options]) => edited(source, options?.identifier))
+    intercept(vm, name, (proceed, [source, ...rest]) =>
+      proceed([edited(source, rest.at(-1)?.filename, 'wrapping runner'), ...rest]),
+    )
+  editInConstructor('Script', ([source, options]) => edited(source, options?.filename, 'wrapping runner'))
+  editInConstructor('SourceTextModule', ([source, options]) => edited(source, options?.identifier, 'runner'))
   editModules()
 }
 
-function edited(source: unknown, path: unknown, isWrapped = false): unknown {
-  return typeof source === 'string' && typeof path === 'string' ? editSource(path, source, isWrapped) : source
+function edited(source: unknown, path: unknown, loader: 'node' | 'runner' | 'wrapping runner'): unknown {
+  if (typeof source !== 'string' || typeof path !== 'string') return source
+  const marked = inputTracker?.mark(path, source, loader !== 'node') ?? source
+  return editSource(path, marked, loader === 'wrapping runner')
 }
 
 function editInConstructor(name: 'Script' | 'SourceTextModule', sourceOf: (parameters: Arguments) => unknown): void {
@@ -61,9 +67,19 @@ function editModules(): void {
   const folders = createRequire(join(process.cwd(), 'index.js')).resolve.paths('any') ?? []
   const isInstalled = (name: string): boolean => folders.some((folder) => existsSync(join(folder, name)))
   const isLoaderThread = !isMainThread && parentPort === null
-  if (isLoaderThread || !(process.env['VITEST'] !== undefined || EDITED_MODULES.some(isInstalled))) return
+  const tracker = inputTracker
+  const needsHook = tracker !== undefined || process.env['VITEST'] !== undefined || EDITED_MODULES.some(isInstalled)
+  if (isLoaderThread || !needsHook) return
+
   const { registerHooks } = Module as { registerHooks?: RegisterHooks }
+  const mark = tracker && ((url: string, source: string): string => tracker.mark(url, source, false))
+  if (registerHooks !== undefined)
+    return registerHooks({ load: (url, context, next) => editModule(url, next(url, context), mark) })
+  const data = tracker && { settings: tracker.settings, port: tracker.connectLoader() }
   // The bundle of the agent is one folder above this file.
-  if (registerHooks === undefined) Module.register('./loading/module-hooks.js', import.meta.url)
-  else registerHooks({ load: (url, context, next) => editModule(url, next(url, context)) })
+  const register = (): void =>
+    Module.register('./loading/module-hooks.js', import.meta.url, { data, transferList: data ? [data.port] : [] })
+  // Node copies all variables for the new thread.
+  if (tracker === undefined) register()
+  else tracker.unwatched(register)
 }

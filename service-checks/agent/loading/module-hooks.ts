@@ -1,11 +1,34 @@
 /** The hook for ES modules. Before Node 22.15, it runs in the thread that `module.register` starts. */
-import type { LoadFnOutput, LoadHook } from 'node:module'
+import type { InitializeHook, LoadFnOutput, LoadHook } from 'node:module'
+import { fileURLToPath } from 'node:url'
+import type { MessagePort } from 'node:worker_threads'
+import { type MarkSettings, markUnits } from '../inputs/code-units.ts'
 import { editSource, isEdited } from './edits.ts'
 
-export function editModule(url: string, loaded: LoadFnOutput): LoadFnOutput {
+type Mark = (url: string, source: string) => string
+
+let markInThread: Mark | undefined
+
+/** `mark` is set with `--cache`, and gets the project's own modules. */
+export function editModule(url: string, loaded: LoadFnOutput, mark?: Mark): LoadFnOutput {
   const { format, source } = loaded
-  if (format !== 'module' || !source || !isEdited(url)) return loaded
-  return { ...loaded, source: editSource(url, typeof source === 'string' ? source : new TextDecoder().decode(source)) }
+  if (!source || !format) return loaded
+  const readText = (): string => (typeof source === 'string' ? source : new TextDecoder().decode(source))
+  if (format === 'module' && isEdited(url)) return { ...loaded, source: editSource(url, readText()) }
+  const isOwn = url.startsWith('file:') && !url.includes('/node_modules/')
+  if (mark === undefined || !isOwn || format.startsWith('commonjs')) return loaded
+  const marked = mark(url, readText())
+  return format.startsWith('module') ? { ...loaded, source: marked } : loaded
 }
 
-export const load: LoadHook = async (url, context, nextLoad) => editModule(url, await nextLoad(url, context))
+export const initialize: InitializeHook<{ settings: MarkSettings; port: MessagePort } | undefined> = (data) => {
+  if (data === undefined) return
+  markInThread = (url, source) => {
+    const { marked, loaded } = markUnits(fileURLToPath(url), source, data.settings)
+    data.port.postMessage(loaded, [])
+    return marked
+  }
+}
+
+export const load: LoadHook = async (url, context, nextLoad) =>
+  editModule(url, await nextLoad(url, context), markInThread)

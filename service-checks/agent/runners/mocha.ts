@@ -25,7 +25,7 @@ export function leaveOutOfDurations(file: string, pausedMs: () => number): void 
 }
 
 interface MochaRunner extends EventEmitter {
-  readonly suite: { readonly file?: string }
+  readonly suite: { readonly file?: string; tests: readonly { readonly file?: string }[] }
   readonly test?: { readonly file?: string }
 }
 
@@ -45,6 +45,7 @@ export function watchMocha({ Runner }: { readonly Runner?: { readonly prototype:
     !suite.root && isSkippedFile(suite.file) ? done() : proceed(),
   )
   intercept(prototype, 'run', (proceed, _parameters, runner) => {
+    runner.suite.tests = runner.suite.tests.filter(({ file }) => !isSkippedFile(file))
     reportFiles(runner)
     return proceed()
   })

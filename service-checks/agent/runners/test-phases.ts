@@ -1,4 +1,5 @@
 /** Tells the hub where the runner is, and keeps it between a test's body and its teardown while the hub checks. */
+import { resolve as resolvePath } from 'node:path'
 import { isConnected, keepAlive, send } from '../channel.ts'
 import type { AnyFunction } from '../native.ts'
 import { origins, state } from '../state.ts'
@@ -10,14 +11,20 @@ const waitingTests = new Map<number, () => void>()
 const poolsOfTests = new WeakSet<object>()
 /** More than one with subtests or concurrent tests. */
 let runningBodies = 0
+let begunBodies = 0
 let lastTestId = 0
+
+/** Counts the tests, without their subtests. Undefined outside the body of any. */
+export function currentBody(): number | undefined {
+  return runningBodies === 0 ? undefined : begunBodies
+}
 
 export function hookBegan(name: string, file: string | undefined): void {
   if (runningBodies === 0) send({ type: 'test phase', phase: SET_UP_HOOKS.has(name) ? 'set-up' : 'none', file })
 }
 
 export function bodyBegan(file: string | undefined): void {
-  runningBodies++
+  if (runningBodies++ === 0) begunBodies++
   send({ type: 'test phase', phase: 'body', file })
 }
 
@@ -67,7 +74,8 @@ export function fileEnded(file: string, hasPassed: boolean): void {
 }
 
 export function isSkippedFile(file: string | undefined): boolean {
-  return file !== undefined && state.skippedFiles.includes(file)
+  if (file === undefined) return false
+  return state.skippedFiles.includes(file) || state.onlyFiles?.includes(resolvePath(file)) === false
 }
 
 export function poolCreated(pool: object): void {

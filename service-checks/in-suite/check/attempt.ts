@@ -25,12 +25,17 @@ import { labelled, specFor, type SuiteRules } from './options.ts'
 import { comparesServerClock, findOmittedStep } from './original-steps.ts'
 import type { StoreClockWaits } from './store-clock.ts'
 
+export interface AttemptFinding extends Omit<ConfirmedFinding, 'result'> {
+  /** The test files that have sent its requests, if all are known. */
+  readonly testFiles?: readonly string[] | undefined
+}
+
 export interface CheckedAttempt {
   readonly status: 'checked'
-  readonly spec: Spec
+  readonly spec: Pick<Spec, 'operations'>
   readonly result: OperationsResult
   /** A finding with an obstacle is in doubt. */
-  readonly findings: readonly ConfirmedFinding[]
+  readonly findings: readonly AttemptFinding[]
   /** Why the trials have not covered all that the original did. */
   readonly obstacles: readonly Obstacle[]
 }
@@ -39,10 +44,12 @@ export type Attempt = (
   | CheckedAttempt
   | { readonly status: 'obstructed'; readonly obstacle: Obstacle }
   /** The requests of a guess do not all succeed and write in any of its states. */
-  | { readonly status: 'not applicable' }
+  | { readonly status: 'not applicable'; readonly wasObstructed?: boolean }
 ) & {
   /** True if the rest of the test may have changed what the request does, so that a check at the request could do better. */
   readonly isTooLate?: boolean
+  /** True if it comes from the cache. */
+  readonly isReused?: boolean
 }
 
 /** The time at which trials begin: that of the original request, or the present. */
@@ -96,13 +103,15 @@ const NOT_APPLICABLE: Attempt = { status: 'not applicable' }
 
 export async function attemptGoal(goal: Goal, options: AttemptOptions): Promise<Attempt> {
   if (goal.adaptRival === undefined) return await attemptUnderAnyClock(goal, options)
+  let wasObstructed = false
   for (const rival of goal.adaptRival()) {
     const attempt = await attemptUnderAnyClock({ ...goal, requests: [goal.requests[0], rival] }, options)
     if (attempt.status === 'checked') return attempt
     // A request of another test may lack its mocks or its stores here. The result then lists the pair as not raced.
     if (attempt.status === 'obstructed' && LEAVES_DAMAGE.has(attempt.obstacle.kind)) return attempt
+    wasObstructed ||= attempt.status === 'obstructed'
   }
-  return NOT_APPLICABLE
+  return { status: 'not applicable', wasObstructed }
 }
 
 async function attemptUnderAnyClock(goal: Goal, options: AttemptOptions): Promise<Attempt> {
@@ -156,29 +165,29 @@ async function attemptInState(goal: Goal, clock: Clock, state: SavedState, optio
   const attempt = await search.run(state, 'search')
   if (attempt.status === 'obstructed' && attempt.obstacle.kind !== 'memory') return attempt
   if (search.hasMissedWrites) return await attemptInState(goal, clock, state, options)
-  if (search.awaitsStoreClock || !search.hasBegunTrials || isPlainPass(attempt)) return attempt
+  if (!search.needsStoreClock) return attempt
 
   const { storeClock } = options.knowledge
-  storeClock.require(listRoutes(goal))
+  storeClock.require(goal.key)
   const repeated = await attemptInState(goal, clock, state, options)
-  if (isPlainPass(repeated)) storeClock.noteFalseAlarm()
+  if (repeated.status === 'checked' && isPlainPass(repeated.result)) storeClock.noteFalseAlarm()
   return repeated
 }
 
-function isPlainPass(attempt: Attempt): boolean {
-  if (attempt.status !== 'checked') return false
-  const { unknown, repaired, trials, resetCosts } = attempt.result
-  if (attempt.findings.length + repaired.length + resetCosts.length > 0) return false
-  return unknown.every(({ kind }) => kind === 'stopped') && !trials.some(({ hasKnownFinding }) => hasKnownFinding)
+function isPlainPass({ unknown, repaired, trials, resetCosts }: OperationsResult): boolean {
+  if (repaired.length > 0 || resetCosts.length > 0) return false
+  const hasFinding = trials.some(({ findings, hasKnownFinding }) => findings.length > 0 || hasKnownFinding)
+  return !hasFinding && unknown.every(({ kind }) => kind === 'stopped')
 }
 
 type Depth = 'only repeat' | 'search'
 
 /** One goal, in one state and under one clock. */
 class GoalSearch {
-  readonly awaitsStoreClock: boolean
-  hasBegunTrials = false
+  needsStoreClock = false
   hasMissedWrites = false
+  private readonly awaitsStoreClock: boolean
+  private learnedOrigins: readonly Origin[] | undefined
   private readonly goal: Goal
   private readonly clock: Clock
   private readonly options: AttemptOptions
@@ -195,7 +204,7 @@ class GoalSearch {
     this.options = options
     const shareMs = options.faultsUntilMs - options.control.elapsedMs()
     const canRepeat = Math.min(options.leftMs, shareMs) > REPEAT_MARGIN_MS
-    this.awaitsStoreClock = clock === 'real' || !canRepeat || options.knowledge.storeClock.isNeeded(listRoutes(goal))
+    this.awaitsStoreClock = clock === 'real' || !canRepeat || options.knowledge.storeClock.isNeeded(goal.key)
   }
 
   async run(state: SavedState, depth: Depth): Promise<Attempt> {
@@ -216,7 +225,7 @@ class GoalSearch {
     const { watcher, knowledge, control, faultsUntilMs } = options
     const { hub, process } = watcher
     await watcher.untilAtRest()
-    await this.learnSecrets()
+    await learnSecrets(goal, options)
     await hub.dropUnusedCopies(process)
     await databases.add(state)
     const requests = labelled(goal.requests)
@@ -225,6 +234,8 @@ class GoalSearch {
     this.spec = specFor(knowledge.rules, requests, databases.services)
     // With a scope, the search finishes the races before it begins the faults.
     if (faultsUntilMs < Infinity) this.spec = { scope: { alone: [...requests.keys()], pairs: [] }, ...this.spec }
+    const awaitedOrigins = knowledge.storeClock.origins.of(routes)
+    const knownOrigins = awaitedOrigins ?? (awaitsStoreClock ? undefined : knowledge.origins.of(routes))
     this.executor = new SuiteExecutor({
       ...options,
       hub,
@@ -235,21 +246,11 @@ class GoalSearch {
       startMs: this.clock === 'original' ? Math.max(...requestTimesMs) : undefined,
       mustSkip: ({ kind }) => control.isStopping() || (kind === 'lose' && control.elapsedMs() > faultsUntilMs),
       awaitsStoreClock,
-      knownOrigins: (awaitsStoreClock ? knowledge.storeClock : knowledge).origins.of(routes),
-      keepOrigins: (origins) => {
-        knowledge.origins.add(routes, origins)
-        if (awaitsStoreClock) knowledge.storeClock.origins.add(routes, origins)
-      },
+      skipsRaces: knowledge.rules.trials === 'faults',
+      hasEarlyOrigins: knownOrigins !== awaitedOrigins,
+      knownOrigins,
+      keepOrigins: (origins) => (this.learnedOrigins = origins),
     })
-  }
-
-  private async learnSecrets(): Promise<void> {
-    const { secrets } = this.options.knowledge
-    secrets.addVariables(await this.options.watcher.process.call('secrets'))
-    for (const { captured, calls } of this.goal.requests.map(({ original }) => original)) {
-      for (const message of [captured.request, captured.response]) secrets.learn(message.headers, bodyOf(message))
-      for (const { request } of calls) secrets.learn(request.headers)
-    }
   }
 
   private async runOnCopies(depth: Depth): Promise<Attempt> {
@@ -303,15 +304,26 @@ class GoalSearch {
     this.hasRepeated = true
     if (singles.length === 1) await this.refuseCounterInMemory(labels[0]!, singles[0]!)
     else if (spec.prune && !mayConflict(spec, singles)) return undefined
-    this.hasBegunTrials = true
     try {
       const result = await executor.complete(searchOperations(spec, executor, this.options.control))
+      if (result !== undefined && !isPlainPass(result)) await executor.learnStoreClock()
       await this.confirmWrites()
+      this.shareOrigins()
       return result
     } catch (error) {
-      if (error instanceof NeedsStoreClock) return undefined
-      throw error
+      if (!(error instanceof NeedsStoreClock)) throw error
+      this.needsStoreClock = true
+      return undefined
     }
+  }
+
+  private shareOrigins(): void {
+    const { learnedOrigins } = this
+    if (learnedOrigins === undefined || this.hasMissedWrites) return
+    const { origins, storeClock } = this.options.knowledge
+    const routes = listRoutes(this.goal)
+    origins.add(routes, learnedOrigins)
+    if (this.executor.knowsStoreClock) storeClock.origins.add(routes, learnedOrigins)
   }
 
   private async confirmWrites(): Promise<void> {
@@ -348,13 +360,29 @@ class GoalSearch {
     const mayNeedJobs = executor.findings.some((confirmed) => isRepairable(confirmed, rules))
     const jobs = mayNeedJobs ? await executor.observeJobs() : []
     const findings = executor.findings.map((confirmed) => ({
-      ...confirmed,
+      finding: confirmed.finding,
+      routes: confirmed.routes,
       obstacle: findDoubt(confirmed, jobs, rules),
     }))
     const omissions = [...result.omissions]
     if (executor.laterTimerMs !== undefined)
       omissions.push({ kind: 'timer', service: listRoutes(this.goal)[0]!, dueMs: executor.laterTimerMs })
-    return { status: 'checked', spec, result: { ...result, omissions }, findings, obstacles }
+    return {
+      status: 'checked',
+      spec: { operations: spec.operations },
+      result: { ...result, omissions },
+      findings,
+      obstacles,
+    }
+  }
+}
+
+export async function learnSecrets({ requests }: Goal, { knowledge, watcher }: AttemptOptions): Promise<void> {
+  const { secrets } = knowledge
+  secrets.addVariables(await watcher.process.call('secrets'))
+  for (const { captured, calls } of requests.map(({ original }) => original)) {
+    for (const message of [captured.request, captured.response]) secrets.learn(message.headers, bodyOf(message))
+    for (const { request } of calls) secrets.learn(request.headers)
   }
 }
 

@@ -16,6 +16,8 @@ export interface Goal {
   readonly states: readonly SavedState[]
   /** True if no test has seen these requests write in these states. If they do not, nothing is missing. */
   readonly isGuess: boolean
+  /** Tells apart the goals that have the same key and requests, but build different rivals. */
+  readonly variant?: unknown
   /** Gives the second request. What it sends for that becomes a part of the state. */
   readonly buildRival?: (send: Send) => Promise<Sendable | undefined>
   /** Set if the second request is from another test. Gives the forms in which it may work in this state. */

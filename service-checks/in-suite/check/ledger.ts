@@ -1,10 +1,10 @@
 /** What has been seen and checked, over all processes and runs of a suite. */
-import type { CheckParts, CheckResult } from '../../../checks/check-result.ts'
+import { relative, sep } from 'node:path'
 import type { Obstacle } from '../../../checks/suite-results.ts'
 import { Secrets } from '../../../reports/activity/secrets.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import { matchesRoute } from '../../journeys/format/routes.ts'
-import { checkResultOf } from '../../search/explain/route-results.ts'
+import { unique } from '../../search/data/lists.ts'
 import type { ObservedRequest } from '../hub/requests.ts'
 import { RivalPool } from '../rivals/pool.ts'
 import type { Attempt, CheckedAttempt, Clock, SharedKnowledge } from './attempt.ts'
@@ -13,17 +13,26 @@ import { GoalRecord } from './goal-record.ts'
 import { type Goal, listRoutes } from './goals.ts'
 import { Hindsight } from './hindsight.ts'
 import { KnownOrigins } from './known-origins.ts'
-import { mergeAttempts, type RouteFinding } from './merge-attempts.ts'
+import type { CheckSummary } from './merge-attempts.ts'
 import { isExcluded, type SuiteRules } from './options.ts'
 import { DeclaredRoutes } from './route-coverage.ts'
 import { findRouteGaps, type RouteRecord, unsupported } from './route-gaps.ts'
+import { belongsToShard } from './shards.ts'
 import { StoreClockWaits } from './store-clock.ts'
+import { WrongGuesses } from './wrong-guesses.ts'
 
 /** A route with many optional fields has as many kinds of write, which seldom differ in their races. */
 const MAX_KINDS_PER_ROUTE = 3
 
 function listWritingSteps({ taken }: ObservedRequest): readonly string[] {
   return taken.filter((step) => isWrite(step.access())).map(({ service, key }) => JSON.stringify([service, key]))
+}
+
+function addTestFiles(attempt: Attempt, { requests }: Goal): Attempt {
+  const paths = requests.map(({ original }) => original.testFile)
+  if (attempt.status !== 'checked' || !paths.every((path) => path !== undefined)) return attempt
+  const testFiles = unique(paths).map((path) => relative('.', path).replaceAll(sep, '/'))
+  return { ...attempt, findings: attempt.findings.map((finding) => ({ ...finding, testFiles })) }
 }
 
 export class Ledger implements SharedKnowledge {
@@ -35,9 +44,10 @@ export class Ledger implements SharedKnowledge {
   readonly providerTargets = new Set<string>()
   readonly declaredRoutes = new DeclaredRoutes()
   readonly origins = new KnownOrigins()
-  readonly storeClock: StoreClockWaits
+  readonly storeClock = new StoreClockWaits()
   readonly clocks = new Map<string, Clock>()
   readonly hindsight = new Hindsight()
+  readonly wrongGuesses = new WrongGuesses()
   readonly rivals = new RivalPool()
   /** The test files in which a connection that a body has opened was still open at its end. */
   readonly filesKeepingConnections = new Set<string | undefined>()
@@ -56,7 +66,6 @@ export class Ledger implements SharedKnowledge {
 
   constructor(rules: SuiteRules) {
     this.rules = rules
-    this.storeClock = new StoreClockWaits(rules.trials !== undefined)
   }
 
   /** The test files that another run needs, to check what this one could not. Undefined stands for an unknown one. */
@@ -95,6 +104,8 @@ export class Ledger implements SharedKnowledge {
   wants(goal: Goal): boolean {
     const routes = listRoutes(goal)
     if (routes.some((route) => isExcluded(this.rules, route) || this.stoppedRoutes.has(route))) return false
+    if (!belongsToShard(routes, this.rules.shard)) return false
+    if (this.rules.trials === 'faults' && routes.length > 1) return false
     if (goal.isGuess && routes.some((route) => this.isUncheckable(route))) return false
     if (goal.adaptRival !== undefined && !this.borrowedPairs.admit(goal)) return false
     const record = this.goals.get(goal.key)
@@ -115,7 +126,7 @@ export class Ledger implements SharedKnowledge {
   }
 
   injectsFaults({ key }: Goal): boolean {
-    return this.goals.get(key)?.hasHungAfterFault !== true
+    return this.rules.trials !== 'races' && this.goals.get(key)?.hasHungAfterFault !== true
   }
 
   /** Without an attempt, a new goal counts as not finished. */
@@ -128,18 +139,18 @@ export class Ledger implements SharedKnowledge {
     record.isGuess = goal.isGuess
     record.files.add(file)
     if (attempt === undefined) return
-    record.attempts.push(attempt)
+    record.attempts.push(addTestFiles(attempt, goal))
     if (attempt.status === 'obstructed' && attempt.obstacle.kind === 'changed by trial')
       for (const route of routes) this.stoppedRoutes.add(route)
   }
 
-  /** `onlyFinding`: the id of the only finding to report. */
-  result(onlyFinding?: string): { readonly result: CheckResult; readonly findings: readonly RouteFinding[] } {
+  summarize(): CheckSummary {
     const attempts = [...this.goals.values()].flatMap(({ best }) => best ?? [])
-    const reviewed = attempts.map((attempt) => this.review(attempt))
-    const { operations: merged, findings } = mergeAttempts(reviewed, this.rules, onlyFinding)
-    const operations = { ...merged, unracedPairs: this.borrowedPairs.listUnraced() }
-    return { result: checkResultOf({ unit: 'route', routes: this.describeRoutes(), operations }), findings }
+    return {
+      attempts: attempts.map((attempt) => this.review(attempt)),
+      routes: this.describeRoutes(),
+      unracedPairs: this.borrowedPairs.listUnraced(),
+    }
   }
 
   private stopRoute(route: string, obstacle: Obstacle): void {
@@ -174,14 +185,21 @@ export class Ledger implements SharedKnowledge {
     return [...this.goals.values()].filter((goal) => !isFutile(goal))
   }
 
-  private describeRoutes(): CheckParts['routes'] {
+  private describeRoutes(): CheckSummary['routes'] {
     const allGoals = this.relevantGoals()
-    const routes = [...this.routes.keys()].sort().flatMap((name) => {
+    const routes = [...this.routes.keys()].sort().flatMap((name): CheckSummary['routes'] => {
       const goals = allGoals.filter((goal) => goal.routes.includes(name))
       const gaps = findRouteGaps(this.routeNamed(name), goals, this.hindsight)
       const route = { name, gaps, isExcluded: isExcluded(this.rules, name) }
+      if (!belongsToShard([name], this.rules.shard)) {
+        const hasWritten = [...this.kinds.values()].some((kind) => kind.route === name && kind.isOk)
+        const ofPairs = gaps.filter(({ rival }) => rival !== undefined)
+        return hasWritten ? [{ ...route, gaps: ofPairs, isInOtherShard: true }] : []
+      }
+      const searched = goals.filter(({ isWrongGuess }) => !isWrongGuess)
+      if (searched.length > 0 && searched.every(({ last }) => last?.isReused)) return [{ ...route, isReused: true }]
       // A wrong guess has checked nothing, so it must not list its route as passed.
-      const isListed = gaps.length > 0 || route.isExcluded || goals.some(({ isWrongGuess }) => !isWrongGuess)
+      const isListed = gaps.length > 0 || route.isExcluded || searched.length > 0
       return isListed ? [route] : []
     })
     // A refused request such as `DELETE /users/invalid` belongs to the route that it fits.

@@ -1,26 +1,42 @@
 /** Makes one result of the attempts of a whole suite. */
-import type { OperationFinding, OperationsResult } from '../../../checks/operation-results.ts'
+import type { CheckResult, RouteCoverage } from '../../../checks/check-result.ts'
+import type { OperationsResult, UnracedPair } from '../../../checks/operation-results.ts'
 import { factsOfCause, groupFindings } from '../../journeys/check/causes.ts'
 import { mergeResults } from '../../journeys/check/tally.ts'
 import { unique } from '../../search/data/lists.ts'
 import { isEntryForWarnings } from '../../search/explain/known.ts'
-import type { ConfirmedFinding } from '../trials/executor.ts'
-import type { CheckedAttempt } from './attempt.ts'
+import { checkResultOf } from '../../search/explain/route-results.ts'
+import type { AttemptFinding, CheckedAttempt } from './attempt.ts'
 import { specFor, type SuiteRules } from './options.ts'
 
-export interface RouteFinding {
-  readonly finding: OperationFinding
-  readonly routes: readonly string[]
+export type RouteFinding = Omit<AttemptFinding, 'obstacle'>
+
+/** All that a result is made of, as plain data. */
+export interface CheckSummary {
+  readonly attempts: readonly CheckedAttempt[]
+  readonly routes: readonly (RouteCoverage & { readonly isInOtherShard?: boolean })[]
+  readonly unracedPairs: readonly UnracedPair[]
 }
 
 /** `onlyFinding`: the id of the only finding to report. */
-export function mergeAttempts(
+export function concludeCheck(
+  summary: CheckSummary,
+  rules: SuiteRules,
+  onlyFinding?: string,
+): { readonly result: CheckResult; readonly findings: readonly RouteFinding[] } {
+  const { operations: merged, findings } = mergeAttempts(summary.attempts, rules, onlyFinding)
+  const operations = { ...merged, unracedPairs: summary.unracedPairs }
+  const routes = summary.routes.map((route) => (route.isInOtherShard === true ? { ...route, isExcluded: true } : route))
+  return { result: checkResultOf({ unit: 'route', routes, operations }), findings }
+}
+
+function mergeAttempts(
   attempts: readonly CheckedAttempt[],
   rules: SuiteRules,
   onlyFinding: string | undefined,
 ): { readonly operations: OperationsResult; readonly findings: readonly RouteFinding[] } {
   const knownWarnings = (rules.known ?? []).filter(isEntryForWarnings)
-  const isReported = ({ finding, obstacle }: ConfirmedFinding): boolean => {
+  const isReported = ({ finding, obstacle }: AttemptFinding): boolean => {
     if (obstacle !== undefined && finding.doubt === undefined) return false
     if (finding.known.every((entry) => knownWarnings.includes(entry))) return false
     return onlyFinding === undefined || finding.id === onlyFinding || finding.related.ids.includes(onlyFinding)
@@ -39,13 +55,14 @@ export function mergeAttempts(
     findings: causes.map((cause) => ({
       finding: { ...cause[0].finding, ...factsOfCause(cause) },
       routes: unique(cause[0].routes),
+      testFiles: cause[0].testFiles,
     })),
   }
 }
 
 function reviseResult(
   { result, findings }: CheckedAttempt,
-  isReported: (finding: ConfirmedFinding) => boolean,
+  isReported: (finding: AttemptFinding) => boolean,
   knownWarnings: readonly string[],
 ): OperationsResult {
   const reportedIds = new Set(findings.filter(isReported).map(({ finding }) => finding.id))

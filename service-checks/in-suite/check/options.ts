@@ -21,8 +21,13 @@ export const RULE_NAMES = [
   'failOn',
 ] as const
 
-export const TRIAL_SELECTIONS = ['races', 'faults'] as const
-export type TrialSelection = (typeof TRIAL_SELECTIONS)[number]
+export type TrialSelection = 'races' | 'faults'
+
+export interface Shard {
+  /** Counts from 1. */
+  readonly index: number
+  readonly of: number
+}
 
 export interface SuiteRules extends Pick<OperationsSetup<unknown>, (typeof RULE_NAMES)[number]> {
   /** These three are patterns of routes. */
@@ -31,6 +36,7 @@ export interface SuiteRules extends Pick<OperationsSetup<unknown>, (typeof RULE_
   readonly retryable?: readonly string[] | undefined
   /** Set if only one kind of trial runs, as in the replay of a finding. */
   readonly trials?: TrialSelection | undefined
+  readonly shard?: Shard | undefined
   /** False if no timer or job repairs what a failed request leaves, so that such damage is a finding. */
   readonly timersRepair?: boolean | undefined
 }

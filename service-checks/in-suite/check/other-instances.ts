@@ -46,6 +46,7 @@ export async function instanceGoals(test: readonly ObservedRequest[]): Promise<G
     requests: [asSent(write), asSent(write)],
     states: [new Map([...repeats.flatMap((one) => [...test[one]!.after]), ...write.before])],
     isGuess: true,
+    variant: [variation, repeats],
     buildRival: async (send) => {
       const sendCopy: SendCopy = async (message, one) => {
         const copy = sendableOf(test[one]!, message)

@@ -1,24 +1,27 @@
 /** Decides when the goals of one process are attempted, in which order, and for how long. */
 import type { Obstacle } from '../../../checks/suite-results.ts'
 import type { SentRequest } from '../../search/data/trial.ts'
+import type { CacheMiss, Lookup, ResultCache } from '../cache/result-cache.ts'
 import type { ObservedRequest } from '../hub/requests.ts'
+import { obstacleOf } from '../hub/suite-process.ts'
 import type { TestRunner } from '../hub/test-runner.ts'
 import type { Watcher } from '../hub/watcher.ts'
 import type { Sendable } from '../trials/calls.ts'
-import { type Attempt, attemptGoal, type AttemptOptions, findRepeatObstacle } from './attempt.ts'
+import { type Attempt, attemptGoal, type AttemptOptions, findRepeatObstacle, learnSecrets } from './attempt.ts'
 import { type Goal, isWriting, listDatabases, listRoutes } from './goals.ts'
 import type { Ledger } from './ledger.ts'
 import type { TimeBudget } from './time-budget.ts'
 
 export interface Progress {
   trialBegan(routes: readonly string[]): void
-  attempted(routes: readonly string[], attempt: Attempt): void
+  attempted(routes: readonly string[], attempt: Attempt, miss?: CacheMiss): void
 }
 
 export interface SchedulerOptions extends Pick<AttemptOptions, 'control'> {
   readonly ledger: Ledger
   readonly budget: TimeBudget
   readonly progress: Progress
+  readonly results?: ResultCache | undefined
 }
 
 /** A goal, with the request whose answer has led to it. */
@@ -136,6 +139,7 @@ export class Scheduler {
     const { goal, request, setupRequests, file } = queued
     // Another worker may have had its turn first.
     if (!this.wants(goal)) return
+    if (ledger.wrongGuesses.has(goal)) return ledger.record(goal, { status: 'not applicable' }, file)
     ledger.isOutOfTime ||= control.isStopping()
     if (this.mustDefer(queued)) return ledger.record(goal, undefined, file)
     const [obstacle] = goal.requests.flatMap(({ original }) => original.obstacle ?? original.captured.obstacle ?? [])
@@ -156,13 +160,16 @@ export class Scheduler {
       injectsFaults: ledger.injectsFaults(goal),
       onTrial: () => progress.trialBegan(listRoutes(goal)),
     }
+    const lookup = await this.lookUp(goal, options)
+    if (lookup?.attempt !== undefined) return this.conclude(queued, lookup.attempt)
+
     this.lastCheckedRoute = request.route
     const lateObstacle = isPostponed && goal.isGuess ? await this.verifyRequests(goal, options) : undefined
     if (lateObstacle !== undefined) {
       const attempt = { status: 'obstructed', obstacle: lateObstacle, isTooLate: true } as const
       return ledger.record(goal, attempt, file)
     }
-    do await this.attempt(queued, options)
+    do await this.attempt(queued, options, lookup)
     while (ledger.wantsAgainAtOnce(goal))
   }
 
@@ -187,12 +194,41 @@ export class Scheduler {
     return undefined
   }
 
-  private async attempt({ goal, request, file }: QueuedGoal, options: AttemptOptions): Promise<void> {
-    const { ledger, budget, progress } = this.options
+  /** Returns undefined without `--cache`, and after a failure, which the attempt meets again and reports. */
+  private async lookUp(goal: Goal, options: AttemptOptions): Promise<Lookup | undefined> {
+    const { setupRequests, injectsFaults } = options
+    const context = [setupRequests.map((sent) => sent.arguments), injectsFaults]
+    try {
+      const lookup = await this.options.results?.find(goal, context, this.watcher.process)
+      if (lookup?.attempt?.status === 'checked') await learnSecrets(goal, options)
+      return lookup
+    } catch (error) {
+      // This throws an error in Petrel's own code again.
+      obstacleOf(error)
+      return undefined
+    }
+  }
+
+  private async attempt(queued: QueuedGoal, options: AttemptOptions, lookup: Lookup | undefined): Promise<void> {
+    const { budget, results } = this.options
+    const { process } = this.watcher
+    const { goal } = queued
     const beganMs = budget.elapsedMs()
+    const borrowedBefore = process.borrowedResponses
     const attempt = await attemptGoal(goal, options)
+    this.conclude(queued, attempt, lookup?.miss)
+    if (goal.requests.length === 1 && attempt.isTooLate !== true)
+      budget.charge(goal.requests[0].original.route, budget.elapsedMs() - beganMs)
+    // The cache does not compare what providers have answered to other tests. A process that has ended saves nothing.
+    if (lookup !== undefined && process.borrowedResponses === borrowedBefore)
+      await results!.add(lookup.situation, attempt, process).catch(obstacleOf)
+  }
+
+  private conclude({ goal, request, file }: QueuedGoal, attempt: Attempt, miss?: CacheMiss): void {
+    const { ledger, budget, progress } = this.options
     ledger.record(goal, attempt, file)
-    progress.attempted(listRoutes(goal), attempt)
+    if (attempt.status === 'not applicable' && attempt.wasObstructed !== true) ledger.wrongGuesses.add(goal)
+    progress.attempted(listRoutes(goal), attempt, miss)
     const obstacleKind = attempt.status === 'obstructed' ? attempt.obstacle.kind : undefined
     if (obstacleKind === 'hang' || obstacleKind === 'hang after fault') {
       this.spoiledApp = request.captured.app
@@ -202,7 +238,7 @@ export class Scheduler {
     const [{ original }] = goal.requests
     this.checkedAlone.add(original)
     this.unverified.delete(original)
-    budget.charge(original.route, budget.elapsedMs() - beganMs)
+    if (attempt.isReused === true) budget.charge(original.route, 0)
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Decides which searches wait a second to learn the values that follow the clock of a store. Without the wait, fewer values
- * are masked, so a pass holds. Any other result is searched again with it.
+ * are masked, so a pass holds. For any other result, the wait is made up for, and the search starts again if it mattered.
  */
 import { KnownOrigins } from './known-origins.ts'
 
@@ -10,21 +10,15 @@ const MAX_FALSE_ALARMS = 3
 export class StoreClockWaits {
   /** The origins that were learned with the wait. */
   readonly origins = new KnownOrigins()
-  private readonly routes = new Set<string>()
-  private readonly expectsFindings: boolean
+  private readonly goalKeys = new Set<string>()
   private falseAlarms = 0
 
-  constructor(expectsFindings: boolean) {
-    this.expectsFindings = expectsFindings
+  isNeeded(goalKey: string): boolean {
+    return this.falseAlarms >= MAX_FALSE_ALARMS || this.goalKeys.has(goalKey)
   }
 
-  isNeeded(routes: readonly string[]): boolean {
-    if (this.expectsFindings || this.falseAlarms >= MAX_FALSE_ALARMS) return true
-    return routes.some((route) => this.routes.has(route))
-  }
-
-  require(routes: readonly string[]): void {
-    for (const route of routes) this.routes.add(route)
+  require(goalKey: string): void {
+    this.goalKeys.add(goalKey)
   }
 
   noteFalseAlarm(): void {

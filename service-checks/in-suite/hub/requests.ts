@@ -39,6 +39,8 @@ export interface TakenStep {
 
 export interface Activity {
   readonly captured: CapturedRequest
+  /** Undefined under an unknown runner. */
+  readonly testFile: string | undefined
   /** By the wall clock. Undefined if the test fakes the date. */
   readonly beganAtMs: number | undefined
   /** The connections to stores that it has used. */

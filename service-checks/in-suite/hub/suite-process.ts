@@ -47,6 +47,8 @@ export class SuiteProcess implements LinkOwner {
   watcher!: Controller
   /** Takes the place of the watcher during a check. */
   trial: Controller | undefined
+  /** Counts the calls of trials for which only another test could have a provider's response. */
+  borrowedResponses = 0
   hasEnded = false
   hasHungInTrial = false
   endOfCheck: Promise<void> | undefined

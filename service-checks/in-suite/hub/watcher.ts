@@ -268,7 +268,7 @@ export class Watcher implements Controller {
     } catch (error) {
       own.obstacle ??= obstacleOf(error)
     }
-    return describeRequest({ ...own, captured, before, after })
+    return describeRequest({ ...own, captured, testFile: this.findSender(captured).file, before, after })
   }
 
   /** Returns false if the process stays busy. */

@@ -17,8 +17,10 @@ import {
   type Trial,
   type TrialResult,
 } from '../../search/data/trial.ts'
+import { WRITE_MS } from '../../search/run/observations.ts'
 import { lineOf } from '../../search/run/sources.ts'
 import type { Send, Sendable } from './calls.ts'
+import { EarlyTwins, showsMoreLater } from './early-twins.ts'
 import { lineAt } from './log.ts'
 import { MockEffects } from './mock-effects.ts'
 import type { Stage } from './traffic.ts'
@@ -30,12 +32,15 @@ export interface ExecutorOptions extends Stage {
   readonly requests: Map<string, Sendable>
   readonly setupRequests: readonly SentRequest[]
   readonly injectsFaults: boolean
+  readonly skipsRaces: boolean
   readonly knownOrigins: readonly Origin[] | undefined
   readonly keepOrigins: (origins: readonly Origin[]) => void
   /** The time at which each trial begins. Undefined for the real time. */
   readonly startMs: number | undefined
   /** False if the twin with another clock need not wait for the next second of the stores. */
   readonly awaitsStoreClock: boolean
+  /** True if `knownOrigins` were learned without that wait. */
+  readonly hasEarlyOrigins: boolean
   readonly mustSkip: (trial: Trial) => boolean
   readonly onTrial: (trial: Trial) => void
 }
@@ -71,12 +76,13 @@ export class NeedsStoreClock extends Error {}
 
 function spansTwoSeconds({ changes }: TrialResult): boolean {
   const [fromMs, untilMs] = changes.serverPeriod!
-  return Math.floor(fromMs / SECOND_MS) !== Math.floor(untilMs / SECOND_MS)
+  return Math.floor(fromMs / SECOND_MS) !== Math.floor((untilMs - WRITE_MS) / SECOND_MS)
 }
 
 export class SuiteExecutor implements Executor {
   readonly seed = 0
   readonly hasRealClock = true
+  readonly skipsRaces: boolean
   readonly capabilities: readonly Capability[]
   readonly knownOrigins: ExecutorOptions['knownOrigins']
   readonly keepOrigins: ExecutorOptions['keepOrigins']
@@ -84,10 +90,13 @@ export class SuiteExecutor implements Executor {
   /** Whether each trial seems to come from another client. A session may be bound to its address, though. */
   variesAddress = true
   hasInjectedFaults = false
+  /** True if all that is known of the values is what twins would have shown with the wait. */
+  knowsStoreClock: boolean
   /** The shortest timer that has outlasted a trial. */
   laterTimerMs: number | undefined
   private readonly options: ExecutorOptions
   private readonly mocks = new MockEffects()
+  private readonly earlyTwins = new EarlyTwins()
   private beganWallMs = Date.now()
   /** Trials begin after the requests that have prepared their state. */
   private preparationMs = 0
@@ -99,6 +108,8 @@ export class SuiteExecutor implements Executor {
 
   constructor(options: ExecutorOptions) {
     this.options = options
+    this.skipsRaces = options.skipsRaces
+    this.knowsStoreClock = options.awaitsStoreClock
     this.knownOrigins = options.knownOrigins
     this.keepOrigins = options.keepOrigins
     this.capabilities = options.injectsFaults ? ['hold commits', 'fail steps', 'answer errors'] : ['hold commits']
@@ -157,16 +168,31 @@ export class SuiteExecutor implements Executor {
     return observed
   }
 
+  /** Repeats the twins that have not waited. Throws `NeedsStoreClock` if the search may have learned too little from them. */
+  async learnStoreClock(): Promise<void> {
+    if (this.knowsStoreClock) return
+    if (this.options.hasEarlyOrigins) throw new NeedsStoreClock()
+    const { twins, endedMs } = this.earlyTwins
+    await delay(Math.max(0, endedMs + CLOCK_TWIN_MS - performance.now()))
+    for (const twin of twins.splice(0)) {
+      const { experiment } = twin
+      const late = await this.answer({ experiment, progress: '', isSkippable: false })
+      if (late.status !== 'done' || showsMoreLater(this.specFor(experiment), twin, late.result.results))
+        throw new NeedsStoreClock()
+    }
+    this.knowsStoreClock = true
+  }
+
   private async answer(request: ExperimentRequest): Promise<ExperimentAnswer> {
     const { experiment, evidence, isSkippable } = request
-    const { databases, mustSkip, awaitsStoreClock } = this.options
+    const { databases, mustSkip } = this.options
     const { trials, checks = [], variation, confirms } = experiment
     // Durations differ in every real run, so the other twins show them too.
     if (variation?.elapsed !== undefined && variation.random === undefined)
       return { status: 'done', result: { start: undefined, results: [], checks: [], costs: [] } }
     const examinesAnomaly = confirms !== undefined || trials.some(({ seconds }) => seconds !== undefined)
-    if (examinesAnomaly && !awaitsStoreClock) throw new NeedsStoreClock()
-    if (variation?.clock !== undefined && awaitsStoreClock)
+    if (examinesAnomaly) await this.learnStoreClock()
+    if (variation?.clock !== undefined && this.knowsStoreClock)
       await delay(Math.max(0, this.lastPlainRunMs + CLOCK_TWIN_MS - performance.now()))
     await databases.load(variation?.ids ?? 0)
     const results: TrialResult[] = []
@@ -197,6 +223,7 @@ export class SuiteExecutor implements Executor {
       checks: results.slice(trials.length),
       costs: [],
     }
+    if (!this.knowsStoreClock) this.earlyTwins.note(experiment, result.results)
     return { status: 'done', result: { ...result, ...judged } }
   }
 

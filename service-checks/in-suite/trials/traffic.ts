@@ -122,6 +122,7 @@ export class TrialTraffic implements Controller {
     const own = callsLike(call?.recorded ?? [], service, request)
     const next = own.find((one) => !call!.replayed.has(one)) ?? own.at(-1)
     if (next !== undefined) call!.replayed.add(next)
+    else this.stage.process.borrowedResponses++
     return (next ?? callsLike([...this.stage.hub.recordedCalls.values()], service, request)[0])?.response
   }
 

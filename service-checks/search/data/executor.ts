@@ -3,7 +3,12 @@
  * {@link ExperimentRequest}, and is resumed with an {@link ExperimentAnswer} for each. It knows nothing else of the
  * services, so an executor may be synchronous, asynchronous or spread over workers.
  */
-import type { Capability, OperationFinding, TrialKind } from '../../../checks/operation-results.ts'
+import {
+  type Capability,
+  type OperationFinding,
+  RACE_KINDS,
+  type TrialKind,
+} from '../../../checks/operation-results.ts'
 import type { Origin } from './masks.ts'
 import type { TableStates } from './serial-states.ts'
 import type { Experiment, ExperimentResult, Trial, TrialResult } from './trial.ts'
@@ -24,6 +29,8 @@ export interface Executor {
   readonly seed: number
   /** True if it carries out `Trial.seconds`, because its calls take real time. */
   readonly hasRealClock?: boolean
+  /** True if the user has asked only for faults. */
+  readonly skipsRaces?: boolean
   /** Set if earlier searches have examined all operations. It spares twins wherever it explains all values. */
   readonly knownOrigins?: readonly Origin[] | undefined
   /** Gets what the serial runs of this search have shown, unless the operations keep state in memory. */
@@ -74,7 +81,8 @@ const NEEDED: Readonly<Partial<Record<TrialKind, Capability>>> = {
   lose: 'fail steps',
 }
 
-export function canCarryOut({ capabilities }: Executor, { kind, holdsCommit, status }: Trial): boolean {
+export function canCarryOut({ capabilities, skipsRaces }: Executor, { kind, holdsCommit, status }: Trial): boolean {
+  if (skipsRaces === true && RACE_KINDS.has(kind)) return false
   if (holdsCommit === true) return capabilities.includes('hold commits')
   if (status !== undefined) return capabilities.includes('answer errors')
   const needed = NEEDED[kind]

@@ -8,7 +8,8 @@ export const INJECTED_MESSAGE = 'connection failure (injected)'
 
 /** Stands for data that cannot be copied. A request of the tests that uses it is reported with this obstacle. */
 export function uncopyable(reason: Obstructed): SuiteDatabase {
-  return { image: () => Promise.reject(reason), copy: () => Promise.reject(reason) }
+  const refuse = (): Promise<never> => Promise.reject(reason)
+  return { image: refuse, describeSchema: refuse, copy: refuse }
 }
 
 /** Bytes that a relay cannot follow. They may do anything, so only those of the tests reach the server. */

@@ -12,5 +12,5 @@ test.each<[string, Attempt, string[]]>([
   const request = { original: { route: 'POST /run' } } as Sendable
   const goal: Goal = { key: 'refusal', requests: [request], states: [], isGuess: true }
   ledger.record(goal, attempt)
-  expect(ledger.result().result.routes.map(({ name }) => name)).toEqual(expected)
+  expect(ledger.summarize().routes.map(({ name }) => name)).toEqual(expected)
 })

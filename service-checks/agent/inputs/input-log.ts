@@ -1,0 +1,124 @@
+/** What the result of a check depends on within its process: code that has run, and files and variables that were read. */
+import { createHash } from 'node:crypto'
+import type { Inputs, UsedInputs } from '../protocol.ts'
+import type { LoadedModule } from './code-units.ts'
+import { countsAsInput } from './job-variables.ts'
+
+/** For whom some code runs. `number` tells one test, or one request of a trial, from the next. */
+export type Cause =
+  | { readonly kind: 'start-up' }
+  | { readonly kind: 'request of test' | 'trial'; readonly number: number }
+
+interface Module extends LoadedModule {
+  readonly isFromTrial: boolean
+  readonly isInSandbox: boolean
+}
+
+/** The value is true if only trials have read it. */
+type Reads = Map<string, boolean>
+
+function listOutsideTrials(reads: Reads): string[] {
+  return [...reads.keys()].filter((name) => reads.get(name) === false)
+}
+
+export class InputLog {
+  private readonly modulesByUnit = new Map<string, Module>()
+  private readonly mentionedVariables = new Set<string>()
+  private readonly variables: Reads = new Map()
+  private files: Reads = new Map()
+  private filesBeforeSandbox: Reads | undefined
+  /** Start-up code, hooks, tests and jobs may have left something in memory for any later request. */
+  private readonly startUpUnits = new Set<string>()
+  /** So may the code of a request, such as a lazy set-up, until trials show that each repetition runs it again. */
+  private readonly requestUnits = new Set<string>()
+  private readonly repeatedUnits = new Set<string>()
+  private readonly firstTrials = new Map<string, number>()
+  private readonly unitsOfTest = new Set<string>()
+  private readonly unitsOfTrials = new Set<string>()
+  private testNumber = 0
+
+  noteModule(loaded: LoadedModule, cause: Cause, isInSandbox: boolean): void {
+    const module = { ...loaded, isInSandbox, isFromTrial: cause.kind === 'trial' }
+    for (const unit of loaded.hashes.keys()) this.modulesByUnit.set(unit, module)
+    for (const name of loaded.jobVariables) this.mentionedVariables.add(name)
+    this.startUpUnits.add(loaded.file)
+  }
+
+  noteRun(unit: string, cause: Cause): void {
+    if (cause.kind === 'start-up') return void this.startUpUnits.add(unit)
+    this.requestUnits.add(unit)
+    if (cause.kind === 'request of test') {
+      if (cause.number !== this.testNumber) this.unitsOfTest.clear()
+      this.testNumber = cause.number
+      return void this.unitsOfTest.add(unit)
+    }
+    this.unitsOfTrials.add(unit)
+    if (!this.firstTrials.has(unit)) this.firstTrials.set(unit, cause.number)
+    if (this.firstTrials.get(unit) !== cause.number) this.repeatedUnits.add(unit)
+  }
+
+  noteRead(kind: 'files' | 'variables', name: string, cause: Cause): void {
+    const reads = this[kind]
+    reads.set(name, cause.kind === 'trial' && reads.get(name) !== false)
+  }
+
+  /** A reused result stands in for its trials here too. */
+  noteRepeated(units: readonly string[]): void {
+    for (const unit of units) this.repeatedUnits.add(unit)
+  }
+
+  /** Each test file of jest starts afresh, whichever files its worker has run before. */
+  enterSandbox(): void {
+    this.filesBeforeSandbox ??= this.files
+    this.files = new Map(this.filesBeforeSandbox)
+    for (const [unit, { isInSandbox }] of this.modulesByUnit) {
+      if (!isInSandbox) continue
+      for (const units of [this.modulesByUnit, this.startUpUnits, this.requestUnits, this.firstTrials])
+        units.delete(unit)
+    }
+  }
+
+  /** Returns the inputs of the trials since the previous call. */
+  takeInputs(): UsedInputs {
+    const unrepeated = [...this.requestUnits].filter((unit) => !this.repeatedUnits.has(unit))
+    const ofTrials = [...this.unitsOfTrials]
+    this.unitsOfTrials.clear()
+    const code: string[] = []
+    const files = new Set(this.withoutModules([...this.files.keys()]))
+    for (const unit of new Set([...this.startUpUnits, ...unrepeated, ...this.unitsOfTest, ...ofTrials])) {
+      const module = this.modulesByUnit.get(unit)
+      // Without trials, the next run will not have loaded this module, and can only compare its file.
+      if (module?.isFromTrial === true) files.add(module.file)
+      else if (module !== undefined) code.push(unit)
+    }
+    return {
+      code,
+      files: [...files],
+      variables: this.withoutJobVariables([...this.variables.keys()]),
+      repeatedCode: ofTrials.filter((unit) => this.repeatedUnits.has(unit)),
+    }
+  }
+
+  hashCode(units: readonly string[]): string {
+    const hashes = [...units].sort().map((unit) => this.modulesByUnit.get(unit)?.hashes.get(unit))
+    return createHash('sha256').update(hashes.join()).digest('base64')
+  }
+
+  /** Returns a module, file or variable that the suite has used, and that an earlier run had not. */
+  findNewInput(saved: Inputs): string | undefined {
+    const modules = [...new Set(this.modulesByUnit.values())].filter(({ isFromTrial }) => !isFromTrial)
+    const files = [...modules.map(({ file }) => file), ...this.withoutModules(listOutsideTrials(this.files))]
+    const variables = this.withoutJobVariables(listOutsideTrials(this.variables))
+    const savedFiles = new Set([...saved.code, ...saved.files])
+    const savedVariables = new Set(saved.variables)
+    return files.find((file) => !savedFiles.has(file)) ?? variables.find((name) => !savedVariables.has(name))
+  }
+
+  private withoutModules(files: readonly string[]): string[] {
+    return files.filter((file) => !this.modulesByUnit.has(file))
+  }
+
+  private withoutJobVariables(names: readonly string[]): string[] {
+    return names.filter((name) => countsAsInput(name, this.mentionedVariables))
+  }
+}

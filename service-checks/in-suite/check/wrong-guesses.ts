@@ -1,0 +1,25 @@
+/** A guess that did not apply is tried again only with other requests or rows. Many tests have the same set-up. */
+import { fingerprintGoal } from '../cache/fingerprint.ts'
+import type { Goal } from './goals.ts'
+
+/** Comparing more rows takes longer than trying the guess. */
+const MAX_COMPARED_ROWS = 2000
+
+function identifySituation(goal: Goal): string | undefined {
+  const tables = goal.states.flatMap((state) => [...state.values()]).flatMap(({ image }) => [...image.tables.values()])
+  const rows = tables.reduce((sum, { entries }) => sum + entries.length, 0)
+  return rows > MAX_COMPARED_ROWS ? undefined : fingerprintGoal(goal, [goal.key, goal.variant])
+}
+
+export class WrongGuesses {
+  private readonly situations = new Set<string | undefined>()
+
+  add(goal: Goal): void {
+    this.situations.add(identifySituation(goal))
+  }
+
+  has(goal: Goal): boolean {
+    const situation = goal.isGuess ? identifySituation(goal) : undefined
+    return situation !== undefined && this.situations.has(situation)
+  }
+}

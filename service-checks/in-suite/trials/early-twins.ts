@@ -1,0 +1,41 @@
+/** The twins with another clock that have run without waiting for the next second of the stores. */
+import type { Spec } from '../../search/data/spec.ts'
+import type { Experiment, TrialResult } from '../../search/data/trial.ts'
+import { tokensOf } from '../../search/data/values.ts'
+import { align, type AlignedLeaf } from '../../search/learn/align.ts'
+
+export interface EarlyTwin {
+  readonly experiment: Experiment
+  readonly results: readonly TrialResult[]
+  /** The results of the same trials without any variation. */
+  readonly plainResults: readonly TrialResult[]
+}
+
+export class EarlyTwins {
+  readonly twins: EarlyTwin[] = []
+  /** When the latest of them has ended. */
+  endedMs = 0
+  private readonly plainResults = new Map<string, readonly TrialResult[]>()
+
+  note(experiment: Experiment, results: readonly TrialResult[]): void {
+    const key = JSON.stringify(experiment.trials)
+    if (experiment.variation === undefined) this.plainResults.set(key, results)
+    if (experiment.variation?.clock === undefined) return
+    this.twins.push({ experiment, results, plainResults: this.plainResults.get(key) ?? [] })
+    this.endedMs = performance.now()
+  }
+}
+
+/** Returns true if the twin, repeated in a later second, differs in something that it had taken for constant. */
+export function showsMoreLater(spec: Spec, early: EarlyTwin, lateResults: readonly TrialResult[]): boolean {
+  return lateResults.some((late, index) => {
+    const plain = early.plainResults[index]
+    return plain === undefined || align(spec, plain, [early.results[index]!, late]).leaves.some(differsOnlyLater)
+  })
+}
+
+function differsOnlyLater({ text, twins: [early = '', late = ''] }: AlignedLeaf): boolean {
+  const earlyTokens = new Set(tokensOf(early))
+  const lateTokens = new Set(tokensOf(late))
+  return tokensOf(text).some((token) => earlyTokens.has(token) && !lateTokens.has(token))
+}
