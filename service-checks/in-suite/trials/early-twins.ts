@@ -1,7 +1,7 @@
 /** The twins with another clock that have run without waiting for the next second of the stores. */
 import type { Spec } from '../../search/data/spec.ts'
 import type { Experiment, TrialResult } from '../../search/data/trial.ts'
-import { tokensOf } from '../../search/data/values.ts'
+import { isWord, tokensOf } from '../../search/data/values.ts'
 import { align, type AlignedLeaf } from '../../search/learn/align.ts'
 
 export interface EarlyTwin {
@@ -37,5 +37,5 @@ export function showsMoreLater(spec: Spec, early: EarlyTwin, lateResults: readon
 function differsOnlyLater({ text, twins: [early = '', late = ''] }: AlignedLeaf): boolean {
   const earlyTokens = new Set(tokensOf(early))
   const lateTokens = new Set(tokensOf(late))
-  return tokensOf(text).some((token) => earlyTokens.has(token) && !lateTokens.has(token))
+  return tokensOf(text).some((token) => isWord(token) && earlyTokens.has(token) && !lateTokens.has(token))
 }
