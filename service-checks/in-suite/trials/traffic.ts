@@ -9,7 +9,7 @@ import { lineOf } from '../../search/run/sources.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import type { Hub } from '../hub/hub.ts'
 import { accessOf, API, type Exchange, type Link, serviceNameOf } from '../hub/link.ts'
-import { callsLike, type FindResponse, type RecordedCall } from '../hub/providers.ts'
+import { addressOf, callsLike, type FindResponse, type RecordedCall } from '../hub/providers.ts'
 import type { Controller, SuiteProcess } from '../hub/suite-process.ts'
 import type { AgentMessage } from '../../agent/protocol.ts'
 import type { TrialDatabases } from './databases.ts'
@@ -114,6 +114,15 @@ export class TrialTraffic implements Controller {
 
   obstructed(obstacle: Obstacle): void {
     this.obstacles.push(obstacle)
+  }
+
+  /** A client may be waiting for the greeting of a server that no test has reached, such as a mail server without its mock. */
+  refuseUnknownServers(): void {
+    for (const link of this.stage.process.links.values()) {
+      if (link.peer.protocol !== 'other' || link.openedAtMs < this.beganMs) continue
+      this.obstructed({ kind: 'unrecorded call', subject: addressOf(link.peer) })
+      link.reset()
+    }
   }
 
   readonly findResponse: FindResponse = (link, request) => {

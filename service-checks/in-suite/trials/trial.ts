@@ -170,7 +170,10 @@ export class SuiteTrial implements Caller {
     const rest = await this.wait({
       until: answer,
       isPatient: true,
-      isEnough: ({ idleMs }) => idleMs > (hasCrashed() ? STUCK_MS : HANG_MS),
+      isEnough: ({ idleMs }) => {
+        if (idleMs > STUCK_MS) traffic.refuseUnknownServers()
+        return idleMs > (hasCrashed() ? STUCK_MS : HANG_MS)
+      },
     })
     if (rest !== undefined && !hasCrashed()) throw new Obstructed('hang')
     const response = rest === undefined ? await answer : 'socket hang up'

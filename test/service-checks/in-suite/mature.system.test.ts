@@ -97,6 +97,12 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     if (EXTENDED) expect(await check('rules/reorder')).toMatchObject({ code: 0, findings: [] })
   })
 
+  test('leaves out a rival that waits for a server which its own test mocks', async () => {
+    const { code, record } = await check('rules/unmocked-rival')
+    expect(code).toBe(0)
+    expect(JSON.stringify(record)).toContain('POST /dismiss || POST /remind')
+  })
+
   test('lists a conflicting pair that has no common state', async () => {
     const { code, record } = await check('rules/no-common-state')
     expect(code).toBe(0)
