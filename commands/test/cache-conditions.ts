@@ -1,4 +1,4 @@
-/** What all saved results depend on. If one of these changes, the whole suite is checked again. */
+/** The conditions on which all saved results depend. If one changes, the whole suite is checked again. */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { FileHashes } from '../../service-checks/in-suite/cache/file-hashes.ts'
@@ -8,7 +8,7 @@ import type { SuiteRules } from '../../service-checks/in-suite/check/options.ts'
 export type Conditions = Readonly<Record<'node' | 'packages' | 'configuration' | 'options', string>>
 
 const LOCKFILE = /^(?:package-lock\.json|npm-shrinkwrap\.json|pnpm-lock\.yaml|yarn\.lock|bun\.lockb?)$/
-/** A runner reads these in its main process, where no request shows them to be inputs. */
+/** A runner reads configuration files in its main process, where no request shows them to be inputs. */
 const CONFIGURATION = /^(?:package\.json|tsconfig.*\.json|(?:jest|vite|vitest|babel)[.-].*|\.(?:mocha|babel|swc)rc.*)$/
 
 function listFolder(folder: string, pattern = /^/): string[] {
@@ -35,7 +35,7 @@ export function readConditions(root: string, command: readonly string[], rules: 
   const lockfiles = folders.flatMap((folder) => listFolder(folder, LOCKFILE))
   const packages = lockfiles.length > 0 ? lockfiles : folders.flatMap(listInstalledManifests)
   const patches = folders.flatMap((folder) => listFolder(join(folder, 'patches')))
-  // A selection of routes does not change the result of any.
+  // Selecting routes does not change the result of any route.
   const options = { ...rules, routes: undefined, exclude: undefined, shard: undefined }
   const portableCommand = command.map((word) => word.replaceAll(root, ''))
   return {

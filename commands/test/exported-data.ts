@@ -10,7 +10,7 @@ import type { Ledger } from '../../service-checks/in-suite/check/ledger.ts'
 import { learnProviderSecrets } from '../../service-checks/search/explain/provider-secrets.ts'
 import { secretValues } from '../../sim/process/secret-variables.ts'
 
-/** Only the build of Petrel that has written the contents reads them, so a checksum takes the place of a schema. */
+/** The envelope of an exported file. Only the build that wrote it reads it, so a checksum replaces a schema. */
 export interface Sealed<Contents> {
   readonly build: string
   readonly checksum: string

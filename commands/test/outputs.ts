@@ -28,7 +28,7 @@ import { parsedIfJson } from '../../service-checks/search/data/values.ts'
 import { exportAttempts, type KnownSecrets, maskSecrets, seal } from './exported-data.ts'
 import { DEFAULT_NAME, type TestOptions } from './test-options.ts'
 
-/** Plain data, so that a shard can pass it on. */
+/** The input of a report, as plain data so that a shard can pass it on. */
 export interface FinishedCheck {
   readonly command: readonly string[]
   readonly options: TestOptions
@@ -43,10 +43,10 @@ export const EXIT_CODES = { ok: ExitCode.pass, violated: ExitCode.violated, unkn
 /** Packages that keep a database within the process, where it has no connections to race. */
 const EMBEDDED_DATABASES = ['@electric-sql/pglite', 'pg-mem', 'sqlite3', '@libsql/client', 'sql.js', 'ioredis-mock']
 const TEST_SCRIPT = /\b(?:tests?|e2e|integration|spec)\b/
-/** Such a script runs the same tests in another way, or runs around them. */
+/** Matches the names of package scripts that run the same tests in another way, or run before or after them. */
 const SCRIPT_VARIANT = /\b(?:watch|debug|cov|coverage)\b|^(?:pre|post)test/
 
-/** The result of such a check must not replace that of a whole one. */
+/** A partial check covers only some files or trials, so its result must not replace that of a whole check. */
 export function isPartial({ finding, file, trials }: TestOptions): boolean {
   return (finding ?? file ?? trials) !== undefined
 }
@@ -89,7 +89,7 @@ function buildReport(check: FinishedCheck, known: KnownSecrets, manifestPath: st
   const failures = findings.map((one) =>
     failureOfFinding(one.finding, secrets.redact(repeatCommand(check, one)), secrets),
   )
-  // A part of the trials cannot show that a known finding has gone.
+  // A partial check cannot show that a known finding has gone.
   const seenKnown = Object.entries(result.operations.known).filter(([, trials]) => trials > 0 || !isPartial(options))
   const operations = { ...result.operations, known: Object.fromEntries(seenKnown) }
   const report = checkReport(options.name, { ...result, operations }, failures)

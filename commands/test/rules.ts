@@ -18,7 +18,7 @@ const RULES = record({
   },
 })
 
-/** Strings come first, so that nothing within one counts. */
+/** Matches comments, trailing commas and single quotes in JSON. Strings match first, so their contents are skipped. */
 const COMMON_MISTAKE = /"(?:[^"\\]|\\.)*"|(?<mistake>\/[/*]|,(?=\s*[\]}])|')/g
 
 /** V8 gives the position of only some errors. */

@@ -5,7 +5,7 @@ import { hasNoLocalOwner, isFromThisMachine, newCopyName } from '../../stores/da
 
 const AGENT_FOLDER = /^petrel-(?:test|record)-\w{6}$/
 const OWNER_PREFIX = 'owner-'
-/** The folder is another user's, or another run has just removed it. */
+/** The error codes for a folder that is another user's, or that another run has just removed. */
 const EXPECTED_ERRORS = new Set(['EACCES', 'EPERM', 'ENOENT', 'ENOTDIR'])
 
 /** The name of the folder has no room for its owner, because the path of a Unix socket must be short. */

@@ -20,7 +20,9 @@ const LOADER =
   /[\\/]node_modules[\\/](?:@jest[\\/]transform|ts-jest|tsx|jiti|vitest|vite-node|@babel[\\/]register|caching-transform)[\\/]/
 /** Node asks the thread of module hooks for each import, and passes a worker's output to its parent. */
 const NODE_MESSENGER = /^node:internal\/(?:modules\/|worker\/io)/
-/** The transports of pino. An edit drops the lines of trials before they reach its shared memory. */
+/**
+ * The package behind pino's transports. Petrel edits it to drop the lines of trials before they reach shared memory.
+ */
 const LOG_THREAD = /[\\/]node_modules[\\/]thread-stream[\\/]/
 const LAST_STANDARD_STREAM = 2
 
@@ -149,7 +151,7 @@ function fenceProcesses(): void {
     for (const pipe of child.stdio ?? []) if (pipe) guardMethod(pipe, 'write', () => programOf(file))
     return result
   })
-  // Runners send their own messages this way.
+  // Test runners also use process.send, so only calls from the project's own files are fenced.
   guardMethod(process, 'send', () => (isOwnFile(nearFrames()[0]?.file ?? '') ? programOf('parent') : undefined))
 }
 

@@ -6,20 +6,23 @@ import { isInTrial } from './state.ts'
 import { listBackgroundTimers } from './timers.ts'
 
 interface Job {
-  /** The line of the application that has scheduled it. A decorator leaves none. */
+  /** The line of the application that has scheduled the job. A decorator leaves none. */
   readonly frame: Frame | undefined
-  /** Undefined if it cannot be run on demand. */
+  /** Runs the job. Undefined if the job cannot be run on demand. */
   readonly run: (() => unknown) | undefined
 }
 
 /** A suite may create its application, and so its jobs, for each test. The latest ones are those that still wait. */
 const MAX_JOBS_PER_PACKAGE = 50
 
-/** By the package whose timer waits for them. */
+/** The jobs, keyed by the package whose timer waits for them. */
 const scheduledJobs = new Map<string, Job[]>()
 let listed: readonly Job[] = []
 
-/** Edited cron packages call this. They read the clock before they run a job, so their timers cannot be fired early. */
+/**
+ * Registers a job of an edited cron package. Cron packages read the clock before they run a job, so their timers cannot
+ * be fired early.
+ */
 export function watchJob(timerPackage: string, work: unknown, self?: unknown, argument?: unknown): void {
   if (isInTrial() || work === undefined) return
   const [frame] = ownFramesOf(stackHolder())

@@ -18,7 +18,7 @@ export interface AgentSettings {
   readonly allowsRemoteDatabase: boolean
   /** The test files that this run does not need, as absolute paths. */
   readonly skippedFiles?: readonly string[]
-  /** Set if all other test files are skipped. */
+  /** The only test files to run, if all others are to be skipped. */
   readonly onlyFiles?: readonly string[] | undefined
   /** Set with `--cache`: the folder to which the paths of inputs are relative. */
   readonly cacheRoot?: string | undefined
@@ -49,13 +49,13 @@ export interface CapturedRequest {
   readonly id: number
   /** Equal for the requests to one application object. */
   readonly app: number
-  /** Equal for the calls through one tRPC caller. */
+  /** Identifies the tRPC caller through which the call was made. */
   readonly context?: number | undefined
   readonly request: HttpRequest
   readonly response: HttpResponse
   /** The pattern that the framework has matched, in its own syntax. */
   readonly pattern: string | undefined
-  /** Set for the first request to an application whose framework lists its routes. */
+  /** The application's routes. Set on its first request, if its framework lists them. */
   readonly declaredRoutes?: readonly DeclaredRoute[] | undefined
   readonly clientPort: number | undefined
   readonly usesLastingPool?: boolean | undefined
@@ -98,19 +98,19 @@ export interface AgentStatus {
   readonly isConnecting: boolean
   /** The delay of the next timer that the application's own code has set for a current request. */
   readonly nextTimerMs: number | undefined
-  /** The same for any request of the tests, even one that has been answered. */
+  /** The delay of the next timer that the application has set for any request of the tests, even an answered one. */
   readonly leftTimerMs: number | undefined
   /** True once a trial of the current check has called a mock. */
   readonly hasCalledMocks: boolean
 }
 
 export interface TrialClock {
-  /** Is added to the real time. */
+  /** The offset that is added to the real time. */
   readonly offsetMs: number
   readonly stopsAtMs: number | undefined
 }
 
-/** `none` is the teardown, and all the time under an unknown runner. */
+/** The part of a test that is running. `none` covers the teardown, and the whole run under an unknown runner. */
 export type TestPhase = 'set-up' | 'body' | 'none'
 
 export interface MockCalls {
@@ -139,7 +139,7 @@ export interface MockCall {
 }
 
 export interface WaitingJob {
-  /** The line that has scheduled it. */
+  /** The line that has scheduled the job. */
   readonly frame: Frame | undefined
   readonly canRun: boolean
 }
@@ -206,7 +206,7 @@ export interface InputValues {
 export interface AgentMethods {
   /** Answers once the process has handled everything that it has received. */
   status(): AgentStatus
-  /** From now on, nothing leaves the process. */
+  /** Starts a check, during which nothing leaves the process. */
   beginCheck(): { readonly obstacle?: Obstacle | undefined }
   /** The values of the secret variables, each with its name. */
   secrets(): readonly (readonly [value: string, name: string])[]
@@ -218,7 +218,7 @@ export interface AgentMethods {
   endTrial(): void
   /** Returns the response, or the message of an error. */
   sendCopy(order: CopyOrder): HttpResponse | string
-  /** Also ends the aim of `failMockAt`. */
+  /** Returns the calls to mocks, and cancels `failMockAt`. */
   mockCalls(): readonly MockCalls[]
   failMockAt(step: string): void
   /** Fires the timer of `nextTimerMs` now. */

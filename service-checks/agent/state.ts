@@ -10,7 +10,7 @@ export interface Origin extends OriginId {
   readonly implementations: Map<object, (AnyFunction | undefined)[]>
   /** True once the test has its response, or the trial has ended. */
   isOver: boolean
-  /** True if it has used a pool that is older than the body of its test. */
+  /** True if the request has used a pool that is older than the body of its test. */
   usesLastingPool?: boolean | undefined
   pattern?: string | undefined
   declaredRoutes?: readonly DeclaredRoute[] | undefined

@@ -187,9 +187,9 @@ export function runIntervals(): void {
 
 export interface BackgroundTimer {
   readonly frame: Frame
-  /** The package that has set it, unless the application has. */
+  /** The package that has set the timer. Undefined if the application has set it. */
   readonly scheduler: string | undefined
-  /** Only an interval can run once more without a change to its schedule. */
+  /** Runs the callback of an interval. A timeout cannot run once more without a change to its schedule. */
   readonly run: (() => unknown) | undefined
 }
 

@@ -16,7 +16,7 @@ export interface DataAccess {
   readonly changed: readonly string[] | undefined
   /** Narrows some of the tables in `reads` and `writes` to rows. In the others it may touch any row. */
   readonly rows?: readonly RowAccess[] | undefined
-  /** One for each of its statements. Undefined if the store has no tables, or the statements are not visible. */
+  /** An outline of each statement. Undefined if the store has no tables, or the statements are not visible. */
   readonly outlines?: readonly StatementOutline[] | undefined
 }
 
@@ -32,9 +32,9 @@ export interface StatementOutline {
 }
 
 export interface ColumnUse {
-  /** The columns whose stored values can decide its result, or `'all'` if it does not name them. */
+  /** The columns whose stored values can decide the statement's result, or `'all'` if it does not name them. */
   readonly values: readonly string[] | 'all'
-  /** The columns by which it sorts, with a later one that breaks ties. */
+  /** The columns by which the statement sorts, if a later column breaks their ties. */
   readonly sortKeys: readonly string[]
 }
 

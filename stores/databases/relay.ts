@@ -76,7 +76,7 @@ export interface DatabaseImage {
   readonly structure: string
   /** In a form of the store's own. Redis has the lifetimes of its keys instead. */
   readonly idCounters: string
-  /** Left out by a store whose relay can tell from each statement whether it changes any. */
+  /** The server-wide objects. Omitted if the store's relay can tell from each statement whether it changes any. */
   readonly sharedObjects?: SharedObjects
 }
 

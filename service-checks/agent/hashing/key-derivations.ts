@@ -7,7 +7,10 @@ import { type Arguments, intercept } from '../native.ts'
 import { isInTrial } from '../state.ts'
 import { callOrRecall, type Proceed, toBytes } from './remembered.ts'
 
-/** A shorter value could equal a stored salt by chance, and a longer one is a pool for many callers. */
+/**
+ * The sizes of random values that count as salts. A shorter value could equal a stored salt by chance, and a longer one
+ * is a pool for many callers.
+ */
 const MIN_SALT_BYTES = 8
 const MAX_SALT_BYTES = 128
 const SPELLINGS = ['latin1', 'hex', 'base64', 'base64url'] as const
@@ -26,7 +29,9 @@ function isTrialSalt(salt: unknown): boolean {
   return trialSalts.size > 0 && trialSalts.has(toBytes(salt)?.toString('latin1') ?? String(salt))
 }
 
-/** Call this at the end of a check, when the rows with those salts are gone. */
+/**
+ * Forgets the salts that trials have drawn. Call this at the end of a check, when the rows with those salts are gone.
+ */
 export function forgetTrialSalts(): void {
   trialSalts.clear()
 }

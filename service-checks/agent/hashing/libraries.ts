@@ -7,7 +7,7 @@ import { callOrRecall, type Proceed } from './remembered.ts'
 type Shortcut = (name: string, proceed: Proceed, parameters: Arguments) => unknown
 
 const MIN_BCRYPT_ROUNDS = 4
-/** The lowest values that all versions of both libraries accept. */
+/** The lowest argon2 costs that all versions of both argon2 libraries accept. */
 const CHEAPEST_ARGON2 = { memoryCost: 2048, timeCost: 2, parallelism: 1 }
 
 /** An application that reads the cost of a hash would take another path for a cheap one. */
@@ -56,7 +56,7 @@ const SHORTCUTS = {
 
 export type HashingLibrary = keyof typeof SHORTCUTS
 
-/** Edited packages call this with their functions, which it replaces. */
+/** Replaces the functions of a password library. The edited package calls this hook. */
 export function watchHashing(library: HashingLibrary, functions: object): object {
   for (const [name, shortcut] of Object.entries(SHORTCUTS[library]))
     if (Object.getOwnPropertyDescriptor(functions, name)?.writable === true)

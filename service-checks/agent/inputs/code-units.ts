@@ -18,9 +18,9 @@ export interface MarkSettings {
 }
 
 export interface LoadedModule {
-  /** Also the name of the unit for the code outside functions. */
+  /** The module's path, which also names the unit for the code outside functions. */
   readonly file: string
-  /** A hash for each unit, without the units within it. */
+  /** A hash of each unit's source, excluding the units nested in it. */
   readonly hashes: ReadonlyMap<string, string>
   readonly jobVariables: readonly string[]
 }

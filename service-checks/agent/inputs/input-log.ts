@@ -4,7 +4,7 @@ import type { Inputs, UsedInputs } from '../protocol.ts'
 import type { LoadedModule } from './code-units.ts'
 import { countsAsInput } from './job-variables.ts'
 
-/** For whom some code runs. `number` tells one test, or one request of a trial, from the next. */
+/** The activity on whose behalf some code runs. `number` tells one test, or one request of a trial, from the next. */
 export type Cause =
   | { readonly kind: 'start-up' }
   | { readonly kind: 'request of test' | 'trial'; readonly number: number }
@@ -14,7 +14,7 @@ interface Module extends LoadedModule {
   readonly isInSandbox: boolean
 }
 
-/** The value is true if only trials have read it. */
+/** Maps the name of a file or variable to true if only trials have read it. */
 type Reads = Map<string, boolean>
 
 function listOutsideTrials(reads: Reads): string[] {
@@ -27,9 +27,12 @@ export class InputLog {
   private readonly variables: Reads = new Map()
   private files: Reads = new Map()
   private filesBeforeSandbox: Reads | undefined
-  /** Start-up code, hooks, tests and jobs may have left something in memory for any later request. */
+  /** The units run by start-up code, hooks, tests and jobs, which may leave state in memory for any later request. */
   private readonly startUpUnits = new Set<string>()
-  /** So may the code of a request, such as a lazy set-up, until trials show that each repetition runs it again. */
+  /**
+   * The units run by requests. Each may be a lazy set-up, so it is an input of all routes until trials run it
+   * repeatedly.
+   */
   private readonly requestUnits = new Set<string>()
   private readonly repeatedUnits = new Set<string>()
   private readonly firstTrials = new Map<string, number>()
@@ -62,7 +65,7 @@ export class InputLog {
     reads.set(name, cause.kind === 'trial' && reads.get(name) !== false)
   }
 
-  /** A reused result stands in for its trials here too. */
+  /** Restores the repeated units of a reused result, whose trials do not run. */
   noteRepeated(units: readonly string[]): void {
     for (const unit of units) this.repeatedUnits.add(unit)
   }

@@ -6,12 +6,12 @@ import { fileURLToPath } from 'node:url'
 import { isOwnFile, nearFrames } from '../frames.ts'
 import { intercept } from '../native.ts'
 
-/** The lockfile stands for the packages. Source maps are read only to print errors. */
+/** The paths that are not inputs. The lockfile stands for the packages. Source maps are read only to print errors. */
 const NO_INPUT = /[\\/]node_modules(?:[\\/]|$)|\.[cm]?[jt]sx?\.map$|^\/(?:proc|sys|dev)\//
 const CONTENT_READERS = ['readFile', 'open']
-/** Module loaders try many paths with these, so only the calls of the project's own code count. */
+/** Module loaders try many paths with these `fs` functions, so only the calls of the project's own code count. */
 const PROBES = ['exists', 'access', 'stat', 'lstat', 'readdir']
-/** Node reads these without `process.env`. */
+/** The variables that Node reads without going through `process.env`. */
 const NATIVE_VARIABLES = ['TZ', 'LANG', 'LC_ALL', 'NODE_OPTIONS']
 
 function toPath(given: unknown): string | undefined {

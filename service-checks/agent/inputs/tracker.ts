@@ -96,7 +96,7 @@ export class InputTracker {
     return { codeHash, variables, newInput: this.log.findNewInput(inputs) }
   }
 
-  /** What the agent reads for itself is no input. */
+  /** Runs the agent's own work, whose reads must not count as inputs. */
   unwatched<Result>(work: () => Result): Result {
     this.isWatching = false
     try {

@@ -38,7 +38,9 @@ const JEST_SCHEDULER = { name: 'jest', file: /^@jest\/core\/build\/(?:TestSchedu
 const JEST_FILE = "globalThis[Symbol.for('$$$$jest-matchers-object')]?.state?.testPath"
 const POOLS = { name: 'pools', file: /^(?:pg-pool\/index|mysql2\/lib\/(?:base\/)?pool)\.js$/ }
 
-/** A runner that these do not fit is checked at each request, and runs all its files again. */
+/**
+ * The edits that follow test runners. If none fits, Petrel checks at each request, and a rerun includes all test files.
+ */
 const RUNNER_EDITS: readonly Edit[] = [
   {
     ...VITEST_RUNNER,

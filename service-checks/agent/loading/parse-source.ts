@@ -9,7 +9,7 @@ export function parseSource(source: string): Acorn.Program | undefined {
     try {
       return parse(source, { sourceType, ecmaVersion: 'latest', allowReturnOutsideFunction: true })
     } catch {
-      // The loader itself reports a source that is neither.
+      // The loader itself reports a source that parses as neither a module nor a script.
     }
   }
   return undefined

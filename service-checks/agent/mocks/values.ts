@@ -2,9 +2,9 @@
 import { types } from 'node:util'
 import type { NamedValue } from '../protocol.ts'
 
-/** Reaches the fields of an ORM's model within an options object. */
+/** This depth reaches the fields of an ORM's model within an options object. */
 const MAX_DEPTH = 4
-/** Bound the size of a message. The hub only looks for amounts, ids and keys. */
+/** These limits bound the size of a message. The hub only looks for amounts, ids and keys. */
 const MAX_VALUES = 200
 const MAX_TEXT_LENGTH = 200
 

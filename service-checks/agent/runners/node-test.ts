@@ -5,7 +5,7 @@ import { type Arguments, intercept, isThenable } from '../native.ts'
 import { bodyBegan, bodyEnded, endingBody, fileEnded, hookBegan, isSkippedFile } from './test-phases.ts'
 
 interface NodeTest {
-  /** Null for the root. */
+  /** The enclosing test or suite. Null for the root. */
   readonly parent: object | null
   readonly hookType?: string
 }

@@ -9,7 +9,7 @@ const SET_UP_HOOKS = new Set(['before', 'beforeAll', 'beforeEach'])
 
 const waitingTests = new Map<number, () => void>()
 const poolsOfTests = new WeakSet<object>()
-/** More than one with subtests or concurrent tests. */
+/** The number of running test bodies, which exceeds one with subtests or concurrent tests. */
 let runningBodies = 0
 let begunBodies = 0
 let lastTestId = 0

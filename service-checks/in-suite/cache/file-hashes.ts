@@ -26,7 +26,7 @@ export class FileHashes {
       return this.known.get(path)!.hash
     } catch (error) {
       const { code = '' } = error as NodeJS.ErrnoException
-      // The application has met the same error. After any other, the contents are unknown and must match nothing.
+      // The application gets these errors too. After any other error, the contents are unknown and must match nothing.
       return ['ENOENT', 'ENOTDIR', 'EACCES'].includes(code) ? code : crypto.randomUUID()
     }
   }

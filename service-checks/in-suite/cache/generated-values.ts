@@ -17,7 +17,7 @@ const HTTP_DATE = /\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d GMT/g
 const UNIX_TIME = /(?<![\d.])\d{10}(?:\d{3})?(?!\d)/g
 /** Tokens expire within a year or so. A number that is further away is rather an amount. */
 const MAX_UNIX_DISTANCE_MS = 400 * 24 * HOUR_MS
-/** A clock that rounds up stays within this distance. */
+/** A time this close ahead counts as the present, because a clock may round up. */
 const ROUNDING_MS = 2 * SECOND_MS
 const WEB_TOKEN = /\beyJ[\w-]+\.(eyJ[\w-]+)\.[\w-]*/g
 const LOOPBACK_PORT = /(?<=(?:localhost|127\.0\.0\.1|\[::1\]):)\d+/g
@@ -26,7 +26,10 @@ const UUID_OR_HEX =
   /[\da-f]{8}(?:[-_][\da-f]{4}){3}[-_][\da-f]{12}|(?<![\da-z])(?=\d*[a-f])[\da-f]{16,256}(?![\da-z])/gi
 const BASE64 = /(?<![\w+/%])(?:[a-z\d+/]|%2[BF]){22,256}(?:=|%3D){1,2}(?!\w)/gi
 const LONG_WORD = /(?<![\w-])[\w-]{20,256}(?![\w-])/g
-/** Base 62 changes between digits, capitals and small letters at 62% of its characters, and base 36 at 40%. */
+/**
+ * The share of characters at which a random word must switch between digits, capitals and small letters. Base 62 does
+ * so at 62% of its characters, and base 36 at 40%.
+ */
 const MIN_CHANGE_SHARE = 0.25
 const NAME_OF_WORDS = /^(?:[A-Z]?[a-z]+(?![a-z])|[A-Z]{2,}(?![A-Z])|[_-])+\d*$/
 
@@ -44,7 +47,7 @@ function describeDistance(distanceMs: number): string {
 
 function maskTime(text: string, ms: number | undefined, nowMs: number): string {
   if (ms === undefined || Number.isNaN(ms)) return text
-  // A person has written such a time.
+  // A time on an exact quarter of an hour is probably a constant in the test, so it is kept.
   if (ms % (15 * MINUTE_MS) === 0) return `${text} ${ms > nowMs ? '<future>' : '<past>'}`
   return describeDistance(ms - nowMs)
 }

@@ -40,13 +40,13 @@ const SLOW_HASH_BYTES = 32
 
 const slowHashes = new Map<string, string>()
 
-/** For a text that may contain a password, which must not be found by trying many. */
+/** Hashes a text that may contain a password, slowly enough to resist guessing. */
 export function hashSlowly(text: string): string {
   if (!slowHashes.has(text)) slowHashes.set(text, scryptSync(text, 'petrel', SLOW_HASH_BYTES).toString('base64'))
   return slowHashes.get(text)!
 }
 
-/** Anything else may depend on timing, or may go better in another run. */
+/** A conclusive attempt has no obstacle or doubt. Any other may depend on timing, or go better in another run. */
 function isConclusive(attempt: Attempt): boolean {
   if (attempt.isTooLate === true || attempt.status === 'obstructed') return false
   if (attempt.status === 'not applicable') return attempt.wasObstructed !== true
@@ -101,7 +101,7 @@ export class ResultCache {
     return { situation, miss: miss ?? { changed: 'data' } }
   }
 
-  /** Call this right after the trials of the attempt. */
+  /** Saves the result of an attempt. Call this right after its trials. */
   async add(situation: Situation, attempt: Attempt, process: AgentCaller): Promise<void> {
     if (!isConclusive(attempt)) return
     const used = await process.call('takeInputs')

@@ -26,7 +26,7 @@ import { comparesServerClock, findOmittedStep } from './original-steps.ts'
 import type { StoreClockWaits } from './store-clock.ts'
 
 export interface AttemptFinding extends Omit<ConfirmedFinding, 'result'> {
-  /** The test files that have sent its requests, if all are known. */
+  /** The test files that have sent the goal's requests, if all are known. */
   readonly testFiles?: readonly string[] | undefined
 }
 
@@ -34,7 +34,7 @@ export interface CheckedAttempt {
   readonly status: 'checked'
   readonly spec: Pick<Spec, 'operations'>
   readonly result: OperationsResult
-  /** A finding with an obstacle is in doubt. */
+  /** The findings, including doubtful ones, which carry an obstacle. */
   readonly findings: readonly AttemptFinding[]
   /** Why the trials have not covered all that the original did. */
   readonly obstacles: readonly Obstacle[]
@@ -48,7 +48,7 @@ export type Attempt = (
 ) & {
   /** True if the rest of the test may have changed what the request does, so that a check at the request could do better. */
   readonly isTooLate?: boolean
-  /** True if it comes from the cache. */
+  /** True if the attempt comes from the cache. */
   readonly isReused?: boolean
 }
 
@@ -81,7 +81,10 @@ export interface AttemptOptions {
   readonly onTrial: () => void
 }
 
-/** What a test can cause after its request, as by closing a pool, removing a stub or beginning a transaction. */
+/**
+ * The obstacles that a test can cause after its request, as by closing a pool, removing a stub or beginning a
+ * transaction.
+ */
 const CAUSED_BY_TEST = new Set<Obstacle['kind']>([
   'not repeatable',
   'memory',

@@ -30,12 +30,12 @@ export class Checker implements RequestListener {
   private readonly ledger: Ledger
   /** The requests of the current test, and of earlier ones whose data it continues with. */
   private test: ObservedRequest[] = []
-  /** When the test body began that has sent the last of them. */
+  /** The start of the test body that has sent the last request in `test`. */
   private lastBodyMs: number | undefined
   private readonly recent: ObservedRequest[] = []
   /** The applications that requests call. */
   private readonly providers = new Set<number>()
-  /** By application: takes back the gaps that were noted before it turned out to be a provider. */
+  /** For each application, the functions that retract its gaps if it turns out to be a provider. */
   private readonly retractions = new Map<number, (() => void)[]>()
 
   constructor(hub: Hub, process: SuiteProcess, options: SchedulerOptions) {
@@ -91,7 +91,7 @@ export class Checker implements RequestListener {
     await this.scheduler.add(request, goals, setupRequests)
   }
 
-  /** Decides by the rows and the runner, and not by statements, which a poller sends at any time. */
+  /** Detects a new test from the rows and the runner, and not from statements, which a poller sends at any time. */
   private forgetEarlierTests(request: ObservedRequest): void {
     const { phase, bodyBeganAtMs } = this.watcher.findSender(request.captured)
     const isSameBody = phase === 'body' && bodyBeganAtMs === this.lastBodyMs
@@ -101,7 +101,7 @@ export class Checker implements RequestListener {
 
   private findLateWriter(requestId: number): string | undefined {
     const request = this.recent.find(({ captured }) => captured.id === requestId)
-    // Trials run the timers that a request has left, so they cover such a write.
+    // Trials run the timers that a request has left, so they cover the late writes of those timers.
     if (request === undefined || request.mayWriteUnseen) return undefined
     return Date.now() - request.answeredAtMs < LATE_WRITE_MS ? request.route : undefined
   }

@@ -24,7 +24,7 @@ function isHangAfterFault(attempt: Attempt): boolean {
 export class GoalRecord {
   readonly routes: readonly string[]
   isGuess = false
-  /** Empty if the goal has only been deferred. */
+  /** The attempts so far. Empty if the goal has only been deferred. */
   readonly attempts: Attempt[] = []
   /** The test files that have led to the goal. Undefined stands for an unknown one. */
   readonly files = new Set<string | undefined>()
@@ -51,14 +51,14 @@ export class GoalRecord {
     return this.attempts.some(isHangAfterFault)
   }
 
-  /** Whether another run of the suite could check more. */
+  /** A goal is unfinished if another run of the suite could check more of it. */
   get isUnfinished(): boolean {
     const { last } = this
     if (last === undefined || last.isTooLate === true || isHangAfterFault(last)) return true
     return last.status === 'checked' && last.result.unknown.some(({ kind }) => kind === 'stopped')
   }
 
-  /** Whether another request in the same run could check more. */
+  /** A goal may improve if another request in the same run could check more of it. */
   get mayImprove(): boolean {
     const { last } = this
     if (this.attempts.length >= MAX_ATTEMPTS) return false

@@ -32,7 +32,7 @@ export class Hindsight {
       }
   }
 
-  /** Whether all that a finding shows is a write which many routes make before their own work. */
+  /** A finding is bookkeeping if it shows only writes that many routes make before their own work. */
   isBookkeeping({ warningReasons = [] }: OperationFinding): boolean {
     return (
       warningReasons.length > 0 &&

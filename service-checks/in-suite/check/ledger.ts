@@ -95,7 +95,7 @@ export class Ledger implements SharedKnowledge {
     this.kinds.set(JSON.stringify([route, status, writes]), { ...request, before: new Map(), after: new Map() })
   }
 
-  /** Whether other routes make each write of a request too, as they do those of a rate limiter. */
+  /** A request shares a write if another route makes it too, as with the writes of a rate limiter. */
   sharesAllWrites(request: ObservedRequest): boolean {
     const others = [...this.writingSteps].filter(([route]) => route !== request.route)
     return listWritingSteps(request).every((step) => others.some(([, steps]) => steps.has(step)))
@@ -120,7 +120,7 @@ export class Ledger implements SharedKnowledge {
 
   needsCheckAtRequest(goal: Goal): boolean {
     if (this.goals.get(goal.key)?.wasTooLate === true) return true
-    // A pair of such a route would be too late as well, and cost yet another run.
+    // If a route was checked too late, its pairs would be too, which would cost yet another run.
     const ownGoals = listRoutes(goal).flatMap((route) => this.findOwnGoals(route))
     return this.run > 1 && ownGoals.some(({ wasTooLate }) => wasTooLate)
   }

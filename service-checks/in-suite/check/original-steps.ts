@@ -37,7 +37,10 @@ export function findOmittedStep(
   return original.find((step) => matters(step) && !isRepeated(step))
 }
 
-/** Whether a store may compare its own clock with a time of the application. Merely storing its time does not count. */
+/**
+ * Detects a step in which a store may compare its own clock with a time of the application. Merely storing its time
+ * does not count.
+ */
 export function comparesServerClock({ sent }: TakenStep): boolean {
   if (sent === undefined) return false
   if (sent.form === 'script' || REDIS_CLOCKS.has(sent.key.split(' ')[0]!)) return true

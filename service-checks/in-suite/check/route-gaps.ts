@@ -8,7 +8,7 @@ import type { Hindsight } from './hindsight.ts'
 
 export interface RouteRecord {
   readonly name: string
-  /** Why requests of the route have led to no goal. A reason counts only if no other request has. */
+  /** The reasons why requests of the route have led to no goal. They count only if the route has no goal at all. */
   readonly reasons: RouteGap[]
   /** The gaps that remain even if the route is checked. */
   readonly gaps: RouteGap[]
@@ -21,7 +21,7 @@ export function unsupported(obstacle: Obstacle): RouteGap {
   return { reason: 'unsupported', obstacle }
 }
 
-/** `goals` are those with a request of the route. */
+/** Lists the gaps of a route, given the goals that include one of its requests. */
 export function findRouteGaps(route: RouteRecord, goals: readonly GoalRecord[], hindsight: Hindsight): RouteGap[] {
   const gaps = [...route.gaps]
   for (const goal of goals) {

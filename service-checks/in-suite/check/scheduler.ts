@@ -203,7 +203,7 @@ export class Scheduler {
       if (lookup?.attempt?.status === 'checked') await learnSecrets(goal, options)
       return lookup
     } catch (error) {
-      // This throws an error in Petrel's own code again.
+      // obstacleOf rethrows any error that comes from Petrel's own code.
       obstacleOf(error)
       return undefined
     }

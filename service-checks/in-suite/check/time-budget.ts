@@ -26,7 +26,7 @@ export class TimeBudget {
     return this.measuredCostsMs
   }
 
-  /** Whether a pair, or a further kind of write, would leave enough for the first check of every route. */
+  /** Time is spare if the first check of every route still fits. Pairs and further kinds of write use spare time. */
   get hasSpareTime(): boolean {
     if (!this.hasForecast) return this.elapsedMs() < this.totalMs * (1 - UNSEEN_SHARE)
     const owedMs = this.forecastCosts([]).reduce((sum, costMs) => sum + costMs, 0)

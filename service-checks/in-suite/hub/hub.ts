@@ -29,9 +29,11 @@ export class Hub {
   hasUnknownEffects = false
   /** The processes whose timers must not count the time that the relays take. */
   readonly backgroundCallers = new Set<SuiteProcess>()
-  /** By the local port of each connection that its process has opened, so that a server can tell whose request it has. */
+  /**
+   * The runners, keyed by the local port of each connection they have opened, so that a server can identify a sender.
+   */
   readonly runnersByPort = new Map<number, TestRunner>()
-  /** Whether each finished test file has passed. */
+  /** Maps each finished test file to true if it has passed. */
   readonly fileResults = new Map<string, boolean>()
   /** The calls outside any request, by processes that have had trials. They may carry what the trials have buffered. */
   readonly laterCalls = new Set<string>()

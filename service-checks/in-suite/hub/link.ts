@@ -65,7 +65,10 @@ export class Link implements RelayClient {
   /** Of its latest statement. */
   database: LinkRequest['database']
   readonly openedAtMs = performance.now()
-  /** The call of a trial that got a fault here, until another uses the connection. That call may never have released it. */
+  /**
+   * The trial's call that got a fault on this connection and may not have released it. Cleared when another call uses
+   * it.
+   */
   failedOrigin: Written['origin']
   private readonly owner: LinkOwner
   private queue: Promise<void>

@@ -29,9 +29,9 @@ export interface TakenStep {
   readonly service: string
   readonly key: string
   readonly isCall: boolean
-  /** Set for a step to a store. */
+  /** The request that the step has sent, if it went to a store. */
   readonly sent?: StepRequest
-  /** True if its connection was opened during the request. */
+  /** True if the step's connection was opened during the request. */
   readonly isOnNewLink?: boolean
   /** Exact only once the catalog has been read. */
   readonly access: () => DataAccess
@@ -39,11 +39,11 @@ export interface TakenStep {
 
 export interface Activity {
   readonly captured: CapturedRequest
-  /** Undefined under an unknown runner. */
+  /** The test file that has sent the request. Undefined under an unknown runner. */
   readonly testFile: string | undefined
-  /** By the wall clock. Undefined if the test fakes the date. */
+  /** The start of the request, by the wall clock. Undefined if the test fakes the date. */
   readonly beganAtMs: number | undefined
-  /** The connections to stores that it has used. */
+  /** The connections to stores that the request has used. */
   readonly links: ReadonlySet<Link>
   readonly taken: readonly TakenStep[]
   readonly calls: readonly RecordedCall[]

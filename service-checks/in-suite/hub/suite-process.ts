@@ -81,7 +81,7 @@ export class SuiteProcess implements LinkOwner {
     return [...this.links.values()].filter(({ isBusy }) => isBusy)
   }
 
-  /** Whether a trial may have kept something that the process waits for, such as a connection of its pool. */
+  /** A process may be stuck if a trial has kept something that it waits for, such as a connection of its pool. */
   get mayBeStuck(): boolean {
     if (this.hasEnded) return false
     const pooled = [...this.links.values()].filter(

@@ -1,4 +1,7 @@
-/** Which two requests are worth racing once they concern the same rows. Requests of different tests share only tables. */
+/**
+ * Decides which two requests are worth racing once they concern the same rows. Requests of different tests share only
+ * tables.
+ */
 import { isIP } from 'node:net'
 import type { ChangedRow } from '../../journeys/check/effects.ts'
 import { timeOf } from '../../search/data/instants.ts'
@@ -6,14 +9,14 @@ import { groupBy } from '../../search/data/lists.ts'
 import { tableUsesOf } from '../../search/data/table-use.ts'
 import type { ObservedRequest } from '../hub/requests.ts'
 
-/** All tables are `service/table`, in lower case. */
+/** The tables that a request uses, each as `service/table` in lower case. */
 export interface TableFootprint {
   readonly changed: ReadonlySet<string>
-  /** The tables in which it updates or deletes rows. */
+  /** The tables in which the request updates or deletes rows. */
   readonly modified: ReadonlySet<string>
-  /** The tables in which it changes only times, addresses or keys that expire, before it does its own work. */
+  /** The tables in which the request changes only times, addresses or keys that expire, before it does its own work. */
   readonly stamped: ReadonlySet<string>
-  /** The tables whose rows can decide its outcome. */
+  /** The tables whose rows can decide the request's outcome. */
   readonly consulted: ReadonlySet<string>
 }
 
@@ -75,7 +78,9 @@ export function rankConflict(a: TableFootprint, b: TableFootprint): number {
   return 1 + signs.filter(Boolean).length
 }
 
-/** Whether something else has changed a table that the earlier requests consult, as the set-up of a new test does. */
+/**
+ * Detects that something else has changed a table that the earlier requests consult, as the set-up of a new test does.
+ */
 export function hasOtherData(request: ObservedRequest, earlier: readonly ObservedRequest[]): boolean {
   const lastState = new Map(earlier.flatMap(({ after }) => [...after]))
   const consulted = new Set(earlier.flatMap((one) => [...measureFootprint(one).consulted]))

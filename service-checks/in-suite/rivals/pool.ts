@@ -8,15 +8,15 @@ import { measureFootprint, rankConflict, type TableFootprint } from './footprint
 import { findReferences, redirectReferences, type Reference } from './references.ts'
 
 export interface Rival {
-  /** Without its rows, so that a long suite does not keep them. */
+  /** The request, without its rows so that a long suite does not keep them in memory. */
   readonly request: ObservedRequest
   readonly footprint: TableFootprint
   readonly references: readonly Reference[]
-  /** Identifies the process that has answered it. */
+  /** Identifies the process that has answered the request. */
   readonly process: object
 }
 
-/** These describe the request itself. Any other header may say who sends it. */
+/** These headers describe the request itself. Any other header may say who sends it. */
 const OWN_HEADER = /^(?:content-|accept|if-)|idempoten|signature/
 /** Each sender costs a trial, and a test seldom has more users. */
 const MAX_SENDERS = 3

@@ -22,7 +22,7 @@ interface Table {
   readonly path: string
   readonly key: readonly string[]
   readonly rows: readonly StoredRow[]
-  /** The conditions under which the request has used it. Empty if they are not known. */
+  /** The conditions under which the request has used the table. Empty if they are not known. */
   readonly filters: readonly RowFilter[]
   /** The rows that the request has updated or deleted. */
   readonly modified: readonly StoredRow[]

@@ -13,7 +13,7 @@ export interface EarlyTwin {
 
 export class EarlyTwins {
   readonly twins: EarlyTwin[] = []
-  /** When the latest of them has ended. */
+  /** The time at which the latest twin ended. */
   endedMs = 0
   private readonly plainResults = new Map<string, readonly TrialResult[]>()
 

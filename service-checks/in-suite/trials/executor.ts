@@ -51,9 +51,9 @@ export interface Repetition extends TrialResult {
 
 /** Work of a process that no request starts. */
 export interface ObservedJob {
-  /** The line that schedules it. */
+  /** The line that schedules the job. */
   readonly source: string | undefined
-  /** Undefined if it could not be run, so that it may do anything. */
+  /** The job's steps. Undefined if the job could not be run, in which case it may do anything. */
   readonly steps: TrialResult['steps'] | undefined
 }
 
@@ -90,7 +90,7 @@ export class SuiteExecutor implements Executor {
   /** Whether each trial seems to come from another client. A session may be bound to its address, though. */
   variesAddress = true
   hasInjectedFaults = false
-  /** True if all that is known of the values is what twins would have shown with the wait. */
+  /** True if waiting for the stores' next second would reveal no further values that follow their clocks. */
   knowsStoreClock: boolean
   /** The shortest timer that has outlasted a trial. */
   laterTimerMs: number | undefined

@@ -6,9 +6,12 @@ import type { Changes } from '../../search/data/trial.ts'
 
 type Tables = Changes['tables']
 
-/** Covers the usual locks and leases. One that lasts longer keeps a client out for long enough to be a finding. */
+/**
+ * The longest lease that is made to expire. A lease that lasts longer keeps a client out for long enough to be a
+ * finding.
+ */
 const MAX_LEASE_MS = 300_000
-/** Covers times that are rounded to seconds. */
+/** A margin for times that are rounded to seconds. */
 const MARGIN_MS = 2000
 
 /** `period` covers the clocks of the application and of the servers during the trial. */

@@ -11,7 +11,7 @@ const UNIT_FACTORS = [1, 100, 0.01]
 
 export class MockEvidence {
   private readonly keyNames: readonly string[]
-  /** Of the rows that the trial has written. */
+  /** The texts in the rows that the trial has written. */
   private readonly storedTexts = new Set<string>()
   private readonly storedAmounts = new Set<number>()
   private readonly newIds = new Set<string>()
@@ -68,7 +68,7 @@ export function hasRecipient({ parameters }: MockCall): boolean {
   return parameters.some(({ value }) => EMAIL_ADDRESS.test(String(value)))
 }
 
-/** Whether `later` names what `call` has done, as a refund names its charge. */
+/** A later call refers to `call` if it names what that call has done, as a refund names its charge. */
 export function refersTo(later: MockCall, call: MockCall): boolean {
   if (later.outcome !== 'resolved') return false
   const passed = later.parameters.map(({ value }) => String(value))

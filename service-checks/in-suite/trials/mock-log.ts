@@ -9,9 +9,9 @@ import { lineAt, type TrialLog } from './log.ts'
 import { hasRecipient, MockEvidence, refersTo } from './mock-evidence.ts'
 
 interface LoggedMockCall extends MockCall {
-  /** The index of the request that has made it. */
+  /** The index of the request that has made the call. */
   readonly request: number | undefined
-  /** How many entries of the trial's log came before it. */
+  /** How many entries of the trial's log came before the call. */
   readonly position: number
 }
 
@@ -82,7 +82,7 @@ export class MockLog {
         changed: undefined,
         connection: NO_CONNECTION,
         beginsTransaction: false,
-        // Between the two entries of the log.
+        // The half places the call between two entries of the log.
         seenAt: position - 0.5,
         isHit,
         isLost: isHit,

@@ -1,4 +1,4 @@
-/** Tells whether a table has a value, in eight bytes for each. A set of strings would be larger than the rows. */
+/** Indexes the values of a table by eight-byte hashes. A set of strings would be larger than the rows. */
 import type { TableImage } from '../../../stores/databases/data/table-copy.ts'
 import { valuesIn } from '../../search/data/values.ts'
 

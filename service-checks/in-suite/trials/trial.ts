@@ -77,7 +77,7 @@ export class SuiteTrial implements Caller {
   /** When each call ended, on the clock of the log. */
   private readonly endsMs: number[] = []
   private laterTimerMs: number | undefined
-  /** Holds until the process or a store does something. */
+  /** The latest rest of the process, which stays valid until the process or a store does something. */
   private lastRest: { readonly rest: Rest; readonly activity: number } | undefined
   private setsCookie = false
   private hasCalledMocks = false

@@ -38,7 +38,7 @@ export async function untilDoneOrBlocked(work: Promise<unknown>, { relay }: Link
 export interface Wait {
   /** Ends the wait at once. */
   readonly until?: Promise<unknown>
-  /** Set if nothing but a long silence could end the wait before `until`. */
+  /** A patient wait ends only on `until`, or after a long silence. */
   readonly isPatient?: boolean
   /** Is asked whenever the process has nothing to do. */
   readonly isEnough: (rest: Rest) => boolean

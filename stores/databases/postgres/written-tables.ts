@@ -1,4 +1,4 @@
-/** Which tables the statements of a relay may have changed, so that the others need not be read. */
+/** Tracks which tables the statements of a relay may have changed, so that the others need not be read. */
 import type { Catalog, Relation } from '../sql/catalog.ts'
 import { Reach } from '../sql/reach.ts'
 import { parseRequest, type Script } from '../sql/script.ts'

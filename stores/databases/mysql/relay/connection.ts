@@ -60,7 +60,7 @@ export class MysqlRelay implements Relay {
   private defaultDatabase = ''
   private isExecutingOnCopy = false
   private holdsLockOfTests = false
-  /** Undefined until the tests use the connection. What a pool sets up in a trial must stay. */
+  /** The session variables to restore. Undefined until the tests use the connection, so that a pool's set-up stays. */
   private savedVariables: SavedVariables | undefined
   /** Set while the session works on a copy. */
   private visit: { readonly copy: MysqlCopy; readonly sqlMode: string; holdsLock?: boolean } | undefined

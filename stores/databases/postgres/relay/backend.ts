@@ -39,7 +39,7 @@ export class Backend {
   isClosed = false
   /** Gets what the server sends between exchanges, and undefined when it closes the connection. */
   onUnasked: (message: Message | undefined) => void = () => {}
-  /** Set for a session on a copy. */
+  /** Translates the ids of types, for a session on a copy. */
   typeIds: TypeIds | undefined
   private readonly socket: Socket
   private readonly closed: Promise<void>

@@ -59,7 +59,7 @@ export class PostgresDatabase implements SuiteDatabase {
   private readonly state: PostgresState
   private readonly counters = new CounterReader()
   private readonly visitors = new Visitors()
-  /** Undefined if the schema may have changed since it was read. */
+  /** The cached definitions of the schema. Undefined if the schema may have changed since it was read. */
   private definitions: string | undefined
 
   constructor(address: DatabaseAddress) {

@@ -1,6 +1,6 @@
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 
-/** Lower ids belong to the server itself. */
+/** Selects the user's objects. Lower ids belong to the server itself. */
 const IS_OWN = 'oid >= 16384'
 const IS_LASTING = `c.${IS_OWN} AND relpersistence <> 't' AND relnamespace <> 'pg_toast'::regnamespace`
 

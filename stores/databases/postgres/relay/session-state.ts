@@ -10,7 +10,10 @@ import type { Message } from './messages.ts'
 
 export interface SessionState {
   readonly settings: Readonly<Record<string, string>>
-  /** The settings that the session has changed itself, or may have. The role is last, as it may not set the others. */
+  /**
+   * The settings that the session has changed itself, or may have. The role is last, because it may lack the right to
+   * set the others.
+   */
   readonly ownSettings: readonly string[]
   readonly channels: readonly string[]
 }
@@ -20,7 +23,7 @@ const CUSTOM_NAME = /[\p{L}_][\p{L}\d_$]*(?:\.[\p{L}_][\p{L}\d_$]*)+/gu
 const MAX_NAMES_FROM_VALUES = 1000
 /** The name of a setting is among the first parameters. Searching all of a large value would delay the tests. */
 const MAX_SEARCHED_LENGTH = 500
-/** These keep the source `session` after the transaction that has set them. */
+/** These settings keep the source `session` after the transaction that has set them. */
 const TRANSACTION_SETTINGS = "'transaction_isolation', 'transaction_read_only', 'transaction_deferrable'"
 const SETTING_VERBS = words('set session show')
 const SETTING_FUNCTIONS = words('set_config current_setting')

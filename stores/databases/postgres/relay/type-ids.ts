@@ -2,7 +2,7 @@
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 import type { Message } from './messages.ts'
 
-/** Lower ids are the same in every database. */
+/** The first id of a user's type. Lower ids are the same in every database. */
 const FIRST_USER_ID = 16_384
 const TYPES = `SELECT oid::text AS id, format('%s.%I', typnamespace::regnamespace, typname) AS name FROM pg_type WHERE oid >= ${FIRST_USER_ID}`
 /** The sizes of fields in Parse, ParameterDescription and RowDescription. */

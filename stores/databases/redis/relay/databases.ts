@@ -72,7 +72,9 @@ export class RedisDatabase implements SuiteDatabase {
   currentCopy: RedisCopy | undefined
   private readonly server: RedisDatabases
   private readonly state: RedisState
-  /** Bounds the size of every image, although the tests may have deleted its keys since. */
+  /**
+   * The largest size that the data has had. It bounds every image, even one whose keys the tests have since deleted.
+   */
   private mostDataBytes = 0
 
   constructor(server: RedisDatabases, number: string) {

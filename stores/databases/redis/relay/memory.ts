@@ -2,7 +2,7 @@
 import { Obstructed } from '../../../../checks/suite-results.ts'
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 
-/** Covers the buffers of further connections, and what a trial adds. */
+/** Memory kept free for the buffers of further connections, and for what a trial adds. */
 const MARGIN_BYTES = 2 ** 20
 /** A value is in a connection's buffer too while it is read or restored. */
 export const BUFFER_FACTOR = 2
@@ -10,7 +10,7 @@ export const BUFFER_FACTOR = 2
 const MEMORY_INFO = "return string.sub(redis.call('INFO', 'memory'), 2)"
 
 export interface Memory {
-  /** Infinite without a limit. */
+  /** The memory left under `maxmemory`. Infinite without a limit. */
   readonly freeBytes: number
   /** An upper bound for the keys of all databases. */
   readonly dataBytes: number
