@@ -99,9 +99,11 @@ async function compile(sources, outputFolder) {
 
 function buildDeclarations() {
   const compiler = join(dirname(require.resolve('typescript/package.json')), 'bin', 'tsc')
+  // The compiler is a Go program, which by default spends much of its short life collecting garbage.
+  const env = { GOGC: '400', ...process.env }
   try {
     // Several threads repeat each other's work here, and end no sooner.
-    execFileSync(process.execPath, [compiler, '-p', CONFIG, '--singleThreaded'], { stdio: 'inherit' })
+    execFileSync(process.execPath, [compiler, '-p', CONFIG, '--singleThreaded'], { env, stdio: 'inherit' })
   } catch (error) {
     // The next build takes this file as proof that all declarations exist.
     rmSync(join(DIST, 'index.d.ts'), { force: true })

@@ -1,6 +1,6 @@
 /**
- * Merges the modules that `import 'petrel'` loads into a few chunks, because Node spends far longer resolving and linking
- * hundreds of small files than running them.
+ * Merges the modules that `petrel` and `petrel/testing` load into a few chunks, because Node spends far longer resolving
+ * and linking hundreds of small files than running them.
  *
  * Every merged file stays in place and re-exports from its chunk, so each module exists once however it is imported. A
  * chunk stays in its modules' folder, where the code hash and the stack frame filters expect the code to be.
@@ -10,7 +10,9 @@ import { join, posix, relative, resolve, sep } from 'node:path'
 import { parseSync } from 'oxc-parser'
 import { build } from 'rolldown'
 
-const BUNDLED = /^(?:(?:index|core)\.js|(?:sim|checks|explore|nodes|scenarios|nodejs)\/)/
+const BUNDLED = /^(?:(?:index|core)\.js|(?:sim|checks|explore|nodes|scenarios|nodejs|stores|service-checks|reports)\/)/
+/** The agent finds its own files by their paths, and pages embed the text of functions, which merging may rename. */
+const NOT_BUNDLED = /^(?:service-checks\/agent|reports\/(?:run-page|timeline))\//
 /** Every run needs most of these two. The other areas are merged folder by folder. */
 const MERGED_WHOLE = new Set(['sim', 'checks'])
 /** These keep a file of their own: `user-frame.ts` recognises them by name in stack traces. */
@@ -24,6 +26,18 @@ const NOT_MERGED = [
 ]
 /** What a process may load on its own. Modules share a chunk only if the same entry points load them. */
 const ENTRY_POINTS = /^(?:cli|checks\/index|runtime\/index|(?:systems|commands)\/[\w-]+\/(?:system|node))\.js$/
+/** Further entry points, which divide only the modules that `import 'petrel'` does not load. A pattern counts as one. */
+const SERVICE_ENTRY_POINTS = [
+  /^runner\/testing\/index\.js$/,
+  /^runner\/sweep\/worker\.js$/,
+  /^bench\/command\.js$/,
+  /^commands\/record\/record\.js$/,
+  /^commands\/run\/run\.js$/,
+  /^commands\/test\/test\.js$/,
+  /^service-checks\/agent\/.*\.js$/,
+  /^stores\/databases\/helpers\/clean-up\.js$/,
+  /^stores\/databases\/\w+\/(?:client|relay\/server|external\/host|worker)\.js$/,
+]
 
 /** Rewrites the compiled files in `dist`. */
 export async function bundle(dist) {
@@ -47,12 +61,15 @@ async function bundleAgent(dist, input, name) {
 
 async function mergeModules(dist) {
   const loadedBy = staticImportsIn(dist)
-  const modules = new Set([...loadedBy('index.js')].filter((path) => BUNDLED.test(path)))
+  const rootModules = loadedBy('index.js')
+  const publicModules = [...loadedBy('index.js', 'runner/testing/index.js')]
+  const modules = new Set(publicModules.filter((path) => BUNDLED.test(path) && !NOT_BUNDLED.test(path)))
   const pathOf = (file) => relative(dist, resolve(dist, file)).replaceAll(sep, '/')
-  const entries = readdirSync(dist, { recursive: true })
-    .map(pathOf)
-    .filter((path) => ENTRY_POINTS.test(path))
-  const closures = entries.sort().map(loadedBy)
+  const paths = readdirSync(dist, { recursive: true }).map(pathOf).sort()
+  const pathsMatching = (pattern) => paths.filter((path) => pattern.test(path))
+  const rootClosures = pathsMatching(ENTRY_POINTS).map((entry) => loadedBy(entry))
+  const serviceClosures = SERVICE_ENTRY_POINTS.map((pattern) => loadedBy(...pathsMatching(pattern)))
+  const allClosures = [...serviceClosures, ...rootClosures]
   const chunkOf = (file) => {
     const path = pathOf(file)
     const [area, folder, ...rest] = path.split('/')
@@ -63,7 +80,8 @@ async function mergeModules(dist) {
     // Chunks must not import each other in a cycle. Sibling folders never do (see test/tidy), and modules that import
     // an unmerged file are kept apart from those that it imports.
     const loaded = loadedBy(path)
-    const traits = [...NOT_MERGED.map((other) => loaded.has(other)), ...closures.map((closure) => closure.has(path))]
+    const closures = rootModules.has(path) ? rootClosures : allClosures
+    const traits = [...closures.map((closure) => closure.has(path)), ...NOT_MERGED.map((other) => loaded.has(other))]
     return `${isWholeArea ? area : `${area}/${folder}`}/chunk-${traits.reduce((bits, trait) => bits * 2 + Number(trait), 0).toString(16)}`
   }
   await build({
@@ -113,7 +131,7 @@ async function mergeZod(dist) {
   })
 }
 
-/** Returns a function that lists a file and everything it imports statically, directly or not. */
+/** Returns a function that lists files and everything they import statically, directly or not. */
 function staticImportsIn(dist) {
   const known = new Map()
   const importsOf = (path) => {
@@ -123,8 +141,8 @@ function staticImportsIn(dist) {
       .filter((specifier) => specifier.startsWith('.'))
       .map((specifier) => posix.join(path, '..', specifier))
   }
-  return (entry) => {
-    const paths = new Set([entry])
+  return (...entries) => {
+    const paths = new Set(entries)
     for (const path of paths) {
       if (!known.has(path)) known.set(path, importsOf(path))
       for (const imported of known.get(path)) paths.add(imported)

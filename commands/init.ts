@@ -8,7 +8,7 @@ import { devContainerScaffold } from './init-dev-container.ts'
 import { CONFIG, MODULE_FOLDER, PACKAGE, SYSTEM, TEST } from './init-templates.ts'
 import { type PackageFile, readPackage } from './service/package-file.ts'
 import { type PackageManager, packageManagerOf, testCommandOf } from './service/package-manager.ts'
-import { type Scaffold, serviceScaffold } from './service/scaffold.ts'
+import type { Scaffold } from './service/scaffold.ts'
 import { trialText } from './service/trial-text.ts'
 
 const REPORTS_ADVICE = ['Add petrel-reports/ to .gitignore: failed tests write their reports there.', '']
@@ -28,7 +28,7 @@ export async function initCommand(
   const project = readPackage(root)
   const starter = options.devContainer === true ? devContainerScaffold : exampleScaffold
   const scaffold =
-    options.service === undefined ? starter(project, root) : await serviceScaffold(root, project ?? {}, options.service)
+    options.service === undefined ? starter(project, root) : await scaffoldService(root, project ?? {}, options.service)
   const written: string[] = []
   const kept: string[] = []
   for (const [path, text] of scaffold.files) (write(join(root, path), text) ? written : kept).push(path)
@@ -55,6 +55,12 @@ export async function initCommand(
     print(words(written, kept, REPORTS_ADVICE, [...setUp, ...serviceSteps(manager, tests, commands)]))
   }
   return ExitCode.pass
+}
+
+/** Loads the simulator on demand, because only `--service` tries a program out. */
+async function scaffoldService(root: string, project: PackageFile, entry: string | true): Promise<Scaffold> {
+  const { serviceScaffold } = await import('./service/scaffold.ts')
+  return await serviceScaffold(root, project, entry)
 }
 
 /** The steps from the least work to the most. Comments keep the lines fit for a shell. */

@@ -1,4 +1,5 @@
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
 import { UsageError } from '../../explore/usage-error.ts'
 import { describeLoadFailure } from './load-failure.ts'
@@ -17,11 +18,17 @@ export async function importUserModule(given: string, petrel: object): Promise<U
   if (!existsSync(path)) throw new UsageError('no-such-file', `There is no file ${path}.`)
   const files = userFiles(path)
   const { createJiti } = await import('jiti')
+  // Scenarios of state machines do without `petrel/testing`, which every worker would take long to load.
+  const namesTesting = files.some((file) => readFileSync(file, 'utf8').includes('petrel/testing'))
+  const testing = namesTesting ? await import('../testing/index.ts') : undefined
   // The user must get this very copy of Petrel: a second one would have error classes of its own.
   const virtualModules = {
     petrel,
     'petrel/checks': await import('../../checks/index.ts'),
-    'petrel/testing': await import('../testing/index.ts'),
+    get 'petrel/testing'(): unknown {
+      // `files` lacks packages and computed imports. `require` is only the fallback, because Node 22.12 warns about it.
+      return testing ?? createRequire(import.meta.url)('../testing/index.js')
+    },
   }
   try {
     const loaded = await createJiti(path, { virtualModules }).import<{ readonly default?: unknown }>(path)

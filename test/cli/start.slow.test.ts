@@ -3,6 +3,8 @@ import { createRequire } from 'node:module'
 import { join, relative } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../support/compiler.ts'
+import { temporaryFolder } from '../support/temp-folder.ts'
+import { petrel } from './support/petrel.ts'
 
 const STATIC_IMPORT = /^(?:import|export) (?:[^'"`;]*? from )?["']([^"']+)["'];$/gm
 const BUILT = join(ROOT, 'dist')
@@ -33,8 +35,9 @@ test('the CLI loads only its argument parser and option definitions at startup',
 })
 
 test('petrel test does not load the simulated Node.js', () => {
-  const files = [...loadedBy('commands/test/test.js').files]
-  expect(files).toContain('service-checks/search/search.js')
+  const relays = ['postgres', 'mysql', 'mongodb', 'redis'].map((store) => `stores/databases/${store}/relay/server.js`)
+  const files = ['commands/test/test.js', ...relays].flatMap((entry) => [...loadedBy(entry).files])
+  expect(files).toContainEqual(expect.stringMatching(/^service-checks\/search\//))
   expect(files.filter((path) => path.startsWith('nodejs/') && !path.startsWith('nodejs/helpers/'))).toEqual([])
 })
 
@@ -53,6 +56,20 @@ test("import 'petrel' loads a bundle instead of hundreds of modules", () => {
   const { files, packages } = loadedBy('index.js')
   expect(files.size).toBeLessThan(160)
   expect([...packages].filter((name) => ['zod', 'fast-check', 'jiti', 'undici'].includes(name))).toEqual([])
+})
+
+test("import 'petrel/testing' loads a bundle too", () => {
+  expect(loadedBy('runner/testing/index.js').files.size).toBeLessThan(250)
+})
+
+test("a configuration gets the command's own petrel/testing through a computed import", () => {
+  const folder = temporaryFolder({
+    'petrel.config.ts': "export default (await import(['.', 'hidden.ts'].join('/'))).scenario",
+    'hidden.ts': `import { defineSimulation } from 'petrel/testing'
+      export const scenario = defineSimulation({ name: 'hidden' }, () => {})`,
+  })
+  const outcome = petrel(folder, ['run', '--runs', '1'])
+  expect(outcome).toMatchObject({ status: 0, stdout: expect.stringContaining('PASS hidden') })
 })
 
 test('the bundles that servers load contain no planted bugs', () => {
