@@ -3,9 +3,20 @@ import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { useBuild } from './test/support/use-build.ts'
 
+/** These flags lower the CPU time of many short tests in one process. Long searches gain nothing from them. */
+const UNIT_V8_FLAGS = [
+  // V8 would spend a quarter of the time on optimising. Later versions of Node reject `--interrupt-budget`.
+  '--max-inlined-bytecode-size-cumulative=100',
+  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=500000'] : []),
+  // Most worlds die young if there is room for them, and no core is free for the collector's threads.
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  '--single-threaded-gc',
+]
+
 /** In the order in which they run. A file named `NAME.TIER.test.ts` belongs to that tier, and any other to the first. */
 const TIERS = {
-  unit: { isolate: false },
+  unit: { isolate: false, execArgv: UNIT_V8_FLAGS },
   // Deterministic but expensive: commands, the manual and the compiler in child processes, and long searches.
   slow: {},
   // Real sockets, clusters, services and browsers. These depend on the wall clock, so no other tier runs beside them.

@@ -1,7 +1,25 @@
-import { strToU8, zipSync } from 'fflate'
+import { crc32, deflateRawSync } from 'node:zlib'
+import { strToU8, Zip, type ZipInputFile, zipSync } from 'fflate'
 
 export function zipOf(parts: Readonly<Record<string, string>>): Uint8Array {
   return zipSync(Object.fromEntries(Object.entries(parts).map(([name, xml]) => [name, strToU8(xml)])))
+}
+
+const DEFLATE_METHOD = 8
+
+/** An archive of one large file. Node compresses the file, because fflate would take seconds. */
+export function zipOfSpaces(filename: string, sizeBytes: number): Uint8Array {
+  const spaces = Buffer.alloc(sizeBytes, ' ')
+  const file: ZipInputFile = { filename, size: sizeBytes, crc: crc32(spaces), compression: DEFLATE_METHOD }
+  const chunks: Uint8Array[] = []
+  const zip = new Zip((error, chunk) => {
+    if (error) throw error
+    chunks.push(chunk)
+  })
+  zip.add(file)
+  file.ondata!(null, new Uint8Array(deflateRawSync(spaces)), true)
+  zip.end()
+  return Buffer.concat(chunks)
 }
 
 /** One page with these text operators. It has no cross-reference table, which readers rebuild. */

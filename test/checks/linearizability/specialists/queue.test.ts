@@ -10,6 +10,7 @@ import { historyOf } from '../../support/histories.ts'
 import { holdAgainstBruteForce } from '../../support/hold-against.ts'
 import { judgedBy } from '../../support/judged.ts'
 import { queueing } from '../../support/plays.ts'
+import { sized } from '../../../support/extended.ts'
 
 const enqueue = (value: unknown): QueueInput => ({ action: 'enqueue', value })
 const dequeue: QueueInput = { action: 'dequeue' }
@@ -17,9 +18,10 @@ const dequeue: QueueInput = { action: 'dequeue' }
 const checkHistory = (history: History<QueueInput, unknown>) => judgedBy(fifoQueue, queue, history)
 
 test('agrees with brute force on small histories and gives valid evidence', () => {
-  const tally = holdAgainstBruteForce(fifoQueue, queueing, { seed: 1, count: 12_000, length: 9 })
-  expect(tally.violated).toBeGreaterThan(2000)
-  expect(tally.left).toBeLessThan(300)
+  const count = sized(3000, 12_000)
+  const tally = holdAgainstBruteForce(fifoQueue, queueing, { seed: 1, count, length: 9 })
+  expect(tally.violated).toBeGreaterThan(count / 6)
+  expect(tally.left).toBeLessThan(count / 40)
 })
 
 describe('rejects', () => {

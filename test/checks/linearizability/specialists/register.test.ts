@@ -9,21 +9,24 @@ import { cas, historyOf, read, write } from '../../support/histories.ts'
 import { holdAgainstBruteForce } from '../../support/hold-against.ts'
 import { judgedBy } from '../../support/judged.ts'
 import { compareAndSet, writesAndReads } from '../../support/plays.ts'
+import { sized } from '../../../support/extended.ts'
 
 const checkHistory = (history: History<CasRegisterInput, unknown>) =>
   judgedBy(uniqueWriteRegister, casRegister, history)
 
 describe('agrees with brute force on small histories and gives valid evidence', () => {
   test('writes and reads', () => {
-    const tally = holdAgainstBruteForce(uniqueWriteRegister, writesAndReads, { seed: 1, count: 10_000, length: 8 })
-    expect(tally.violated).toBeGreaterThan(2000)
+    const count = sized(2500, 10_000)
+    const tally = holdAgainstBruteForce(uniqueWriteRegister, writesAndReads, { seed: 1, count, length: 8 })
+    expect(tally.violated).toBeGreaterThan(count / 5)
     expect(tally.left).toBe(0)
   })
 
   test('with compare-and-set, rarely falling back to the general search', () => {
-    const tally = holdAgainstBruteForce(uniqueWriteRegister, compareAndSet, { seed: 2, count: 10_000, length: 8 })
-    expect(tally.violated).toBeGreaterThan(2000)
-    expect(tally.left).toBeLessThan(400)
+    const count = sized(2500, 10_000)
+    const tally = holdAgainstBruteForce(uniqueWriteRegister, compareAndSet, { seed: 2, count, length: 8 })
+    expect(tally.violated).toBeGreaterThan(count / 5)
+    expect(tally.left).toBeLessThan(count / 25)
   })
 })
 

@@ -10,6 +10,7 @@ import { historyOf } from '../../support/histories.ts'
 import { holdAgainstBruteForce } from '../../support/hold-against.ts'
 import { judgedBy } from '../../support/judged.ts'
 import { growing, membership } from '../../support/plays.ts'
+import { sized } from '../../../support/extended.ts'
 
 const add = (value: unknown): SetInput => ({ action: 'add', value })
 const remove = (value: unknown): SetInput => ({ action: 'remove', value })
@@ -20,15 +21,17 @@ const checkHistory = (history: History<SetInput, unknown>) => judgedBy(onceInser
 
 describe('agrees with brute force on small histories and gives valid evidence', () => {
   test('values that are added, removed and looked up', () => {
-    const tally = holdAgainstBruteForce(onceInsertedSet, membership, { seed: 1, count: 10_000, length: 8 })
-    expect(tally.violated).toBeGreaterThan(1000)
-    expect(tally.left).toBeLessThan(2500)
+    const count = sized(2500, 10_000)
+    const tally = holdAgainstBruteForce(onceInsertedSet, membership, { seed: 1, count, length: 8 })
+    expect(tally.violated).toBeGreaterThan(count / 10)
+    expect(tally.left).toBeLessThan(count / 4)
   })
 
   test('adds and reads of the whole set', () => {
-    const tally = holdAgainstBruteForce(onceInsertedSet, growing, { seed: 2, count: 10_000, length: 8 })
-    expect(tally.violated).toBeGreaterThan(2000)
-    expect(tally.left).toBeLessThan(200)
+    const count = sized(2500, 10_000)
+    const tally = holdAgainstBruteForce(onceInsertedSet, growing, { seed: 2, count, length: 8 })
+    expect(tally.violated).toBeGreaterThan(count / 5)
+    expect(tally.left).toBeLessThan(count / 50)
   })
 })
 

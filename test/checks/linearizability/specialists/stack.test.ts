@@ -10,6 +10,7 @@ import { historyOf } from '../../support/histories.ts'
 import { holdAgainstBruteForce } from '../../support/hold-against.ts'
 import { judgedBy } from '../../support/judged.ts'
 import { stacking } from '../../support/plays.ts'
+import { sized } from '../../../support/extended.ts'
 
 const push = (value: unknown): StackInput => ({ action: 'push', value })
 const pop: StackInput = { action: 'pop' }
@@ -17,9 +18,10 @@ const pop: StackInput = { action: 'pop' }
 const checkHistory = (history: History<StackInput, unknown>) => judgedBy(lifoStack, stack, history)
 
 test('agrees with brute force on small histories and gives valid evidence', () => {
-  const tally = holdAgainstBruteForce(lifoStack, stacking, { seed: 1, count: 12_000, length: 9 })
-  expect(tally.violated).toBeGreaterThan(2000)
-  expect(tally.left).toBeLessThan(300)
+  const count = sized(3000, 12_000)
+  const tally = holdAgainstBruteForce(lifoStack, stacking, { seed: 1, count, length: 9 })
+  expect(tally.violated).toBeGreaterThan(count / 6)
+  expect(tally.left).toBeLessThan(count / 40)
 })
 
 describe('rejects', () => {

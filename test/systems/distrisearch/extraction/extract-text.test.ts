@@ -7,7 +7,7 @@ import { extractText } from '../../../../systems/distrisearch/extraction/extract
 import { MAX_TEXT_BYTES, problemMessage } from '../../../../systems/distrisearch/extraction/extracted-text.ts'
 import { ROOT } from '../../../support/compiler.ts'
 import { temporaryFolder } from '../../../support/temp-folder.ts'
-import { zipOf, pdfOf } from '../../support/documents.ts'
+import { zipOf, zipOfSpaces, pdfOf } from '../../support/documents.ts'
 
 const FILES = join(ROOT, 'test/systems/distrisearch/extraction/files')
 
@@ -102,7 +102,7 @@ describe('reports the cause when', () => {
     ['a Word document has a password', 'a.docx', encrypted, /password/],
     ['a Word document has no body', 'a.docx', zipSync({ a: strToU8('a') }), /no body/],
     ['a Word document has the legacy binary format', 'a.doc', encrypted.subarray(0, 8), /DOCX, XLSX, PPTX/],
-    ['a small file unpacks to a huge one', 'a.docx', wordDocument(' '.repeat(65 << 20)), /larger than 64 MiB/],
+    ['a small file unpacks to a huge one', 'a.docx', zipOfSpaces('word/document.xml', 65 << 20), /larger than 64 MiB/],
     ['a file is an archive', 'a.zip', docx, /archive/],
     ['a file is a picture', 'a.png', Buffer.from('89504e470d0a1a0a0000000d', 'hex'), /no text/],
   ])('%s', async (_, name, contents, cause) => {
