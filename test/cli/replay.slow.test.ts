@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest'
+import { petrelInProcess, petrelJsonInProcess } from './support/in-process.ts'
 import { editMachine, freshProject, randomProject, sharedProject } from './support/projects.ts'
 import { COMMAND, petrel, petrelJson } from './support/petrel.ts'
 import { writeFiles } from '../support/temp-folder.ts'
@@ -57,42 +58,47 @@ describe('the token of a failure', () => {
     expect(document).toMatchObject({ outcome: 'reproduced', otherCode: false, traceHash: document.recordedTraceHash })
   })
 
-  test('can be read from a file', () => {
+  test('can be read from a file', async () => {
     writeFiles(folder, { 'failure.token': `${token}\n` })
-    expect(petrelJson(folder, ['replay', 'failure.token']).outcome).toBe('reproduced')
+    expect((await petrelJsonInProcess(folder, ['replay', 'failure.token'])).outcome).toBe('reproduced')
     writeFiles(folder, {
-      'report.txt': petrel(folder, ['replay', token]).stdout,
+      'report.txt': (await petrelInProcess(folder, ['replay', token])).stdout,
       'two.txt': `${token}\n${token}x\n`,
       'none.txt': 'none\n',
     })
-    expect(petrelJson(folder, ['replay', 'report.txt']).outcome).toBe('reproduced')
-    expect(petrel(folder, ['replay', 'two.txt'])).toMatchObject({
+    expect((await petrelJsonInProcess(folder, ['replay', 'report.txt'])).outcome).toBe('reproduced')
+    expect(await petrelInProcess(folder, ['replay', 'two.txt'])).toMatchObject({
       status: 64,
       stderr: expect.stringContaining('two.txt contains 2 tokens'),
     })
-    expect(petrel(folder, ['replay', 'none.txt'])).toMatchObject({
+    expect(await petrelInProcess(folder, ['replay', 'none.txt'])).toMatchObject({
       status: 64,
       stderr: expect.stringContaining('none.txt contains neither'),
     })
   })
 
-  test('can be stopped at an event to show the state of each node', () => {
-    const { stdout, status } = petrel(folder, ['replay', token, '--at', '1'])
+  test('can be stopped at an event to show the state of each node', async () => {
+    const { stdout, status } = await petrelInProcess(folder, ['replay', token, '--at', '1'])
     expect(stdout).toMatch(/^#1 .*n1 starts/)
     expect(stdout).toContain('n1 (server, incarnation 1) {')
     expect(status).toBe(0)
-    const { nodes } = petrelJson(folder, ['replay', token, '--at', '1'])
+    const { nodes } = await petrelJsonInProcess(folder, ['replay', token, '--at', '1'])
     expect(nodes[0]).toMatchObject({ id: 'n1', up: true, state: { done: [] } })
-    expect(petrel(folder, ['replay', token, '--at', '99999']).stderr).toMatch(/has only \d+ events/)
+    expect((await petrelInProcess(folder, ['replay', token, '--at', '99999'])).stderr).toMatch(/has only \d+ events/)
   })
 
-  test('can be shrunk again or replayed with its full trace', () => {
-    expect(petrelJson(folder, ['shrink', token])).toMatchObject({ command: 'shrink', verdict: 'violated' })
-    expect(petrel(folder, ['replay', token, '--full']).stdout).toMatch(/#1 +0\.000 +n1 +n1 starts/)
+  test('can be shrunk again or replayed with its full trace', async () => {
+    expect(await petrelJsonInProcess(folder, ['shrink', token])).toMatchObject({
+      command: 'shrink',
+      verdict: 'violated',
+    })
+    expect((await petrelInProcess(folder, ['replay', token, '--full'])).stdout).toMatch(/#1 +0\.000 +n1 +n1 starts/)
   })
 
-  test('can be rendered as a Mermaid diagram', () => {
-    expect(petrel(folder, ['replay', token, '--reporter', 'mermaid']).stdout).toMatch(/^sequenceDiagram\n/)
+  test('can be rendered as a Mermaid diagram', async () => {
+    expect((await petrelInProcess(folder, ['replay', token, '--reporter', 'mermaid'])).stdout).toMatch(
+      /^sequenceDiagram\n/,
+    )
   })
 
   test('exits with 1 if the violation survives a code change and with 0 if it is gone', () => {

@@ -51,8 +51,10 @@ function installedModules(): string {
   return modules
 }
 
-export function createWorkspace(blocks: readonly Block[]): Workspace {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'petrel-docs-')))
+export function createWorkspace(
+  blocks: readonly Block[],
+  folder: string = realpathSync(mkdtempSync(join(tmpdir(), 'petrel-docs-'))),
+): Workspace {
   symlinkSync(installedModules(), join(folder, 'node_modules'))
   // With vitest's default of 5 s, the result would depend on the speed of the machine.
   writeFileSync(join(folder, 'vitest.config.mjs'), 'export default { test: { testTimeout: 240_000 } }')

@@ -1,7 +1,6 @@
-import { cpSync, readFileSync, renameSync } from 'node:fs'
+import { readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, onTestFinished, test } from 'vitest'
-import { createWorkspace } from '../docs/workspace.ts'
+import { describe, expect, test } from 'vitest'
 import { compile } from '../support/compiler.ts'
 import { MONGODB_BIN, MYSQL_BINS, POSTGRES_BINS } from '../support/databases.ts'
 import { EXTENDED, sample } from '../support/extended.ts'
@@ -9,6 +8,7 @@ import { sharedFolder } from '../support/temp-folder.ts'
 import { unpack } from './support/archive.ts'
 import { idOfEntry, type Reported, type Reports, runJobs } from './support/operations-jobs.ts'
 import { archiveOf, present, releasesWith } from './support/releases.ts'
+import { projectCopier } from './support/stored-project.ts'
 
 const BINARIES: Record<string, string | undefined> = {
   postgres: POSTGRES_BINS[0],
@@ -31,13 +31,7 @@ describe.each(releasesWith('journeys'))('journeys and checks from %s', { timeout
   unpack(archiveOf(release, 'journeys'), stored)
   const reports = jsonIn(stored, 'reported.json') as Pick<Reports, 'bugs' | 'options'>
   const bugs = runnable(reports.bugs)
-
-  function project(): string {
-    const { folder, remove } = createWorkspace([])
-    onTestFinished(remove)
-    cpSync(stored, folder, { recursive: true })
-    return folder
-  }
+  const project = projectCopier(stored)
 
   test('type-check', () => {
     expect(compile('-p', join(project(), 'tsconfig.json'))).toEqual([])

@@ -1,7 +1,6 @@
-import { cpSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, onTestFinished, test } from 'vitest'
-import { createWorkspace } from '../docs/workspace.ts'
+import { describe, expect, test } from 'vitest'
 import { spawnSync } from '../support/child-process.ts'
 import { compile } from '../support/compiler.ts'
 import { POSTGRES_BINS } from '../support/databases.ts'
@@ -10,6 +9,7 @@ import { sharedFolder } from '../support/temp-folder.ts'
 import { unpack } from './support/archive.ts'
 import { idOfEntry, type Job, type JobResult, type Reported, type Reports, runJobs } from './support/operations-jobs.ts'
 import { archiveOf, releasesWith } from './support/releases.ts'
+import { projectCopier } from './support/stored-project.ts'
 
 const ENV = { ...process.env, PETREL_POSTGRES_BIN: POSTGRES_BINS[0] }
 const NEVER_SEEN = 'race: absent || absent'
@@ -55,13 +55,7 @@ describe.each(releasesWith('operations'))('checks of operations from %s', { time
   unpack(archiveOf(release, 'operations'), stored)
   const reports = JSON.parse(readFileSync(join(stored, 'reported.json'), 'utf8')) as Reports
   const bugs = runnable(reports.bugs)
-
-  function project(): string {
-    const { folder, remove } = createWorkspace([])
-    onTestFinished(remove)
-    cpSync(stored, folder, { recursive: true })
-    return folder
-  }
+  const project = projectCopier(stored)
 
   const run = (...jobs: readonly Job[]): readonly JobResult[] =>
     runJobs(

@@ -16,3 +16,6 @@ process.env['VITEST_MODULE_DIRECTORIES'] = ['dist', 'bin']
 
 // The test files already use all cores.
 process.env['PETREL_JOBS'] ??= '1'
+
+// Each temporary project would otherwise compile the C code and initialise its databases again.
+process.env['PETREL_CACHE_DIR'] ??= join(import.meta.dirname, '../../node_modules/.cache/petrel')

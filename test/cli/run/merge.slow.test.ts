@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
+import { petrelInProcess } from '../support/in-process.ts'
 import { editMachine, sharedProject } from '../support/projects.ts'
 import { petrel, petrelJson } from '../support/petrel.ts'
 import { EXTENDED } from '../../support/extended.ts'
@@ -97,8 +98,8 @@ describe('the shards of a sweep', { timeout: 120_000 }, () => {
     ],
     ['a file is not JSON', () => ['petrel.config.ts'], /petrel\.config\.ts is not JSON/],
     ['a file does not exist', () => ['none.json'], /none\.json can't be read/],
-  ] as const)('are rejected when %s', (_why, files, expectedError) => {
-    const { status, stdout, stderr } = petrel(folder, ['merge', ...files()])
+  ] as const)('are rejected when %s', async (_why, files, expectedError) => {
+    const { status, stdout, stderr } = await petrelInProcess(folder, ['merge', ...files()])
     expect(stderr).toMatch(expectedError)
     expect({ status, stdout }).toEqual({ status: 64, stdout: '' })
   })

@@ -1,6 +1,7 @@
 import { readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { petrelInProcess, petrelJsonInProcess } from '../support/in-process.ts'
 import { editMachine, freshProject, randomProject, sharedProject } from '../support/projects.ts'
 import { interrupted, petrel, petrelJson } from '../support/petrel.ts'
 import { EXTENDED } from '../../support/extended.ts'
@@ -31,9 +32,9 @@ describe('a project with one scenario', () => {
     expect(document.faults).not.toEqual({})
   })
 
-  test('gives the same result with one worker and with three', () => {
-    const alone = petrelJson(folder, [...bug, '--jobs', '1'])
-    const shared = petrelJson(folder, [...bug, '--jobs', '3'])
+  test('gives the same result with one worker and with three', async () => {
+    const alone = await petrelJsonInProcess(folder, [...bug, '--jobs', '1'])
+    const shared = await petrelJsonInProcess(folder, [...bug, '--jobs', '3'])
     const { wallMs: _one, ...rest } = alone
     expect(shared).toMatchObject(rest)
     expect(alone.failures.length).toBeGreaterThan(0)
@@ -68,21 +69,21 @@ describe('a project with one scenario', () => {
     ])
   })
 
-  test('reports a planted bug with a token and exit code 1, which --expect-fail inverts', () => {
-    const { status, stdout } = petrel(folder, ['run', '--bug', 'skips-sync', '--runs', '40'])
+  test('reports a planted bug with a token and exit code 1, which --expect-fail inverts', async () => {
+    const { status, stdout } = await petrelInProcess(folder, ['run', '--bug', 'skips-sync', '--runs', '40'])
     expect(stdout).toContain('FAIL register --bug skips-sync > linearizable')
     expect(stdout).toContain('npx petrel replay')
     expect(stdout).toMatch(/shrunk: [\d,]+ replays/)
     expect(status).toBe(1)
-    expect(petrel(folder, [...bug, '--expect-fail'])).toMatchObject({
+    expect(await petrelInProcess(folder, [...bug, '--expect-fail'])).toMatchObject({
       status: 0,
       stdout: expect.stringContaining('kind of failure found (exit 0)'),
     })
-    expect(petrel(folder, ['run', '--runs', '20', '--expect-fail']).status).toBe(1)
+    expect((await petrelInProcess(folder, ['run', '--runs', '20', '--expect-fail'])).status).toBe(1)
   })
 
-  test('still prints a summary when the report goes to a file', () => {
-    const { stdout } = petrel(folder, [...bug, '--reporter', 'junit', '--output-file', 'junit.xml'])
+  test('still prints a summary when the report goes to a file', async () => {
+    const { stdout } = await petrelInProcess(folder, [...bug, '--reporter', 'junit', '--output-file', 'junit.xml'])
     expect(stdout).toContain('FAIL register')
     expect(readFileSync(join(folder, 'junit.xml'), 'utf8')).toContain('<failure')
   })
@@ -94,8 +95,8 @@ describe('a project with one scenario', () => {
     expect(readFileSync(summary, 'utf8')).toContain('register: FAILED')
   })
 
-  test('exits with 2 when too few operations succeed', () => {
-    const { status, stdout } = petrel(folder, ['run', '--runs', '3', '--duration', '1ms'])
+  test('exits with 2 when too few operations succeed', async () => {
+    const { status, stdout } = await petrelInProcess(folder, ['run', '--runs', '3', '--duration', '1ms'])
     expect(stdout).toContain('UNKNOWN register')
     expect(status).toBe(2)
   })

@@ -34,6 +34,14 @@ export async function petrelInProcess(folder: string, args: readonly string[]): 
   }
 }
 
+/** The document that a command prints with `--json`. */
+// oxlint-disable-next-line typescript/no-explicit-any
+export async function petrelJsonInProcess(folder: string, args: readonly string[]): Promise<any> {
+  const { stdout, stderr } = await petrelInProcess(folder, [...args, '--json'])
+  if (stdout === '') throw new Error(`no JSON document: ${stderr}`)
+  return JSON.parse(stdout)
+}
+
 function saveProcessState(): () => void {
   const { env, exitCode } = process
   const cwd = process.cwd()
