@@ -143,7 +143,7 @@ function readProc(id: string, file: 'cmdline' | 'environ'): string {
   }
 }
 
-test('two-phase commit gets a verdict with the default settings', async () => {
+test.runIf(EXTENDED)('two-phase commit gets a verdict with the default settings', async () => {
   const { stdout } = await petrelInProcess(temporaryFolder(), ['chaos', 'two-phase-commit', '--json'])
   expect(JSON.parse(stdout)).toMatchObject({ verdict: 'ok' })
 })

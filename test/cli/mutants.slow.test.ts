@@ -139,19 +139,22 @@ test('a violation in a control causes exit code 1', () => {
   expect(status).toBe(1)
 })
 
-test('an interrupted measurement resumes and gives the same result as an uninterrupted one', async () => {
-  const folder = diceFolder({ says: true })
-  const args = [...GAMES, '--searches', '2', '--budget', '1000', '--jobs', '1'] as const
-  const first = await interrupted(folder, [...args, '--state', 'state.jsonl'])
-  expect(first).toMatchObject({ status: 130, stderr: expect.stringContaining('petrel: interrupted') })
-  expect(first.stdout).toContain('completed searches')
-  const whole = petrelJson(folder, args)
-  expect({ ...petrelJson(folder, [...args, '--state', 'state.jsonl']), wallMs: 0 }).toEqual({ ...whole, wallMs: 0 })
-  // A finished measurement runs nothing again.
-  const lines = readFileSync(join(folder, 'state.jsonl'), 'utf8')
-  expect({ ...petrelJson(folder, [...args, '--state', 'state.jsonl']), wallMs: 0 }).toEqual({ ...whole, wallMs: 0 })
-  expect(readFileSync(join(folder, 'state.jsonl'), 'utf8')).toBe(lines)
-})
+test.runIf(EXTENDED)(
+  'an interrupted measurement resumes and gives the same result as an uninterrupted one',
+  async () => {
+    const folder = diceFolder({ says: true })
+    const args = [...GAMES, '--searches', '2', '--budget', '1000', '--jobs', '1'] as const
+    const first = await interrupted(folder, [...args, '--state', 'state.jsonl'])
+    expect(first).toMatchObject({ status: 130, stderr: expect.stringContaining('petrel: interrupted') })
+    expect(first.stdout).toContain('completed searches')
+    const whole = petrelJson(folder, args)
+    expect({ ...petrelJson(folder, [...args, '--state', 'state.jsonl']), wallMs: 0 }).toEqual({ ...whole, wallMs: 0 })
+    // A finished measurement runs nothing again.
+    const lines = readFileSync(join(folder, 'state.jsonl'), 'utf8')
+    expect({ ...petrelJson(folder, [...args, '--state', 'state.jsonl']), wallMs: 0 }).toEqual({ ...whole, wallMs: 0 })
+    expect(readFileSync(join(folder, 'state.jsonl'), 'utf8')).toBe(lines)
+  },
+)
 
 test.runIf(EXTENDED)('a state file from different code can be reported, but no searches can be added to it', () => {
   const folder = diceFolder()

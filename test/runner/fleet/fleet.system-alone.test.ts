@@ -9,6 +9,7 @@ import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { killAll, start, type Ended, type Running } from './support/processes.ts'
 import { answeringServer, hasRedis, keysOf, redisClient, redisProxy, REDIS_URL } from './support/redis.ts'
+import { EXTENDED } from '../../support/extended.ts'
 
 const RUN_OPENED = /run ([0-9a-f]{12}) is open to workers/
 const AT_WORK = /run [0-9a-f]{12}: working on/
@@ -122,21 +123,24 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
     expect(await keysOf(redisClient(), id)).toEqual([])
   })
 
-  test('matches a single process when verifying, shrinking, using the guided strategy and stopping at a failure', async () => {
-    const folder = freshProject()
-    worker(folder)
-    for (const options of [
-      ['--runs', '10', '--verify'],
-      ['--runs', '40', '--bug', 'skips-sync'],
-      ['--runs', '300', '--strategy', 'guided'],
-      ['--runs', '200', '--bug', 'skips-sync', '--bail', '--no-shrink'],
-    ]) {
-      const run = start(folder, ['fleet', 'run', ...options, '--redis', REDIS_URL, '--json'])
-      expect(await documentOf(run)).toEqual(await documentOf(start(folder, ['run', ...options, '--json'])))
-    }
-  })
+  test.runIf(EXTENDED)(
+    'matches a single process when verifying, shrinking, using the guided strategy and stopping at a failure',
+    async () => {
+      const folder = freshProject()
+      worker(folder)
+      for (const options of [
+        ['--runs', '10', '--verify'],
+        ['--runs', '40', '--bug', 'skips-sync'],
+        ['--runs', '300', '--strategy', 'guided'],
+        ['--runs', '200', '--bug', 'skips-sync', '--bail', '--no-shrink'],
+      ]) {
+        const run = start(folder, ['fleet', 'run', ...options, '--redis', REDIS_URL, '--json'])
+        expect(await documentOf(run)).toEqual(await documentOf(start(folder, ['run', ...options, '--json'])))
+      }
+    },
+  )
 
-  test('runs the third pass, and finds the same failure in it as a single process', async () => {
+  test.runIf(EXTENDED)('runs the third pass, and finds the same failure in it as a single process', async () => {
     const folder = join(ROOT, 'test/explore/strategies/support/handover')
     const options = ['--bug', 'stuck', '--runs', '100', '--no-shrink', '--json']
     worker(folder)
@@ -156,7 +160,7 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
     expect(await keysOf(redisClient(), id)).toEqual([])
   })
 
-  test('continues after reconnecting to Redis', async () => {
+  test.runIf(EXTENDED)('continues after reconnecting to Redis', async () => {
     const folder = freshProject()
     const proxy = await redisProxy()
     const run = start(folder, [
@@ -180,7 +184,7 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
     expect(await documentOf(run)).toEqual(await documentOf(start(folder, ['run', '--runs', '200', '--json'])))
   })
 
-  test('requeues chunks after Redis loses the wait list, as in an eviction', async () => {
+  test.runIf(EXTENDED)('requeues chunks after Redis loses the wait list, as in an eviction', async () => {
     const folder = freshProject()
     const options = ['--runs', '40', '--chunk', '10', '--lost-after', '1s', '--redis', REDIS_URL, '--json']
     const run = start(folder, ['fleet', 'run', ...options])
@@ -291,7 +295,7 @@ describe('a fleet reports that Redis is unavailable', () => {
   })
 })
 
-test.skipIf(!hasRedis)('a fleet finds and shrinks a failure of Node.js programs', async () => {
+test.runIf(EXTENDED && hasRedis)('a fleet finds and shrinks a failure of Node.js programs', async () => {
   const folder = paymentProject()
   const run = start(folder, ['fleet', 'run', '--redis', REDIS_URL, '--runs', '12'])
   await idOf(run)

@@ -5,6 +5,7 @@ import * as testing from '../../../runner/testing/index.ts'
 import { petrel, petrelJson } from '../../cli/support/petrel.ts'
 import { spawnSync } from '../../support/child-process.ts'
 import { paymentArguments, paymentProject } from './project.ts'
+import { EXTENDED } from '../../support/extended.ts'
 
 function shell(cwd: string, command: string): { readonly status: number | null; readonly output: string } {
   const { PATH, VITEST_MODULE_DIRECTORIES } = process.env
@@ -79,7 +80,7 @@ test('--watch steps through a run of programs', () => {
   expect(stdout).toMatch(/key step 2 of[^]*POST \/orders[^]*event 9 of[^]*api-1[^]*To see this run again/)
 })
 
-test('merged shards with several workers give the same result as a single process', () => {
+test.runIf(EXTENDED)('merged shards with several workers give the same result as a single process', () => {
   const folder = paymentProject()
   const run = (line: string) => JSON.parse(petrel(folder, `${line} --json --no-shrink`.split(' ')).stdout)
   const { traceHash, coverage, failures } = run('run --runs 26 --seed 5 --jobs 1')

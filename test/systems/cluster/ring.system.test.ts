@@ -73,7 +73,7 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
     })
   })
 
-  test('supports adding, replacing and removing nodes', async () => {
+  test.runIf(EXTENDED)('supports adding, replacing and removing nodes', async () => {
     const folder = join(temporaryFolder(), 'ring')
     const [base] = await reservePorts(1)
     const up = running([

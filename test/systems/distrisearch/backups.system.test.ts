@@ -11,6 +11,7 @@ import { restoreOnceJoined } from '../../../commands/cluster/restored-files.ts'
 import { layoutOf } from '../../../systems/cluster/layout.ts'
 import { setUp } from '../../../systems/cluster/setup/set-up.ts'
 import type { Shown } from '../../../systems/cluster/system/system.ts'
+import { EXTENDED } from '../../support/extended.ts'
 
 function pieceOf(folder: string, text: string): string {
   const hash = createHash('sha256').update(text).digest('hex')
@@ -52,7 +53,7 @@ test('another cluster cannot overwrite a backup, and keeps its own files when it
   }
 })
 
-test('five generations are kept, and a single file can be restored from any', async () => {
+test.runIf(EXTENDED)('five generations are kept, and a single file can be restored from any', async () => {
   const { run, put, read, client } = await operatedNode()
   const folder = temporaryFolder()
   await put('other', 'other')
@@ -106,7 +107,7 @@ test('a format 1 checkpoint cannot be overwritten until it is restored, and its 
   expect((await run('checkpoint', folder)).outcome).toBe('yes')
 }, 60_000)
 
-test('a restore at start-up is retried', async () => {
+test.runIf(EXTENDED)('a restore at start-up is retried', async () => {
   const layout = layoutOf(temporaryFolder())
   setUp(layout, distriSearchSystem, { addresses: { n1: { host: '127.0.0.1', port: 1 } }, clients: 0 })
   const outcomes: Shown['outcome'][] = ['failed', 'yes']

@@ -12,6 +12,7 @@ import { temporaryFolder } from '../../support/temp-folder.ts'
 import { running } from '../cluster/support/running.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { searchRing, type SearchRingNode } from '../support/search-ring.ts'
+import { EXTENDED } from '../../support/extended.ts'
 
 /** Three chunks. */
 const LARGE_BYTES = 2_100_000
@@ -97,7 +98,7 @@ test(
   },
 )
 
-test('a second checkpoint updates the folder, and a corrupted one is rejected', async () => {
+test.runIf(EXTENDED)('a second checkpoint updates the folder, and a corrupted one is rejected', async () => {
   const [node] = await searchRing(1)
   const client = new NodeClient([node!.url])
   const put = async (path: string, body: string) =>
@@ -120,23 +121,27 @@ test('a second checkpoint updates the folder, and a corrupted one is rejected', 
   expect(() => restoreCheckpoint(join(folder, 'pieces'))).toThrow('there is no checkpoint in this folder')
 })
 
-test('petrel up --restore loads a checkpoint only into a new cluster', { timeout: 120_000 }, async () => {
-  const [node] = await searchRing(1)
-  const body = 'a storm petrel'
-  expect((await fetch(`${node!.url}/api/files?path=petrel.txt`, { method: 'PUT', body })).status).toBe(200)
-  const folder = temporaryFolder()
-  await saveCheckpoint(join(folder, 'saved'))(new NodeClient([node!.url]))
-  const [port] = await reservePorts(1)
-  const words = ['up', 'distrisearch', '--directory', 'ring', '--restore', 'saved']
-  const interrupted = running([...words, '--nodes', '1', '--base-port', String(port)], folder)
-  await interrupted.says(/is set up/)
-  interrupted.signal('SIGINT')
-  expect([await interrupted.closed, interrupted.text()]).toEqual([130, expect.stringContaining('Repeat the command')])
-  const up = running(words, folder)
-  await up.says(/^n1 +1 file \(14 B\) restored from/m)
-  const client = ['client', 'distrisearch', 'get', 'uploads/petrel.txt', '-', '--directory', 'ring']
-  expect(petrel(folder, client).stdout).toBe(body)
-  up.signal('SIGINT')
-  expect(await up.closed).toBe(0)
-  expect(petrel(folder, words)).toMatchObject({ status: 64, stderr: expect.stringContaining('is already set up') })
-})
+test.runIf(EXTENDED)(
+  'petrel up --restore loads a checkpoint only into a new cluster',
+  { timeout: 120_000 },
+  async () => {
+    const [node] = await searchRing(1)
+    const body = 'a storm petrel'
+    expect((await fetch(`${node!.url}/api/files?path=petrel.txt`, { method: 'PUT', body })).status).toBe(200)
+    const folder = temporaryFolder()
+    await saveCheckpoint(join(folder, 'saved'))(new NodeClient([node!.url]))
+    const [port] = await reservePorts(1)
+    const words = ['up', 'distrisearch', '--directory', 'ring', '--restore', 'saved']
+    const interrupted = running([...words, '--nodes', '1', '--base-port', String(port)], folder)
+    await interrupted.says(/is set up/)
+    interrupted.signal('SIGINT')
+    expect([await interrupted.closed, interrupted.text()]).toEqual([130, expect.stringContaining('Repeat the command')])
+    const up = running(words, folder)
+    await up.says(/^n1 +1 file \(14 B\) restored from/m)
+    const client = ['client', 'distrisearch', 'get', 'uploads/petrel.txt', '-', '--directory', 'ring']
+    expect(petrel(folder, client).stdout).toBe(body)
+    up.signal('SIGINT')
+    expect(await up.closed).toBe(0)
+    expect(petrel(folder, words)).toMatchObject({ status: 64, stderr: expect.stringContaining('is already set up') })
+  },
+)
