@@ -1,9 +1,9 @@
 /** Makes seeded edits that keep the tests of a case green, and compares the cached check with a full one. */
-import { spawnSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import seedrandom from 'seedrandom'
 import { describe, expect, test } from 'vitest'
+import { spawnSync } from '../../support/child-process.ts'
 import { POSTGRES_BINS } from '../../support/databases.ts'
 import { sharedServer, startPostgres } from '../../support/real-databases.ts'
 import { CACHE_FILE, checkOut } from './checkout.ts'
