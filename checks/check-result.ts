@@ -45,7 +45,7 @@ export interface RouteResult {
   readonly findings: readonly string[]
   readonly hasKnownFinding: boolean
   readonly gaps: readonly RouteGap[]
-  /** True if `petrel test --cache` has taken all its results from an earlier check. */
+  /** True if `petrel test --cache` has taken all the route's results from an earlier check. */
   readonly isReused?: boolean
 }
 

@@ -17,7 +17,7 @@ export interface Statement {
   readonly matches?: readonly string[] | undefined
   /** The further columns that this condition requires to be null. */
   readonly matchesNull?: readonly string[] | undefined
-  /** The column that its condition compares with a list of values, as with `IN`. */
+  /** The column that the statement's condition compares with a list of values, as with `IN`. */
   readonly matchesList?: string | undefined
   /** The columns that it sets to a value which does not depend on their present one. */
   readonly overwrites?: readonly string[] | undefined

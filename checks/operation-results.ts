@@ -135,7 +135,7 @@ export interface LogTable {
 export interface BookkeepingColumn {
   readonly table: string
   readonly column: string
-  /** True if it gets a time or the client's address. */
+  /** True if the column gets a time or the client's address. */
   readonly isStamp: boolean
 }
 
@@ -242,7 +242,10 @@ export interface OperationFinding {
   readonly differences: readonly (Difference & { readonly isCall: boolean })[]
   /** The tables that a failed operation has changed. */
   readonly remains: readonly string[] | undefined
-  /** Its changes to those tables, with the earlier value as `serial`. Of a whole row, only the numbers are kept. */
+  /**
+   * The failed request's changes to those tables, with the earlier value as `serial`. Of a whole row, only the numbers
+   * are kept.
+   */
   readonly remainingChanges?: OperationFinding['differences'] | undefined
   /** What calling the operation again did. */
   readonly retry: { readonly response: string; readonly repairs: boolean; readonly isUndeclared: boolean } | undefined
@@ -253,7 +256,7 @@ export interface OperationFinding {
     readonly paths: readonly string[]
     /** The routes or operations of those trials. */
     readonly operations?: readonly string[]
-    /** Each distinct damage of those trials, the worst first. */
+    /** Each distinct damage of the trials with this cause, the worst first. */
     readonly damages?: readonly TrialDamage[] | undefined
   }
   /** The steps that explain it. Undefined if they show no cause, as for a bug in memory or a crash. */
@@ -270,7 +273,7 @@ export interface OperationFinding {
   readonly isPossiblyHarmless: boolean
   /** The entries of `known` that accept exactly this finding. */
   readonly known: readonly string[]
-  /** The mocks that its requests have called. A mocked lock, for one, explains a race. */
+  /** The mocks that the finding's requests have called. A mocked lock, for one, explains a race. */
   readonly mocks?: readonly { readonly name: string; readonly source?: string | undefined }[] | undefined
   /** Set if a job may repair the damage, which leaves the verdict unknown. `source` is the line that schedules it. */
   readonly doubt?: { readonly source?: string | undefined } | undefined
@@ -422,7 +425,7 @@ export interface OperationsResult {
   readonly repaired: readonly string[]
   readonly omissions: readonly Omission[]
   readonly remarks: readonly Remark[]
-  /** Set by `petrel test`. */
+  /** The conflicting pairs of routes that `petrel test` has not raced. */
   readonly unracedPairs?: readonly UnracedPair[]
   /** If there is any reason and no finding, the verdict is UNKNOWN. */
   readonly unknown: readonly UnknownReason[]

@@ -176,7 +176,7 @@ export interface Failure {
   /** The seed of the reported run, which is not always the first that failed. */
   readonly seed: number
   readonly run: number
-  /** Set if the seed fails under this strategy, as in a later pass of a sweep, and not under the default one. */
+  /** The strategy under which the seed fails, if that is the strategy of a later pass and not the default one. */
   readonly strategy?: 'messages' | 'aftermath' | undefined
   /** The first failing seed, if it differs from `seed`. */
   readonly firstSeed?: number | undefined

@@ -8,7 +8,7 @@ import type { Scenario } from '../scenario/scenario.ts'
 import { topologyOf } from '../scenario/topology.ts'
 import { createWorldOptions } from './world-options.ts'
 
-/** The ways in which a step shows. Machines without notes still send and receive. */
+/** The kinds of trace event that reveal a step of a protocol. Machines without notes still send and receive. */
 export const EVENT_SOURCES = ['note', 'send', 'receive'] as const
 export type EventSource = (typeof EVENT_SOURCES)[number]
 

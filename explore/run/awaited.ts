@@ -9,11 +9,14 @@ export interface Open {
   missing: string
   /** Whether it has held during the recovery phase, and only needs its final check. */
   hasHeld: boolean
-  /** Whether the last check found too little evidence, as opposed to a violation. */
+  /** A property is undecided if its last check found too little evidence, as opposed to a violation. */
   isUndecided: boolean
 }
 
-/** Internal state is unsettled just after the faults in most runs, so repeating all those would nearly double a sweep. */
+/**
+ * The time that internal state gets to settle after the faults. Most runs need some, and repeating them all would
+ * nearly double a sweep.
+ */
 const SETTLING_MS = 1_000
 
 /** Tracks the liveness properties during the recovery phase. */
@@ -30,7 +33,9 @@ export class Awaited {
     }))
   }
 
-  /** Whether a property that should hold this long after the faults did not hold at its last check. */
+  /**
+   * The recovery is behind if a property that should hold this long after the faults did not hold at its last check.
+   */
   isBehind(recoveryMs: number): boolean {
     return this.open.some(
       ({ hasHeld, property }) => !hasHeld && (property.clientVisible === true || recoveryMs >= SETTLING_MS),

@@ -37,7 +37,7 @@ export function countPassRuns({ share }: LaterPass, sweepRuns: number): number {
   return Math.ceil(share * sweepRuns)
 }
 
-/** Whether a pass has found something, so that no further pass follows. */
+/** A pass that has found a failure or a divergence ends the sweep. */
 export function endsSweep({ failures, diverged }: Pick<SweepTotals, 'failures' | 'diverged'>): boolean {
   return failures.length > 0 || diverged.length > 0
 }

@@ -49,7 +49,7 @@ export class Secrets {
   mask(credential: string): string {
     // Text may be redacted more than once.
     if (/^(?:\w+ |[^=;]+=)?\[secret-\d+\](?:$|;)|^$/.test(credential)) return credential
-    // This stands for any generated value, so a mask would make different secrets look equal.
+    // The placeholder <new> stands for any generated value, so a mask would make different secrets look equal.
     if (credential === '<new>') return credential
     const { scheme, value } = withoutScheme(credential)
     if (!this.masks.has(value)) {

@@ -23,7 +23,7 @@ const MIN_BACKGROUND_REPEATS = 3
 const PAUSE_US = 100_000
 const PAUSE_DISTANCE = 6
 const MAX_PROMOTED = 8
-/** Enough for a write, its sync and rename, and what a power loss made of them. */
+/** Enough rows for a write, its sync and rename, and what a power loss made of them. */
 const MAX_FILE_ROWS = 6
 const SQL_WRITE = /(?:^|[();/] ?)(?:INSERT|UPDATE|DELETE|MERGE|TRUNCATE) /i
 

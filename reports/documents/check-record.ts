@@ -16,7 +16,9 @@ export interface CheckRecord {
   readonly findings: readonly RecordedFinding[]
   /** Missing if the check has no result, or if a version before 0.5 saved it. */
   readonly routes?: readonly RouteResult[] | undefined
-  /** Set by `petrel test` if the framework lists its routes. */
+  /**
+   * The declared routes that the tests have reached and missed. Set by `petrel test` if the framework lists its routes.
+   */
   readonly routeCoverage?: RouteCoverage | undefined
   /** What the check has masked or left out. Missing likewise. */
   readonly notes?: readonly string[] | undefined

@@ -32,7 +32,7 @@ export interface FailureEntry {
   readonly seed: string
   /** The first failing seed, if a different seed's run is reported. */
   readonly firstSeed?: string
-  /** Present if the seed fails with this `--strategy`, as in a later pass. */
+  /** The `--strategy` under which the seed fails, as in a later pass. */
   readonly strategy?: 'messages' | 'aftermath'
   readonly property: string
   /** Present if the property is a rule of this implementation rather than a safety property. */

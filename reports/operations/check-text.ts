@@ -35,7 +35,7 @@ const UNRACED: Readonly<Record<UnracedPair['reason'], string>> = {
   limit: 'other rivals came first',
   'no common state': 'they did not both succeed on the same rows',
 }
-/** The notes of a verbose report have all pairs. */
+/** The summary names only this many unraced pairs. A verbose report lists them all. */
 const MAX_NAMED_PAIRS = 3
 
 export function gapText({ reason, detail, obstacle }: RouteGap): string {

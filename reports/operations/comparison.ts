@@ -13,7 +13,7 @@ const TIME = /^"<time[^>]*>"$/
 
 type ShownDifference = OperationFinding['differences'][number]
 
-/** Differences that read the same. */
+/** A group of differences with the same wording, which is shown once with a count. */
 interface Entry extends Sides {
   readonly difference: ShownDifference
   readonly times: number

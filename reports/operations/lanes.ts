@@ -76,7 +76,7 @@ export function lanesOf({ cause, trial }: Pick<OperationFinding, 'cause' | 'tria
   return { titles: [nameOf(left), nameOf(right.call)], cells }
 }
 
-/** Of a wide row, only the columns that the other write changes. */
+/** Returns the reply to show for a step. A stale row is cut down to the columns that the other write changes. */
 function replyOf({ role, reply }: CauseStep, cause: Cause): string | undefined {
   if (reply === undefined || (role !== 'stale read' && role !== 'read' && reply.errorCode === undefined))
     return undefined

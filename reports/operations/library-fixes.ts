@@ -14,7 +14,9 @@ import { type Fix, fixOf, sqlName, uniqueConstraint } from './remedy-words.ts'
 type RowRemedy = Extract<Remedy, { key: readonly string[] }>
 
 const IDENTIFIER = /^[a-z_]\w*$/i
-/** Each writes the JavaScript that tests the `code` of a driver's error for a duplicate key. */
+/**
+ * For each store, a function that writes the JavaScript that tests the `code` of a driver's error for a duplicate key.
+ */
 const DUPLICATE_TESTS: Readonly<Partial<Record<StatementStore, (code: string) => string>>> = {
   postgres: (code) => `${code} === '23505'`,
   mysql: (code) => `${code} === 'ER_DUP_ENTRY'`,

@@ -15,7 +15,7 @@ export interface Target {
 
 export interface Condition {
   readonly column: string
-  /** An expression. */
+  /** The JavaScript expression with which the column is compared. */
   readonly value: string
   readonly mayBeNull: boolean
 }
@@ -28,10 +28,10 @@ export interface Counter {
 export interface LibrarySnippets {
   readonly title: string
   readonly increment: (target: Target, counters: readonly Counter[]) => string
-  /** Both set `count` to the number of changed rows. */
+  /** The snippets of `update` and `delete` set `count` to the number of changed rows. */
   readonly update: (target: Target, store: StatementStore) => string
   readonly delete: (target: Target, store: StatementStore) => string
-  /** Runs within `transaction`. MongoDB has no such lock. */
+  /** The snippet that locks the row within `transaction`. MongoDB has no such lock. */
   readonly lock?: (target: Target) => string
   readonly transaction: string
   readonly sqliteTransaction?: { readonly code: string; readonly note: string }

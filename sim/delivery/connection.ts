@@ -36,7 +36,7 @@ export interface Socket {
   lostPower?: true
   /** When and why this end, or the path to it, first lost the connection. */
   loss?: ConnectionLoss
-  /** Whether the other end's close has arrived. */
+  /** The other end's close has arrived. */
   hasSeenEnd?: true
   keepAlive?: KeepAlive | undefined
 }

@@ -18,7 +18,7 @@ export interface Notice {
 
 export interface PostgresColumn {
   readonly name: string
-  /** The four bytes of its table's OID. They are a view of the message, so writing to them edits it. */
+  /** The four bytes of the OID of the column's table. They are a view of the message, so writing to them edits it. */
   readonly tableOid: Uint8Array
   readonly typeOid: number
 }
@@ -29,7 +29,7 @@ export interface BoundParameter {
 }
 
 export interface CommandTag {
-  /** Such as `INSERT 0 1` or `ROLLBACK`. */
+  /** The command tag, such as `INSERT 0 1` or `ROLLBACK`. */
   readonly text: string
   readonly rowCount: number | undefined
 }

@@ -8,7 +8,7 @@ import type { Hindsight } from './hindsight.ts'
 
 export interface RouteRecord {
   readonly name: string
-  /** The reasons why requests of the route have led to no goal. They count only if the route has no goal at all. */
+  /** The reasons why requests of the route have led to no goal. They count only if no other request has led to one. */
   readonly reasons: RouteGap[]
   /** The gaps that remain even if the route is checked. */
   readonly gaps: RouteGap[]

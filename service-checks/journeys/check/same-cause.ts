@@ -24,7 +24,7 @@ export function isSelfRace({ finding, routes }: StateFinding): boolean {
   return finding.trial.kind === 'race' && finding.check === 'race' && routes[0] === routes[1]
 }
 
-/** Whether the second finding is the first one again, in another state. */
+/** A recurrence is the same finding again, in another state. */
 export function isRecurrence(first: OperationFinding, other: OperationFinding): boolean {
   if (first.severity !== other.severity) return false
   if (subjectOf(first.warningReasons) !== subjectOf(other.warningReasons)) return false
@@ -33,7 +33,7 @@ export function isRecurrence(first: OperationFinding, other: OperationFinding): 
   return first.check !== 'race' || mayBeSameDamage(first.differences, other.differences)
 }
 
-/** `first` must be at least as severe as `other`. */
+/** Decides if one fix covers both findings. `first` must be at least as severe as `other`. */
 export function hasSameCause(first: StateFinding, other: StateFinding): boolean {
   const subject = subjectOf(first.finding.warningReasons)
   const otherSubject = subjectOf(other.finding.warningReasons)

@@ -46,7 +46,7 @@ export type KeyUse = 'cache' | 'rate limit' | 'counter' | 'credential'
 export interface ExpiringKeys {
   readonly table: string
   readonly use: KeyUse
-  /** The longest time for which an operation sets them. */
+  /** The longest time for which an operation sets the keys. */
   readonly lifetimeMs: number
 }
 

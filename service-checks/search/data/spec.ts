@@ -25,7 +25,7 @@ export interface ServiceTraits {
   /** The data of an `opaque` service cannot be read. */
   readonly kind: 'program' | 'store' | 'read replica' | 'opaque'
   readonly replicas?: number | undefined
-  /** False if it must not be killed. */
+  /** False if the service must not be killed. */
   readonly faults?: boolean | undefined
 }
 

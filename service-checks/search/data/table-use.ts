@@ -9,9 +9,9 @@ export interface TableUse {
   /** Undefined for a read that may be of any table. */
   readonly table: string | undefined
   readonly isInsert: boolean
-  /** Undefined if any column may be used. */
+  /** The columns that are used. Undefined if any column may be used. */
   readonly columns?: ColumnUse | undefined
-  /** The columns that it sets before the request inserts or deletes anything, and before it turns to other tables. */
+  /** The columns that the request sets before it inserts or deletes anything, and before it turns to other tables. */
   readonly setsFirst?: readonly string[]
 }
 
@@ -105,7 +105,10 @@ export function isOnlySortKey(path: string, column: string, uses: readonly Route
   return isSortKey
 }
 
-/** Whether many routes set a column before their own work. Unless it is a stamp, a route that only reads must do so too. */
+/**
+ * A column is bookkeeping if many routes set it before their own work. Unless it holds a time or an address, one of
+ * those routes must be a read.
+ */
 export function isBookkeeping({ table, column, isStamp }: BookkeepingColumn, uses: readonly RouteTableUse[]): boolean {
   const writes = uses.filter((use) => isSetFirst(table, column, [use]))
   const routes = countRoutes(writes)

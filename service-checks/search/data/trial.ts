@@ -96,7 +96,7 @@ export interface UnreadData {
   readonly logs: readonly LogTable[]
   /** Paths of columns. */
   readonly sortKeys: readonly string[]
-  /** Tokens before version 0.6 have none. */
+  /** The columns that requests set before their own work. Tokens before version 0.6 have none. */
   readonly bookkeeping?: readonly BookkeepingColumn[]
   /** True if only later requests can confirm `bookkeeping`. */
   readonly isProvisional?: boolean
@@ -173,7 +173,7 @@ export interface Changes {
   readonly oldValues: readonly string[]
   /** When the trial was active. */
   readonly period: Period
-  /** The same on the clocks of the stores, if the application had another. */
+  /** The trial's period on the clocks of the stores, if the application had another clock. */
   readonly serverPeriod?: Period | undefined
   /** When the data that was there before the trial was written. */
   readonly setupPeriods: readonly Period[]
@@ -230,7 +230,7 @@ export interface MockStep {
    * if it only looks something up, has failed, repeats an idempotency key, or has been undone.
    */
   readonly effect: 'evident' | 'possible' | 'none'
-  /** True if it is given an email address, so that it may only send a notice. */
+  /** True if the mock is given an email address, so that it may only send a notice. */
   readonly hasRecipient?: boolean
 }
 

@@ -69,7 +69,7 @@ export function isPlainNotice(serial: SerialRuns, single: TrialResult, table: st
   })
 }
 
-/** Whether masked data has some text, and no id, number, generated value, code or link. */
+/** Masked data is plain text if it has some text, and no id, number, generated value, code or link. */
 export function isPlainText(data: unknown): boolean {
   const texts: string[] = []
   let hasReference = false

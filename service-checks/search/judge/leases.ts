@@ -5,7 +5,7 @@ import type { Match } from './expiry.ts'
 import { holdsTime, isGeneratedCell, isTimeCell } from './rows.ts'
 import type { SerialRuns } from './serial-runs.ts'
 
-/** Whether a trial differs from a serial run only in a lease, which has not kept the later call from its work. */
+/** Detects a trial that differs from a serial run only in a lease, which has not kept the later call from its work. */
 export function isExpiredLease(result: TrialResult, match: Match, serial: SerialRuns): boolean {
   const { later } = result
   if (later?.call === undefined) return false

@@ -97,17 +97,17 @@ export function shownColumn(row: Masked | undefined, column: string): Difference
     ?.replaceAll(TIME, () => labels.shift() ?? TIME)
 }
 
-/** Whether the JSON of a masked column or row has a time that follows the clock. */
+/** Looks for a time that follows the clock in the JSON of a masked column or row. */
 export function holdsTime(json = ''): boolean {
   return /<time[^>]*>/.test(json)
 }
 
-/** Whether the JSON of a masked column is nothing but such a time. */
+/** A time cell is a masked column whose JSON is only a time that follows the clock. */
 export function isTimeCell(json = ''): boolean {
   return /^"<time[^>]*>"$/.test(json)
 }
 
-/** Whether the JSON of a masked column is nothing but a time, an id or a random value. */
+/** A generated cell is a masked column whose JSON is only a time, an id or a random value. */
 export function isGeneratedCell(json = ''): boolean {
   return /^"<[^>]+>"$/.test(json)
 }

@@ -35,7 +35,7 @@ const STARTS_WITHIN_MS: Millis = 3_000
 export class Operator {
   private readonly options: OperatorOptions
   private readonly deadlinePassed: Promise<unknown>
-  /** Whether the current command has done something that may change the membership. */
+  /** Set once the current command has done something that may change the membership. */
   private mayHaveChanged = false
 
   constructor(options: OperatorOptions) {

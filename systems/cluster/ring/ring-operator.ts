@@ -40,7 +40,7 @@ const NO_COORDINATOR =
 export class RingOperator {
   private readonly options: RingOperatorOptions
   private readonly fetch: Fetch
-  /** Whether the current command has done something that may change the membership. */
+  /** Set once the current command has done something that may change the membership. */
   private mayHaveChanged = false
 
   constructor(options: RingOperatorOptions) {

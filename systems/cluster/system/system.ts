@@ -112,7 +112,7 @@ export interface OpenSystemClient {
   ) =>
     | ((urls: readonly string[], keyFile?: string, cluster?: KnownCluster, deadline?: AbortSignal) => Promise<Shown>)
     | undefined
-  /** Whether a command runs until it is stopped, and so has no deadline. */
+  /** An endless command runs until it is stopped, and so has no deadline. */
   readonly isEndless?: (words: readonly string[]) => boolean
 }
 

@@ -20,7 +20,7 @@ export class NodeClient {
   /** The cluster key, which only operators have. */
   readonly keyFile: string | undefined
   readonly deadline: AbortSignal | undefined
-  /** Whether a write has succeeded or has an unknown outcome. */
+  /** Set once a write has succeeded or has an unknown outcome. */
   mayHaveWritten = false
   private readonly urls: readonly string[]
   private readonly fetch: Fetch
