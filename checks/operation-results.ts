@@ -243,7 +243,7 @@ export interface OperationFinding {
   /** The tables that a failed operation has changed. */
   readonly remains: readonly string[] | undefined
   /**
-   * The failed request's changes to those tables, with the earlier value as `serial`. Of a whole row, only the numbers
+   * The failed request's changes to `remains`, with the earlier value as `serial`. Of a whole row, only the numbers
    * are kept.
    */
   readonly remainingChanges?: OperationFinding['differences'] | undefined

@@ -1,7 +1,7 @@
 /** Chooses what to check when a request has been answered. It applies the rules of journeys to the test so far. */
 import type { SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { conflictsOf } from '../../journeys/check/effects.ts'
-import { outlineOf, shapeOf } from '../../journeys/check/stops.ts'
+import { outlineOf, shapeOf } from '../../journeys/check/survey.ts'
 import { boundariesOf, writingRefusalsOf } from '../../journeys/rivals/boundaries.ts'
 import type { ObservedRequest, SavedState } from '../hub/requests.ts'
 import { adaptRival, type RivalPool } from '../rivals/pool.ts'

@@ -4,7 +4,7 @@ import { reversalOf } from '../../journeys/check/effects.ts'
 import { encodeMessage } from '../../journeys/check/encode-message.ts'
 import { RequestBuilder, type SendCopy } from '../../journeys/check/request-builder.ts'
 import { Unresolved } from '../../journeys/check/secrets.ts'
-import { outlineOf } from '../../journeys/check/stops.ts'
+import { outlineOf } from '../../journeys/check/survey.ts'
 import type { Message } from '../../journeys/format/journey.ts'
 import { responseValues } from '../../journeys/format/response-values.ts'
 import { type Draft, draftOf } from '../../journeys/import/exchange.ts'
@@ -16,7 +16,8 @@ import { fromBase64, toBase64 } from '../../agent/protocol.ts'
 import { classify, type Sendable } from '../trials/calls.ts'
 import { asSent, type Goal } from './goals.ts'
 
-interface Candidate {
+/** The steps that turn a write into its own rival. */
+interface RivalRecipe {
   readonly variation: Variation
   /** The indexes of the requests that are sent again first, with other values. */
   readonly repeats: readonly number[]
@@ -35,13 +36,13 @@ export async function instanceGoals(test: readonly ObservedRequest[]): Promise<G
   const lineage = new Lineage(catalogue.entries.map((entry) => ({ ...entry, isOk: test[entry.index]!.isOk })))
 
   const [write, index] = [test.at(-1)!, test.length - 1]
-  const choice = { journey: JOURNEY, index }
-  const reversed = reversalOf(choice, drafts[index]!.request, write.rows)?.variation
-  const candidates: Candidate[] = [
+  const request = { journey: JOURNEY, index }
+  const reversed = reversalOf(request, drafts[index]!.request, write.rows)?.variation
+  const recipes: RivalRecipe[] = [
     ...(reversed ? [{ variation: reversed, repeats: [] }] : []),
-    ...candidatesOf(lineage, index),
+    ...listRivalRecipes(lineage, index),
   ]
-  return candidates.map(({ variation, repeats }) => ({
+  return recipes.map(({ variation, repeats }) => ({
     key: JSON.stringify([variation.kind, outlineOf(write.route, write.writtenTables)]),
     requests: [asSent(write), asSent(write)],
     states: [new Map([...repeats.flatMap((one) => [...test[one]!.after]), ...write.before])],
@@ -59,8 +60,8 @@ export async function instanceGoals(test: readonly ObservedRequest[]): Promise<G
       }
       await builder.repeatAll(repeats, sendCopy)
       try {
-        const rival = builder.messageOf({ ...choice, variation })
-        return JSON.stringify(rival) === JSON.stringify(builder.messageOf(choice))
+        const rival = builder.messageOf({ ...request, variation })
+        return JSON.stringify(rival) === JSON.stringify(builder.messageOf(request))
           ? undefined
           : sendableOf(write, rival)
       } catch (error) {
@@ -71,16 +72,16 @@ export async function instanceGoals(test: readonly ObservedRequest[]): Promise<G
   }))
 }
 
-function candidatesOf(lineage: Lineage, index: number): Candidate[] {
+function listRivalRecipes(lineage: Lineage, index: number): RivalRecipe[] {
   const swaps = lineage.swapsOf(index).slice(0, 1)
   const [withSameRows, withOwnRows] = [lineage.secondUser(index, 'same'), lineage.secondUser(index, 'own')]
   const users = withOwnRows.length > withSameRows.length ? [withSameRows, withOwnRows] : [withSameRows]
   return [
-    ...swaps.map((swap): Candidate => ({ variation: { kind: 'swapped users', ...swap }, repeats: [] })),
+    ...swaps.map((swap): RivalRecipe => ({ variation: { kind: 'swapped users', ...swap }, repeats: [] })),
     ...users
       .filter(({ length }) => length > 0)
-      .map((repeats): Candidate => ({ variation: { kind: 'second user' }, repeats })),
-    ...lineage.secondRows(index).map(({ repeats }): Candidate => ({ variation: { kind: 'second row' }, repeats })),
+      .map((repeats): RivalRecipe => ({ variation: { kind: 'second user' }, repeats })),
+    ...lineage.secondRows(index).map(({ repeats }): RivalRecipe => ({ variation: { kind: 'second row' }, repeats })),
   ]
 }
 

@@ -1,6 +1,6 @@
 /** Keeps one request of each kind from the whole suite, and lends it to later tests as a rival. */
 import { headerOf, type HttpHeaders } from '../../../sim/protocols/http.ts'
-import { shapeOf } from '../../journeys/check/stops.ts'
+import { shapeOf } from '../../journeys/check/survey.ts'
 import { sortedBy } from '../../search/data/lists.ts'
 import type { ObservedRequest } from '../hub/requests.ts'
 import type { Sendable } from '../trials/calls.ts'

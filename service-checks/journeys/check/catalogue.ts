@@ -20,8 +20,8 @@ export type Variation =
   | ({ readonly kind: 'swapped users' } & Swap)
   | { readonly kind: 'reversed'; readonly fields: readonly [Field, Field] }
 
-/** A request to send in some state. */
-export interface Choice extends RequestId {
+/** A request to send in some state. Tokens store it in fields named `choice`. */
+export interface PlannedRequest extends RequestId {
   /** The index of a request of the state's own journey, whose credentials and ids replace those of this one. */
   readonly anchor?: number | undefined
   readonly variation?: Variation | undefined

@@ -4,13 +4,13 @@ import { type DataAccess, mayTouch } from '../../../stores/contract/data-access.
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
 import type { Message } from '../format/journey.ts'
 import { fieldsNamingRows } from '../rivals/values.ts'
-import type { Choice } from './catalogue.ts'
-import type { Purpose } from './proposals.ts'
-import { type State, stateKey } from './stops.ts'
+import type { PlannedRequest } from './catalogue.ts'
+import type { Purpose } from './guessed-states.ts'
+import { type State, stateKey } from './survey.ts'
 
 /** A request that gets its expected answer and writes in a state. */
-export interface Option {
-  readonly choice: Choice
+export interface AvailableWrite {
+  readonly request: PlannedRequest
   readonly route: string
   readonly shape: string
   readonly outline: string
@@ -24,18 +24,18 @@ export interface Option {
   readonly isGuess?: boolean
 }
 
-/** Two options by their indexes. They change the same row, or else one may use a row that the other changes. */
+/** Two writes by their indexes. They change the same row, or else one may use a row that the other changes. */
 export interface Conflict {
-  readonly options: readonly [number, number]
+  readonly writes: readonly [number, number]
   readonly isOnSameRow: boolean
-  /** Set if they were proposed as a pair. */
+  /** The reason for racing the writes, if they come from a guessed state. */
   readonly purpose?: Purpose
   /** True if they have no row in common after all. */
   readonly isDisjoint?: boolean
 }
 
 export interface ExploredState extends State {
-  readonly options: readonly Option[]
+  readonly writes: readonly AvailableWrite[]
   readonly conflicts: readonly Conflict[]
 }
 
@@ -71,14 +71,14 @@ function mayConflict(a: Footprint, b: Footprint): boolean {
 export function conflictsOf(footprints: readonly Footprint[]): Conflict[] {
   return footprints.flatMap((a, first) =>
     footprints.flatMap((b, second): Conflict[] =>
-      first < second && mayConflict(a, b) ? [{ options: [first, second], isOnSameRow: isOnSameRow(a, b) }] : [],
+      first < second && mayConflict(a, b) ? [{ writes: [first, second], isOnSameRow: isOnSameRow(a, b) }] : [],
     ),
   )
 }
 
 /** Undefined if racing the two would not serve the purpose. */
 export function conflictFor(purpose: Purpose, a: Footprint, b: Footprint): Conflict | undefined {
-  const conflict = { options: [0, 1], purpose, isOnSameRow: isOnSameRow(a, b), isDisjoint: !mayConflict(a, b) } as const
+  const conflict = { writes: [0, 1], purpose, isOnSameRow: isOnSameRow(a, b), isDisjoint: !mayConflict(a, b) } as const
   if (purpose.kind === 'boundary' || purpose.kind === 'two users') return conflict
   const isWorthwhile = purpose.kind === 'refusal' ? conflict.isOnSameRow : !conflict.isDisjoint
   return isWorthwhile ? conflict : undefined
@@ -86,30 +86,34 @@ export function conflictFor(purpose: Purpose, a: Footprint, b: Footprint): Confl
 
 /** Joins what is known about equal states, so that each is learned once. */
 export function mergedStates(states: readonly ExploredState[]): ExploredState[] {
-  const keyOf = ({ choice }: Option): string => JSON.stringify(choice)
+  const keyOf = ({ request }: AvailableWrite): string => JSON.stringify(request)
   return Array.from(groupBy(states, stateKey).values(), (same) => {
-    const byChoice = groupBy(
-      same.flatMap(({ options }) => options),
+    const byRequest = groupBy(
+      same.flatMap(({ writes }) => writes),
       keyOf,
     )
-    const keys = [...byChoice.keys()]
-    const options = Array.from(
-      byChoice.values(),
+    const keys = [...byRequest.keys()]
+    const writes = Array.from(
+      byRequest.values(),
       (equal) => equal.find(({ isOnlyRival }) => isOnlyRival !== true) ?? equal[0]!,
     )
     const conflicts = same.flatMap((state) => {
-      const moved = (index: number): number => keys.indexOf(keyOf(state.options[index]!))
+      const moved = (index: number): number => keys.indexOf(keyOf(state.writes[index]!))
       return state.conflicts.map((one): Conflict => ({
         ...one,
-        options: [moved(one.options[0]), moved(one.options[1])],
+        writes: [moved(one.writes[0]), moved(one.writes[1])],
       }))
     })
-    return { ...same[0]!, options, conflicts }
+    return { ...same[0]!, writes, conflicts }
   })
 }
 
 /** The request with the two rows exchanged that it names and updates, as for a transfer in the other direction. */
-export function reversalOf(choice: Choice, message: Message, rows: readonly ChangedRow[]): Choice | undefined {
+export function reversalOf(
+  request: PlannedRequest,
+  message: Message,
+  rows: readonly ChangedRow[],
+): PlannedRequest | undefined {
   const updated = rows.filter(({ identity }) => identity !== undefined)
   for (const same of groupBy(updated, ({ service, table }) => `${service}/${table}`).values()) {
     const fields = fieldsNamingRows(
@@ -117,7 +121,7 @@ export function reversalOf(choice: Choice, message: Message, rows: readonly Chan
       same.map(({ row }) => row),
       same[0]!.key,
     )
-    if (fields !== undefined) return { ...choice, variation: { kind: 'reversed', fields } }
+    if (fields !== undefined) return { ...request, variation: { kind: 'reversed', fields } }
   }
   return undefined
 }

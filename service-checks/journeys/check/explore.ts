@@ -8,7 +8,7 @@ import type { Simulation } from '../../script/types.ts'
 import type { Message } from '../format/journey.ts'
 import { credentialsOf } from '../rivals/values.ts'
 import { ActivityWatcher } from './activity.ts'
-import type { Choice } from './catalogue.ts'
+import type { PlannedRequest } from './catalogue.ts'
 import {
   conflictFor,
   reversalOf,
@@ -16,13 +16,13 @@ import {
   type ExploredState,
   type Footprint,
   isOnSameRow,
-  type Option,
+  type AvailableWrite,
 } from './effects.ts'
 import { type Answer, Player, type Subject, WARM_UP_MS } from './player.ts'
-import type { Proposal, ProposedPair } from './proposals.ts'
+import type { GuessedState, GuessedPair } from './guessed-states.ts'
 import { quote, tablesOf } from './replay.ts'
 import { Unresolved } from './secrets.ts'
-import { outlineOf, shapeOf, type Stop } from './stops.ts'
+import { outlineOf, shapeOf, type ExplorationPoint } from './survey.ts'
 import { type Checkpoint, WorldStores } from './stores.ts'
 
 export interface Exploration {
@@ -30,12 +30,12 @@ export interface Exploration {
   readonly isPossible: boolean
   readonly states: readonly ExploredState[]
   readonly crashes: JourneysResult['crashes']
-  /** True if the time ran out before the last stop. */
+  /** True if the time ran out before the last point. */
   readonly isCutShort?: boolean
 }
 
 interface Effect extends Footprint {
-  readonly option: Option
+  readonly write: AvailableWrite
   readonly message: Message
 }
 
@@ -43,10 +43,10 @@ interface Effect extends Footprint {
  * Sends a request in one state and undoes it. Undefined unless it gets its expected answer and writes. Equal requests
  * get the same object.
  */
-type Probe = (choice: Choice) => Promise<Effect | undefined>
+type Probe = (request: PlannedRequest) => Promise<Effect | undefined>
 
 /** The second gives other arguments, or another chance of a conflict. */
-const MAX_OPTIONS_PER_ROUTE = 2
+const MAX_WRITES_PER_ROUTE = 2
 
 export class Explorer {
   private readonly subject: Subject
@@ -62,25 +62,25 @@ export class Explorer {
     this.stores = new WorldStores(run)
   }
 
-  /** The stops of a journey are in its order. Without a database to reset, nothing can be tried. */
-  async explore(stops: readonly Stop[], sim: Simulation): Promise<Exploration> {
+  /** The points of a journey are in its order. Without a database to reset, nothing can be tried. */
+  async explore(points: readonly ExplorationPoint[], sim: Simulation): Promise<Exploration> {
     const states: ExploredState[] = []
     if (!this.stores.canReset) return { states, crashes: [], isPossible: false }
     await sim.sleep(WARM_UP_MS)
     await this.watcher.learnIdleWrites()
-    for (const [journey, own] of groupBy(stops, (stop) => stop.journey)) {
+    for (const [journey, own] of groupBy(points, (point) => point.journey)) {
       const player = new Player(this.subject, this.run, journey)
       await player.begin(sim)
       let played = 0
-      for (const stop of own) {
+      for (const point of own) {
         if (isOutOfTime(this.run)) return { states, crashes: this.crashes, isPossible: true, isCutShort: true }
-        await player.playAll(stop.prefix.slice(played))
-        played = stop.prefix.length
-        const effects = await this.tryAll(player, stop)
+        await player.playAll(point.prefix.slice(played))
+        played = point.prefix.length
+        const effects = await this.tryAll(player, point)
         states.push({
           journey,
-          prefix: stop.prefix,
-          options: effects.map(({ option }) => option),
+          prefix: point.prefix,
+          writes: effects.map(({ write }) => write),
           conflicts: conflictsOf(effects),
         })
       }
@@ -89,7 +89,7 @@ export class Explorer {
   }
 
   /** Takes a world of its own, because undoing a request does not give back the ids that it has used. */
-  async examine({ pairs, ...state }: Proposal, sim: Simulation): Promise<Exploration> {
+  async examine({ pairs, ...state }: GuessedState, sim: Simulation): Promise<Exploration> {
     await sim.sleep(WARM_UP_MS)
     await this.watcher.learnIdleWrites()
     const player = new Player(this.subject, this.run, state.journey)
@@ -116,13 +116,13 @@ export class Explorer {
   private async probeFrom(player: Player, journey: string): Promise<Probe> {
     const checkpoint = await this.stores.checkpoint()
     const effects = new Map<string, Effect | undefined>()
-    return async (choice) => {
-      const message = messageOrNothing(player, choice)
+    return async (request) => {
+      const message = messageOrNothing(player, request)
       if (message === undefined) return undefined
-      const key = JSON.stringify({ ...message, as: undefined, status: choice.expectedStatus })
+      const key = JSON.stringify({ ...message, as: undefined, status: request.expectedStatus })
       if (!effects.has(key)) {
         this.run.extendTimeLimit(2 * HANG_MS)
-        const { effect, hasWritten } = await this.attempt(player, journey, choice, message, checkpoint)
+        const { effect, hasWritten } = await this.attempt(player, journey, request, message, checkpoint)
         if (hasWritten) await checkpoint.restore()
         effects.set(key, effect)
       }
@@ -130,17 +130,17 @@ export class Explorer {
     }
   }
 
-  private async tryAll(player: Player, { journey, candidates }: Stop): Promise<Effect[]> {
+  private async tryAll(player: Player, { journey, candidates: requestsByRoute }: ExplorationPoint): Promise<Effect[]> {
     const probe = await this.probeFrom(player, journey)
     const effects: Effect[] = []
-    for (const choices of candidates) {
+    for (const requests of requestsByRoute) {
       const found: Effect[] = []
-      for (const choice of choices) {
-        const effect = await probe(choice)
+      for (const request of requests) {
+        const effect = await probe(request)
         if (effect === undefined || effects.includes(effect) || found.includes(effect)) continue
         found.push(effect)
         const meetsRecorded = effects.length > 0 && isOnSameRow(effects[0]!, effect)
-        if (meetsRecorded || found.length === MAX_OPTIONS_PER_ROUTE) break
+        if (meetsRecorded || found.length === MAX_WRITES_PER_ROUTE) break
       }
       effects.push(...found)
     }
@@ -150,13 +150,13 @@ export class Explorer {
   private async attempt(
     player: Player,
     journey: string,
-    choice: Choice,
+    request: PlannedRequest,
     message: Message,
     checkpoint: Checkpoint,
   ): Promise<{ effect?: Effect; hasWritten: boolean }> {
     const { catalogue } = this.subject
-    const { route } = catalogue.entry(choice)
-    const { expectedStatus } = choice
+    const { route } = catalogue.entry(request)
+    const { expectedStatus } = request
     const isExpected = ({ isOk, status, redirect }: Answer): boolean =>
       expectedStatus === undefined
         ? isOk && (redirect === undefined || catalogue.isRecordedTarget(route, redirect))
@@ -173,41 +173,41 @@ export class Explorer {
     const second = await player.call(message)
     const isRepeatable = isExpected(second) && second.redirect === redirect
     const outline = outlineOf(route, tablesOf(activity).writtenTables)
-    const option = { choice, route, shape: shapeOf(route, writes), outline, isRepeatable, redirect }
-    return { effect: { option, message, rows, access }, hasWritten: true }
+    const write = { request, route, shape: shapeOf(route, writes), outline, isRepeatable, redirect }
+    return { effect: { write, message, rows, access }, hasWritten: true }
   }
 }
 
-async function tryPair(pair: ProposedPair, probe: Probe): Promise<Pick<ExploredState, 'options' | 'conflicts'>> {
+async function tryPair(pair: GuessedPair, probe: Probe): Promise<Pick<ExploredState, 'writes' | 'conflicts'>> {
   const { purpose } = pair
-  const nothing = { options: [], conflicts: [] }
+  const nothing = { writes: [], conflicts: [] }
   const first = await probe(pair.first)
   if (first === undefined) return nothing
-  const alone = { options: [first.option], conflicts: [] }
+  const alone = { writes: [first.write], conflicts: [] }
   if (purpose.kind === 'refusal' && pair.second === undefined) return alone
 
-  const choice = pair.second ?? reversalOf(first.option.choice, first.message, first.rows)
-  const second = choice && (await probe(choice))
+  const request = pair.second ?? reversalOf(first.write.request, first.message, first.rows)
+  const second = request && (await probe(request))
   if (second === undefined || second === first) {
     // The request is its own rival: the last one that a limit allows.
-    return purpose.kind === 'boundary' && first.option.isRepeatable === false ? alone : nothing
+    return purpose.kind === 'boundary' && first.write.isRepeatable === false ? alone : nothing
   }
   const [sender, otherSender] = [first, second].map(({ message }) => JSON.stringify(credentialsOf(message)))
   const conflict = conflictFor(purpose, first, second)
   if (conflict === undefined || (purpose.kind === 'two users' && sender === otherSender)) return nothing
   const isLastRefusal = purpose.kind === 'boundary' && pair.first.expectedStatus !== undefined
   return {
-    options: [
-      { ...first.option, isOnlyRival: !isLastRefusal },
-      { ...second.option, isOnlyRival: true },
+    writes: [
+      { ...first.write, isOnlyRival: !isLastRefusal },
+      { ...second.write, isOnlyRival: true },
     ],
     conflicts: [conflict],
   }
 }
 
-export function messageOrNothing(player: Player, choice: Choice): Message | undefined {
+export function messageOrNothing(player: Player, request: PlannedRequest): Message | undefined {
   try {
-    return player.messageOf(choice)
+    return player.messageOf(request)
   } catch (error) {
     if (error instanceof Unresolved) return undefined
     throw error

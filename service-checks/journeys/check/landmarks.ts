@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { sortedBy, unique } from '../../search/data/lists.ts'
 import { fixtureIdentityOf, requestIdentityOf } from '../import/identity.ts'
-import type { Catalogue, Choice, Entry } from './catalogue.ts'
+import type { Catalogue, PlannedRequest, Entry } from './catalogue.ts'
 import type { StatePlan } from './cover.ts'
 
 /** Digests of what a state needs from one journey. They are short, because tokens are pasted into source files. */
@@ -39,9 +39,9 @@ const contentMarkOf = ({ request }: Entry): string => digestOf(requestIdentityOf
 /** `move` gives the new index of a request. */
 function withIndexes(state: StatePlan, move: (journey: string, index: number) => number): StatePlan {
   const own = (index: number): number => move(state.journey, index)
-  const moved = ({ anchor, variation, ...choice }: Choice): Choice => ({
-    ...choice,
-    index: move(choice.journey, choice.index),
+  const moved = ({ anchor, variation, ...request }: PlannedRequest): PlannedRequest => ({
+    ...request,
+    index: move(request.journey, request.index),
     anchor: anchor === undefined ? undefined : own(anchor),
     variation:
       variation?.kind === 'swapped users'

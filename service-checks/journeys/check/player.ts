@@ -16,7 +16,7 @@ import { MAIL_PATH, mailValues } from '../format/mail-values.ts'
 import { filling } from '../format/references.ts'
 import { hasGraphqlErrors, responseValues } from '../format/response-values.ts'
 import { graphqlOperationOf, redirectOf } from '../format/routes.ts'
-import type { Catalogue, Choice } from './catalogue.ts'
+import type { Catalogue, PlannedRequest } from './catalogue.ts'
 import { RequestBuilder } from './request-builder.ts'
 import { SecretValues, Unresolved } from './secrets.ts'
 import { send } from './send.ts'
@@ -117,8 +117,8 @@ export class Player {
   }
 
   /** Throws `Unresolved`. */
-  messageOf(choice: Choice): Message {
-    return this.builder.messageOf(choice)
+  messageOf(request: PlannedRequest): Message {
+    return this.builder.messageOf(request)
   }
 
   send(message: Message): Promise<Response> {

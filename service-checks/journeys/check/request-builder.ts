@@ -17,7 +17,7 @@ import {
   withReplacements,
 } from '../rivals/values.ts'
 import { aimAt } from './aim.ts'
-import type { Catalogue, Choice, Variation } from './catalogue.ts'
+import type { Catalogue, PlannedRequest, Variation } from './catalogue.ts'
 import { TIME_CLAIMS, Unresolved } from './secrets.ts'
 
 /** The values of the responses that a journey has received, by the index of their request. */
@@ -56,29 +56,29 @@ export class RequestBuilder {
   }
 
   /** Throws `Unresolved`. */
-  messageOf(choice: Choice): Message {
-    const { variation } = choice
-    const recorded = this.filled(choice, { responses: this.responses, replacements: new Map() })
+  messageOf(planned: PlannedRequest): Message {
+    const { variation } = planned
+    const recorded = this.filled(planned, { responses: this.responses, replacements: new Map() })
     if (variation === undefined) return recorded
-    const varied = this.varied(choice, variation, recorded)
+    const varied = this.varied(planned, variation, recorded)
     return JSON.stringify(varied) === JSON.stringify(recorded) ? recorded : withOtherIdempotencyKey(varied)
   }
 
-  private varied(choice: Choice, variation: Variation, recorded: Message): Message {
+  private varied(planned: PlannedRequest, variation: Variation, recorded: Message): Message {
     if (variation.kind === 'reversed') return withFieldsExchanged(recorded, variation.fields)
-    if (variation.kind !== 'swapped users') return this.filled(choice, this.copies)
-    const swapped = this.filled(choice, this.swapped(choice.index, variation))
+    if (variation.kind !== 'swapped users') return this.filled(planned, this.copies)
+    const swapped = this.filled(planned, this.swapped(planned.index, variation))
     if (variation.sender === undefined) return swapped
     const sender = { method: recorded.method, path: '/', ...credentialsOf(this.requestAt(variation.sender)) }
     return withCredentials(swapped, mapMessage(sender, filling(this.resolverFor(this.name))))
   }
 
-  private filled(choice: Choice, { responses, replacements }: Bindings): Message {
-    const request = withReplacements(this.catalogue.entry(choice).request, replacements)
-    if (choice.anchor === undefined) return mapMessage(request, filling(this.resolverFor(choice.journey, responses)))
-    const anchor = withReplacements(this.requestAt(choice.anchor), replacements)
+  private filled(planned: PlannedRequest, { responses, replacements }: Bindings): Message {
+    const request = withReplacements(this.catalogue.entry(planned).request, replacements)
+    if (planned.anchor === undefined) return mapMessage(request, filling(this.resolverFor(planned.journey, responses)))
+    const anchor = withReplacements(this.requestAt(planned.anchor), replacements)
     const filledAnchor = mapMessage(anchor, filling(this.resolverFor(this.name, responses)))
-    return aimAt(request, filledAnchor, anchor, filling(this.resolverFor(choice.journey, responses, true)))
+    return aimAt(request, filledAnchor, anchor, filling(this.resolverFor(planned.journey, responses, true)))
   }
 
   private swapped(index: number, { pairs, sender }: Swap): Bindings {

@@ -10,16 +10,16 @@ import type { Simulation } from '../../script/types.ts'
 import type { Message } from '../format/journey.ts'
 import { writingRefusalsOf } from '../rivals/boundaries.ts'
 import { ActivityWatcher } from './activity.ts'
-import type { Choice } from './catalogue.ts'
+import type { PlannedRequest } from './catalogue.ts'
 import type { ChangedRow } from './effects.ts'
 import { messageOrNothing } from './explore.ts'
 import { type Answer, Player, type Subject, WARM_UP_MS } from './player.ts'
-import type { Played, State, Survey } from './stops.ts'
+import type { Played, State, Survey } from './survey.ts'
 import { type Checkpoint, WorldStores } from './stores.ts'
 
 /** A recorded request in its own state. */
-export interface Candidate extends State {
-  readonly choice: Choice
+export interface ScreenedWrite extends State {
+  readonly choice: PlannedRequest
   /** Where its response leads if it succeeds. */
   readonly redirect: string | undefined
 }
@@ -27,7 +27,7 @@ export interface Candidate extends State {
 /** How two calls at once differ from two in a row, the stronger sign first. */
 export const SIGNS = ['more successes', 'crash', 'other data'] as const
 
-export interface Suspect extends Candidate {
+export interface Suspect extends ScreenedWrite {
   readonly sign: (typeof SIGNS)[number]
 }
 
@@ -41,7 +41,7 @@ interface Outcome {
 const MAX_COUNTER = 1e9
 
 /** One request for each kind of write that reads what it then changes, or that a test has sent concurrently. */
-export function candidatesOf(survey: Survey, isWanted: (route: string) => boolean): Candidate[] {
+export function selectWritesToScreen(survey: Survey, isWanted: (route: string) => boolean): ScreenedWrite[] {
   const all = [...survey.played.values()].flat().filter(({ route }) => isWanted(route))
   const refusals = new Set(writingRefusalsOf(all.filter(({ matches }) => matches)))
   const writes = all.filter((one) => one.shape !== undefined || refusals.has(one))
@@ -50,15 +50,15 @@ export function candidatesOf(survey: Survey, isWanted: (route: string) => boolea
   const earliestFirst = sortedBy(likely, ({ index }) => [index])
   return Array.from(groupBy(earliestFirst, kindOf).values(), ([first]) => {
     const { journey, index, status, request } = first!
-    const choice = { journey, index, ...(refusals.has(first!) && { expectedStatus: status }) }
-    return { ...survey.stateBefore(journey, index), choice, redirect: request.redirect }
+    const planned = { journey, index, ...(refusals.has(first!) && { expectedStatus: status }) }
+    return { ...survey.stateBefore(journey, index), choice: planned, redirect: request.redirect }
   })
 }
 
-/** The candidates of a journey are in its order. Finds nothing without a database to reset. */
+/** The writes of a journey are in its order. Finds nothing without a database to reset. */
 export async function screen(
   subject: Subject,
-  candidates: readonly Candidate[],
+  writes: readonly ScreenedWrite[],
   sim: Simulation,
   run: ScriptRun,
 ): Promise<Suspect[]> {
@@ -67,20 +67,20 @@ export async function screen(
   const watcher = new ActivityWatcher(run, subject.setup.fakes)
   const suspects: Suspect[] = []
   await sim.sleep(WARM_UP_MS)
-  for (const [journey, own] of groupBy(candidates, (one) => one.journey)) {
+  for (const [journey, own] of groupBy(writes, (one) => one.journey)) {
     const player = new Player(subject, run, journey)
     await player.begin(sim)
     let played = 0
-    for (const candidate of own) {
+    for (const write of own) {
       if (isOutOfTime(run)) return suspects
-      await watcher.during(() => player.playAll(candidate.prefix.slice(played)), 'start')
-      played = candidate.prefix.length
-      const message = messageOrNothing(player, candidate.choice)
+      await watcher.during(() => player.playAll(write.prefix.slice(played)), 'start')
+      played = write.prefix.length
+      const message = messageOrNothing(player, write.choice)
       if (message === undefined) continue
       run.extendTimeLimit(4 * HANG_MS)
-      const sign = await signOf(candidate, message, player, watcher, await stores.checkpoint())
+      const sign = await signOf(write, message, player, watcher, await stores.checkpoint())
       if (sign === 'hang') return suspects
-      if (sign !== undefined) suspects.push({ ...candidate, sign })
+      if (sign !== undefined) suspects.push({ ...write, sign })
     }
   }
   return suspects
@@ -88,7 +88,7 @@ export async function screen(
 
 /** After a hang, a lock may still be held, so the data cannot be reset. */
 async function signOf(
-  { redirect }: Candidate,
+  { redirect }: ScreenedWrite,
   message: Message,
   player: Player,
   watcher: ActivityWatcher,

@@ -23,27 +23,29 @@ export function commonSpec({ setup }: Pick<Subject, 'setup'>): Spec {
 /** Planning needs no `run`, because it does not call `setup`. */
 export function stateSpec(subject: Subject, plan: StatePlan, run?: ScriptRun): Spec {
   const { observe, retryable = [], deriveArguments = true } = subject.setup
-  const operations = plan.operations.map(({ label, choice, derivesArguments, redirect }): [string, Operation] => {
-    const { route, request } = subject.catalogue.entry(choice)
-    const hasKey = Object.keys(request.headers ?? {}).some((name) => /^(?:x-)?idempotency-key$/i.test(name))
-    const operation: Operation = {
-      name: route,
-      run: async (context) => {
-        const { player } = context as Context
-        const response = await player.send(player.messageOf(choice))
-        // A redirect to another page, such as that of the login, acknowledges nothing.
-        const target = redirectOf(response.status, response.headers.get('location'))
-        if (target !== undefined && target !== redirect) throw new Error(`${response.status} to ${target}`)
-        return response
-      },
-      expectedStatus: choice.expectedStatus,
-      isRead: false,
-      isRetryable: hasKey || retryable.includes(route),
-      isOrderFree: false,
-      derivesArguments: deriveArguments && derivesArguments,
-    }
-    return [label, operation]
-  })
+  const operations = plan.operations.map(
+    ({ label, choice: planned, derivesArguments, redirect }): [string, Operation] => {
+      const { route, request } = subject.catalogue.entry(planned)
+      const hasKey = Object.keys(request.headers ?? {}).some((name) => /^(?:x-)?idempotency-key$/i.test(name))
+      const operation: Operation = {
+        name: route,
+        run: async (context) => {
+          const { player } = context as Context
+          const response = await player.send(player.messageOf(planned))
+          // A redirect to another page, such as that of the login, acknowledges nothing.
+          const target = redirectOf(response.status, response.headers.get('location'))
+          if (target !== undefined && target !== redirect) throw new Error(`${response.status} to ${target}`)
+          return response
+        },
+        expectedStatus: planned.expectedStatus,
+        isRead: false,
+        isRetryable: hasKey || retryable.includes(route),
+        isOrderFree: false,
+        derivesArguments: deriveArguments && derivesArguments,
+      }
+      return [label, operation]
+    },
+  )
   const setup = async (sim: Simulation): Promise<Context> => {
     await sim.sleep(WARM_UP_MS)
     const player = new Player(subject, run!, plan.journey)
@@ -76,11 +78,11 @@ export function findingJourneyOf(catalogue: Catalogue, plan: StatePlan, labels: 
     ...(repeats && { repeated: repeats.map(requestAt) }),
     operations: operations
       .filter(({ label }) => labels.includes(label))
-      .map(({ label, choice }) => ({
+      .map(({ label, choice: planned }) => ({
         label,
-        journey: choice.journey,
-        position: choice.index + 1,
-        ...(choice.variation && { variation: choice.variation.kind }),
+        journey: planned.journey,
+        position: planned.index + 1,
+        ...(planned.variation && { variation: planned.variation.kind }),
       })),
   }
 }

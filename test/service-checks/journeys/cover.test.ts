@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { Cover } from '../../../service-checks/journeys/check/cover.ts'
-import type { ExploredState, Option } from '../../../service-checks/journeys/check/effects.ts'
+import type { ExploredState, AvailableWrite } from '../../../service-checks/journeys/check/effects.ts'
 
-function option(route: string): Option {
+function write(route: string): AvailableWrite {
   return {
-    choice: { journey: 'a', index: 0 },
+    request: { journey: 'a', index: 0 },
     route,
     shape: route,
     outline: route,
@@ -14,17 +14,17 @@ function option(route: string): Option {
 }
 
 function state(journey: string, routes: readonly string[], conflicts: readonly [number, number][] = []): ExploredState {
-  const pairs = conflicts.map((options) => ({ options, isOnSameRow: true }))
-  return { journey, prefix: [], options: routes.map(option), conflicts: pairs }
+  const pairs = conflicts.map((writes) => ({ writes, isOnSameRow: true }))
+  return { journey, prefix: [], writes: routes.map(write), conflicts: pairs }
 }
 
 /** Checks all states. `ship` fails in a new world of the journey `broken`. */
 function leftOutOf(...states: readonly ExploredState[]): unknown {
   const cover = new Cover(states)
-  for (let plans = cover.plans(); plans.length > 0; plans = cover.plans())
+  for (let plans = cover.planStates(); plans.length > 0; plans = cover.planStates())
     for (const plan of plans)
       cover.finish(plan, (label) => (plan.journey === 'broken' && label === 'ship' ? 'fails alone' : undefined))
-  return cover.leftOut()
+  return cover.listLeftOut()
 }
 
 test('a pair that cannot be raced is listed, although both of its routes are checked', () => {
@@ -52,5 +52,5 @@ test('the state that adds a route comes before one that adds only pairs', () => 
     pairs,
     state('other', ['sign up']),
   ])
-  expect(cover.plans().map(({ journey }) => journey)).toEqual(['all', 'other', 'pairs'])
+  expect(cover.planStates().map(({ journey }) => journey)).toEqual(['all', 'other', 'pairs'])
 })

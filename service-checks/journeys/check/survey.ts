@@ -5,7 +5,7 @@ import { LIMITS } from '../format/journey.ts'
 import { isDeclaredRead } from '../format/routes.ts'
 import { referencesOf } from '../format/references.ts'
 import { credentialsOf } from '../rivals/values.ts'
-import type { Catalogue, Choice, Entry } from './catalogue.ts'
+import type { Catalogue, PlannedRequest, Entry } from './catalogue.ts'
 import type { Observation, Replay } from './replay.ts'
 
 /** A state: the fixture of a journey, and some of its requests. */
@@ -21,9 +21,10 @@ export function stateKey({ journey, prefix, repeats }: State): string {
   return JSON.stringify([journey, prefix, repeats])
 }
 
-export interface Stop extends State {
+/** A state at which the replay of a journey pauses to try other requests. Tokens store its fields. */
+export interface ExplorationPoint extends State {
   /** For each route, the requests to try, the most promising first. The route of the recorded request is first. */
-  readonly candidates: readonly (readonly Choice[])[]
+  readonly candidates: readonly (readonly PlannedRequest[])[]
 }
 
 /** A recorded request with what it did when it was replayed. */
@@ -35,7 +36,7 @@ export interface Played extends Entry, Observation {
 
 /** A write is examined after this many different ones. */
 const MAX_STATES_PER_SHAPE = 3
-const MAX_OWN_CANDIDATES = 3
+const MAX_OWN_REQUESTS = 3
 const MAX_DONORS = 2
 /** With the two usual requests, these fill half of the operations of a state. */
 const MAX_OTHER_KINDS = 3
@@ -135,8 +136,8 @@ export class Survey {
     return overlaps(one.writtenTables, other.usedTables) || overlaps(other.writtenTables, one.usedTables)
   }
 
-  /** The stops at which a wanted route, or one of its rivals, can be tried. */
-  stops(isWanted: (route: string) => boolean): Stop[] {
+  /** The points at which a wanted route, or one of its rivals, can be tried. */
+  listExplorationPoints(isWanted: (route: string) => boolean): ExplorationPoint[] {
     const contexts = new Map<string, Set<string>>()
     const isNovel = (shape: string, context: string, max: number): boolean => {
       const known = contexts.get(shape) ?? new Set()
@@ -150,16 +151,16 @@ export class Survey {
         isNovel(shape!, writes[at - 1]?.shape ?? filledTables, MAX_STATES_PER_SHAPE),
       )
       const last = writes.slice(-1).filter(({ shape }) => isNovel(`after ${shape}`, '', 1))
-      const stops = [
-        ...before.map((anchor) => this.stopAt(anchor, anchor.index)),
-        ...last.map((anchor) => this.stopAt(anchor, requests.length)),
+      const points = [
+        ...before.map((anchor) => this.createPoint(anchor, anchor.index)),
+        ...last.map((anchor) => this.createPoint(anchor, requests.length)),
       ]
-      return stops.flatMap((stop) => this.narrowed(stop, isWanted))
+      return points.flatMap((point) => this.narrowed(point, isWanted))
     })
   }
 
   /** For each route, a successful write that can be sent in the place of this request. The nearest come first. */
-  writesNear(request: Played): Choice[] {
+  writesNear(request: Played): PlannedRequest[] {
     const distanceOf = ({ journey, index, needs }: Played): number =>
       journey === request.journey && needs.every((need) => need < request.index)
         ? Math.abs(index - request.index)
@@ -173,39 +174,39 @@ export class Survey {
     })
   }
 
-  private narrowed(stop: Stop, isWanted: (route: string) => boolean): Stop[] {
-    const routeOf = ([choice]: readonly Choice[]): string => this.catalogue.entry(choice!).route
-    const wanted = stop.candidates.map(routeOf).filter(isWanted)
+  private narrowed(point: ExplorationPoint, isWanted: (route: string) => boolean): ExplorationPoint[] {
+    const routeOf = ([request]: readonly PlannedRequest[]): string => this.catalogue.entry(request!).route
+    const wanted = point.candidates.map(routeOf).filter(isWanted)
     const isRival = (route: string): boolean => wanted.some((one) => this.areRelated(one, route))
-    const candidates = stop.candidates.filter((choices) => isWanted(routeOf(choices)) || isRival(routeOf(choices)))
-    return wanted.length === 0 ? [] : [{ ...stop, candidates }]
+    const candidates = point.candidates.filter((requests) => isWanted(routeOf(requests)) || isRival(routeOf(requests)))
+    return wanted.length === 0 ? [] : [{ ...point, candidates }]
   }
 
-  private stopAt(anchor: Played, position: number): Stop {
+  private createPoint(anchor: Played, position: number): ExplorationPoint {
     const routes = unique([anchor.route, ...this.writers.keys()]).filter((route) =>
       this.areRelated(anchor.route, route),
     )
-    const candidates = routes.map((route) => this.candidatesOf(this.writers.get(route)!, anchor, position))
+    const requestsByRoute = routes.map((route) => this.planRequests(this.writers.get(route)!, anchor, position))
     return {
       ...this.stateBefore(anchor.journey, position),
-      candidates: [...candidates.filter(({ length }) => length > 0), ...this.otherKindsOf(anchor)],
+      candidates: [...requestsByRoute.filter(({ length }) => length > 0), ...this.otherKindsOf(anchor)],
     }
   }
 
   /** Each state is costly to learn, so it pays to have all kinds of write of a route in one. */
-  private otherKindsOf(anchor: Played): Choice[][] {
+  private otherKindsOf(anchor: Played): PlannedRequest[][] {
     const others = this.writers.get(anchor.route)!.filter(({ shape }) => shape !== undefined && shape !== anchor.shape)
     const kinds = [...groupBy(others, ({ shape }) => shape).values()].slice(0, MAX_OTHER_KINDS)
     return kinds.map(([first]) => [{ journey: first!.journey, index: first!.index, anchor: anchor.index }])
   }
 
-  private candidatesOf(requests: readonly Played[], anchor: Played, position: number): Choice[] {
+  private planRequests(requests: readonly Played[], anchor: Played, position: number): PlannedRequest[] {
     // Succeeding without a write, as a login does, is all that this route has ever done.
     if (requests.some(({ isOk }) => isOk) && requests.every(({ shape }) => shape === undefined)) return []
     const isUsable = ({ journey, needs }: Played): boolean =>
       journey === anchor.journey && needs.every((need) => need < position)
     const nearest = sortedBy(requests.filter(isUsable), ({ index }) => [Math.abs(index - position + 0.25)])
-    const own = nearest.slice(0, MAX_OWN_CANDIDATES).map(({ journey, index }) => ({ journey, index }))
+    const own = nearest.slice(0, MAX_OWN_REQUESTS).map(({ journey, index }) => ({ journey, index }))
     const others = requests.filter((one) => !isUsable(one))
     const byShape = groupBy(others, ({ shape }) => shape)
     const working = [...byShape].flatMap(([shape, group]) => (shape === undefined ? [] : group.slice(0, 1)))
