@@ -1,5 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { setFlagsFromString } from 'node:v8'
 import type { SuiteOutcome } from '../../checks/suite-results.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
@@ -35,8 +36,11 @@ const SIGNALS: readonly NodeJS.Signals[] = [
 ]
 /** After a signal, the copies get this long to be removed. A server that does not answer must not keep Petrel running. */
 const CLEAN_UP_MS = 30_000
+/** By default V8 lets the heap grow to four times its live size, and the rows of a database stay alive. */
+const HEAP_GROWTH_PERCENT = 40
 
 export async function testCommand(command: readonly string[], options: TestOptions): Promise<number> {
+  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`)
   const definedIn = resolve('package.json')
   checkOutputFile(options.outputFile)
   const onlyFiles = options.file?.map(resolveTestFile)
