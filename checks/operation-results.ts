@@ -256,6 +256,8 @@ export interface OperationFinding {
     readonly paths: readonly string[]
     /** The routes or operations of those trials. */
     readonly operations?: readonly string[]
+    /** The operations whose own reads go stale in those trials, so that each needs the fix. */
+    readonly staleReaders?: readonly string[] | undefined
     /** Each distinct damage of the trials with this cause, the worst first. */
     readonly damages?: readonly TrialDamage[] | undefined
   }

@@ -192,7 +192,10 @@ export function otherRoutesOf({ related: { operations = [] }, trial }: Operation
 
 export function otherRoutesLine(finding: OperationFinding): readonly string[] {
   const others = otherRoutesOf(finding)
-  return others.length === 0 ? [] : [`Also with: ${others.join(', ')}`]
+  if (others.length === 0) return []
+  const readers = others.filter((route) => finding.related.staleReaders?.includes(route))
+  const advice = readers.map((route) => `${route} also reads before it writes, so make the same change there.`)
+  return [`Also with: ${others.join(', ')}`, ...advice]
 }
 
 /** What to do, where no remedy says it. */

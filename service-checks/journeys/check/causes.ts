@@ -44,13 +44,19 @@ export function factsOfCause(cause: Cause): GroupFacts {
   const warningReasons = distinct(findings.flatMap((finding) => finding.warningReasons ?? []))
   const doOptionsClearAll = findings.every(({ hints }) => hints.length > 0)
   return {
-    related: mergeRelated(findings.map(({ related }) => related)),
+    related: { ...mergeRelated(findings.map(({ related }) => related)), staleReaders: listStaleReaders(cause) },
     warningReasons: worst.severity === 'warning' ? warningReasons : [],
     hints: doOptionsClearAll ? distinct(findings.flatMap(({ hints }) => hints)) : [],
     isPossiblyHarmless: findings.every(({ isPossiblyHarmless }) => isPossiblyHarmless),
     known: unique(findings.flatMap(({ known }) => known)),
     damage: worst.damage,
   }
+}
+
+/** Two routes that race with each other, and both decide on a read, need the same fix in two places. */
+function listStaleReaders(cause: Cause): readonly string[] | undefined {
+  const mutual = cause.filter(({ finding }) => finding.cause?.kind === 'stale read' && finding.cause.data.alsoIn)
+  return mutual.length === 0 ? undefined : unique(mutual.flatMap(({ routes }) => routes))
 }
 
 function mergeRelated(all: readonly OperationFinding['related'][]): OperationFinding['related'] {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { groupFindings, type StateFinding } from '../../../service-checks/journeys/check/causes.ts'
+import { otherRoutesLine } from '../../../reports/operations/finding.ts'
+import { factsOfCause, groupFindings, type StateFinding } from '../../../service-checks/journeys/check/causes.ts'
 import { mergeResults } from '../../../service-checks/journeys/check/tally.ts'
 
 interface Details {
@@ -149,4 +150,15 @@ test.each([
     return { ...changed(race(route), { check: 'half done', cause: { kind: 'interrupted', steps } }), routes: [route] }
   }
   expect(groupFindings([halfDone('register', 1), halfDone('refresh', otherLine)])).toHaveLength(findings)
+})
+
+test.each([
+  ['cancel', ['cancel also reads before it writes, so make the same change there.']],
+  [undefined, []],
+])('a group names the rival that needs the fix too: %s', (alsoIn, advice) => {
+  const member = (rival: string, data: object) =>
+    changed(race(rival), { cause: { kind: 'stale read', data }, hints: [], related: { operations: ['pay', rival] } })
+  const facts = factsOfCause([member('pay', {}), member('cancel', { alsoIn })])
+  const { finding } = changed(race('pay'), { ...facts, trial: { operations: ['pay', 'pay'] } })
+  expect(otherRoutesLine(finding)).toEqual(['Also with: cancel', ...advice])
 })
