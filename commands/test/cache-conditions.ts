@@ -1,8 +1,8 @@
 /** The conditions on which all saved results depend. If one changes, the whole suite is checked again. */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { FileHashes } from '../../service-checks/in-suite/cache/file-hashes.ts'
-import { hashSlowly } from '../../service-checks/in-suite/cache/result-cache.ts'
+import { FileHashes } from '../../service-checks/in-suite/check/cache/file-hashes.ts'
+import { hashSlowly } from '../../service-checks/in-suite/check/cache/result-cache.ts'
 import type { SuiteRules } from '../../service-checks/in-suite/check/options.ts'
 
 export type Conditions = Readonly<Record<'node' | 'packages' | 'configuration' | 'options', string>>

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto'
 import { relative, sep } from 'node:path'
 import type { AnyNode, BlockStatement } from 'acorn'
-import { parseSource } from '../loading/parse-source.ts'
+import { parseSource } from '../parse-source.ts'
 import { findJobVariables } from './job-variables.ts'
 
 export const RAN_HOOK = '__petrelRan'

@@ -4,10 +4,11 @@ import type { Inputs, UsedInputs } from '../protocol.ts'
 import type { LoadedModule } from './code-units.ts'
 import { countsAsInput } from './job-variables.ts'
 
-/** The activity on whose behalf some code runs. `number` tells one test, or one request of a trial, from the next. */
+/** The work for which some code runs. Requests, tests and the requests of trials each have their own numbers. */
 export type Cause =
   | { readonly kind: 'start-up' }
-  | { readonly kind: 'request of test' | 'trial'; readonly number: number }
+  | { readonly kind: 'request of test'; readonly number: number; readonly test: number }
+  | { readonly kind: 'trial'; readonly number: number }
 
 interface Module extends LoadedModule {
   readonly isFromTrial: boolean
@@ -45,14 +46,15 @@ export class InputLog {
     for (const unit of loaded.hashes.keys()) this.modulesByUnit.set(unit, module)
     for (const name of loaded.jobVariables) this.mentionedVariables.add(name)
     this.startUpUnits.add(loaded.file)
+    if (cause.kind !== 'start-up') this.addToRequest(loaded.file, cause)
   }
 
   noteRun(unit: string, cause: Cause): void {
     if (cause.kind === 'start-up') return void this.startUpUnits.add(unit)
-    this.requestUnits.add(unit)
+    this.addToRequest(unit, cause)
     if (cause.kind === 'request of test') {
-      if (cause.number !== this.testNumber) this.unitsOfTest.clear()
-      this.testNumber = cause.number
+      if (cause.test !== this.testNumber) this.unitsOfTest.clear()
+      this.testNumber = cause.test
       return void this.unitsOfTest.add(unit)
     }
     this.unitsOfTrials.add(unit)
@@ -74,16 +76,16 @@ export class InputLog {
   enterSandbox(): void {
     this.filesBeforeSandbox ??= this.files
     this.files = new Map(this.filesBeforeSandbox)
+    for (const requests of Object.values(this.unitsByRequest)) requests.clear()
     for (const [unit, { isInSandbox }] of this.modulesByUnit) {
       if (!isInSandbox) continue
-      for (const units of [this.modulesByUnit, this.startUpUnits, this.requestUnits, this.firstTrials])
-        units.delete(unit)
+      for (const units of [this.modulesByUnit, this.startUpUnits, this.firstTrials]) units.delete(unit)
     }
   }
 
   /** Returns the inputs of the trials since the previous call. */
   takeInputs(): UsedInputs {
-    const unrepeated = [...this.requestUnits].filter((unit) => !this.repeatedUnits.has(unit))
+    const unrepeated = this.listUnitsOfUnrepeatedRequests()
     const ofTrials = [...this.unitsOfTrials]
     this.unitsOfTrials.clear()
     const code: string[] = []
@@ -115,6 +117,27 @@ export class InputLog {
     const savedFiles = new Set([...saved.code, ...saved.files])
     const savedVariables = new Set(saved.variables)
     return files.find((file) => !savedFiles.has(file)) ?? variables.find((name) => !savedVariables.has(name))
+  }
+
+  private addToRequest(unit: string, { kind, number }: Exclude<Cause, { kind: 'start-up' }>): void {
+    const requests = this.unitsByRequest[kind]
+    if (!requests.has(number)) requests.set(number, new Set())
+    requests.get(number)!.add(unit)
+  }
+
+  private listUnitsOfUnrepeatedRequests(): ReadonlySet<string> {
+    const all = new Set<string>()
+    for (const requests of Object.values(this.unitsByRequest))
+      for (const [number, units] of requests) {
+        const isRepeated = [...units].every((unit) => this.repeatedUnits.has(unit))
+        if (isRepeated) requests.delete(number)
+        else for (const unit of units) all.add(unit)
+      }
+    return all
+  }
+
+  isLoaded(file: string): boolean {
+    return this.modulesByUnit.has(file)
   }
 
   private withoutModules(files: readonly string[]): string[] {

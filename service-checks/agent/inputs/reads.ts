@@ -14,6 +14,9 @@ const PROBES = ['exists', 'access', 'stat', 'lstat', 'readdir']
 /** The variables that Node reads without going through `process.env`. */
 const NATIVE_VARIABLES = ['TZ', 'LANG', 'LC_ALL', 'NODE_OPTIONS']
 
+/** The function as it is before it is watched. */
+const { readdirSync } = fs
+
 function toPath(given: unknown): string | undefined {
   if (typeof given === 'string' || Buffer.isBuffer(given)) return resolve(String(given))
   const { protocol, href } = Object(given) as URL
@@ -23,6 +26,16 @@ function toPath(given: unknown): string | undefined {
 function isCalledByProject(): boolean {
   const caller = nearFrames().find(({ file }) => !file.includes('graceful-fs'))
   return caller !== undefined && isOwnFile(caller.file)
+}
+
+function listSubfolders(path: string): readonly string[] {
+  try {
+    const entries = readdirSync(path, { recursive: true, withFileTypes: true })
+    return entries.filter((entry) => entry.isDirectory()).map(({ parentPath, name }) => resolve(parentPath, name))
+  } catch {
+    // The application's own call meets the same error.
+    return []
+  }
 }
 
 function opensForWriting(flags: unknown): boolean {
@@ -38,7 +51,9 @@ export function watchFileReads(root: string, note: (path: string) => void): void
       // Runners keep their compiled code in the temporary folder.
       const isTemporary = path.startsWith(temporaryFolder) && !path.startsWith(root + sep)
       const countsForAnyCaller = CONTENT_READERS.includes(name) && !isTemporary
-      if (countsForAnyCaller || isCalledByProject()) note(path)
+      if (!countsForAnyCaller && !isCalledByProject()) return proceed()
+      note(path)
+      if (flags?.recursive === true) for (const folder of listSubfolders(path)) note(folder)
       return proceed()
     })
   for (const name of [...CONTENT_READERS, ...PROBES]) {

@@ -18,7 +18,9 @@ function findCause(): Cause {
   if (origin?.isTrial === true) return { kind: 'trial', number: origin.id }
   if (state.isChecking) return { kind: 'trial', number: 0 }
   const body = currentBody()
-  return origin?.isOver === false && body !== undefined ? { kind: 'request of test', number: body } : START_UP
+  return origin?.isOver === false && body !== undefined
+    ? { kind: 'request of test', number: origin.id, test: body }
+    : START_UP
 }
 
 export class InputTracker {
@@ -29,7 +31,7 @@ export class InputTracker {
   /** jest loads the same files again for each test file. */
   private readonly markedByPath = new Map<string, ReturnType<typeof markUnits> & { readonly source: string }>()
   private loaderPort: MessagePort | undefined
-  private hasListedScripts = false
+  private mayHaveOtherLoader = true
   private isWatching = true
 
   constructor(root: string, preloadOption: string) {
@@ -78,7 +80,7 @@ export class InputTracker {
 
   takeInputs(): UsedInputs {
     this.collectModules()
-    if (!this.hasListedScripts && state.realm === globalThis) this.noteScriptsOfOtherLoaders()
+    if (this.mayHaveOtherLoader && state.realm === globalThis) this.noteScriptsOfOtherLoaders()
     return this.log.takeInputs()
   }
 
@@ -119,7 +121,7 @@ export class InputTracker {
 
   /** A custom loader may compile a file without any of the hooks. V8 knows them all, and such a file counts as a whole. */
   private noteScriptsOfOtherLoaders(): void {
-    this.hasListedScripts = true
+    this.mayHaveOtherLoader = false
     const session = new (process.getBuiltinModule('node:inspector').Session)()
     const urls: string[] = []
     session.connect()
@@ -129,8 +131,10 @@ export class InputTracker {
     const paths = urls.filter((url) => url.startsWith('file:///')).map((url) => fileURLToPath(url))
     for (const path of paths) {
       const isPreload = this.preloadOption.includes(JSON.stringify(path))
-      if (isOwnFile(path) && !isPreload && existsSync(path))
-        this.log.noteRead('files', toProjectPath(this.settings.root, path), { kind: 'trial', number: 0 })
+      const file = toProjectPath(this.settings.root, path)
+      if (!isOwnFile(path) || isPreload || this.log.isLoaded(file) || !existsSync(path)) continue
+      this.mayHaveOtherLoader = true
+      this.log.noteRead('files', file, { kind: 'trial', number: 0 })
     }
   }
 }

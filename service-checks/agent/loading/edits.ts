@@ -1,6 +1,6 @@
 /** Edits the few packages that have no public hook, as they load. An edit never changes a line number, or a file on disk. */
 import type { HashingLibrary } from '../hashing/libraries.ts'
-import { parseSource } from './parse-source.ts'
+import { parseSource } from '../parse-source.ts'
 
 export const HOOKS_KEY = 'petrel.test.hooks'
 const HOOKS = `globalThis[Symbol.for('${HOOKS_KEY}')]`

@@ -1,5 +1,5 @@
 /** A guess that did not apply is tried again only with other requests or rows. Many tests have the same set-up. */
-import { fingerprintGoal } from '../cache/fingerprint.ts'
+import { fingerprintGoal } from './cache/fingerprint.ts'
 import type { Goal } from './goals.ts'
 
 /** Comparing more rows takes longer than trying the guess. */

@@ -23,10 +23,10 @@ const MUTATIONS: [RegExp, string[]][] = [
 ]
 const VENUE_FILES = readdirSync(join(import.meta.dirname, 'venue'))
 const CASES = [
-  { cases: 'venue', main: 'api.spec.cjs', files: VENUE_FILES, edits: 70 },
+  { cases: 'venue', main: 'api.spec.cjs', files: VENUE_FILES, edits: 55 },
   ...['separate-tests', 'one-route', 'mocked-charge'].map((name) => {
     const main = `rules/${name}.mjs`
-    return { cases: 'mature', main, files: [main, 'kit.mjs'], edits: 10 }
+    return { cases: 'mature', main, files: [main, 'kit.mjs'], edits: 15 }
   }),
 ]
 

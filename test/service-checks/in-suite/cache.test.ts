@@ -5,7 +5,7 @@ import { callOrRecall } from '../../../service-checks/agent/hashing/remembered.t
 import { markUnits, RAN_HOOK } from '../../../service-checks/agent/inputs/code-units.ts'
 import { InputLog } from '../../../service-checks/agent/inputs/input-log.ts'
 import { origins } from '../../../service-checks/agent/state.ts'
-import { maskGenerated } from '../../../service-checks/in-suite/cache/generated-values.ts'
+import { maskGenerated } from '../../../service-checks/in-suite/check/cache/generated-values.ts'
 import type { Goal } from '../../../service-checks/in-suite/check/goals.ts'
 import { joinSummaries } from '../../../service-checks/in-suite/check/shards.ts'
 import { StoreClockWaits } from '../../../service-checks/in-suite/check/store-clock.ts'
@@ -48,16 +48,23 @@ describe('the inputs of a later route', () => {
   function runFirstRoute(trials: number[]) {
     const log = new InputLog()
     log.noteModule(mark(SOURCE).loaded, { kind: 'start-up' }, false)
-    log.noteRun('a.js#0', { kind: 'request of test', number: 1 })
+    log.noteRun('a.js#0', { kind: 'request of test', number: 1, test: 1 })
     for (const number of trials) log.noteRun('a.js#0', { kind: 'trial', number })
     log.takeInputs()
-    log.noteRun('a.js#1', { kind: 'request of test', number: 2 })
+    log.noteRun('a.js#1', { kind: 'request of test', number: 2, test: 2 })
     return log
   }
 
   test('include earlier code unless trials have run it again and again', () => {
     expect(runFirstRoute([1]).takeInputs().code).toContain('a.js#0')
     expect(runFirstRoute([1, 2]).takeInputs().code).not.toContain('a.js#0')
+  })
+
+  test('include a repeated helper that a lazy set-up has used too', () => {
+    const log = runFirstRoute([1, 2])
+    log.noteRun('a.js#0', { kind: 'request of test', number: 2, test: 2 })
+    log.noteRun('a.js#1', { kind: 'request of test', number: 3, test: 3 })
+    expect(log.takeInputs().code).toContain('a.js#0')
   })
 
   test('include the file of a module that only a trial has loaded', () => {

@@ -1,12 +1,12 @@
 /** Identifies the requests and the starting rows of a goal, in a way that is equal for equal runs of a suite. */
 import { createHash } from 'node:crypto'
-import type { HttpHeaders } from '../../../sim/protocols/http.ts'
-import { listsMigrations } from '../../../stores/databases/data/migration-tables.ts'
-import type { TableImage } from '../../../stores/databases/data/table-copy.ts'
-import { fromBase64 } from '../../agent/protocol.ts'
-import type { Goal } from '../check/goals.ts'
-import type { SavedState } from '../hub/requests.ts'
-import type { Sendable } from '../trials/calls.ts'
+import type { HttpHeaders } from '../../../../sim/protocols/http.ts'
+import { listsMigrations } from '../../../../stores/databases/data/migration-tables.ts'
+import type { TableImage } from '../../../../stores/databases/data/table-copy.ts'
+import { fromBase64 } from '../../../agent/protocol.ts'
+import type { Goal } from '../goals.ts'
+import type { SavedState } from '../../hub/requests.ts'
+import type { Sendable } from '../../trials/calls.ts'
 import { type Masked, maskGenerated } from './generated-values.ts'
 
 /** These headers follow from the body or the connection. */

@@ -2,8 +2,8 @@
  * Masks what differs in every run of a suite: times and random values. A value that is not recognised only costs a new
  * check, so the patterns are narrow.
  */
-import { HOUR_MS, MINUTE_MS, SECOND_MS, timeOf } from '../../search/data/instants.ts'
-import { decoded, isTree } from '../../search/data/values.ts'
+import { HOUR_MS, MINUTE_MS, SECOND_MS, timeOf } from '../../../search/data/instants.ts'
+import { decoded, isTree } from '../../../search/data/values.ts'
 
 export interface Masked {
   readonly text: string
