@@ -30,11 +30,11 @@ export class InputLog {
   private filesBeforeSandbox: Reads | undefined
   /** The units run by start-up code, hooks, tests and jobs, which may leave state in memory for any later request. */
   private readonly startUpUnits = new Set<string>()
-  /**
-   * The units run by requests. Each may be a lazy set-up, so it is an input of all routes until trials run it
-   * repeatedly.
-   */
-  private readonly requestUnits = new Set<string>()
+  /** A request that has run code which trials do not repeat may have made a lazy set-up, with any of its units. */
+  private readonly unitsByRequest = {
+    'request of test': new Map<number, Set<string>>(),
+    trial: new Map<number, Set<string>>(),
+  }
   private readonly repeatedUnits = new Set<string>()
   private readonly firstTrials = new Map<string, number>()
   private readonly unitsOfTest = new Set<string>()
