@@ -1,5 +1,8 @@
 # The files named *.extended.test.ts
-# Slices: 1 2 3 4
+# Slices: 1 2 3 4 offers cache-agreement
 services
 histories
-PETREL_TEST_EXTENDED=1 tests 'long tests' --project extended --shard "$slice/4"
+# Each of the named files takes as long as a whole numbered slice.
+local selection=("/$slice.extended")
+[[ $slice != [0-9] ]] || selection=(--shard "$slice/4" --exclude '**/{offers,cache-agreement}.extended.test.ts')
+PETREL_TEST_EXTENDED=1 tests 'long tests' --project extended "${selection[@]}"

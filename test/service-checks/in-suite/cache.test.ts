@@ -98,6 +98,7 @@ describe('masks for the cache', () => {
     [`/orders/${ID}`, `/orders/${OTHER_ID}`],
     ['2027-01-01T10:07:01.5Z', '2027-01-01 10:06:33.25+00'],
     ['V1StGXR8_Z5jdHi6B-myT', 'k3Jd9QpL0aZx7WmB2nYc4'],
+    ['01MBQZXWVTSRQPNMKJHGFEDC42', '01MBQZY7K3D9A1X5T2B8R4W6E0'],
     ['http://127.0.0.1:4000', 'http://127.0.0.1:4001'],
     [token({ sub: ID }), token({ sub: OTHER_ID })],
   ])('%s equals %s', (one, other) => expect(mask(one)).toBe(mask(other)))

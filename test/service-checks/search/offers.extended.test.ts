@@ -23,6 +23,10 @@ const MAY_PASS = /^correct\/|\/(?:in-memory|stale-form|endless)$/
 
 test.runIf(HAS_DATABASES).for(CASES.sort())('the offered options work for %s', { timeout: 600_000 }, async (name) => {
   const options = await loadCase(name, false, DESCRIPTIONS[name])
-  const count = await expectOffersToWork(async (more) => (await checkOnce({ ...options, ...more })).findings)
+  const count = await expectOffersToWork(async (more: { known?: string[] }) => {
+    // A user adds the offered entries to those that the check already has.
+    const known = [...(options.known ?? []), ...(more.known ?? [])]
+    return (await checkOnce({ ...options, ...more, known })).findings
+  })
   expect(count > 0 || MAY_PASS.test(name)).toBe(true)
 })

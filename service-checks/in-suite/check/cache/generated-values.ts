@@ -31,9 +31,12 @@ const LONG_WORD = /(?<![\w-])[\w-]{20,256}(?![\w-])/g
  * so at 62% of its characters, and base 36 at 40%.
  */
 const MIN_CHANGE_SHARE = 0.25
+/** A ULID or a cuid begins with its time, and so has too few random characters for that share to be reliable. */
+const ULID_OR_CUID = /^(?:01[\dA-HJKMNP-TV-Z]{24}|c(?=.*\d[a-z])[\da-z]{24})$/
 const NAME_OF_WORDS = /^(?:[A-Z]?[a-z]+(?![a-z])|[A-Z]{2,}(?![A-Z])|[_-])+\d*$/
 
 function looksRandom(word: string): boolean {
+  if (ULID_OR_CUID.test(word)) return true
   const runs = word.match(/[a-z]+|[A-Z]+|\d+/g) ?? []
   const parts = word.split(/[_-]/)
   return !NAME_OF_WORDS.test(word) && runs.length - parts.length >= MIN_CHANGE_SHARE * word.length
