@@ -130,7 +130,7 @@ const BCRYPT_FUNCTIONS = 'genSalt, genSaltSync, hash, hashSync, compare, compare
 const HASHING_EDITS: readonly Edit[] = [
   {
     name: 'bcrypt',
-    file: /^(?:bcrypt\/bcrypt|(?:bcryptjs|bcryptjs\/umd|@node-rs\/bcrypt)\/index)\.js$/,
+    file: /^(?:bcrypt\/bcrypt|(?:bcryptjs|bcryptjs\/umd)\/index)\.js$/,
     changes: [[/^export default \{/m, watchDeclarations('bcrypt', BCRYPT_FUNCTIONS)]],
     appended: watchExports('bcrypt'),
   },
