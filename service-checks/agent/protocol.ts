@@ -190,7 +190,7 @@ export interface Inputs {
 }
 
 export interface UsedInputs extends Inputs {
-  /** The code that each repetition of a request runs anew, and on which other routes therefore do not depend. */
+  /** The code that each repetition of a request runs again, and on which other routes therefore do not depend. */
   readonly repeatedCode: readonly string[]
 }
 

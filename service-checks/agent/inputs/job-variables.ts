@@ -1,5 +1,5 @@
 /**
- * The variables that shells, package managers and CI services set anew for each job. Runners and libraries copy the whole
+ * The variables that shells, package managers and CI services set for each job. Runners and libraries copy the whole
  * environment, so these count as inputs only if the project's own code names them.
  */
 const PATTERNS = [

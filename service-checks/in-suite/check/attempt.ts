@@ -100,7 +100,7 @@ const CAUSED_BY_TEST = new Set<Obstacle['kind']>([
   'process',
 ])
 const LEAVES_DAMAGE = new Set<Obstacle['kind']>(['hang', 'changed by trial', 'process ended'])
-/** With less of the time budget left, a search might not get to find its anomaly for a second time. */
+/** The least time budget with which a search may skip its wait, since it may then have to start again. */
 const REPEAT_MARGIN_MS = 20_000
 const NOT_APPLICABLE: Attempt = { status: 'not applicable' }
 
