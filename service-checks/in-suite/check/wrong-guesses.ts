@@ -8,7 +8,10 @@ const MAX_COMPARED_ROWS = 2000
 function identifySituation(goal: Goal): string | undefined {
   const tables = goal.states.flatMap((state) => [...state.values()]).flatMap(({ image }) => [...image.tables.values()])
   const rows = tables.reduce((sum, { entries }) => sum + entries.length, 0)
-  return rows > MAX_COMPARED_ROWS ? undefined : fingerprintGoal(goal, [goal.key, goal.variant])
+  if (rows > MAX_COMPARED_ROWS) return undefined
+  // A tRPC caller's context has the user, which the request itself does not show.
+  const contexts = goal.requests.map(({ original }) => original.captured.context)
+  return fingerprintGoal(goal, [goal.key, goal.variant, contexts])
 }
 
 export class WrongGuesses {

@@ -122,9 +122,10 @@ describe('masks for the cache', () => {
   })
 })
 
-test('a wrong guess is remembered for equal rows, but not for other values or references', () => {
-  const request = { request: { headers: [], body: '' }, original: { calls: [], answeredAtMs: NOW_MS } }
-  const guessOn = (row: Record<string, unknown>) => {
+test('a wrong guess is remembered for equal rows, but not for other values, references or tRPC callers', () => {
+  const guessOn = (row: Record<string, unknown>, context = 1) => {
+    const original = { calls: [], answeredAtMs: NOW_MS, captured: { context } }
+    const request = { request: { headers: [], body: '' }, original }
     const state = new Map([[{}, { image: { tables: new Map([['rooms', tableOf([row])]]) } }]])
     return { key: 'pair', isGuess: true, requests: [request], states: [state] } as unknown as Goal
   }
@@ -133,6 +134,7 @@ test('a wrong guess is remembered for equal rows, but not for other values or re
   expect(guesses.has(guessOn({ id: OTHER_ID, owner: OTHER_ID, free: 2 }))).toBe(true)
   expect(guesses.has(guessOn({ id: ID, owner: OTHER_ID, free: 2 }))).toBe(false)
   expect(guesses.has(guessOn({ id: ID, owner: ID, free: 1 }))).toBe(false)
+  expect(guesses.has(guessOn({ id: ID, owner: ID, free: 2 }, 2))).toBe(false)
 })
 
 test('only a trial gets a remembered comparison', async () => {
