@@ -25,7 +25,7 @@ const ROOT = dirname(fileURLToPath(import.meta.url))
 const DIST = join(ROOT, 'dist')
 const CONFIG = join(ROOT, 'tsconfig.build.json')
 const SETTINGS = ['build.mjs', 'bundle.mjs', 'package-lock.json', 'tsconfig.base.json', 'tsconfig.build.json']
-/** The same output as `tsconfig.base.json` asks of tsc. */
+/** The compiler options that give the same output as tsc does with `tsconfig.base.json`. */
 const TRANSFORM_OPTIONS = {
   target: 'es2022',
   tsconfig: false,
@@ -65,7 +65,10 @@ function isOutdated(sources) {
   return inputs.some((path) => statSync(path).mtimeMs > builtAtMs)
 }
 
-/** Works in a temporary folder, so a failed build keeps the previous output and a successful one leaves no stale files. */
+/**
+ * Compiles the sources. Works in a temporary folder, so a failed build keeps the previous output and a successful one
+ * leaves no stale files.
+ */
 async function buildCode(sources) {
   const startedAt = new Date()
   const fresh = join(ROOT, `dist.${process.pid}`)

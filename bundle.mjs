@@ -11,7 +11,10 @@ import { parseSync } from 'oxc-parser'
 import { build } from 'rolldown'
 
 const BUNDLED = /^(?:(?:index|core)\.js|(?:sim|checks|explore|nodes|scenarios|nodejs|stores|service-checks|reports)\/)/
-/** The agent finds its own files by their paths, and pages embed the text of functions, which merging may rename. */
+/**
+ * The modules that are not merged. The agent finds its own files by their paths, and pages embed the text of functions,
+ * which merging may rename.
+ */
 const NOT_BUNDLED = /^(?:service-checks\/agent|reports\/(?:run-page|timeline))\//
 /** Every run needs most of these two. The other areas are merged folder by folder. */
 const MERGED_WHOLE = new Set(['sim', 'checks'])

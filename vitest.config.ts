@@ -14,7 +14,10 @@ const UNIT_V8_FLAGS = [
   '--single-threaded-gc',
 ]
 
-/** In the order in which they run. A file named `NAME.TIER.test.ts` belongs to that tier, and any other to the first. */
+/**
+ * The test tiers, in the order in which they run. A file named `NAME.TIER.test.ts` belongs to that tier, and any other
+ * to the first.
+ */
 const TIERS = {
   unit: { isolate: false, execArgv: UNIT_V8_FLAGS },
   // Deterministic but expensive: commands, the manual and the compiler in child processes, and long searches.

@@ -13,7 +13,7 @@ const FRAME_PATTERNS: Readonly<Record<DataLibrary, RegExp>> = {
 }
 const LIBRARIES = Object.keys(FRAME_PATTERNS) as DataLibrary[]
 
-/** `frames` are paths or lines of a stack trace. */
+/** Returns the data library that appears in `frames`. `frames` are paths or lines of a stack trace. */
 export function findDataLibrary(frames: readonly string[]): DataLibrary | undefined {
   const stack = frames.join('\n').replaceAll('\\', '/')
   return LIBRARIES.find((library) => FRAME_PATTERNS[library].test(stack))

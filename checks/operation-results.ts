@@ -243,8 +243,8 @@ export interface OperationFinding {
   /** The tables that a failed operation has changed. */
   readonly remains: readonly string[] | undefined
   /**
-   * The failed request's changes to `remains`, with the earlier value as `serial`. Of a whole row, only the numbers
-   * are kept.
+   * What the failed request has changed in the tables that `remains` names. In each entry, `serial` holds the value
+   * from before the request. An added or removed row keeps only its numbers, because a text may be a credential.
    */
   readonly remainingChanges?: OperationFinding['differences'] | undefined
   /** What calling the operation again did. */

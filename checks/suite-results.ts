@@ -1,6 +1,9 @@
 /** What `petrel test` finds beyond the result of its check. `reports/suite` turns it into sentences. */
 
-/** Petrel keeps the rows of a database in memory, at several times their size on disk. This fits into Node's default heap. */
+/**
+ * The size of the largest database that is checked. Petrel keeps its rows in memory, at several times their size on
+ * disk, and they must fit into Node's default heap.
+ */
 export const MAX_DATABASE_MIB = 128
 
 /** Why a request cannot be checked inside a running suite, or only in part. */

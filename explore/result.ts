@@ -226,7 +226,10 @@ export interface SweepSummary {
   readonly failures: readonly Failure[]
   /** The seeds that behaved differently when they ran again. */
   readonly diverged?: readonly DivergedSeed[]
-  /** The verdict, `failures` and `diverged` cover all passes. All other totals are those of the first. */
+  /**
+   * The totals of the second pass. The verdict, `failures` and `diverged` cover all passes. All other totals are those
+   * of the first.
+   */
   readonly secondPass?: SecondPass | undefined
   readonly thirdPass?: ThirdPass | undefined
 }

@@ -1,7 +1,7 @@
 // The same few operations in each library. `scope` has the variables that its snippets use.
 export const TABLES = ['counters', 'seats', 'claims', 'tickets', 'names', 'debits', 'credits', 'members']
 const url = process.env.DATABASE_URL
-/** The URL of SQLite is the path of its file. */
+/** The kind of store, from the scheme of the URL. The URL of SQLite is the path of its file. */
 export const store = /^(\w+):/.exec(url)?.[1] ?? 'sqlite'
 const DRIVERS = { postgres: 'pg', mysql: 'mysql2', sqlite: 'better-sqlite3' }
 const BY_ID = { id: 1 }

@@ -11,7 +11,10 @@ const snippets = process.env.SNIPPETS && JSON.parse(process.env.SNIPPETS)
 const { scope, find: read, set, insert, remove, transact } = await LIBRARIES[name]()
 const AsyncFunction = read.constructor
 
-/** With a synchronous driver, requests can only overlap while one waits for something else. */
+/**
+ * Reads a row, and then pauses on SQLite. With a synchronous driver, requests can only overlap while one waits for
+ * something else.
+ */
 async function find(...parameters) {
   const row = await read(...parameters)
   if (store === 'sqlite') await delay(1)
@@ -23,7 +26,7 @@ function evaluate(code, variables) {
   return new AsyncFunction(...Object.keys(all), code)(...Object.values(all))
 }
 
-/** A route refuses by returning false. */
+/** The handlers, by path. A route refuses by returning false. */
 const routes = {
   '/count': async (fix) => {
     if (fix) return await evaluate(fix, { amount: 2 })

@@ -175,7 +175,10 @@ const SEED_VERDICTS = {
   unknown: 'UNKNOWN: this seed has no verdict (exit 2)',
 } as const
 
-/** A seed, unlike a token, holds no earlier result, so its replay cannot claim to have reproduced one. */
+/**
+ * Returns the last lines of the replay of a seed. A seed, unlike a token, holds no earlier result, so its replay cannot
+ * claim to have reproduced one.
+ */
 function seedConclusion({ verdict, traceHash }: RunResult): readonly string[] {
   return [SEED_VERDICTS[verdict], `  trace hash ${traceHash}, with the current code`]
 }

@@ -8,7 +8,10 @@ import type { SuiteRules } from '../../service-checks/in-suite/check/options.ts'
 export type Conditions = Readonly<Record<'node' | 'packages' | 'configuration' | 'options', string>>
 
 const LOCKFILE = /^(?:package-lock\.json|npm-shrinkwrap\.json|pnpm-lock\.yaml|yarn\.lock|bun\.lockb?)$/
-/** A runner reads configuration files in its main process, where no request shows them to be inputs. */
+/**
+ * Matches the names of configuration files. A runner reads configuration files in its main process, where no request
+ * shows them to be inputs.
+ */
 const CONFIGURATION = /^(?:package\.json|tsconfig.*\.json|(?:jest|vite|vitest|babel)[.-].*|\.(?:mocha|babel|swc)rc.*)$/
 
 function listFolder(folder: string, pattern = /^/): string[] {

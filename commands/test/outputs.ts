@@ -103,7 +103,10 @@ function buildReport(check: FinishedCheck, known: KnownSecrets, manifestPath: st
   )
 }
 
-/** A shard may own few routes or none, so only the merged result can say that too few were checked. */
+/**
+ * Adapts a report to one shard. A shard may own few routes or none, so only the merged result can say that too few were
+ * checked.
+ */
 function asShard(report: CheckReport): CheckReport {
   const warnings = [...report.warnings, 'This is one shard. petrel merge gives the verdict of the whole check.']
   const hasOwnProblem = problemsOf(report.result).some(({ kind }) => kind !== 'too few routes')

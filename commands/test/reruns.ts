@@ -1,4 +1,7 @@
-/** Trials cannot restore memory, so only a run without them shows whether a failure is the suite's own. */
+/**
+ * Decides when the suite runs again. Trials cannot restore memory, so only a run without them shows whether a failure
+ * is the suite's own.
+ */
 import type { SuiteOutcome } from '../../checks/suite-results.ts'
 import type { SuiteRun } from './run-suite.ts'
 

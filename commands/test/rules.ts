@@ -21,7 +21,7 @@ const RULES = record({
 /** Matches comments, trailing commas and single quotes in JSON. Strings match first, so their contents are skipped. */
 const COMMON_MISTAKE = /"(?:[^"\\]|\\.)*"|(?<mistake>\/[/*]|,(?=\s*[\]}])|')/g
 
-/** V8 gives the position of only some errors. */
+/** Returns the line of a JSON syntax error, with advice. V8 gives the position of only some errors. */
 function explainSyntaxError(text: string, { message }: Error): string {
   const mistake = [...text.matchAll(COMMON_MISTAKE)].find(({ groups }) => groups!['mistake'] !== undefined)
   const position = mistake?.index ?? /at position (\d+)/.exec(message)?.[1]

@@ -36,7 +36,10 @@ const SIGNALS: readonly NodeJS.Signals[] = [
 ]
 /** After a signal, the copies get this long to be removed. A server that does not answer must not keep Petrel running. */
 const CLEAN_UP_MS = 30_000
-/** By default V8 lets the heap grow to four times its live size, and the rows of a database stay alive. */
+/**
+ * How far the heap may grow between collections. By default V8 lets the heap grow to four times its live size, and the
+ * rows of a database stay alive.
+ */
 const HEAP_GROWTH_PERCENT = 40
 
 export async function testCommand(command: readonly string[], options: TestOptions): Promise<number> {
@@ -87,7 +90,10 @@ function resolveTestFile(path: string): string {
   throw new UsageError('no-such-file', `--file ${path}: there is no such file.`)
 }
 
-/** A writing route that the budget has not reached is assumed to be as slow as the slowest. */
+/**
+ * Returns the cost of each route, for the next check. A writing route that the budget has not reached is assumed to be
+ * as slow as the slowest.
+ */
 function collectCosts({ writingSteps, secrets }: Ledger, knownMs: RouteCosts): RouteCosts {
   const slowestMs = Math.max(0, ...Object.values(knownMs))
   const costs = Array.from(writingSteps, ([route, steps]) => {
@@ -107,7 +113,10 @@ function findUnmatchedPatterns(
   )
 }
 
-/** Unlike in other commands, a second signal does not exit at once, because that would leave the copies behind. */
+/**
+ * Returns a signal that aborts when the process is told to stop. Unlike in other commands, a second signal does not
+ * exit at once, because that would leave the copies behind.
+ */
 function listenForSignals(): AbortSignal {
   const controller = new AbortController()
   for (const name of SIGNALS)

@@ -14,13 +14,22 @@ import { EVENT_SOURCES, type EventSource, type Occurrence, removeNumbers, type S
 /** How often each event occurs in the sample runs. */
 type EventCounts = Readonly<Record<EventSource, Map<string, number>>>
 
-/** Enough runs to tell rare events from routine ones. Their seeds are fixed, so that all workers and shards plan alike. */
+/**
+ * The number of sample runs, which is enough to tell rare events from routine ones. Their seeds are fixed, so that all
+ * workers and shards plan alike.
+ */
 const SAMPLE_RUNS = 16
-/** A note marks a step that its author thinks important, and each message counts twice: when sent and when received. */
+/**
+ * The weight of each source of events. A note marks a step that its author thinks important, and each message counts
+ * twice: when sent and when received.
+ */
 const SOURCE_WEIGHTS: Readonly<Record<EventSource, number>> = { note: 4, send: 1, receive: 1 }
 /** The interruption and the return of the role take about this many timeouts, which must fit into the fault phase. */
 const TIMEOUTS_PER_AFTERMATH = 10
-/** A few round trips on the default network, for servers without timers. */
+/**
+ * The shortest timeout that is assumed, as for servers without timers. It covers a few round trips on the default
+ * network.
+ */
 const MIN_TIMEOUT_MS = 50
 
 const sampledCounts = new WeakMap<Scenario, Map<string, EventCounts>>()

@@ -25,10 +25,13 @@ export interface ScoutedRun {
   readonly history: History
 }
 
-/** The rest of the fault phase is needed to interrupt a node and to give it its role back. */
+/**
+ * The share of the fault phase that is searched for events. The rest is needed to interrupt a node and to give it its
+ * role back.
+ */
 const SCOUTED_SHARE = 0.65
 
-/** Notes that differ only in their numbers are one kind of event. */
+/** Removes the numbers from a note, so that notes that differ only in numbers are one kind of event. */
 export function removeNumbers(note: string): string {
   return note.replaceAll(/\d+/g, '')
 }

@@ -16,9 +16,15 @@ export interface Interruption {
 
 /** The next microsecond, when the step's handler has finished. */
 const AFTER_HANDLER_MS = 0.001
-/** Replies that wait for a paused node often complete its step, so most runs lose them. */
+/**
+ * The chance that the interrupted node is also cut off. Replies that wait for a paused node often complete its step, so
+ * most runs lose them.
+ */
 const CHANCE_OF_ISOLATION = 0.7
-/** An overdue timer often cleans up before the node learns what has changed. */
+/**
+ * The chance that a resumed node handles messages before timers. An overdue timer often cleans up before the node
+ * learns what has changed.
+ */
 const CHANCE_OF_TIMERS_LAST = 0.85
 /** In a cluster of five, any one node is likely to win one of this many elections. */
 const MAX_DEPOSED_LEADERS = 12

@@ -27,10 +27,16 @@ export const LATER_PASSES: readonly LaterPass[] = [
   { strategy: 'aftermath', title: 'third pass', field: 'thirdPass', needs: ['pause', 'partition'], share: 0.25 },
 ]
 
-/** The flaws that these passes add show in about one run of a hundred. A shorter sweep is a smoke test. */
+/**
+ * The fewest runs with which a sweep gets later passes. The flaws that these passes add show in about one run of a
+ * hundred. A shorter sweep is a smoke test.
+ */
 export const MIN_RUNS_FOR_LATER_PASSES = 100
 
-/** The fault model can depend on the seed. These are fixed, so that all shards decide alike. */
+/**
+ * The seeds whose fault models are examined, since the model can depend on the seed. They are fixed, so that all shards
+ * decide alike.
+ */
 const SAMPLED_SEEDS = [1, 2, 3, 4, 5, 6, 7, 8]
 
 export function countPassRuns({ share }: LaterPass, sweepRuns: number): number {

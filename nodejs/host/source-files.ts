@@ -8,7 +8,7 @@ import { asPetrel } from './inline-client.ts'
 
 const MINIFIED_LINE_LENGTH = 500
 
-/** Reads from the real disk, also while a simulated program runs. */
+/** Returns the lines of a source file. It reads the real disk, even while a simulated program runs. */
 export function linesOf(path: string): readonly string[] {
   return asPetrel(() => readSourceLines(path))
 }

@@ -129,7 +129,10 @@ function promote(rows: readonly Row[]): void {
   for (const row of [...changed, ...retries]) row.rank = Math.min(row.rank, 0)
 }
 
-/** A protocol that saves after every message would otherwise fill the trace with its files. */
+/**
+ * Demotes the file rows beyond `MAX_FILE_ROWS`. A protocol that saves after every message would otherwise fill the
+ * trace with its files.
+ */
 function demoteSurplusFiles(rows: readonly Row[]): void {
   if (!rows.some(({ kind }) => kind === 'message')) return
   const files = rows.filter(({ kind }) => kind === 'file')

@@ -10,14 +10,17 @@ interface Format {
   readonly decode: (bytes: Uint8Array) => readonly unknown[]
 }
 
-/** A short CBOR array can also be read as a MessagePack map with numbers as keys, which is the less likely message. */
+/**
+ * The formats, in the order in which they are tried. A short CBOR array can also be read as a MessagePack map with
+ * numbers as keys, which is the less likely message.
+ */
 const FORMATS: readonly Format[] = [
   { name: 'CBOR', decode: decodeCbor },
   { name: 'MessagePack', decode: decodeMessagePack },
 ]
 const JSON_FORMAT: Format = { name: 'JSON', decode: (bytes) => [JSON.parse(textOf(bytes))] }
 
-/** Shorter packets of other protocols are often valid by chance. */
+/** The size of the shortest payload that is decoded. Shorter packets of other protocols are often valid by chance. */
 const MIN_BYTES = 4
 /** Bounds the time that a report spends on one message. */
 const MAX_BYTES = 1_048_576
@@ -70,7 +73,10 @@ function describeFrames(frames: readonly Uint8Array[], formats: readonly Format[
   return undefined
 }
 
-/** Almost any byte is a valid number or string, so only a map or an array with contents shows the format. */
+/**
+ * Whether a decoded value looks like a message. Almost any byte is a valid number or string, so only a map or an array
+ * with contents shows the format.
+ */
 function isMessage(value: unknown): boolean {
   if (value instanceof Map) return value.size > 0
   if (Array.isArray(value)) return value.length > 0

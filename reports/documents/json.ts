@@ -83,7 +83,10 @@ interface SweepFields {
   /** The number of messages sent to each unknown node name, if any. */
   readonly unknownNodes?: { readonly [node: string]: number } | undefined
   readonly unknown: number
-  /** The totals above are those of the first pass. The verdict and the failures cover all passes. */
+  /**
+   * The totals of the second pass. The totals above are those of the first pass. The verdict and the failures cover all
+   * passes.
+   */
   readonly secondPass?: Omit<SecondPass, 'wallMs'>
   readonly thirdPass?: Omit<ThirdPass, 'wallMs'>
   readonly faults: { readonly [kind: string]: number }

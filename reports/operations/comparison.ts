@@ -19,7 +19,10 @@ interface Entry extends Sides {
   readonly times: number
 }
 
-/** Beyond `maxDifferences`, each further table still gets one entry, and the remaining paths are named. */
+/**
+ * Returns what a finding shows as expected and received. Beyond `maxDifferences`, each further table still gets one
+ * entry, and the remaining paths are named.
+ */
 export function comparisonOf(finding: OperationFinding, maxDifferences: number): Comparison {
   const entries = listEntries(omitQueueIndexes(finding.differences))
   const isFirstOfTable = (entry: Entry): boolean =>

@@ -66,7 +66,7 @@ function countDrizzleRows(query: string, store: StatementStore): string {
   return `const { length: count } = await ${query}.returning()`
 }
 
-/** TypeORM ignores or rejects a plain null in a condition. */
+/** Writes a TypeORM condition. It uses `IsNull()`, because TypeORM ignores or rejects a plain null. */
 function writeTypeOrmWhere({ conditions }: Target): string {
   const fields = conditions.map(({ column, value, mayBeNull }) => {
     if (value === column) return column

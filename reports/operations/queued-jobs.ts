@@ -12,7 +12,7 @@ export interface QueuedJob {
 /** BullMQ stores a job as a hash with these fields, under `prefix:queue:id`. */
 const JOB_FIELDS = ['name', 'data', 'opts', 'timestamp']
 const JOB_KEY = /^(.+:([^:]+):)[^:]+$/
-/** A string is matched too, so that a mask within it is skipped. */
+/** Matches a number that contains a mask. A string is matched too, so that a mask within it is skipped. */
 const STRING_OR_MASKED_NUMBER = /"(?:[^"\\]|\\.)*"|[-\d.]*\[(?:secret-\d+|[A-Z]\w*)\][\d.]*/g
 /** The keys in which a queue lists and counts its jobs. */
 const INDEX_KEYS = [

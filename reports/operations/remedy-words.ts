@@ -230,7 +230,10 @@ function indexStatement({ store, table, columns = [], where = [] }: Of<'unique-c
   return store === 'mysql' ? `${head} (${names}, (IF(${condition}, 1, NULL)))` : `${head} (${names}) WHERE ${condition}`
 }
 
-/** `execute` returns the code that runs a statement in the open transaction. */
+/**
+ * Writes the snippet that guards a statement with a savepoint. `execute` returns the code that runs a statement in the
+ * open transaction.
+ */
 function writeSavepoint(execute: (sql: string) => string): string {
   const rollBack = execute('ROLLBACK TO SAVEPOINT attempt')
   return `${execute('SAVEPOINT attempt')}; try { ... } catch (error) { ${rollBack}; throw error }`

@@ -1,4 +1,7 @@
-/** A row may hold credentials under any name, so reports keep only the columns that a finding is about. */
+/**
+ * Selects the columns of a reply to show. A row may hold credentials under any name, so reports keep only the columns
+ * that a finding is about.
+ */
 import type { CauseStep } from '../../checks/finding-cause.ts'
 import type { OperationFinding } from '../../checks/operation-results.ts'
 import { plural } from '../text/words.ts'

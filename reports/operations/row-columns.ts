@@ -1,4 +1,7 @@
-/** Any text in a missing or an extra row may be a credential, so reports keep only what identifies the row. */
+/**
+ * Selects the columns of a row to show. Any text in a missing or an extra row may be a credential, so reports keep only
+ * what identifies the row.
+ */
 import type { OperationFinding } from '../../checks/operation-results.ts'
 import { parseRow, readJob } from './queued-jobs.ts'
 
@@ -13,7 +16,10 @@ interface Relevance {
 
 const OMITTED = '…'
 const PLACEHOLDER_OR_MASK = /^(?:<[^>]*>|\[[\w-]+\])$/
-/** A state such as `pending` says what a row is. Drivers return decimal and big numbers as text. */
+/**
+ * Matches the texts that a report may keep. A state such as `pending` says what a row is. Drivers return decimal and
+ * big numbers as text.
+ */
 const WORD_OR_AMOUNT = /^(?:[a-z]{0,10}|-?\d{1,5}|-?\d+\.\d+)$/
 /** `readJob` needs these fields. */
 const JOB_COLUMNS = ['key', 'value.name']

@@ -8,7 +8,10 @@ const OWNER_PREFIX = 'owner-'
 /** The error codes for a folder that is another user's, or that another run has just removed. */
 const EXPECTED_ERRORS = new Set(['EACCES', 'EPERM', 'ENOENT', 'ENOTDIR'])
 
-/** The name of the folder has no room for its owner, because the path of a Unix socket must be short. */
+/**
+ * Records the owner of a folder in the name of a subfolder. The name of the folder has no room for its owner, because
+ * the path of a Unix socket must be short.
+ */
 export function markOwner(folder: string): void {
   mkdirSync(join(folder, `${OWNER_PREFIX}${newCopyName()}`))
 }

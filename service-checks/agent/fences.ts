@@ -18,7 +18,10 @@ const FILE_WRITERS =
 /** These fill their caches when a request is the first to load a module. */
 const LOADER =
   /[\\/]node_modules[\\/](?:@jest[\\/]transform|ts-jest|tsx|jiti|vitest|vite-node|@babel[\\/]register|caching-transform)[\\/]/
-/** Node asks the thread of module hooks for each import, and passes a worker's output to its parent. */
+/**
+ * Matches the modules of Node that send messages between threads. Node asks the thread of module hooks for each import,
+ * and passes a worker's output to its parent.
+ */
 const NODE_MESSENGER = /^node:internal\/(?:modules\/|worker\/io)/
 /**
  * The package behind pino's transports. Petrel edits it to drop the lines of trials before they reach shared memory.
@@ -97,7 +100,7 @@ function countBytes(data: unknown): number {
   return parts.reduce((sum, part) => sum + Buffer.byteLength(part), 0)
 }
 
-/** A file that was open before the request is a log, which does not get the lines of trials. */
+/** Drops what trials write to files that are already open. Such a file is taken to be a log. */
 function fenceOpenFiles(): void {
   intercept(fs.promises, 'open', (proceed, [path, flags]) => {
     const opening = proceed() as Promise<object>
@@ -125,7 +128,10 @@ function fenceFileHandle(handle: object, fileName: string): object {
   return handle
 }
 
-/** A client that listens on a WebSocket or an event stream does not get the events of trials. */
+/**
+ * Drops what trials write to accepted sockets, so that the client of a WebSocket or an event stream gets none of their
+ * events.
+ */
 function fenceAcceptedSockets(): void {
   for (const name of ['_write', '_writev'])
     intercept(Socket.prototype, name, (proceed, parameters, socket) =>
@@ -163,7 +169,10 @@ function findThreadObstacle(): Obstacle | undefined {
   return isHarmless ? undefined : { kind: 'process', subject: 'a worker thread' }
 }
 
-/** Libraries also use a channel within one thread, to schedule work or to clone a value. */
+/**
+ * Keeps trials from posting to a port in another thread. A channel within one thread stays usable, because libraries
+ * use one to schedule work or to clone a value.
+ */
 function fenceMessagePorts(): void {
   const otherEnds = new WeakMap<object, object>()
   const MessageChannel = new Proxy(workerThreads.MessageChannel, {
@@ -181,7 +190,10 @@ function fenceMessagePorts(): void {
   })
 }
 
-/** Another thread has an agent of its own, which would take the work of a trial for that of the tests. */
+/**
+ * Keeps trials from handing work to other threads. Another thread has an agent of its own, which would take the work of
+ * a trial for that of the tests.
+ */
 function fenceThreads(): void {
   fenceMessagePorts()
   guardMethod(workerThreads.BroadcastChannel.prototype, 'postMessage', findThreadObstacle)

@@ -7,7 +7,10 @@ import { findDataLibrary } from '../../checks/data-libraries.ts'
 import type { Frame } from './protocol.ts'
 import { isInTrial, state } from './state.ts'
 
-/** An ORM puts a few dozen frames, and as many promises, between the application and the socket. Compiled to ES5, each async call takes seven. */
+/**
+ * The most stack frames that are examined. An ORM puts a few dozen frames, and as many promises, between the
+ * application and the socket. Compiled to ES5, each async call takes seven.
+ */
 const MAX_FRAMES = 150
 const MAX_HOPS = 80
 /** Reaches the caller of a timer function from within an async hook. */

@@ -12,7 +12,10 @@ interface Job {
   readonly run: (() => unknown) | undefined
 }
 
-/** A suite may create its application, and so its jobs, for each test. The latest ones are those that still wait. */
+/**
+ * The most jobs that are kept for each package. A suite may create its application, and so its jobs, for each test. The
+ * latest ones are those that still wait.
+ */
 const MAX_JOBS_PER_PACKAGE = 50
 
 /** The jobs, keyed by the package whose timer waits for them. */
@@ -37,7 +40,7 @@ export function listJobs(): readonly WaitingJob[] {
   return listed.map(({ frame, run }) => ({ frame, canRun: run !== undefined }))
 }
 
-/** `index` is the position in the latest list. An error of the job reaches the hub as a crash. */
+/** Runs the job at `index` in the latest list. An error of the job reaches the hub as a crash. */
 export function runJob(index: number): void {
   nextTick(listed[index]!.run!)
 }

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module'
 import type * as Acorn from 'acorn'
 
-/** Returns undefined unless the source is JavaScript. */
+/** Parses a module or a script. Returns undefined unless the source is JavaScript. */
 export function parseSource(source: string): Acorn.Program | undefined {
   // Most processes edit nothing, and need not load a parser.
   const { parse } = createRequire(import.meta.url)('acorn') as typeof Acorn

@@ -38,7 +38,7 @@ export interface HttpResponse {
   readonly body: Base64
 }
 
-/** `path` is in the syntax of its framework. */
+/** A route that the application declares. `path` is in the syntax of its framework. */
 export interface DeclaredRoute {
   readonly method: string
   readonly path: string
@@ -226,7 +226,7 @@ export interface AgentMethods {
   /** Runs each interval of the application's own code once. */
   runIntervals(origin: { readonly id: number }): void
   listJobs(): readonly WaitingJob[]
-  /** `index` is the job's position in the latest list, and `id` that of its origin. */
+  /** Runs the job at `index` in the latest list. `id` identifies the origin of its steps. */
   runJob(order: { readonly id: number; readonly index: number }): void
   readSqlite(source: { readonly database: number; readonly isCopy: boolean }): SqliteReading
   /** Creates an empty copy if there is none. */
@@ -268,10 +268,10 @@ export type AgentMessage =
   | { readonly type: 'listening'; readonly port: number }
   /** Sent once, at the first call to a server that no current request has made. */
   | { readonly type: 'calls in background' }
-  /** `atMs` is undefined if the test fakes the date. */
+  /** A request has begun. `atMs` is undefined if the test fakes the date. */
   | { readonly type: 'began'; readonly request: number; readonly atMs: number | undefined }
   | { readonly type: 'test phase'; readonly phase: TestPhase; readonly file: string | undefined }
-  /** The runner waits for `continue test`. */
+  /** The body of a test has ended. The runner waits for `continue test`. */
   | { readonly type: 'body ended'; readonly test: number }
   | { readonly type: 'file ended'; readonly file: string; readonly hasPassed: boolean }
   /** A call outside any request, after this thread has had trials. `requestLine` is empty unless it is HTTP. */

@@ -103,7 +103,10 @@ class SocketTap {
   private readonly undoings: (() => void)[] = []
   private peer: Peer | undefined
   private greeting: Buffer | undefined
-  /** With `sslmode=prefer`, only the answer of PostgreSQL tells whether the connection will be encrypted. */
+  /**
+   * True once the client has asked for TLS. With `sslmode=prefer`, only the answer of PostgreSQL tells whether the
+   * connection will be encrypted.
+   */
   private hasAskedForTls = false
   private deliveries = 0
   /** True if the hub has taken the place of the server. */

@@ -6,7 +6,10 @@ import { machineOf } from '../../nodejs/machine.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 import type { InlineFake } from './fake-service.ts'
 
-/** `spec` is that of the test's own process, whose file holds the functions of the fake. */
+/**
+ * Returns the machine that runs a fake. `spec` is that of the test's own process, whose file holds the functions of the
+ * fake.
+ */
 export function fakeMachine(name: string, fake: InlineFake, spec: ProgramSpec): AnyMachine {
   return machineOf(spec, (_load, program) =>
     fake.run({

@@ -88,7 +88,7 @@ export function specOf(setup: OperationsSetup<unknown>): Spec {
   }
 }
 
-/** The definition may not have been validated yet. */
+/** Returns the traits of a service. The definition may not have been validated yet. */
 function describeService(definition: unknown): ServiceTraits {
   const service: Partial<ServiceOptions & ServiceProvider> = Object(definition)
   const { replicas, faults } = service

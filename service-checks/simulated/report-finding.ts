@@ -27,7 +27,10 @@ function maskProviderUrls(run: ScriptRun, spec: Spec, finding: OperationFinding)
   return JSON.parse(JSON.stringify(finding), maskText) as OperationFinding
 }
 
-/** A finding also shows the calls that its trial has never sent. */
+/**
+ * Lists the paths and queries that the serial runs have sent to fakes, because a finding also shows calls that its
+ * trial has never sent.
+ */
 function listSerialTargets({ fakes }: Spec, { references }: Evidence): readonly string[] {
   const tables = references.flatMap(({ changes }) => Object.entries(changes.tables))
   return tables.flatMap(([table, { added }]) => {

@@ -49,7 +49,7 @@ export class IoCapture {
     return { ...trace, processes, halfOpen: listHalfOpen?.(), secrets: this.secrets }
   }
 
-  /** `values`: each secret with the name that becomes its mask. */
+  /** Adds secrets to mask. `values` maps each secret to the name that becomes its mask. */
   addSecrets(values: ReadonlyMap<string, string>): void {
     for (const [value, name] of values) if (!this.secrets.has(value)) this.secrets.set(value, name)
   }

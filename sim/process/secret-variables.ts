@@ -88,7 +88,7 @@ export class SecretVariables {
     this.register(secretValues({ [name]: value }))
   }
 
-  /** `values`: each secret with the name that becomes its mask. */
+  /** Registers secrets. `values` maps each secret to the name that becomes its mask. */
   register(values: ReadonlyMap<string, string>): void {
     for (const [value, name] of values)
       for (const spelling of spellingsOf(value))

@@ -64,7 +64,7 @@ export function findChangedObject(
   return [...before.keys(), ...after.keys()].find((name) => before.get(name) !== after.get(name))
 }
 
-/** Call this before reading any row. */
+/** Throws if a database is too large. Call this before reading any row. */
 export function refuseLargeDatabase(sizeBytes: number): void {
   if (sizeBytes > MAX_DATABASE_MIB * 2 ** 20) throw new Obstructed('large database')
 }
@@ -106,7 +106,10 @@ export interface SuiteDatabase {
 
 export interface RelayedServer {
   relay(client: RelayClient): Relay
-  /** A suite may use a new database for each test. `isBusy` is true for a database that another check is using. */
+  /**
+   * Drops the copies that are not in use, since a suite may use a new database for each test. `isBusy` is true for a
+   * database that another check is using.
+   */
   dropUnusedCopies(isBusy: (database: SuiteDatabase) => boolean): Promise<void>
   /** Removes the copies. */
   close(): Promise<void>

@@ -12,7 +12,7 @@ export interface DeadlineOptions {
   readonly say: (message: string) => void
 }
 
-/** A healthy cluster answers sooner, even on a busy host. */
+/** How long a command waits before it says why. A healthy cluster answers sooner, even on a busy host. */
 const NOTICE_AFTER_MS: Millis = 2_000
 
 /** How long a command may wait before it says why. A short timeout still leaves time to find the reason. */

@@ -19,7 +19,7 @@ export class AwaitedPeers {
     } satisfies Partial<AnyMachine>)
   }
 
-  /** A machine keeps one context until it stops. */
+  /** Wraps `ctx.send` to record each recipient. Once is enough, because a machine keeps one context until it stops. */
   private observeSends(ctx: Context<unknown>): void {
     const send = ctx.send.bind(ctx)
     ctx.send = (to, message) => {

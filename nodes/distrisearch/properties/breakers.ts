@@ -74,7 +74,10 @@ function openStreak({ streaks }: Model, { id }: Member): Streak | undefined {
   return streak !== undefined && streak.failures >= MAX_FAILURES ? streak : undefined
 }
 
-/** A search can send a trial request and end in the event that began it. Only the node's circuits then show that trial. */
+/**
+ * Records a search that has ended at once. A search can send a trial request and end in the event that began it. Only
+ * the node's circuits then show that trial.
+ */
 function recordInstantSearch(model: Model, { tally, searches, circuits }: SearchNodeState, nowMs: Millis): void {
   if (model.searchesBegun === tally.searches) return
   model.searchesBegun = tally.searches

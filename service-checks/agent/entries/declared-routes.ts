@@ -26,7 +26,10 @@ interface KoaApp {
   readonly middleware: readonly { readonly router?: KoaRouter }[]
 }
 
-/** Most versions of Express keep only a compiled form of the path at which a router is mounted. */
+/**
+ * The path of each Express layer. Most versions of Express keep only a compiled form of the path at which a router is
+ * mounted.
+ */
 const layerPaths = new WeakMap<object, unknown>()
 const mountedApps = new WeakMap<ExpressApp, readonly ExpressApp[]>()
 const listedApps = new WeakSet<object>()
@@ -58,14 +61,17 @@ export function declareKoaRoutes(app: KoaApp): void {
   })
 }
 
-/** A handler for every method, which includes TRACE, is middleware or a fallback. */
+/**
+ * Returns a route for each method and path. A handler for every method, which includes TRACE, is middleware or a
+ * fallback.
+ */
 export function expandRoute(methods: readonly string[], paths: readonly string[]): DeclaredRoute[] {
   const names = methods.map((method) => method.toUpperCase())
   if (names.includes('TRACE')) return []
   return names.flatMap((method) => paths.map((path) => ({ method, path })))
 }
 
-/** Leaves out regular expressions, which give a route no name. */
+/** Puts the prefix before each path. Leaves out regular expressions, which give a route no name. */
 function joinPaths(prefix: string, paths: unknown): string[] {
   const texts = [paths].flat().filter((path) => typeof path === 'string')
   return texts.map((path) => prefix.replace(/\/$/, '') + path)

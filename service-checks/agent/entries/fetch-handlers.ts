@@ -64,7 +64,10 @@ export function watchRouteFile(exports: Record<string, unknown>, pattern: string
   return Object.defineProperties(isChangeable ? exports : {}, descriptors)
 }
 
-/** A route handler serves one route, so the request of another test needs its own, and its own parameters. */
+/**
+ * Finds the Next.js handler for a request. A route handler serves one route, so the request of another test needs its
+ * own, and its own parameters.
+ */
 function findRouteHandler(
   { method, path }: HttpRequest,
   pattern: string | undefined,

@@ -10,7 +10,10 @@ const MIN_BCRYPT_ROUNDS = 4
 /** The lowest argon2 costs that all versions of both argon2 libraries accept. */
 const CHEAPEST_ARGON2 = { memoryCost: 2048, timeCost: 2, parallelism: 1 }
 
-/** An application that reads the cost of a hash would take another path for a cheap one. */
+/**
+ * True once the application has read the cost of a hash. An application that reads the cost of a hash would take
+ * another path for a cheap one.
+ */
 let isCostRead = false
 
 function mayLowerCost(): boolean {

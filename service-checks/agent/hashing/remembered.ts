@@ -11,7 +11,7 @@ interface Remembered {
   readonly isPromised: boolean
 }
 
-/** Trials repeat only recent requests, which hash a few passwords each. */
+/** The most results that are remembered. Trials repeat only recent requests, which hash a few passwords each. */
 const MAX_REMEMBERED = 2000
 
 const results = new Map<string, Remembered>()
@@ -21,7 +21,10 @@ export function toBytes(value: unknown): Buffer | undefined {
   return ArrayBuffer.isView(value) ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : undefined
 }
 
-/** Returns undefined if a parameter has contents that cannot be read, as a key object has. */
+/**
+ * Hashes the name and the parameters of a call. Returns undefined if a parameter has contents that cannot be read, as a
+ * key object has.
+ */
 function identifyCall(name: string, parameters: Arguments): string | undefined {
   let isReadable = true
   const text = JSON.stringify([name, parameters], (_key, value: unknown) => {
@@ -35,12 +38,15 @@ function identifyCall(name: string, parameters: Arguments): string | undefined {
   return isReadable ? createHash('sha256').update(text).digest('base64') : undefined
 }
 
-/** A caller may wipe the key that it was given. */
+/** Copies a result that consists of bytes, because a caller may wipe the key that it was given. */
 function copyResult(value: unknown): unknown {
   return types.isUint8Array(value) ? Uint8Array.prototype.slice.call(value) : value
 }
 
-/** Supports functions that return their result, promise it, or pass it to their last parameter. */
+/**
+ * Makes a call, or gives a trial its remembered result. Supports functions that return their result, promise it, or
+ * pass it to their last parameter.
+ */
 export function callOrRecall(name: string, proceed: Proceed, parameters: Arguments): unknown {
   const callback = typeof parameters.at(-1) === 'function' ? parameters.at(-1) : undefined
   const inputs = callback === undefined ? parameters : parameters.slice(0, -1)

@@ -25,7 +25,10 @@ export interface LoadedModule {
   readonly jobVariables: readonly string[]
 }
 
-/** Compilers append comments such as the source map, which has the whole file and its absolute path. */
+/**
+ * Matches the comments that a compiler appends. Compilers append comments such as the source map, which has the whole
+ * file and its absolute path.
+ */
 const COMPILER_COMMENT = /\/\/# \w+=\S*$/gm
 const REST_OF_LINE = /[ \t]*(?:\/\/.*)?\r?\n/y
 const FUNCTIONS = new Set(['FunctionDeclaration', 'FunctionExpression', 'ArrowFunctionExpression'])

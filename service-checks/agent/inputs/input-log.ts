@@ -30,7 +30,10 @@ export class InputLog {
   private filesBeforeSandbox: Reads | undefined
   /** The units run by start-up code, hooks, tests and jobs, which may leave state in memory for any later request. */
   private readonly startUpUnits = new Set<string>()
-  /** A request that has run code which trials do not repeat may have made a lazy set-up, with any of its units. */
+  /**
+   * The units that each request has run. If a request has run code that trials do not repeat, any of its units may have
+   * initialised something lazily.
+   */
   private readonly unitsByRequest = {
     'request of test': new Map<number, Set<string>>(),
     trial: new Map<number, Set<string>>(),
@@ -72,7 +75,10 @@ export class InputLog {
     for (const unit of units) this.repeatedUnits.add(unit)
   }
 
-  /** Each test file of jest starts afresh, whichever files its worker has run before. */
+  /**
+   * Forgets the inputs of the previous test file. Each test file of jest starts afresh, whichever files its worker has
+   * run before.
+   */
   enterSandbox(): void {
     this.filesBeforeSandbox ??= this.files
     this.files = new Map(this.filesBeforeSandbox)

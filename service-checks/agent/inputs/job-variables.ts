@@ -10,7 +10,10 @@ const PATTERNS = [
 ]
 const MENTION = new RegExp(`\\b(?:${PATTERNS.join('|')})\\b`, 'g')
 const NAME = new RegExp(`^(?:${PATTERNS.join('|')})$`)
-/** Petrel changes PATH in each run, and runners number their workers in the order of their start. */
+/**
+ * The variables that never count as inputs. Petrel changes PATH in each run, and runners number their workers in the
+ * order of their start.
+ */
 const NEVER_COUNTED = /^(?:_|PATH|(?:JEST|VITEST|MOCHA|NODE_TEST|TINYPOOL)_(?:WORKER|POOL)_ID)$/
 
 export function findJobVariables(source: string): readonly string[] {

@@ -28,7 +28,7 @@ export class InputTracker {
   settings: MarkSettings
   private readonly preloadOption: string
   private readonly firstVariables = { ...process.env }
-  /** jest loads the same files again for each test file. */
+  /** The marked modules, cached because jest loads the same files again for each test file. */
   private readonly markedByPath = new Map<string, ReturnType<typeof markUnits> & { readonly source: string }>()
   private loaderPort: MessagePort | undefined
   private mayHaveOtherLoader = true
@@ -70,7 +70,10 @@ export class InputTracker {
     return port2
   }
 
-  /** Call this before a check begins and before it ends, so that each module has its right cause. */
+  /**
+   * Collects the newly loaded modules. Call this before a check begins and before it ends, so that each module is
+   * attributed to the work that loaded it.
+   */
   collectModules(): void {
     const { loaderPort } = this
     if (loaderPort === undefined) return
@@ -119,7 +122,10 @@ export class InputTracker {
     })
   }
 
-  /** A custom loader may compile a file without any of the hooks. V8 knows them all, and such a file counts as a whole. */
+  /**
+   * Asks V8 for the scripts that a custom loader has compiled without any of the hooks. Each such file counts as one
+   * unit.
+   */
   private noteScriptsOfOtherLoaders(): void {
     this.mayHaveOtherLoader = false
     const session = new (process.getBuiltinModule('node:inspector').Session)()

@@ -21,20 +21,28 @@ function nextFrom(mock: string): string {
   return `(${HOOKS} ? ${HOOKS}.nextImplementation($1, ${mock}) : $&)`
 }
 
-/** vitest also compares clocks when a test has ended. */
+/**
+ * The edit that extends a deadline by Petrel's pauses. Besides its timer, vitest compares clocks when a test has ended.
+ */
 const LATER_DEADLINE = `$& + (${HOOKS}?.pausedMs() ?? 0)`
 
-/** A full pool calls back as a part of whatever has freed a connection, which may be another request or a finished trial. */
+/**
+ * The edit that ties a pool's callback to the request that is waiting. A full pool calls back as a part of whatever has
+ * freed a connection, which may be another request or a finished trial.
+ */
 const KEEP_ORIGIN = `$& $1 = ${HOOKS}?.keepOrigin($1) ?? $1;`
 
-/** Prisma 6 never releases a connection whose COMMIT has failed, so the faults of trials would empty the suite's pool. */
+/**
+ * The edit that releases a connection after a trial's failed COMMIT. Prisma 6 never releases a connection whose COMMIT
+ * has failed, so the faults of trials would empty the suite's pool.
+ */
 const RELEASE_AFTER_FAILED_COMMIT = `$&.catch(async (error) => { if (${HOOKS}?.isInTrial()) await $1.rollback(); throw error })`
 
 const RUNNER = `${HOOKS}?.runner`
 const VITEST_RUNNER = { name: 'vitest', file: /^(?:@vitest\/runner|vitest)\/dist\// }
 const JEST_RUNNER = { name: 'jest', file: /^jest-circus\/build\/(?:run|jestAdapterInit)\.js$/ }
 const JEST_SCHEDULER = { name: 'jest', file: /^@jest\/core\/build\/(?:TestScheduler|index)\.js$/ }
-/** In a replacement, two dollar signs stand for one. */
+/** The expression for jest's current test file. In a replacement, two dollar signs stand for one. */
 const JEST_FILE = "globalThis[Symbol.for('$$$$jest-matchers-object')]?.state?.testPath"
 const POOLS = { name: 'pools', file: /^(?:pg-pool\/index|mysql2\/lib\/(?:base\/)?pool)\.js$/ }
 
@@ -120,7 +128,10 @@ function watchExports(library: HashingLibrary): string {
   return `if (typeof module === 'object') ${HOOKS}?.watchHashing?.('${library}', module.exports)`
 }
 
-/** The functions that an ES module declares can be assigned, and its exports then follow. */
+/**
+ * Returns the edit that replaces a module's hashing functions. The functions that an ES module declares can be
+ * assigned, and its exports then follow.
+ */
 function watchDeclarations(library: HashingLibrary, names: string): string {
   return `;if (${HOOKS}?.watchHashing) ({ ${names} } = ${HOOKS}.watchHashing('${library}', { ${names} })); $&`
 }
@@ -293,7 +304,10 @@ export function isEdited(path: string): boolean {
   return editsFor(path).length > 0
 }
 
-/** Returns the source as it is if an edit would break its syntax. `isWrapped`: a runner has put it into a function. */
+/**
+ * Applies the edits for a file, unless they would break its syntax. `isWrapped` is true if a runner has put the source
+ * into a function.
+ */
 export function editSource(path: string, source: string, isWrapped = false): string {
   const append = (text: string, code: string): string =>
     isWrapped ? text.replace(WRAPPER_END, (end) => `\n;${code}${end}`) : `${text}\n;${code}`

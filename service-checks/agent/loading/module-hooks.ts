@@ -9,7 +9,7 @@ type Mark = (url: string, source: string) => string
 
 let markInThread: Mark | undefined
 
-/** `mark` is set with `--cache`, and gets the project's own modules. */
+/** Edits an ES module as it loads. `mark` is set with `--cache`, and gets the project's own modules. */
 export function editModule(url: string, loaded: LoadFnOutput, mark?: Mark): LoadFnOutput {
   const { format, source } = loaded
   if (!source || !format) return loaded

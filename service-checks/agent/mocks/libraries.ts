@@ -39,7 +39,10 @@ export function nextImplementation(queue: AnyFunction[], mock: JestMock): AnyFun
   })
 }
 
-/** sinon keeps all its records in properties of the fake. Returns the function to run in place of `behaviour`. */
+/**
+ * Notes a call to a sinon fake, and returns the function to run in place of `behaviour`. sinon keeps all its records in
+ * properties of the fake, so those are restored after the trials.
+ */
 export function beforeSinonCall(fake: SinonFake, behaviour: AnyFunction): AnyFunction | undefined {
   if (!isInTrial()) {
     noteOriginalCall(fake, fake.displayName ?? '', undefined)

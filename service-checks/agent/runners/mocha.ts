@@ -5,7 +5,10 @@ import { bodyBegan, endingBody, fileEnded, hookBegan, isSkippedFile } from './te
 
 export const MOCHA_RUNNABLE = /[\\/]node_modules[\\/]mocha[\\/]lib[\\/]runnable\.[cm]?js$/
 
-/** Besides its timer, mocha compares the duration of a finished test with its timeout. `file` matches the pattern above. */
+/**
+ * Subtracts Petrel's pauses from the durations that mocha measures. Besides its timer, mocha compares the duration of a
+ * finished test with its timeout. `file` matches the pattern above.
+ */
 export function leaveOutOfDurations(file: string, pausedMs: () => number): void {
   const loaded = createRequire(file)(file)
   const prototype: object | undefined = (loaded.Runnable ?? loaded.default ?? loaded).prototype

@@ -36,7 +36,10 @@ function watchTest(test: NodeTest, file: string | undefined): void {
   })
 }
 
-/** A body ends by returning, by throwing, by settling its promise or by calling back. */
+/**
+ * Runs the body of a test, and reports its end. A body ends by returning, by throwing, by settling its promise or by
+ * calling back.
+ */
 function runUntilChecked(proceed: (parameters?: Arguments) => unknown, parameters: Arguments): unknown {
   const [body, self, context, callBack] = parameters
   try {

@@ -14,7 +14,7 @@ let runningBodies = 0
 let begunBodies = 0
 let lastTestId = 0
 
-/** Counts the tests, without their subtests. Undefined outside the body of any. */
+/** Returns the number of the running test, not counting subtests. Returns undefined outside the body of a test. */
 export function currentBody(): number | undefined {
   return runningBodies === 0 ? undefined : begunBodies
 }
@@ -28,7 +28,7 @@ export function bodyBegan(file: string | undefined): void {
   send({ type: 'test phase', phase: 'body', file })
 }
 
-/** Returns a promise if the runner must wait. */
+/** Notes that the body of a test has ended. Returns a promise if the runner must wait. */
 export function bodyEnded(): Promise<void> | undefined {
   runningBodies = Math.max(0, runningBodies - 1)
   if (runningBodies === 0) send({ type: 'test phase', phase: 'none', file: undefined })
@@ -82,7 +82,10 @@ export function poolCreated(pool: object): void {
   if (runningBodies > 0) poolsOfTests.add(pool)
 }
 
-/** A pool connects on demand, so the age of a connection does not show that its pool outlives the test. */
+/**
+ * Notes whether the current request uses a pool that outlives its test. A pool connects on demand, so the age of a
+ * connection does not show that its pool outlives the test.
+ */
 export function poolUsed(pool: object): void {
   const origin = origins.getStore()
   if (origin !== undefined && runningBodies > 0) origin.usesLastingPool = !poolsOfTests.has(pool)

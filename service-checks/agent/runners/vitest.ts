@@ -3,7 +3,10 @@ import { state } from '../state.ts'
 
 const VITEST_COMMAND = /[\\/]vitest(?:\.mjs)?$/
 
-/** A command may start vitest several times, and all files of one start may be skipped. */
+/**
+ * Adds `--passWithNoTests` if files are skipped. A command may start vitest several times, and all files of one start
+ * may be skipped.
+ */
 export function allowSkippingAllFiles(): void {
   const { argv } = process
   const skipsFiles = state.skippedFiles.length > 0 || state.onlyFiles !== undefined

@@ -59,7 +59,10 @@ export class Connection {
   readonly settings: Setting[] = []
   private readonly parameters: Arguments
   private openTwin: Native | undefined
-  /** A pool may open and set up a connection during a trial. No other flag of a trial reaches the original. */
+  /**
+   * True if the connection was opened during a check, as a pool may do. Only then are the flags of its twin copied to
+   * the original.
+   */
   private isSetUpOnTwin = state.isChecking
 
   /** `path` is undefined for a database in memory. */

@@ -51,7 +51,10 @@ function dependsOnServerClock({ requests }: Goal): boolean {
   return requests.some(({ original }) => original.taken.some(comparesServerClock))
 }
 
-/** A store would take a new lease for expired if the application's clock were behind its own. */
+/**
+ * Returns the clocks to try, in order. A store would take a new lease for expired if the application's clock were
+ * behind its own.
+ */
 function chooseClocks(goal: Goal, { clocks }: SharedKnowledge): readonly Clock[] {
   if (goal.requests.some(({ original }) => original.beganAtMs === undefined)) return ['real']
   const known = new Set(listRoutes(goal).map((route) => clocks.get(route)))

@@ -29,7 +29,7 @@ export interface CheckedAttempt {
 export type Attempt = (
   | CheckedAttempt
   | { readonly status: 'obstructed'; readonly obstacle: Obstacle }
-  /** The requests of a guess do not all succeed and write in any of its states. */
+  /** The goal was a guess (see `Goal.isGuess`), and there is no state in which all its requests succeed and write. */
   | { readonly status: 'not applicable'; readonly wasObstructed?: boolean }
 ) & {
   /** True if the rest of the test may have changed what the request does, so that a check at the request could do better. */
@@ -60,7 +60,7 @@ export interface AttemptOptions {
   /** True if the test has continued since the request. */
   readonly isPostponed: boolean
   readonly injectsFaults: boolean
-  /** The end of the goal's share of the time budget, on the clock of `control`. Its races run even after that. */
+  /** The time after which the goal gets no more faults, on the clock of `control`. Its races run even after that. */
   readonly faultsUntilMs: number
   /** The rest of the whole time budget. */
   readonly leftMs: number

@@ -4,9 +4,12 @@ import { distinct } from '../../search/data/lists.ts'
 import type { GoalRecord } from './goal-record.ts'
 import { type Goal, identifyPair, listRoutes } from './goals.ts'
 
-/** Each pair costs about as much as the route's own check. The most suspicious rivals come first. */
+/**
+ * The most rivals that are raced with one route. Each pair costs about as much as the route's own check. The most
+ * suspicious rivals come first.
+ */
 const MAX_RACED_RIVALS = 3
-/** A rival that does not work in a state costs only a few requests. */
+/** The most rivals that are tried for one route. A rival that does not work in a state costs only a few requests. */
 const MAX_TRIED_RIVALS = 8
 
 interface Pair {

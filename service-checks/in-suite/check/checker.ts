@@ -14,9 +14,12 @@ import { instanceGoals } from './other-instances.ts'
 import { unsupported } from './route-gaps.ts'
 import { Scheduler, type SchedulerOptions } from './scheduler.ts'
 
-/** Bounds the memory for a suite that never cleans its database. The agent keeps more requests than this. */
+/**
+ * The most requests that are kept of one test. This bounds the memory for a suite that never cleans its database. The
+ * agent keeps more.
+ */
 const MAX_TEST_LENGTH = 50
-/** A write that comes later still is taken for that of a job, which the request has only happened to start. */
+/** How long after a request a write still counts as its own. A later write is attributed to a job. */
 const LATE_WRITE_MS = 5000
 const NOT_FOUND = 404
 
@@ -106,14 +109,20 @@ export class Checker implements RequestListener {
     return Date.now() - request.answeredAtMs < LATE_WRITE_MS ? request.route : undefined
   }
 
-  /** What several reads write alike, such as the time of a session's last use, is checked with the first of them. */
+  /**
+   * Whether a read writes only what other reads write too, such as the time of a session's last use. Such writes are
+   * checked with the first of those reads.
+   */
   private isBookkeeping({ isRead, route, writes }: ObservedRequest): boolean {
     if (!isRead || writes.length === 0) return false
     const otherReads = [...this.ledger.kinds.values()].filter((other) => other.isRead && other.route !== route)
     return writes.every((write) => otherReads.some((other) => other.writes.includes(write)))
   }
 
-  /** No rows are saved after the time budget, so only the statements of a request show whether it writes. */
+  /**
+   * Notes a writing request that came too late to be checked. No rows are saved after the time budget, so only the
+   * statements of a request show whether it writes.
+   */
   private noteUnfinished(request: ObservedRequest): void {
     if (!request.isOk || !triesToWrite(request)) return
     const { gaps, reasons } = this.ledger.routeNamed(request.route)

@@ -1,7 +1,10 @@
 import type { Obstacle } from '../../../checks/suite-results.ts'
 import type { Attempt, CheckedAttempt } from './attempt.ts'
 
-/** Another request may come at a better moment, or in a state in which a guess is right. */
+/**
+ * The most attempts at one goal. A later request may come at a better moment, or in a state in which the goal's
+ * requests work.
+ */
 const MAX_ATTEMPTS = 3
 const PASSING_OBSTACLES = new Set<Obstacle['kind']>([
   'busy',
@@ -66,7 +69,10 @@ export class GoalRecord {
     return last.status === 'obstructed' ? PASSING_OBSTACLES.has(last.obstacle.kind) : last.status === 'not applicable'
   }
 
-  /** Real timing can make a trial end differently once. No time passes in a repetition, so nothing is really repaired. */
+  /**
+   * True if the only attempt has no finding, but has an anomaly that did not recur or trials that missed their step.
+   * Real timing can cause either.
+   */
   get isUnsettled(): boolean {
     const { last } = this
     if (last?.status !== 'checked' || last.findings.length > 0) return false

@@ -38,7 +38,10 @@ const CAUSED_BY_TEST = new Set<Obstacle['kind']>([
   'file',
   'process',
 ])
-/** The least time budget with which a search may skip its wait, since it may then have to start again. */
+/**
+ * The least remaining time with which a search may skip the wait for the stores' clocks, since it may then have to
+ * start again.
+ */
 const REPEAT_MARGIN_MS = 20_000
 
 export function isPlainPass({ unknown, repaired, trials, resetCosts }: OperationsResult): boolean {
@@ -152,7 +155,10 @@ export class GoalSearch {
     return undefined
   }
 
-  /** Returns undefined for a wrong guess, and for a search that must be repeated. */
+  /**
+   * Runs the search. Returns undefined if the goal's requests do not work in this state, or if the search must be
+   * repeated.
+   */
   private async search(): Promise<OperationsResult | undefined> {
     const { goal, spec, executor } = this
     const labels = Object.keys(spec.operations)
@@ -256,7 +262,10 @@ function isAccepted({ calls }: TrialResult): boolean {
   return calls[0]!.outcome === 'ok'
 }
 
-/** Spares a search that would learn about both requests, and then plan no race. */
+/**
+ * Whether two requests may use the same rows. Asking first spares a search that would learn about both, and then plan
+ * no race.
+ */
 function mayConflict(spec: Spec, singles: readonly TrialResult[]): boolean {
   const first = singles[0]!
   const idle = { ...first, calls: [], steps: [], changes: { ...first.changes, tables: {} } }

@@ -21,7 +21,10 @@ import { belongsToShard } from './shards.ts'
 import { StoreClockWaits } from './store-clock.ts'
 import { WrongGuesses } from './wrong-guesses.ts'
 
-/** A route with many optional fields has as many kinds of write, which seldom differ in their races. */
+/**
+ * The most kinds of write that are checked for one route. A route with many optional fields has as many kinds of write,
+ * which seldom differ in their races.
+ */
 const MAX_KINDS_PER_ROUTE = 3
 
 function listWritingSteps({ taken }: ObservedRequest): readonly string[] {
@@ -54,7 +57,7 @@ export class Ledger implements SharedKnowledge {
   /** For every route that a test has sent, the steps with which it has tried to write. */
   readonly writingSteps = new Map<string, Set<string>>()
   requests = 0
-  /** Counts from 1. */
+  /** The number of the current run of the suite, counted from 1. */
   run = 0
   /** True once a goal was left out for lack of time, which rules out a pass. */
   isOutOfTime = false
@@ -129,7 +132,7 @@ export class Ledger implements SharedKnowledge {
     return this.rules.trials !== 'races' && this.goals.get(key)?.hasHungAfterFault !== true
   }
 
-  /** Without an attempt, a new goal counts as not finished. */
+  /** Records a goal and its attempt. Without an attempt, a new goal counts as not finished. */
   record(goal: Goal, attempt?: Attempt, file?: string): void {
     const routes = listRoutes(goal)
     for (const route of routes) this.routeNamed(route)
@@ -178,7 +181,10 @@ export class Ledger implements SharedKnowledge {
     return own.length > 0 && own.every(({ last, isUnfinished }) => last?.status === 'obstructed' && !isUnfinished)
   }
 
-  /** A guess that waits for a route which cannot be checked would only repeat the gap of that route. */
+  /**
+   * The goals to report. An unfinished guess (see `Goal.isGuess`) is left out if one of its routes cannot be checked,
+   * because it would only repeat that route's gap.
+   */
   private relevantGoals(): readonly GoalRecord[] {
     const isFutile = ({ isGuess, isUnfinished, routes }: GoalRecord): boolean =>
       isGuess && isUnfinished && routes.some((route) => this.isUncheckable(route))

@@ -18,7 +18,9 @@ export interface CheckSummary {
   readonly unracedPairs: readonly UnracedPair[]
 }
 
-/** `onlyFinding`: the id of the only finding to report. */
+/**
+ * Returns the result and the findings of a check. If `onlyFinding` is set, only the finding with that id is reported.
+ */
 export function concludeCheck(
   summary: CheckSummary,
   rules: SuiteRules,

@@ -24,7 +24,7 @@ export const RULE_NAMES = [
 export type TrialSelection = 'races' | 'faults'
 
 export interface Shard {
-  /** Counts from 1. */
+  /** The number of the shard, counted from 1. */
   readonly index: number
   readonly of: number
 }

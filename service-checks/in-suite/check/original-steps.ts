@@ -11,7 +11,10 @@ function readTokens({ label, form }: StepRequest): readonly Span[] {
   return form === 'sql' ? spansOf(label, label.includes('`') ? 'mysql' : 'postgres') : []
 }
 
-/** The key of a long statement is cut short, so its words count too. A name with a digit may be a generated alias. */
+/**
+ * Returns a text that is equal for repetitions of a step. The key of a long statement is cut short, so its words count
+ * too. A name with a digit may be a generated alias.
+ */
 function identify(step: StepRequest): string {
   const tokens = readTokens(step)
   if (tokens.some((token) => wordOf(token) === 'savepoint')) return 'savepoint'
@@ -19,7 +22,10 @@ function identify(step: StepRequest): string {
   return JSON.stringify([step.key, names.filter((name) => !/\d/.test(name))])
 }
 
-/** A read of a table that the request does not write may be missing: the original has then only filled a cache. */
+/**
+ * Finds a step of the original request that its repetition lacks. A read of a table that the request does not write may
+ * be missing: the original has then only filled a cache.
+ */
 export function findOmittedStep(
   original: readonly TakenStep[],
   repeated: readonly StepRequest[],

@@ -17,7 +17,7 @@ export class DeclaredRoutes {
         this.names.add(`${method} ${normalizeRoutePath(path)}`)
   }
 
-  /** Returns undefined if no framework has listed a writing route. */
+  /** Compares the declared routes with those seen. Returns undefined if no framework has listed a writing route. */
   compareWith(seenRoutes: readonly string[]): RouteCoverage | undefined {
     if (this.names.size === 0) return undefined
     const unreached = new Set(this.names)

@@ -34,10 +34,16 @@ export interface QueuedGoal {
   readonly file: string | undefined
 }
 
-/** The agent keeps 200 requests, and a goal may use one that is 50 older than its own. */
+/**
+ * The most requests by which a goal may be postponed. The agent keeps 200 requests, and a goal may use one that is 50
+ * older than its own.
+ */
 const MAX_POSTPONED_REQUESTS = 100
 
-/** Each route against itself comes first, and the test's subject, which it sends last, before the routes that set it up. */
+/**
+ * Sorts goals so that the races of each route with itself come first. Among equals, later routes come first, because a
+ * test sends its subject last.
+ */
 export function orderByUse(queue: readonly QueuedGoal[]): QueuedGoal[] {
   const lastPositions = new Map(queue.map(({ request }, position) => [request.route, position]))
   const position = ({ request }: QueuedGoal): number => lastPositions.get(request.route)!
@@ -54,7 +60,10 @@ export class Scheduler {
   private readonly checkedAlone = new WeakSet<ObservedRequest>()
   /** The postponed requests that have not yet been repeated since their test ended. */
   private readonly unverified = new WeakSet<ObservedRequest>()
-  /** An application that has hung may have lost its connections, so a further check would only blame other routes. */
+  /**
+   * The application that has hung, if any. An application that has hung may have lost its connections, so a further
+   * check would only blame other routes.
+   */
   private spoiledApp: number | undefined
 
   constructor(watcher: Watcher, options: SchedulerOptions) {
@@ -92,7 +101,10 @@ export class Scheduler {
       if (this.wants(goal)) this.options.ledger.record(goal, attempt, file)
   }
 
-  /** A test that opens connections or fakes the date in its body usually undoes that there too. */
+  /**
+   * Whether the check of a request can wait until the body of its test has ended. A test that opens connections or
+   * fakes the date in its body usually undoes that there too.
+   */
   private canPostpone(request: ObservedRequest, runner: TestRunner): boolean {
     const { ledger } = this.options
     const { file, phase, bodyBeganAtMs } = runner
@@ -183,7 +195,10 @@ export class Scheduler {
     return ledger.run === 1 && !isFirstOfRoute && !budget.hasSpareTime
   }
 
-  /** A guess whose requests fail is dropped in silence. That is right only if they still do what they did in the test. */
+  /**
+   * Checks that postponed requests still do what they did in the test. Otherwise it would be wrong to drop a guess (see
+   * `Goal.isGuess`) silently when they fail.
+   */
   private async verifyRequests({ requests }: Goal, options: AttemptOptions): Promise<Obstacle | undefined> {
     const isInDoubt = ({ original }: Sendable): boolean =>
       this.unverified.has(original) && (requests.length === 1 || isWriting(original))
@@ -196,7 +211,10 @@ export class Scheduler {
     return undefined
   }
 
-  /** Returns undefined without `--cache`, and after a failure, which the attempt meets again and reports. */
+  /**
+   * Looks up a goal in the cache. Returns undefined without `--cache`, and after a failure, which the attempt meets
+   * again and reports.
+   */
   private async lookUp(goal: Goal, options: AttemptOptions): Promise<Lookup | undefined> {
     const { setupRequests, injectsFaults } = options
     const context = [setupRequests.map((sent) => sent.arguments), injectsFaults]
@@ -244,7 +262,10 @@ export class Scheduler {
   }
 }
 
-/** A copy gets the present schema, which the test may have changed since its requests. */
+/**
+ * Reads the databases of the queued goals again. A copy gets the present schema, which the test may have changed since
+ * its requests.
+ */
 async function readSchemas(queue: readonly QueuedGoal[]): Promise<void> {
   const databases = new Set(queue.flatMap(({ request }) => [...request.before.keys()]))
   for (const database of databases) await database.image()

@@ -5,7 +5,10 @@ import { distinct, groupBy } from '../../search/data/lists.ts'
 import type { CheckSummary } from './merge-attempts.ts'
 import type { Shard } from './options.ts'
 
-/** Decides by name, because the jobs may meet the routes in different orders. A pair goes with one of its routes. */
+/**
+ * Whether a shard checks the goal with these routes. Their names decide, because the jobs may meet the routes in
+ * different orders. A pair goes with one of its routes.
+ */
 export function belongsToShard(routes: readonly string[], shard: Shard | undefined): boolean {
   if (shard === undefined) return true
   const hashes = routes.map((route) => createHash('sha256').update(route).digest().readUInt32BE())

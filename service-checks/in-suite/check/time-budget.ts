@@ -1,6 +1,6 @@
 /** Divides `--time-budget` among the routes. A route can be checked only while its test runs, so the others are forecast. */
 
-/** How long the first check of each route has taken. */
+/** How long the first check of each route has taken, in milliseconds. */
 export type RouteCosts = Readonly<Record<string, number>>
 
 /** Without the costs of an earlier check, this part of the time is kept for the routes that no test has reached yet. */

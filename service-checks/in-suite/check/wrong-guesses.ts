@@ -1,8 +1,11 @@
-/** A guess that did not apply is tried again only with other requests or rows. Many tests have the same set-up. */
+/**
+ * Remembers the guesses (see `Goal.isGuess`) whose requests did not work. Many tests have the same set-up, so each is
+ * tried again only with other requests or rows.
+ */
 import { fingerprintGoal } from './cache/fingerprint.ts'
 import type { Goal } from './goals.ts'
 
-/** Comparing more rows takes longer than trying the guess. */
+/** The most rows that are compared. Comparing more takes longer than trying the goal again. */
 const MAX_COMPARED_ROWS = 2000
 
 function identifySituation(goal: Goal): string | undefined {

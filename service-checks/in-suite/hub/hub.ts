@@ -88,7 +88,10 @@ export class Hub {
     }
   }
 
-  /** Workers check at the same time, unless they need the same copy or have the same goal. */
+  /**
+   * Runs `work` when it is the turn of this process. Workers check at the same time, unless they need the same copy or
+   * have the same goal.
+   */
   inTurn(
     process: SuiteProcess,
     goalKey: string,

@@ -27,7 +27,7 @@ interface Connection {
   isWaiting: boolean
 }
 
-/** Any other part of a path may be an id, or the key of a webhook. */
+/** Matches the path segments that may be shown. Any other part of a path may be an id, or the key of a webhook. */
 const PLAIN_SEGMENT = /^(?:[a-z_-]{0,15}|v\d)$/
 
 export class OutsideCalls {

@@ -14,7 +14,7 @@ export class TestRunner {
     if (phase === 'body') this.bodyBeganAtMs = performance.now()
   }
 
-  /** The teardown of the test waits for the task. */
+  /** Runs a task after the body of the test. The teardown waits for it. */
   afterBody(task: () => Promise<void>): void {
     this.tasks.add(task)
   }

@@ -130,7 +130,10 @@ export class Watcher implements Controller {
     await this.untilTransactionsHaveEnded()
   }
 
-  /** A worker in the process may be in a transaction at any moment. Throws if one stays open. */
+  /**
+   * Waits until the process has no open transaction. A worker in the process may be in a transaction at any moment.
+   * Throws if one stays open.
+   */
   private async untilTransactionsHaveEnded(): Promise<void> {
     const isDone = (): boolean => !this.process.hasOpenTransaction
     if (isDone()) return
@@ -141,7 +144,7 @@ export class Watcher implements Controller {
     throw new Obstructed('open transaction')
   }
 
-  /** A short timer of a request may flush a buffer that trials would add to. */
+  /** Waits for the short timers of requests, because one may flush a buffer that trials would add to. */
   async untilTimersHaveFired(): Promise<void> {
     await this.untilQuiet({ awaitsTimers: true })
   }

@@ -18,7 +18,7 @@ export interface Rival {
 
 /** These headers describe the request itself. Any other header may say who sends it. */
 const OWN_HEADER = /^(?:content-|accept|if-)|idempoten|signature/
-/** Each sender costs a trial, and a test seldom has more users. */
+/** The most users as whom a rival is sent. Each sender costs a trial, and a test seldom has more users. */
 const MAX_SENDERS = 3
 
 export class RivalPool {

@@ -28,7 +28,10 @@ interface Table {
   readonly modified: readonly StoredRow[]
 }
 
-/** Enough letters to tell `post` from `user`, and few enough that `category` matches `categories`. */
+/**
+ * How many letters of two names are compared: enough to tell `post` from `user`, and few enough that `category` matches
+ * `categories`.
+ */
 const STEM_LENGTH = 4
 
 export function findReferences(request: ObservedRequest): readonly Reference[] {
@@ -94,7 +97,7 @@ function readTables({ before, access, rows: changed }: ObservedRequest, paths: r
   return tables
 }
 
-/** The rows that the request has modified come first, and then those that it names. */
+/** Returns the rows that the request has modified, followed by those that it names. */
 function findConcernedRows(table: Table, { captured }: ObservedRequest): readonly StoredRow[] {
   const { rows, filters, modified } = table
   const values = new Set(listValues(captured.request).map(({ value }) => value))

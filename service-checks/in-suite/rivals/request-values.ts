@@ -4,7 +4,10 @@ import { fromBase64, type HttpRequest, toBase64 } from '../../agent/protocol.ts'
 import { percentDecoded } from '../../journeys/format/leaves.ts'
 import { isTree, parsedIfJson } from '../../search/data/values.ts'
 
-/** `name` is that of the field or, in the path, the segment before the value. Returns the value to send. */
+/**
+ * Returns the value to send in place of `value`. `name` is the name of its field or, in the path, the segment before
+ * it.
+ */
 type Replace = (value: string, name: string) => string
 
 export function replaceValues(request: HttpRequest, replace: Replace): HttpRequest {
@@ -38,7 +41,7 @@ function replaceInForm(text: string, replace: Replace): string {
   )
 }
 
-/** A body without a new value keeps its bytes, which may be signed. */
+/** Replaces the values in a JSON or form body. A body without a new value keeps its bytes, which may be signed. */
 function replaceInBody({ headers, body }: HttpRequest, replace: Replace): HttpRequest['body'] {
   const text = fromBase64(body).toString()
   if (headerOf(headers, 'content-type')?.includes('x-www-form-urlencoded'))

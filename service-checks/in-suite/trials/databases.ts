@@ -110,7 +110,7 @@ export class TrialDatabases {
     return tables
   }
 
-  /** Returns false if the trial has written nothing that ages. */
+  /** Moves back the times in the copies. Returns false if the trial has written nothing that ages. */
   async age(ageing: Ageing): Promise<boolean> {
     let hasAged = false
     for (const { tracker } of this.copies.values()) if (await tracker!.age?.(ageing)) hasAged = true

@@ -65,9 +65,15 @@ export interface ConfirmedFinding {
   readonly obstacle: Obstacle | undefined
 }
 
-/** The clock of a store cannot be shifted. Its twin waits until even a time in whole seconds differs. */
+/**
+ * How long the clock twin waits. The clock of a store cannot be shifted, so the twin waits until even a time in whole
+ * seconds differs.
+ */
 const CLOCK_TWIN_MS = 1000
-/** Most pairs of calls are quicker. A slower one is repeated from the start of a second. */
+/**
+ * The time that is allowed for two calls in a row. Most pairs are quicker, and a slower one is repeated from the start
+ * of a second.
+ */
 const USUAL_PAIR_MS = 150
 const START = { canReset: true, digest: 0, setupEvents: 0, replicas: [] }
 
@@ -98,7 +104,7 @@ export class SuiteExecutor implements Executor {
   private readonly mocks = new MockEffects()
   private readonly earlyTwins = new EarlyTwins()
   private beganWallMs = Date.now()
-  /** Trials begin after the requests that have prepared their state. */
+  /** The time taken by the requests that have prepared the state. Trials begin after it. */
   private preparationMs = 0
   private twinShiftMs = CLOCK_TWIN_MS
   private lastPlainRunMs = 0
@@ -227,7 +233,10 @@ export class SuiteExecutor implements Executor {
     return { status: 'done', result: { ...result, ...judged } }
   }
 
-  /** A code in its last second is refused by a twin with a later clock, but not by one with an earlier clock. */
+  /**
+   * Whether a request has failed in a twin whose clock is ahead. A code in its last second is refused by a twin with a
+   * later clock, but not by one with an earlier clock.
+   */
   private hasExpiredInTwin({ variation }: Experiment, { trial, calls: [first] }: TrialResult): boolean {
     const isLater = variation?.clock !== undefined && this.options.startMs !== undefined && this.twinShiftMs > 0
     return isLater && trial.kind === 'serial' && first !== undefined && first.outcome !== 'ok'

@@ -14,7 +14,10 @@ const MAX_LEASE_MS = 300_000
 /** A margin for times that are rounded to seconds. */
 const MARGIN_MS = 2000
 
-/** `period` covers the clocks of the application and of the servers during the trial. */
+/**
+ * Chooses which times to move back, and how far. The period covers the clocks of the application and of the servers
+ * during the trial.
+ */
 export function planAgeing([beganMs, nowMs]: Period): Ageing {
   const byMs = MAX_LEASE_MS + MARGIN_MS
   return { fromMs: beganMs - MARGIN_MS, untilMs: nowMs + byMs, byMs }

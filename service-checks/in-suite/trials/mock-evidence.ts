@@ -1,4 +1,7 @@
-/** A mock hides what its real function does. Its arguments and its result are the only evidence, and never its name. */
+/**
+ * Estimates the effect of a call to a mock. A mock hides what its real function does. Its arguments and its result are
+ * the only evidence, and never its name.
+ */
 import type { MockCall, NamedValue } from '../../agent/protocol.ts'
 import type { Changes, MockStep } from '../../search/data/trial.ts'
 import { forEachLeaf } from '../../search/data/values.ts'
@@ -6,7 +9,10 @@ import { REFERENCE_COLUMN } from '../../search/explain/contents.ts'
 import { isIdempotencyKey } from '../../search/run/fake-effects.ts'
 
 const EMAIL_ADDRESS = /^[^\s@]+@[^\s@]+$/
-/** A service often stores dollars and charges cents, or the other way round. */
+/**
+ * The factors by which two forms of one amount may differ. A service often stores dollars and charges cents, or the
+ * other way round.
+ */
 const UNIT_FACTORS = [1, 100, 0.01]
 
 export class MockEvidence {
@@ -31,7 +37,10 @@ export class MockEvidence {
     for (const value of oldValues) this.newIds.delete(value)
   }
 
-  /** `earlier` are the calls to any mock that the trial has made before this one. */
+  /**
+   * Whether a call has failed, or repeats an idempotency key. `earlier` are the calls to any mock that the trial has
+   * made before this one.
+   */
   isFailedOrRepeated(call: MockCall, earlier: readonly MockCall[]): boolean {
     if (!hasSucceeded(call)) return true
     const key = this.findKey(call)
@@ -88,7 +97,7 @@ function isLookup({ parameters, result }: MockCall): boolean {
   return isYesOrNo && !parameters.some(isAmount)
 }
 
-/** Leaves out 0 and 1, which match by chance. */
+/** Whether a value may be an amount. Leaves out 0 and 1, which match by chance. */
 function isAmount({ name, value }: NamedValue): boolean {
   return typeof value !== 'boolean' && Math.abs(Number(value)) > 1 && !REFERENCE_COLUMN.test(name)
 }

@@ -15,7 +15,7 @@ interface LoggedMockCall extends MockCall {
   readonly position: number
 }
 
-/** No real connection has a negative number. */
+/** The connection number of a call to a mock. No real connection has a negative number. */
 const NO_CONNECTION = -1
 
 export class MockLog {
@@ -38,7 +38,10 @@ export class MockLog {
     this.calls.push({ ...call, request, position: this.log.entries.length })
   }
 
-  /** `usual` are the steps of the requests when they run alone. Undefined if this trial is such a run. */
+  /**
+   * Returns a step for each call, with its effect. `usual` are the steps of the requests when they run alone. Undefined
+   * if this trial is such a run.
+   */
   listSteps(changes: Changes, keyNames: readonly string[], usual: readonly MockStep[] | undefined): MockStep[] {
     if (this.calls.length === 0) return []
     const evidence = new MockEvidence(changes, keyNames)
@@ -62,7 +65,7 @@ export class MockLog {
     })
   }
 
-  /** `steps` is what `listSteps` has returned when the state was read. */
+  /** Returns the calls as steps of the journal. `steps` is what `listSteps` has returned when the state was read. */
   journal(steps: readonly MockStep[]): JournalStep[] {
     return this.calls.map(({ step: id, name, request, position, outcome, frames = [] }, index) => {
       const isHit = outcome === 'failed by trial'

@@ -5,10 +5,12 @@ import { valuesIn } from '../../search/data/values.ts'
 /** The multipliers of FNV-1a and of MurmurHash2. */
 const HIGH_MULTIPLIER = 0x01000193
 const LOW_MULTIPLIER = 0x5bd1e995
-/** Rows that are close together repeat many values, which are then hashed only once. */
+/**
+ * How many rows are hashed together. Rows that are close together repeat many values, which are then hashed only once.
+ */
 const BATCH_ENTRIES = 1000
 
-/** A large table is mostly the same in all states of a suite. */
+/** The hashes of each table, cached because a large table is mostly the same in all states of a suite. */
 const hashesByTable = new WeakMap<TableImage, Float64Array>()
 
 /** Returns 53 bits, so that even among ten million values, only one lookup in a billion matches by chance. */

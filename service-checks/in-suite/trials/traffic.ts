@@ -116,7 +116,10 @@ export class TrialTraffic implements Controller {
     this.obstacles.push(obstacle)
   }
 
-  /** A client may be waiting for the greeting of a server that no test has reached, such as a mail server without its mock. */
+  /**
+   * Resets the trial's connections that have an unknown protocol. A client may be waiting for the greeting of a server
+   * that no test has reached, such as a mail server without its mock.
+   */
   refuseUnknownServers(): void {
     for (const link of this.stage.process.links.values()) {
       if (link.peer.protocol !== 'other' || link.openedAtMs < this.beganMs) continue

@@ -47,7 +47,10 @@ const IDLE_CPU_SHARE = 0.08
 const MAX_SILENCE_MS = 1500
 /** A rival that repeats a step this much more often than usual polls for a lock. */
 const POLLING_REPEATS = 3
-/** A rival that retries without a pause, as after a write conflict, gets enough repeats for a bounded loop to give up. */
+/**
+ * The extra repeats that mark a request as spinning. A rival that retries without a pause, as after a write
+ * conflict, gets enough repeats for a bounded loop to give up.
+ */
 const SPINNING_REPEATS = 25
 /** Bounds the work for a timer that always sets another. */
 const MAX_TIMERS = 20

@@ -12,7 +12,10 @@ export interface Rest extends AgentStatus {
   readonly idleCpuMs: number
 }
 
-/** No server says by itself that a statement waits for a lock, so it is asked once a usual statement would have ended. */
+/**
+ * The delay before the first poll for locks. No server says by itself that a statement waits for a lock, so it is asked
+ * once a usual statement would have ended.
+ */
 const FIRST_POLL_MS = 2
 const MAX_POLL_MS = 120
 /** Outlasts the timeouts of common pools and clients, even on a busy machine. */
@@ -48,7 +51,10 @@ export interface Wait {
   readonly held: () => Link | undefined
 }
 
-/** Returns undefined if `until` or `isSpinning` has ended the wait. Throws if the process never comes to rest. */
+/**
+ * Waits until the process is at rest. Returns undefined if `until` or `isSpinning` has ended the wait. Throws if the
+ * process never comes to rest.
+ */
 export async function waitFor(process: SuiteProcess, wait: Wait): Promise<Rest | undefined> {
   const { until, isPatient, isEnough, isSpinning, held } = wait
   const dueMs = performance.now() + LIMIT_MS

@@ -24,7 +24,7 @@ export function groupFindings<One extends StateFinding>(findings: readonly One[]
   return causes
 }
 
-/** The worst finding comes first, and among equals the simplest. */
+/** Returns the sort key of a finding. The worst finding comes first, and among equals the simplest. */
 function rankFinding(found: StateFinding): number[] {
   const { severity, isPossiblyHarmless, damage, differences } = found.finding
   const damagedTables = majorTablesOf(differences).length
@@ -53,7 +53,10 @@ export function factsOfCause(cause: Cause): GroupFacts {
   }
 }
 
-/** Two routes that race with each other, and both decide on a read, need the same fix in two places. */
+/**
+ * Lists the routes whose reads go stale. Two routes that race with each other, and both decide on a read, need the same
+ * fix in two places.
+ */
 function listStaleReaders(cause: Cause): readonly string[] | undefined {
   const mutual = cause.filter(({ finding }) => finding.cause?.kind === 'stale read' && finding.cause.data.alsoIn)
   return mutual.length === 0 ? undefined : unique(mutual.flatMap(({ routes }) => routes))

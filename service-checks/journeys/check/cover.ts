@@ -39,7 +39,7 @@ interface Assignment {
 type WeighRoute = (route: string) => number
 type FindProblem = (label: string, isInPair: boolean) => UncheckedReason | undefined
 
-/** Each operation of a state adds to the cost of learning there. */
+/** The most operations in one plan. Each operation of a state adds to the cost of learning there. */
 const MAX_OPERATIONS = 10
 /** A prefix of this many requests doubles the cost of a world. */
 const COSTLY_PREFIX_LENGTH = 30
@@ -220,7 +220,10 @@ function listProblems(goal: Goal, labels: Labels, findProblem: FindProblem): Unc
   return problems
 }
 
-/** A guess need not work, and what a refusal writes may be rolled back or be bookkeeping. */
+/**
+ * Whether a write can be left out without a gap. A write that no test has sent in this state need not work, and what a
+ * refusal writes may be rolled back or be bookkeeping.
+ */
 function isDispensable(write: AvailableWrite, problem: UncheckedReason): boolean {
   if (write.isGuess === true) return problem === 'no effect' || problem === 'fails alone'
   return problem === 'no effect' && isRefusal(write)

@@ -62,7 +62,10 @@ export class Explorer {
     this.stores = new WorldStores(run)
   }
 
-  /** The points of a journey are in its order. Without a database to reset, nothing can be tried. */
+  /**
+   * Tries requests at each point. The points of one journey must be in the order of its requests. Without a database to
+   * reset, nothing can be tried.
+   */
   async explore(points: readonly ExplorationPoint[], sim: Simulation): Promise<Exploration> {
     const states: ExploredState[] = []
     if (!this.stores.canReset) return { states, crashes: [], isPossible: false }

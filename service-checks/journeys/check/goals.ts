@@ -15,7 +15,10 @@ interface PairGoal extends Goal {
   readonly conflict: Conflict
 }
 
-/** A pair is a goal only in the states where its conflict is strongest. Elsewhere it would be a weaker test. */
+/**
+ * Lists the goals of each state. A pair is a goal only in the states where its conflict is strongest. Elsewhere it
+ * would be a weaker test.
+ */
 export function listGoalsByState(states: readonly ExploredState[]): Map<ExploredState, Goal[]> {
   const bestRanks = new Map<string, number>()
   for (const { key, conflict } of states.flatMap(listPairGoals)) {

@@ -92,13 +92,19 @@ function losesSameWrite(first: StateFinding, other: StateFinding): boolean {
   return write.statement?.verb === 'insert' && losesAsMany
 }
 
-/** The transaction that fixes a half-done request begins at its first write, and helps only the routes that share it. */
+/**
+ * Whether two findings need different transactions. The transaction that fixes a half-done request begins at its first
+ * write, and helps only the routes that share it.
+ */
 function needSeparateTransactions(first: OperationFinding, other: OperationFinding): boolean {
   const isHalfDone = first.check === 'half done' || other.check === 'half done'
   return isHalfDone && !isSameLine(listSteps(first, 'committed')[0], listSteps(other, 'committed')[0])
 }
 
-/** One transaction keeps the writes of a route together, whether the route has answered with success or with an error. */
+/**
+ * Whether two findings separate the same writes of one route. One transaction keeps the writes of a route together,
+ * whether the route has answered with success or with an error.
+ */
 function splitsSameWrites(first: StateFinding, other: StateFinding): boolean {
   if (first.routes[0] !== other.routes[0] || first.finding.severity !== other.finding.severity) return false
   const writes = listSplitWrites(first.finding)
@@ -147,7 +153,10 @@ function takesOtherBranch(first: OperationFinding, other: OperationFinding): boo
   return listResponses(first).join() !== listResponses(other).join()
 }
 
-/** A route that is not atomic against itself is not atomic against the other writers of its data either. */
+/**
+ * Whether two findings interrupt the same route. A route that is not atomic against itself is not atomic against the
+ * other writers of its data either.
+ */
 function interruptsSameRoute(first: StateFinding, other: StateFinding): boolean {
   const { id, check, isPossiblyHarmless, differences, trial } = first.finding
   if (id === other.finding.id || check !== other.finding.check) return false

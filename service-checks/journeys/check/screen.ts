@@ -55,7 +55,10 @@ export function selectWritesToScreen(survey: Survey, isWanted: (route: string) =
   })
 }
 
-/** The writes of a journey are in its order. Finds nothing without a database to reset. */
+/**
+ * Finds the writes that are likely to have a race. The writes of one journey must be in the order of its requests.
+ * Finds nothing without a database to reset.
+ */
 export async function screen(
   subject: Subject,
   writes: readonly ScreenedWrite[],

@@ -54,12 +54,15 @@ interface PhaseResults {
 
 /** If more journeys than this fail in shared worlds, sharing is not the cause. */
 const MAX_REPLAYS_ALONE = 20
-/** A suspect costs extra time, because it is learned again with the other routes of its state. */
+/**
+ * The most suspicious writes that are checked early. Each costs extra time, because it is learned again with the other
+ * routes of its state.
+ */
 const MAX_SUSPECTS = 5
 /** The weight of a route in the order of the states. A login is slow, and its races are mostly harmless. */
 const WEIGHTS = { concurrent: 100, usual: 1, login: 0.1, suspect: 0.01 }
 
-/** A phase returns undefined if one of its runs has failed. That run then reports why. */
+/** The phases of one check. A phase returns undefined if one of its runs has failed. That run then reports why. */
 export class JourneySearch {
   private readonly subject: Subject
   private readonly catalogue: Catalogue
@@ -358,7 +361,7 @@ function* runStages(checks: readonly StateCheck[]): Branching<void> {
   while (checks.some(isPaused) && !checks.some(hasFailed)) yield* advanceAll(checks.filter(isPaused))
 }
 
-/** Checks need nothing from each other, so they can run in parallel. */
+/** Advances each check by one stage. Checks need nothing from each other, so they can run in parallel. */
 function* advanceAll(checks: readonly StateCheck[]): Branching<void> {
   yield checks.map((check) => ({ branch: check.advance() }))
 }

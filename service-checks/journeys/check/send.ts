@@ -3,7 +3,7 @@ import type { Message } from '../format/journey.ts'
 import { type Destination, encodeMessage, inLowerCase } from './encode-message.ts'
 import type { RequestSigner } from './types.ts'
 
-/** Redirects are requests of their own in a journey. */
+/** Sends a request. It follows no redirect, because a journey has that as a request of its own. */
 export async function send(destination: Destination, message: Message, sign?: RequestSigner): Promise<Response> {
   const { method } = message
   const { target, headers: own, body = null } = encodeMessage(destination, message)

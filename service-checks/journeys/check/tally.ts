@@ -40,7 +40,10 @@ export function mergeResults(
   }
 }
 
-/** Only the first finding of a cause is reported, so its id replaces those of the others. */
+/**
+ * Points a count of trials at the reported findings. Only the first finding of a cause is reported, so its id replaces
+ * those of the others.
+ */
 function linkToReportedFindings(count: TrialCount, causes: readonly Cause[]): TrialCount {
   const routes = [count.operation, count.rival ?? count.operation]
   const reportedIds = count.findings.flatMap((id) => findReportedIds(id, routes, causes))

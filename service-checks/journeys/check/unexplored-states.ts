@@ -69,7 +69,10 @@ function assumePair(survey: Survey, state: State, { purpose, first, second }: Gu
   return { ...state, writes, conflicts: [conflict] }
 }
 
-/** A request may have been refused when it was recorded, so it is assumed to write as a `model` of its route does. */
+/**
+ * Describes a write that has not been tried. A request may have been refused when it was recorded, so it is assumed to
+ * write as a `model` of its route does.
+ */
 function assumeWrite(survey: Survey, request: PlannedRequest, model: PlannedRequest): AvailableWrite {
   const playedRequest = survey.played.get(request.journey)![request.index]!
   const playedModel = survey.played.get(model.journey)![model.index]!

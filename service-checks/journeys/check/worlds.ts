@@ -4,10 +4,13 @@ import type { Catalogue } from './catalogue.ts'
 import { startMsOf } from './secrets.ts'
 import type { State } from './survey.ts'
 
-/** Smaller worlds can run in parallel, and keep their clocks close to those of their journeys. */
+/**
+ * The most journeys in one world. Smaller worlds can run in parallel, and keep their clocks close to those of their
+ * journeys.
+ */
 const MAX_JOURNEYS_PER_WORLD = 25
 const MAX_SPAN_PER_WORLD_MS = 5 * 60_000
-/** Smaller worlds can run in parallel. */
+/** The most states in one world. Smaller worlds can run in parallel. */
 const MAX_STATES_PER_WORLD = 12
 
 /** Returns the names of the journeys for each world, in the order of their recording. */

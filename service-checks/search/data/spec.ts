@@ -8,7 +8,7 @@ type Options = Required<OperationsSetup<unknown>>
 export interface Operation {
   /** The name that the test gave to the operation, which all its requests share. */
   readonly name: string
-  /** Undefined if the executor sends the request itself. */
+  /** Makes the request. Undefined if the executor sends the request itself. */
   readonly run?: (context: unknown) => unknown
   /** Set for a refusal that writes. That status counts as its success, and it gets races but no faults. */
   readonly expectedStatus?: number | undefined

@@ -6,7 +6,7 @@ import { distinct, unique } from './lists.ts'
 
 export interface TableUse {
   readonly service: string
-  /** Undefined for a read that may be of any table. */
+  /** The table that is used. Undefined for a read that may be of any table. */
   readonly table: string | undefined
   readonly isInsert: boolean
   /** The columns that are used. Undefined if any column may be used. */
@@ -16,7 +16,7 @@ export interface TableUse {
 }
 
 export interface RouteTableUse extends TableUse {
-  /** Undefined for background work. */
+  /** The route of the request. Undefined for background work. */
   readonly route: string | undefined
   /** True for a read in a request such as a GET that writes nothing, so that no data and no call can depend on it. */
   readonly isForDisplay?: boolean
@@ -28,9 +28,15 @@ interface UsingStep extends DataAccess {
   readonly to: string
 }
 
-/** The rows of a table that only two routes write may be what those are for, as when either can place an order. */
+/**
+ * The fewest routes that must insert into a table for it to be a history. With only two, the rows may be their main
+ * effect, as when either can place an order.
+ */
 const MIN_ROUTES_OF_HISTORY = 3
-/** Two routes of a large service can share a step of their own work. */
+/**
+ * The number of routes that count as many for bookkeeping. Two routes of a large service can share a step of their own
+ * work.
+ */
 const MIN_ROUTES_OF_BOOKKEEPING = 3
 
 function withoutSchema(table: string): string {
@@ -53,7 +59,10 @@ export function tableUsesOf(steps: readonly UsingStep[]): TableUse[] {
   return distinct(uses)
 }
 
-/** `steps` are all those of one request. `isRead`: it is declared not to change anything, as a GET is. */
+/**
+ * Returns how one request uses tables, given all its steps. `isRead` is true if it is declared not to change anything,
+ * as a GET is.
+ */
 export function usesOfRoute(route: string, isRead: boolean, steps: readonly UsingStep[]): RouteTableUse[] {
   const isForDisplay = isRead && !steps.some(isWrite)
   return tableUsesOf(steps).map((use) => ({ ...use, route, isForDisplay, isInRead: isRead }))

@@ -67,7 +67,10 @@ function describeDamage(spec: Spec, anomaly: Anomaly): TrialDamage {
   }
 }
 
-/** A row that remains is right in itself, and any of its texts may be a credential. */
+/**
+ * Keeps only the numbers of a row that a failed request has left. Its values are not what is wrong, and any of its
+ * texts may be a credential.
+ */
 function omitTexts(change: Difference): Difference {
   if (change.column !== undefined || readJob(change) !== undefined) return change
   const keepNumbers = (row: string): string => {

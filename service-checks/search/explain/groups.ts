@@ -61,7 +61,10 @@ export function groupByCause(
   return groups.map(({ members }) => members)
 }
 
-/** A refusal of work that was done has the id of a half-done write, but no transaction fixes it. */
+/**
+ * Whether a request was refused although its work was done. That has the id of a half-done write, but no transaction
+ * fixes it.
+ */
 export function isFalseRefusal({ symptom }: { readonly symptom: Symptom }): boolean {
   return symptom.kind === 'refused but done'
 }

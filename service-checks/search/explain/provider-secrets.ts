@@ -1,9 +1,15 @@
-/** The URL of a webhook is a credential, and no name says so. Only what the repository already shows may be reported. */
+/**
+ * Finds credentials in the URLs of providers. The URL of a webhook is a credential, and no name says so. Only what the
+ * repository already shows may be reported.
+ */
 import { spawnSync } from 'node:child_process'
 import type { Secrets } from '../../../reports/activity/secrets.ts'
 import { MIN_FOUND_LENGTH } from '../../../sim/secrets/value-finder.ts'
 
-/** A resource such as `payment_intents` stands in the provider's SDK, which is not committed. */
+/**
+ * Matches the name of a resource, such as `payment_intents`. It is no secret, although it occurs only in the provider's
+ * SDK, which is not committed.
+ */
 const RESOURCE_NAME = /^[a-z]{1,13}(?:[_.][a-z]{1,13}){0,2}$/
 /** A report that shortens a value keeps at least this much of it. */
 const SHORTENED_LENGTH = 12

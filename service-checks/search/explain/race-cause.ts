@@ -71,7 +71,10 @@ export class RaceExplainer {
     return tables.some((table) => this.damaged.has(table) || effects.some((one) => one.table === table))
   }
 
-  /** A sweep of expired rows changes nothing in any call. A write that has lost a race changes a row when it comes first. */
+  /**
+   * Whether a write changes no row in any run. A sweep of expired rows changes nothing in any call. A write that has
+   * lost a race changes a row when it comes first.
+   */
   private isIdleWrite(step: Action['step']): boolean {
     if (!changesNoRow(step)) return false
     const { result } = this.anomaly
@@ -300,7 +303,10 @@ function columnsOf(differences: readonly Difference[]): readonly string[] {
   return unique(differences.flatMap(({ column }) => column || []))
 }
 
-/** A status detects another write as well as the list of all statuses does, and is simpler to compare. */
+/**
+ * Keeps only the changes to scalar columns, if there are any. A status detects another write as well as the list of all
+ * statuses does, and is simpler to compare.
+ */
 function preferScalars(changes: readonly Difference[]): readonly Difference[] {
   const scalars = changes.filter(({ column, now = '' }) => column !== undefined && !/^[[{]/.test(now))
   return scalars.length > 0 ? scalars : changes

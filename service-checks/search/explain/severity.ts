@@ -72,7 +72,10 @@ export class SeverityRules {
     return undefined
   }
 
-  /** The real function behind a mock may only send a notice, and may never reject. */
+  /**
+   * Returns reasons for a warning if a fault's damage concerns only mocks. The real function behind a mock may only
+   * send a notice, and may never reject.
+   */
   private findDoubtfulMocks({ symptom, result, differences }: Anomaly): readonly WarningReason[] | undefined {
     const { kind, target, operations } = result.trial
     if (kind === 'race') return undefined

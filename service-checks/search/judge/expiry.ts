@@ -11,11 +11,17 @@ export interface Match {
   readonly excused: readonly FoundDifference[]
 }
 
-/** Every cache-aside can go stale. A service that sets so short an expiry has chosen to live with that. */
+/**
+ * The longest lifetime with which a cache may be stale. Every cache-aside can go stale. A service that sets so short an
+ * expiry has chosen to live with that.
+ */
 const MAX_STALE_CACHE_MS = 60_000
 /** A wrong value that lives longer than this is there to stay, whatever its key is for. */
 const MAX_TRANSIENT_MS = 3_600_000
-/** A counter with a shorter window can expire while a race holds a step, which looks like a lost update. */
+/**
+ * The shortest lifetime with which a counter is compared. A counter with a shorter window can expire while a race holds
+ * a step, which looks like a lost update.
+ */
 const MIN_COUNTER_LIFETIME_MS = 10_000
 /** A trial with its retries and waits lasts at most this many times `settle`. */
 const SETTLES_PER_TRIAL = 2

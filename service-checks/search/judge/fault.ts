@@ -38,7 +38,9 @@ export function judgeFault(result: TrialResult, serial: SerialRuns): Ruling {
   return { anomaly: kind === 'half done' ? { ...anomaly, remains } : anomaly }
 }
 
-/** The lasting data is that of the `equal` runs. Keys that expire, or the calls to mocks, may still be wrong. */
+/**
+ * Judges the keys that expire and the calls to mocks, for a trial whose other data matches the serial runs in `equal`.
+ */
 function judgeBesideData(result: TrialResult, equal: readonly Match[], serial: SerialRuns): Ruling {
   const wrong = serial.expiry.findWrongKeys(result, equal)
   if (wrong === undefined) return { anomaly: judgeMockCalls(result, equal, serial), excused: equal[0]!.excused }

@@ -1,4 +1,7 @@
-/** A lease in a table stays there after it has expired. It is no half-done write if the next call takes it over. */
+/**
+ * Recognises expired leases. A lease in a table stays there after it has expired. It is no half-done write if the next
+ * call takes it over.
+ */
 import { pathOf } from '../data/paths.ts'
 import type { TrialResult } from '../data/trial.ts'
 import type { Match } from './expiry.ts'

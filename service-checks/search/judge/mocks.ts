@@ -7,7 +7,7 @@ import type { FoundDifference } from './comparer.ts'
 import type { Match } from './expiry.ts'
 import type { SerialRuns } from './serial-runs.ts'
 
-/** `equal` are the allowed serial runs that have the data of the trial. */
+/** Judges a trial's calls to mocks. `equal` are the allowed serial runs that have the data of the trial. */
 export function judgeMockCalls(result: TrialResult, equal: readonly Match[], serial: SerialRuns): Anomaly | undefined {
   const compared = equal.map((match) => compareCalls(result, match.serial, serial))
   if (compared.some(({ length }) => length === 0)) return undefined
@@ -21,7 +21,10 @@ export function judgeMockCalls(result: TrialResult, equal: readonly Match[], ser
   return { ...anomaly, symptom: { kind: 'half done' }, remains }
 }
 
-/** A mock that only a failure calls, such as that of an error report, is not compared. */
+/**
+ * Compares how often two runs have called each mock. A mock that only a failure calls, such as that of an error report,
+ * is not compared.
+ */
 function compareCalls(result: TrialResult, reference: TrialResult, serial: SerialRuns): FoundDifference[] {
   const usual = serial.once(result.trial.operations[0]!)[0]?.mockSteps ?? []
   const differences: FoundDifference[] = []

@@ -8,7 +8,7 @@ import { decoded } from '../data/values.ts'
 import { type Comparer, type FoundDifference, numberIn } from '../judge/comparer.ts'
 import { mentions, type Profile, type ProfiledStep } from './profile.ts'
 
-/** `pairs` are the serial runs of two calls. */
+/** Returns the use of each pattern of keys. `pairs` are the serial runs of two calls. */
 export function classifyExpiringKeys(
   profile: Profile,
   comparer: Comparer,
@@ -92,7 +92,10 @@ class KeyUsage {
     return own.map(({ now, serial }) => numberIn(now) - numberIn(serial)).filter(Number.isInteger)
   }
 
-  /** A sliding window adds a generated member to a sorted set, with the time as its score. */
+  /**
+   * Whether the key lists recent calls. A sliding window adds a generated member to a sorted set, with the time as its
+   * score.
+   */
   private isLogOfCalls(): boolean {
     return this.comparer.maskedRows(this.single.changes, this.table).some(({ instants, names }) => {
       const isGenerated = [...instants, ...names].some(({ column }) => column === 'value')

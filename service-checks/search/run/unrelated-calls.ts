@@ -3,14 +3,17 @@ import { withoutIds } from '../../../sim/protocols/steps.ts'
 import type { AnsweredRequest } from '../../script/traffic.ts'
 import { type Argument, argumentsOf, listArguments } from '../data/arguments.ts'
 
-/** A refund of the wrong charge may well have the amount of the right one. */
+/**
+ * Matches the fields that do not relate two calls. A refund of the wrong charge may well have the amount of the right
+ * one.
+ */
 const AMOUNT_FIELD = /amount|cents|price|total|quantity|currency/i
 const ID_FIELD = /(?:^|_)id$|[a-z]I[dD]$/
 const DATE_OR_SENTENCE = /^\d{4}-\d\d-\d\d|\s/
 /** These headers have numbers that could equal a small id by chance. */
 const TRANSPORT_HEADERS = new Set(['host', 'date', 'content-length', 'content-type', 'keep-alive', 'user-agent'])
 
-/** Each request is compared with all later ones, but read only once. */
+/** The text of each request and its response. Each request is compared with all later ones, but read only once. */
 const exchanges = new WeakMap<AnsweredRequest, string>()
 
 /** True if `call` names an id, and none of its values occurs in the earlier requests to its provider or in their responses. */

@@ -9,7 +9,7 @@ export interface Ageing {
 }
 
 export interface CopyTracker extends ChangeTracker {
-  /** Ages the rows and keys that have changed. Returns false if that makes no difference to any of them. */
+  /** Moves back the times in the rows and keys that have changed. Returns false if that affects none of them. */
   age?(ageing: Ageing): Promise<boolean>
 }
 

@@ -12,8 +12,8 @@ const MAX_SMALL_ROWS = 50
 /** Bounds the memory for one reply, to about 4 MiB of pages. */
 const MAX_BATCH_PAGES = 512
 /**
- * Every write gives a row version a new position or transaction id. The difference of two ages is that id as a number.
- * VACUUM FULL can move other rows to the same positions, but does so in a new file.
+ * The checksum of a page. Every write gives a row version a new position or transaction id. The difference of two ages
+ * is that id as a number. VACUUM FULL can move other rows to the same positions, but does so in a new file.
  */
 const CHECKSUM = `concat(pg_relation_filenode(min(tableoid)), ' ', count(*), ' ', sum(hashtid(ctid) # hashint8(age(xmin)::int8 - (SELECT age('3'::xid))))) AS checksum`
 const SIZES = `SELECT id::text, coalesce(pg_relation_size(id) / current_setting('block_size')::int, 0)::int AS pages FROM unnest($1::oid[]) id`

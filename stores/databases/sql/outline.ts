@@ -18,7 +18,9 @@ const ORDER = words('order')
 const AFTER_ORDER = words('limit offset fetch for lock returning')
 const ANY_COLUMN: ColumnUse = { values: 'all', sortKeys: [] }
 
-/** Scripts are cached by their text, so this saves reading a statement again in every run. */
+/**
+ * The outline of each script. Scripts are cached by their text, so this saves reading a statement again in every run.
+ */
 const outlines = new WeakMap<Script, StatementOutline>()
 
 export function outlineSql(sql: string, dialect: Dialect): StatementOutline {

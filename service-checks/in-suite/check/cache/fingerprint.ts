@@ -32,7 +32,7 @@ function describeRequest({ request, original, expectedStatus }: Sendable): unkno
   return [method, path, describeMessage(headers, fromBase64(body)), outcome, providerResponses]
 }
 
-/** The order of rows and tables can depend on random keys. */
+/** Joins parts regardless of their order, because the order of rows and tables can depend on random keys. */
 function joinUnordered(parts: Masked[]): Masked {
   parts.sort((a, b) => Number(a.text > b.text) - Number(a.text < b.text))
   const text = hashText(parts.map((part) => part.text).join('\n'))
@@ -51,7 +51,7 @@ function maskState(state: SavedState, nowMs: number): Masked {
   return joinUnordered(withData.map(([name, table]) => maskTable(name, table, nowMs)))
 }
 
-/** `context` is any further data that must be equal. */
+/** Returns the fingerprint of a goal. `context` is any further data that must be equal. */
 export function fingerprintGoal(goal: Goal, context: unknown): string {
   const nowMs = Math.max(...goal.requests.map(({ original }) => original.answeredAtMs))
   const requests = maskGenerated([goal.requests.map(describeRequest), context], nowMs)

@@ -15,7 +15,10 @@ const DATE_TIME = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d(?::?
 const HTTP_DATE = /\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d GMT/g
 /** Seconds or milliseconds since 1970. */
 const UNIX_TIME = /(?<![\d.])\d{10}(?:\d{3})?(?!\d)/g
-/** Tokens expire within a year or so. A number that is further away is rather an amount. */
+/**
+ * How far from now a number may be to count as a Unix time. Tokens expire within a year or so. A number that is further
+ * away is rather an amount.
+ */
 const MAX_UNIX_DISTANCE_MS = 400 * 24 * HOUR_MS
 /** A time this close ahead counts as the present, because a clock may round up. */
 const ROUNDING_MS = 2 * SECOND_MS
@@ -31,7 +34,10 @@ const LONG_WORD = /(?<![\w-])[\w-]{20,256}(?![\w-])/g
  * so at 62% of its characters, and base 36 at 40%.
  */
 const MIN_CHANGE_SHARE = 0.25
-/** A ULID or a cuid begins with its time, and so has too few random characters for that share to be reliable. */
+/**
+ * Matches a ULID or a cuid. Each begins with its time, and so has too few random characters for `MIN_CHANGE_SHARE` to
+ * be reliable.
+ */
 const ULID_OR_CUID = /^(?:01[\dA-HJKMNP-TV-Z]{24}|c(?=.*\d[a-z])[\da-z]{24})$/
 const NAME_OF_WORDS = /^(?:[A-Z]?[a-z]+(?![a-z])|[A-Z]{2,}(?![A-Z])|[_-])+\d*$/
 

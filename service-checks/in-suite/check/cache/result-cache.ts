@@ -34,7 +34,10 @@ export interface Lookup {
   readonly miss?: CacheMiss | undefined
 }
 
-/** A goal has up to three attempts, and the order of workers decides which test reaches it first. */
+/**
+ * The most results that are saved for one goal. A goal has up to three attempts, and the order of workers decides which
+ * test reaches it first.
+ */
 const MAX_ENTRIES_PER_GOAL = 6
 const SLOW_HASH_BYTES = 32
 
@@ -55,7 +58,7 @@ function isConclusive(attempt: Attempt): boolean {
   return obstacles.length + result.unknown.length + result.repaired.length === 0
 }
 
-/** A finding quotes lines, which any edit of their file can move. */
+/** Lists the files whose lines the findings quote. Any edit of such a file can move those lines. */
 function listQuotedFiles(attempt: Attempt): readonly string[] {
   if (attempt.status !== 'checked') return []
   const steps = attempt.findings.flatMap(({ finding }) => finding.cause?.steps ?? [])
@@ -81,7 +84,7 @@ export class ResultCache {
     return [...byGoal.values()].flatMap((entries) => entries.slice(0, MAX_ENTRIES_PER_GOAL))
   }
 
-  /** `context` has whatever else decides which trials the goal gets. */
+  /** Looks up the saved result of a goal. `context` has whatever else decides which trials the goal gets. */
   async find(goal: Goal, context: unknown, process: AgentCaller): Promise<Lookup> {
     const situation = await describeSituation(goal, context)
     const ofGoal = this.saved.get(situation.goal) ?? []

@@ -5,7 +5,10 @@ import type { MysqlSession } from './session.ts'
 
 const CHARACTER_SET_WORDS = words('names character charset')
 const CHARACTER_SET_VARIABLES = ['character_set_client', 'character_set_results', 'collation_connection']
-/** MariaDB before 11.1 has only the last two names, and MySQL 8 only the first two. */
+/**
+ * The variables that set the mode of transactions. MariaDB before 11.1 has only the last two names, and MySQL 8 only
+ * the first two.
+ */
 const TRANSACTION_VARIABLES = ['transaction_isolation', 'transaction_read_only', 'tx_isolation', 'tx_read_only']
 
 export class SavedVariables {
@@ -37,7 +40,9 @@ function sessionVariable(name: string): string {
   return `@@session.${quoted(name)}`
 }
 
-/** Any statement can assign a user variable, so all that it mentions count. */
+/**
+ * Lists the variables that the SQL may set. Any statement can assign a user variable, so all that it mentions count.
+ */
 function findVariables(sql: string): readonly string[] {
   const spans = spansOf(sql, 'mysql')
   const userVariables = spans.filter((span, at) => isName(span) && isUserVariable(spans, at))

@@ -37,7 +37,10 @@ export class PostgresRelay implements Relay, Client {
   private readonly client: RelayClient
   private readonly decoder = postgresDecoder()
   private readonly preparedStatements = new PreparedStatements()
-  /** The writes of an open transaction are noted again with each statement, since any may commit them. */
+  /**
+   * The tables that the open transaction has written. They are noted again with each statement, since any may commit
+   * them.
+   */
   private readonly uncommitted = new WrittenTables()
   private unsent: Message[] = []
   private parameters: ReadonlyMap<string, string> = new Map()
@@ -124,7 +127,10 @@ export class PostgresRelay implements Relay, Client {
     this.client.end()
   }
 
-  /** A pool sets up a connection only once, and keeps it for the tests. No other setting of a trial reaches the original. */
+  /**
+   * Gives the original session the settings of the session on the copy. A pool sets up a connection only once, and
+   * keeps it for the tests. No other setting of a trial reaches the original.
+   */
   private async adoptSetUp(onCopy: Backend): Promise<void> {
     this.isSetUpOnCopy = false
     if (!onCopy.isSynchronized) return await this.abandon()

@@ -16,13 +16,13 @@ import { CounterWriter } from './counters.ts'
 import { prepareSharedObjects, readSharedObjects } from './shared-objects.ts'
 import { TypeIds } from './type-ids.ts'
 
-/** A live run always has a session on its copy. */
+/** Lists the databases without a session. A live run always has a session on its copy. */
 const UNUSED_DATABASES = `SELECT datname AS name FROM pg_database d
   WHERE pg_get_userbyid(datdba) = current_user AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE datid = d.oid)`
-/** A template does not pass these on. Those of a role come last, because they take precedence. */
+/** Reads the settings of a database, which a template does not pass on. */
 const DATABASE_SETTINGS = `SELECT nullif(setrole, 0)::regrole::text AS role, unnest(setconfig) AS setting FROM pg_db_role_setting
   WHERE setdatabase = (SELECT oid FROM pg_database WHERE datname = current_database())`
-/** The columns for ICU depend on the server's version. */
+/** Reads the encoding and the locale of a database. The columns for ICU depend on the server's version. */
 const LOCALE_OPTIONS = `SELECT format('ENCODING %s LC_COLLATE %L LC_CTYPE %L ', encoding, datcollate, datctype) || CASE fields ->> 'datlocprovider'
     WHEN 'i' THEN format('LOCALE_PROVIDER icu ICU_LOCALE %L', coalesce(fields ->> 'datlocale', fields ->> 'daticulocale'))
     WHEN 'b' THEN format('LOCALE_PROVIDER builtin BUILTIN_LOCALE %L', fields ->> 'datlocale')
@@ -54,7 +54,7 @@ export class PostgresCopy implements DatabaseCopy {
     this.structure = structure
   }
 
-  /** Needs pg_dump, and leaves all sessions on the original alone. */
+  /** Creates the copy with pg_dump, which leaves all sessions on the original alone. */
   async createFromDump(query: StoreQuery): Promise<void> {
     const { name, original } = this
     const dump = await dumpDatabase(original)
@@ -63,7 +63,7 @@ export class PostgresCopy implements DatabaseCopy {
     await withConnection(postgresClient.connect({ ...original, database: name }), (queryCopy) => queryCopy(dump))
   }
 
-  /** `query` must be the only session on the original. */
+  /** Creates the copy with the original as its template. `query` must be the only session on the original. */
   async createFromTemplate(query: StoreQuery): Promise<void> {
     await query(`DROP DATABASE IF EXISTS ${this.name}`)
     await query(`CREATE DATABASE ${this.name} TEMPLATE ${quoted(this.original.database)}`)
@@ -114,7 +114,7 @@ export class PostgresCopy implements DatabaseCopy {
     return this.written.isReliable
   }
 
-  /** The tests may change shared objects between two checks. */
+  /** Forgets the server-wide objects, because the tests may change them between two checks. */
   async release(): Promise<void> {
     this.sharedObjects = undefined
   }
@@ -144,7 +144,10 @@ export class PostgresCopy implements DatabaseCopy {
     }
   }
 
-  /** The shape of a row includes the ids of its types, which differ in a restored dump. */
+  /**
+   * Gives rows the shape that their table has in the copy. The shape of a row includes the ids of its types, which
+   * differ in a restored dump.
+   */
   private reshape(name: string, table: TableImage): TableImage {
     const shape = this.shapes.get(name)
     if (shape === undefined) throw new Obstructed('schema change')

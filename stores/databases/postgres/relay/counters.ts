@@ -21,7 +21,9 @@ const MOVE = `SELECT count(setval(id, value, is_called)) FROM unnest($1::oid[], 
   WHERE NOT is_called OR pg_sequence_last_value(id) IS DISTINCT FROM value`
 
 export class CounterReader {
-  /** The server's function does not tell the next value of a sequence that has issued none. */
+  /**
+   * The positions of sequences that have issued no value, for which the server's function does not tell the next one.
+   */
   private readonly unusedPositions = new Map<string, Position>()
 
   /** Returns the `idCounters` of an image. */

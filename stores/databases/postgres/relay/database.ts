@@ -28,7 +28,10 @@ export interface Client {
 }
 
 const POLL_MS = 10
-/** A session of the suite is unknown while it logs in, and a tool that it has run may still be leaving. */
+/**
+ * How long to wait for an unknown session to go away. A session of the suite is unknown while it logs in, and a tool
+ * that it has run may still be leaving.
+ */
 const STRANGER_WAIT_MS = 1000
 const SESSIONS = `SELECT pid, concat_ws(', ', nullif(application_name, ''), 'backend ' || pid) AS name FROM pg_stat_activity
   WHERE datname = current_database() AND usename IS NOT NULL AND coalesce(backend_type, 'client backend') = 'client backend' AND pid <> pg_backend_pid()`
@@ -68,7 +71,10 @@ export class PostgresDatabase implements SuiteDatabase {
     this.state = new PostgresState(this.knowledge, address.database, () => channel, ONE_DATABASE, this.written)
   }
 
-  /** A suite may migrate as a superuser, and run its application under a role with fewer rights. */
+  /**
+   * Remembers the account to use, preferring a superuser. A suite may migrate as a superuser, and run its application
+   * under a role with fewer rights.
+   */
   noteLogin(account: DatabaseAddress, isSuperuser: boolean): void {
     if (!this.hasSuperuser) this.account = account
     // Petrel's open session would keep the rights of the earlier role.
@@ -116,7 +122,9 @@ export class PostgresDatabase implements SuiteDatabase {
     })
   }
 
-  /** Petrel's own session must not keep the suite from dropping the database, or from using it as a template. */
+  /**
+   * Closes Petrel's own session, which must not keep the suite from dropping the database or using it as a template.
+   */
   disconnect(): Promise<void> {
     return this.connection.close()
   }
@@ -143,7 +151,7 @@ export class PostgresDatabase implements SuiteDatabase {
     return this.knowledge.schemas.get(this.account.database)!.version
   }
 
-  /** Measures only the tables that are about to be read. */
+  /** Throws if the database is too large. Measures only the tables that are about to be read. */
   private async refuseIfLarge(): Promise<void> {
     const { names } = this.written
     if (names !== 'all' && names.size === 0) return
@@ -154,7 +162,10 @@ export class PostgresDatabase implements SuiteDatabase {
     refuseLargeDatabase(bytes)
   }
 
-  /** A template may have no session, and Petrel can suspend only those of the suite. */
+  /**
+   * Throws if another program stays connected. A template must have no session, and Petrel can suspend only those of
+   * the suite.
+   */
   private async refuseStrangers(): Promise<void> {
     for (let waitedMs = 0; ; waitedMs += 10 * POLL_MS) {
       const sessions = await this.query<{ pid: number; name: string }[]>(SESSIONS)

@@ -19,7 +19,10 @@ interface Hindrances {
   readonly link: string | null
 }
 
-/** A pooler makes up the process id of its greeting. It would pass the settings of Petrel's sessions on to the suite. */
+/**
+ * Whether the address is that of a connection pooler. A pooler makes up the process id of its greeting. It would pass
+ * the settings of Petrel's sessions on to the suite.
+ */
 export async function isPooler(account: DatabaseAddress): Promise<boolean> {
   const { user = '', password = '', database } = account
   const backend = new Backend(account)

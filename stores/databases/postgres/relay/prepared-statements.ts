@@ -30,7 +30,10 @@ export class PreparedStatements {
     }
   }
 
-  /** A change that no longer works, such as a statement on a dropped table, fails when the client uses it. */
+  /**
+   * Repeats the changes that a session lacks. A change that no longer works, such as a statement on a dropped table,
+   * fails when the client uses it.
+   */
   async applyTo(backend: Backend): Promise<void> {
     const applied = this.appliedTo(backend)
     for (const messages of this.changes.values()) {

@@ -21,13 +21,16 @@ export interface SessionState {
 const CUSTOM_NAME = /[\p{L}_][\p{L}\d_$]*(?:\.[\p{L}_][\p{L}\d_$]*)+/gu
 /** Bounds the query for a session's state. Most strings with a dot are data, such as the names of hosts. */
 const MAX_NAMES_FROM_VALUES = 1000
-/** The name of a setting is among the first parameters. Searching all of a large value would delay the tests. */
+/**
+ * How much of a value is searched for names. The name of a setting is among the first parameters. Searching all of a
+ * large value would delay the tests.
+ */
 const MAX_SEARCHED_LENGTH = 500
 /** These settings keep the source `session` after the transaction that has set them. */
 const TRANSACTION_SETTINGS = "'transaction_isolation', 'transaction_read_only', 'transaction_deferrable'"
 const SETTING_VERBS = words('set session show')
 const SETTING_FUNCTIONS = words('set_config current_setting')
-/** A name can be within dynamic SQL, within the body of a DO block. */
+/** How many levels of quoting are searched. A name can be within dynamic SQL, within the body of a DO block. */
 const MAX_QUOTING_DEPTH = 3
 
 /** The server lists no custom setting such as `app.tenant`, so this collects the names that may be one. */
@@ -94,7 +97,10 @@ export async function applySessionState(
   for (const channel of channels) await backend.run(`LISTEN ${quoted(channel)}`)
 }
 
-/** A new session also differs if the defaults of its role or database have changed since the old one began. */
+/**
+ * Throws if two sessions differ in their settings or channels. A new session also differs if the defaults of its role
+ * or database have changed since the old one began.
+ */
 export function refuseDifference(expected: SessionState, actual: SessionState): void {
   const names = Object.keys({ ...expected.settings, ...actual.settings })
   const differing = names.find((name) => expected.settings[name] !== actual.settings[name])

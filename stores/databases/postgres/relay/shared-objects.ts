@@ -3,7 +3,10 @@ import pg from 'pg'
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 import type { SharedObjects } from '../../relay.ts'
 
-/** Call this once for each session. Only `pg_authid` shows a new password, and only a superuser may read it. */
+/**
+ * Prepares the query for the server-wide objects. Call this once for each session. Only `pg_authid` shows a new
+ * password, and only a superuser may read it.
+ */
 export async function prepareSharedObjects(query: StoreQuery, database: string, isSuperuser: boolean): Promise<void> {
   const name = pg.escapeLiteral(database)
   await query(

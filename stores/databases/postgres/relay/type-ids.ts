@@ -1,4 +1,7 @@
-/** A restored dump has other ids for its types. Drivers have cached those of the original, so they only see these. */
+/**
+ * Translates the ids of types, which differ in a restored dump. Drivers have cached the ids of the original, so they
+ * must see only those.
+ */
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 import type { Message } from './messages.ts'
 

@@ -1,7 +1,7 @@
 /** Notices sessions that do not pass the relay, such as those of psql or a native driver. They may write anything. */
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 
-/** Before version 15, the server counts a session only some time after its end. */
+/** Reads the sessions of the database. Before version 15, the server counts a session only some time after its end. */
 const SESSIONS = `SELECT CASE WHEN current_setting('server_version_num')::int >= 150000 AND current_setting('track_counts')::bool
     THEN pg_stat_get_db_sessions(d.oid)::text END AS total,
   to_json(ARRAY(SELECT pid FROM pg_stat_get_activity(NULL) WHERE datid = d.oid AND usesysid IS NOT NULL AND pid <> pg_backend_pid())) AS present

@@ -86,7 +86,9 @@ export class RedisCopy extends RedisState implements DatabaseCopy {
     if (refused !== null) throw new Obstructed('server-wide', refused)
   }
 
-  /** Under a limit, the keys of an idle copy would take the room of those that the tests add later. */
+  /**
+   * Empties the copy if the server has a memory limit. Its keys would take the room of those that the tests add later.
+   */
   async release(): Promise<void> {
     if (this.hasMemoryLimit) await this.trackFrom(new Map(), { ttlsMs: [], expiries: [] })
   }

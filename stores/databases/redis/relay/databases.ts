@@ -83,7 +83,10 @@ export class RedisDatabase implements SuiteDatabase {
     this.state = new RedisState(server.knowledge, this.connection, 'database')
   }
 
-  /** Channels belong to the whole server, and it has few numbers for copies. */
+  /**
+   * The server, on which checks take turns. Its channels are shared by all databases, and it has few numbered databases
+   * for copies.
+   */
   get sharedResource(): object {
     return this.server
   }

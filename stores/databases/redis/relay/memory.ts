@@ -1,12 +1,21 @@
-/** All databases of a server share its `maxmemory`. Beyond that, it evicts the user's keys or refuses the user's writes. */
+/**
+ * Checks that a copy fits into memory. All databases of a server share its `maxmemory`. Beyond that, it evicts the
+ * user's keys or refuses the user's writes.
+ */
 import { Obstructed } from '../../../../checks/suite-results.ts'
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 
 /** Memory kept free for the buffers of further connections, and for what a trial adds. */
 const MARGIN_BYTES = 2 ** 20
-/** A value is in a connection's buffer too while it is read or restored. */
+/**
+ * The memory that a value needs, as a multiple of its size. A value is in a connection's buffer too while it is read or
+ * restored.
+ */
 export const BUFFER_FACTOR = 2
-/** Petrel's client removes the facts about the host from a reply that begins like that of INFO. */
+/**
+ * A script that returns `INFO memory` without its first character. Petrel's client recognises an INFO reply by its
+ * beginning, and would remove the memory figures from it.
+ */
 const MEMORY_INFO = "return string.sub(redis.call('INFO', 'memory'), 2)"
 
 export interface Memory {
