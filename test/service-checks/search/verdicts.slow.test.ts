@@ -85,6 +85,11 @@ describe.runIf(HAS_DATABASES)('checkOperations', { timeout: 600_000 }, () => {
     })
   })
 
+  test('fails a cache that is stale for 30 s if `strict` lists it', async () => {
+    const { ids } = await checkCase('caches/filled-by-get', true, { strict: ['cache/product:*'] })
+    expect(ids).toContain('race: reprice || show')
+  })
+
   test('does not take the heartbeats of a restarted process for an effect', async () => {
     expect(await checkCase('correct/counted-heartbeats', true)).toMatchObject({ report: '' })
   })
