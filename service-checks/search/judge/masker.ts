@@ -17,7 +17,10 @@ export interface Masked {
   readonly value: unknown
   /** `value` as JSON. */
   readonly text: string
+  /** The times, sorted by column and then by value. */
   readonly instants: readonly (Instant & { readonly column: string })[]
+  /** The same times, in the order in which `text` shows them. */
+  readonly shownInstants: Masked['instants']
   /** The ids and random values. One that `isUnique` stands for a single row wherever it appears. */
   readonly names: readonly {
     readonly column: string
@@ -129,8 +132,9 @@ export class Masker {
   mask(value: StoredRow | unknown, path: string): Masked {
     const found: Found = { instants: [], names: [], unexplained: [] }
     const masked = this.maskValue(value, { path, column: '', isInList: false }, found)
+    const shownInstants = [...found.instants]
     found.instants.sort((a, b) => (a.column === b.column ? a.ms - b.ms : a.column < b.column ? -1 : 1))
-    return { value: masked, text: JSON.stringify(masked) ?? '', ...found }
+    return { value: masked, text: JSON.stringify(masked) ?? '', shownInstants, ...found }
   }
 
   /** Returns undefined for an ignored value. */
@@ -139,13 +143,14 @@ export class Masker {
     const value = decoded(given)
     if (!isTree(value)) return this.maskLeaf(value as Leaf, at, found)
     const inList = { ...at, isInList: true }
-    if (Array.isArray(value)) return sortedItems(value.map((item) => this.maskValue(item, inList, found)))
+    if (Array.isArray(value)) return maskList(value, found, (item) => this.maskValue(item, inList, found))
     const entries = Object.entries(value)
     if (this.index.at(at.path)?.isMap === true) {
       const keys = { ...inList, path: keysPath(at.path) }
-      return sortedItems(
-        entries.map(([key, item]) => [this.maskLeaf(key, keys, found), this.maskValue(item, inList, found)]),
-      )
+      return maskList(entries, found, ([key, item]) => [
+        this.maskLeaf(key, keys, found),
+        this.maskValue(item, inList, found),
+      ])
     }
     const fields = entries
       .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -220,9 +225,15 @@ function fieldOf({ path, column, isInList }: Position, key: string): Position {
 }
 
 /** The order of a list often depends on a random id or on timing, so it is not compared. */
-function sortedItems(items: readonly unknown[]): readonly unknown[] {
-  const withText = items.map((item) => ({ item, text: JSON.stringify(item) ?? '' }))
-  return withText.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ item }) => item)
+function maskList<Item>(items: readonly Item[], found: Found, maskItem: (item: Item) => unknown): readonly unknown[] {
+  const earlierCount = found.instants.length
+  const masked = items.map((item) => {
+    const value = maskItem(item)
+    return { value, text: JSON.stringify(value) ?? '', instants: found.instants.splice(earlierCount) }
+  })
+  masked.sort((a, b) => (a.text < b.text ? -1 : 1))
+  for (const instant of masked.flatMap(({ instants }) => instants)) found.instants.push(instant)
+  return masked.map(({ value }) => value)
 }
 
 function withoutReplicas(text: string, { replicas }: PathOrigins): string {

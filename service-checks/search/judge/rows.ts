@@ -91,7 +91,7 @@ export function closest<Row extends Masked>(
 /** The JSON of a column for a report, with the distance of each time from the clock. */
 export function shownColumn(row: Masked | undefined, column: string): Difference['now'] {
   if (row === undefined) return undefined
-  const labels = row.instants.filter((instant) => instant.column === column).map(instantLabel)
+  const labels = row.shownInstants.filter((instant) => instant.column === column).map(instantLabel)
   return columnsOf(row)
     .get(column)
     ?.replaceAll(TIME, () => labels.shift() ?? TIME)

@@ -75,12 +75,18 @@ test('an ignored field leaves no trace, and the order of the others does not mat
 })
 
 describe('a time that differs', () => {
-  const masks = masksWith(['db/t.at', 'db/t.v', 'db/t.v.due'].map((path) => ({ path, kind: 'time' })))
+  const masks = masksWith(['db/t.at', 'db/t.v', 'db/t.v.due', 'db/t.v.sent'].map((path) => ({ path, kind: 'time' })))
 
   test.each<[string, (ms: number) => object, string, string]>([
     ['beside another time', (ms) => ({ at: NOW - HOUR, v: ms }), 'v', '"<time +60m>"'],
     ['in an object', (ms) => ({ v: { due: ms } }), 'v.due', '"<time +60m>"'],
     ['in a list of objects', (ms) => ({ v: [{ due: ms }] }), 'v', '[{"due":"<time +60m>"}]'],
+    [
+      'before an earlier time in a list',
+      (ms) => ({ v: [{ sent: NOW }, { due: ms }] }),
+      'v',
+      '[{"due":"<time +60m>"},{"sent":"<time>"}]',
+    ],
   ])('%s is shown in its column', (_, rowAt, column, now) => {
     const [one, other] = [HOUR, 2 * HOUR].map((ms) => ({ 'db/t': insert({ ...rowAt(NOW + ms) }) }))
     expect(differences(one!, other!, masks)).toMatchObject([{ column, now }])
