@@ -18,6 +18,18 @@ interface Copy extends SavedDatabase {
 /** Keeps the ids of a prepared state apart from those of the tests, and from those that trials issue. */
 const PREPARATION_ID_OFFSET = 5000 - ID_RANGES.firstId / 2
 
+/** The distance between the first id ranges of two databases. Few schemas have more counters. */
+const RANGES_PER_SERVICE = 100
+
+/** The first id range of each service. It never changes, because searches share what they have learned about ids. */
+const firstRanges = new Map<string, number>()
+
+/** Equal ids in two databases would look like a reference from one to the other. */
+function chooseFirstRange(service: string): number {
+  if (!firstRanges.has(service)) firstRanges.set(service, (firstRanges.size * RANGES_PER_SERVICE) % ID_RANGES.count)
+  return firstRanges.get(service)!
+}
+
 export class TrialDatabases {
   private readonly copies = new Map<SuiteDatabase, Copy>()
   /** Undefined if a statement may have changed something since they were read. */
@@ -65,8 +77,11 @@ export class TrialDatabases {
   async load(idOffset: number): Promise<void> {
     if (!this.hasUsedIds && idOffset === this.idOffset) return
     const { firstId, spacing, count } = ID_RANGES
-    for (const one of this.copies.values())
-      one.tracker = await one.copy.load(one.image, firstId + idOffset, spacing, count)
+    for (const one of this.copies.values()) {
+      const firstRange = chooseFirstRange(one.service)
+      const startId = firstId + firstRange * spacing + idOffset
+      one.tracker = await one.copy.load(one.image, startId, spacing, count - firstRange)
+    }
     this.isDirty = this.hasUsedIds = false
     this.idOffset = idOffset
     this.knownChanges = {}
