@@ -58,6 +58,7 @@ export class SqliteDatabase implements SuiteDatabase {
   }
 
   async describeSchema(): Promise<string> {
+    if (this.structure === '') await this.image()
     return this.structure
   }
 

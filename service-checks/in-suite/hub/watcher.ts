@@ -8,6 +8,7 @@ import type { Hub } from './hub.ts'
 import { accessOf, type Exchange, type Link, serviceNameOf } from './link.ts'
 import { type Caller, OutsideCalls } from './outside-calls.ts'
 import { describeRequest, type ObservedRequest, routeOf, type SavedDatabase } from './requests.ts'
+import { SqliteDatabase } from './sqlite.ts'
 import { type Controller, obstacleOf, type SuiteProcess } from './suite-process.ts'
 import { TestRunner } from './test-runner.ts'
 
@@ -201,17 +202,22 @@ export class Watcher implements Controller {
     return origin?.isTrial === false ? this.running.get(origin.id) : undefined
   }
 
-  private wroteOutsideRequest({ origin }: Exchange, step: string): void {
-    const unanswered = [...this.running.values()].filter(({ isAnswered }) => !isAnswered)
+  /** SQLite does not wait for the hub, which may still be reading the set-up of a test when its request has begun. */
+  private listRunningAt({ request, arrivedMs }: Exchange): Running[] {
+    const executedMs = request.executed === undefined ? Infinity : arrivedMs
+    return [...this.running.values()].filter(({ beganMs }) => beganMs <= executedMs)
+  }
+
+  private wroteOutsideRequest(exchange: Exchange, step: string): void {
+    const { origin } = exchange
+    const unanswered = this.listRunningAt(exchange).filter(({ isAnswered }) => !isAnswered)
     for (const one of unanswered) one.mayWriteUnseen = true
     if (origin === undefined) return
     if (origin.isTrial || unanswered.length === 0) this.listener.wroteLate(origin, step)
   }
 
   private async saveBeforeWrite(exchange: Exchange, database: SuiteDatabase, service: string): Promise<void> {
-    // SQLite does not wait for the hub, which may still be reading the set-up of a test when its request has begun.
-    const executedMs = exchange.request.executed === undefined ? Infinity : exchange.arrivedMs
-    const affected = [...this.running.values()].filter(({ beganMs }) => beganMs <= executedMs)
+    const affected = this.listRunningAt(exchange)
     let saving: Promise<SavedDatabase> | undefined
     for (const { before } of affected)
       if (!before.has(database)) before.set(database, (saving ??= this.save(database, service)))
@@ -257,8 +263,7 @@ export class Watcher implements Controller {
         // Its writes may not be committed, and so not be seen.
         if (own.before.size > 0 && isAlone()) await this.pausingIfSlow(this.untilTransactionsHaveEnded())
         own.mayWriteUnseen ||= (await this.process.call('status')).nextTimerMs !== undefined
-        for (const { database, peer } of own.mayWriteUnseen ? this.process.links.values() : [])
-          if (database !== undefined) own.databases.set(database, serviceNameOf(peer))
+        if (own.mayWriteUnseen) await this.addUnusedDatabases(own)
         for (const [database, service] of own.databases) {
           const now = await this.save(database, service)
           before.set(database, (await own.before.get(database)) ?? now)
@@ -272,6 +277,23 @@ export class Watcher implements Controller {
       own.obstacle ??= obstacleOf(error)
     }
     return describeRequest({ ...own, captured, testFile: this.findSender(captured).file, before, after })
+  }
+
+  /**
+   * Adds the databases that a timer of the request may use. Many suites open an SQLite database for each test and never
+   * close it, so each schema gets only its newest database. A trial that uses another one makes its route unchecked.
+   */
+  private async addUnusedDatabases({ databases }: Running): Promise<void> {
+    const links = [...this.process.links.values()]
+    const candidates = [...links.map(({ database }) => database), ...databases.keys()]
+    const bySchema = new Map<string, SuiteDatabase>()
+    for (const database of candidates)
+      if (database instanceof SqliteDatabase) bySchema.set(await database.describeSchema(), database)
+    const kept = new Set(bySchema.values())
+    for (const { database, peer } of links) {
+      const isLeftOver = database instanceof SqliteDatabase && !kept.has(database)
+      if (database !== undefined && !isLeftOver) databases.set(database, serviceNameOf(peer))
+    }
   }
 
   /** Returns false if the process stays busy. */

@@ -64,10 +64,27 @@ export function storedColumns({ columns, rowId }: TableShape): readonly string[]
 const SIZE = `SELECT CAST((page_count - freelist_count) * page_size AS TEXT)
   FROM pragma_page_count, pragma_freelist_count, pragma_page_size`
 
+/** The schema that was read last, and its definitions. Reading the shapes of its tables costs more than most rows do. */
+let lastRead: { readonly definitions: string; readonly schema: SqliteSchema } | undefined
+
+function selectJson<Value>(query: TextQuery, sql: string): Value[] {
+  return query(sql).map((text) => JSON.parse(text) as Value)
+}
+
 export function dumpOf(query: TextQuery): SqliteDump {
-  const select = <Value>(sql: string): Value[] => query(sql).map((text) => JSON.parse(text) as Value)
   refuseLargeDatabase(Number(query(SIZE)[0]))
-  const objects = select<SchemaObject>(OBJECTS)
+  const objects = selectJson<SchemaObject>(query, OBJECTS)
+  const definitions = JSON.stringify(objects)
+  if (lastRead?.definitions !== definitions) lastRead = { definitions, schema: readSchema(query, objects) }
+  const { schema } = lastRead
+  return {
+    schema,
+    rows: schema.tables.map((table) => readRows(query, table)),
+    lastIds: query(HAS_COUNTERS).length === 0 ? [] : selectJson(query, COUNTERS),
+  }
+}
+
+function readSchema(query: TextQuery, objects: readonly SchemaObject[]): SqliteSchema {
   const virtualNames = query(VIRTUAL_TABLES)
   const listVirtualTables = (method: CopyMethod): string[] =>
     objects
@@ -78,17 +95,18 @@ export function dumpOf(query: TextQuery): SqliteDump {
     const columns = query(`SELECT name FROM pragma_table_info('${name.replaceAll("'", "''")}')`)
     return { name, columns, key: [], rowId: 'hidden' }
   })
-  const tables = [...select<TableShape>(TABLES), ...fullTextTables]
   return {
-    schema: {
-      objects: objects.filter(({ name }) => !omittedTables.includes(name)),
-      tables,
-      fullTextIndexes: listVirtualTables('rebuild'),
-      omittedTables,
-    },
-    rows: tables.map((table) => select<DumpedRow>(rowsQuery(table))),
-    lastIds: query(HAS_COUNTERS).length === 0 ? [] : select(COUNTERS),
+    objects: objects.filter(({ name }) => !omittedTables.includes(name)),
+    tables: [...selectJson<TableShape>(query, TABLES), ...fullTextTables],
+    fullTextIndexes: listVirtualTables('rebuild'),
+    omittedTables,
   }
+}
+
+/** Most tables of a test are empty, and the query for a table's rows is slow to compile. */
+function readRows(query: TextQuery, table: TableShape): DumpedRow[] {
+  const isEmpty = query(`SELECT 'row' FROM main.${quoted(table.name)} LIMIT 1`).length === 0
+  return isEmpty ? [] : selectJson(query, rowsQuery(table))
 }
 
 function rowsQuery(table: TableShape): string {

@@ -242,6 +242,17 @@ describe.runIf(isBuiltin('node:sqlite'))('petrel test on SQLite', () => {
     expect(summaryOf(await ended).findings).toEqual(['race: POST /redemptions || POST /redemptions'])
   })
 
+  test('copies the database that a timer uses, but not one that an earlier test has left open', async () => {
+    const folder = temporaryFolder({ 'package.json': '{}' })
+    cpSync(join(import.meta.dirname, 'left-over-databases.mjs'), join(folder, 'suite.mjs'))
+    const { ended } = startPetrel(folder, ['test', '--json', '--verbose', '--', 'node', 'suite.mjs'], {})
+    const { findings, obstacles, stderr } = summaryOf(await ended)
+    expect(obstacles).toEqual([])
+    expect(findings).toContain('lost: POST /orders')
+    // One reading, for its schema, quotes the row's id twice.
+    expect(stderr).toContain('reads of the left-over database: 2\n')
+  })
+
   const copiesIn = (folder: string) => readdirSync(folder).filter((name) => name.startsWith('petrel_copy_')).length
   const cases: [service: string, path: string, expected: object][] = [
     ['racy', 'shop.db', finds(RACE)],
