@@ -175,9 +175,10 @@ export class SuiteTrial implements Caller {
       isPatient: true,
       isEnough: ({ idleMs }) => {
         if (idleMs > STUCK_MS) traffic.refuseUnknownServers()
-        return idleMs > (hasCrashed() ? STUCK_MS : HANG_MS)
+        return idleMs > (hasCrashed() || this.isStranded(sendable) ? STUCK_MS : HANG_MS)
       },
     })
+    if (rest !== undefined && this.isStranded(sendable)) throw new Obstructed('unrecorded call')
     if (rest !== undefined && !hasCrashed()) throw new Obstructed('hang')
     const response = rest === undefined ? await answer : 'socket hang up'
     this.setsCookie ||=
@@ -185,6 +186,16 @@ export class SuiteTrial implements Caller {
     this.lastRest = undefined
     this.endsMs.push(traffic.elapsedMs)
     return response
+  }
+
+  /**
+   * A rival from another test is stranded if it lacks a mock here, and so needs a server that trials cannot reach. Some
+   * clients wait for that server forever. Unless the rival keeps a transaction open, this does not affect later checks.
+   */
+  private isStranded({ borrowed }: Sendable): boolean {
+    if (borrowed === undefined || this.trial.kind !== 'serial') return false
+    if (this.setting.process.hasOpenTransaction) return false
+    return this.traffic.obstacles.some(({ kind }) => kind === 'unrecorded call')
   }
 
   /** Time cannot be skipped, but the timers of the trial's own calls can fire early. */

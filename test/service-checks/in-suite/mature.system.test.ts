@@ -97,11 +97,15 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     if (EXTENDED) expect(await check('rules/reorder')).toMatchObject({ code: 0, findings: [] })
   })
 
-  test('leaves out a rival that waits for a server which its own test mocks', async () => {
-    const { code, record } = await check('rules/unmocked-rival')
-    expect(code).toBe(0)
-    expect(JSON.stringify(record)).toContain('POST /dismiss || POST /remind')
-  })
+  test.each(['rules/unmocked-rival', 'rules/unmocked-queue'])(
+    'leaves out the rival without its mock in %s',
+    async (name) => {
+      const { code, record, stderr } = await check(name)
+      expect(code).toBe(0)
+      expect(stderr).not.toContain('run again')
+      expect(JSON.stringify(record)).toContain('POST /dismiss || POST /remind')
+    },
+  )
 
   test('lists a conflicting pair that has no common state', async () => {
     const { code, record } = await check('rules/no-common-state')

@@ -1,0 +1,25 @@
+// A request needs the mock of its own test. As the rival of another, it waits for a Redis that no test has used.
+import { after, test } from 'node:test'
+import { Redis } from 'ioredis'
+import { query, route, start } from '../kit.mjs'
+
+const redis = new Redis(process.env.REDIS_URL, { lazyConnect: true, maxRetriesPerRequest: null })
+redis.on('error', console.error)
+after(() => redis.disconnect())
+
+const queue = { add: () => redis.rpush('reminders', 'ann') }
+route('POST /remind', async () => {
+  await queue.add()
+  await query('UPDATE users SET reminders = reminders + 1')
+})
+route('POST /dismiss', () => query('UPDATE users SET reminders = 0'))
+route('POST /notes', () => query('INSERT INTO notes DEFAULT VALUES'))
+
+const tables = { users: 'id int PRIMARY KEY, reminders int', notes: 'id serial PRIMARY KEY' }
+const expect = await start(tables, 'INSERT INTO users VALUES (1, 1)')
+test('reminds', ({ mock }) => {
+  mock.method(queue, 'add', () => {})
+  return expect(200, 'POST /remind')
+})
+test('dismisses', () => expect(200, 'POST /dismiss'))
+test('adds a note', () => expect(200, 'POST /notes'))
