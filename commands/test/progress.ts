@@ -11,6 +11,8 @@ import type { RerunReason } from './reruns.ts'
 
 /** How often a log shows that a slow route is still being checked. */
 const LOG_INTERVAL_MS = 10_000
+/** A usual route takes a few seconds. One that takes this long, such as a bulk import, can take hours. */
+const SLOW_CHECK_MS = 60_000
 const RERUN_REASONS: Readonly<Record<RerunReason, string>> = {
   disturbed: 'trials may have disturbed the tests, so they run again without those trials',
   unfinished: 'some checks are left, so the tests run again',
@@ -29,11 +31,17 @@ function describeMiss(miss: CacheMiss | undefined): string {
   return ` (${miss.changed === 'new input' ? `${miss.name} is new` : CHANGES[miss.changed]})`
 }
 
+interface OpenCheck {
+  readonly beganMs: number
+  runs: number
+  isNamedAsSlow: boolean
+}
+
 /** A line for each finished check, and on a terminal one for the current check. */
 export class SuiteProgress implements Progress {
   trials = 0
-  /** The runs so far of each check in progress, by its title. */
-  private readonly runs = new Map<string, number>()
+  /** The checks in progress, by their titles. */
+  private readonly checks = new Map<string, OpenCheck>()
   private wrongGuesses = 0
   private runsOfWrongGuesses = 0
   private lastLineMs = performance.now()
@@ -41,10 +49,16 @@ export class SuiteProgress implements Progress {
 
   trialBegan(routes: readonly string[]): void {
     const title = routes.join(' || ')
-    const run = (this.runs.get(title) ?? 0) + 1
-    this.runs.set(title, run)
+    const check = this.checks.get(title) ?? { beganMs: performance.now(), runs: 0, isNamedAsSlow: false }
+    this.checks.set(title, check)
+    check.runs++
     this.trials++
-    const text = `checking ${title}: run ${run}`
+    if (!check.isNamedAsSlow && performance.now() - check.beganMs >= SLOW_CHECK_MS) {
+      check.isNamedAsSlow = true
+      this.line.clear()
+      this.say(`${title} is slow to check. To check it separately, use --exclude here and --route in another job`)
+    }
+    const text = `checking ${title}: run ${check.runs}`
     this.line.draw((style, columns) => printable(text, style).slice(0, columns))
     if (!process.stderr.isTTY && performance.now() - this.lastLineMs >= LOG_INTERVAL_MS) this.say(text)
   }
@@ -52,8 +66,8 @@ export class SuiteProgress implements Progress {
   attempted(routes: readonly string[], attempt: Attempt, miss?: CacheMiss): void {
     if (attempt.isReused === true) return
     const title = routes.join(' || ')
-    const runs = this.runs.get(title) ?? 0
-    this.runs.delete(title)
+    const runs = this.checks.get(title)?.runs ?? 0
+    this.checks.delete(title)
     this.line.clear()
     if (attempt.status === 'obstructed') return this.say(`skipped ${title}, because ${obstacleText(attempt.obstacle)}`)
     if (attempt.status === 'not applicable') {
