@@ -30,12 +30,12 @@ function began(original: Original): Promise<void> | undefined {
 }
 
 async function answered(original: Original, answer: Answer): Promise<void> {
-  const { id, app, pattern, usesLastingPool, declaredRoutes } = original
+  const { id, app, pattern, routerPattern, usesLastingPool, declaredRoutes } = original
   state.hasNewRequests = true
   // Its writes cannot be seen, so it must not pass for a request that changes nothing.
   if (state.obstacle?.kind === 'embedded database')
     send({ type: 'obstacle', obstacle: state.obstacle, origin: idOf(original) })
-  send({ type: 'answered', captured: { id, app, pattern, usesLastingPool, declaredRoutes, ...answer } })
+  send({ type: 'answered', captured: { id, app, pattern, routerPattern, usesLastingPool, declaredRoutes, ...answer } })
   keepAlive(original, true)
   if (isConnected()) await new Promise<void>((resolve) => held.set(id, resolve))
   keepAlive(original, false)

@@ -55,6 +55,8 @@ export interface CapturedRequest {
   readonly response: HttpResponse
   /** The pattern that the framework has matched, in its own syntax. */
   readonly pattern: string | undefined
+  /** The end of `pattern` that Express has declared. The router's prefix before it comes from the request's path. */
+  readonly routerPattern?: string | undefined
   /** The application's routes. Set on its first request, if its framework lists them. */
   readonly declaredRoutes?: readonly DeclaredRoute[] | undefined
   readonly clientPort: number | undefined

@@ -12,6 +12,7 @@ import { borrowRivals, goalsFor, isWriting } from './goals.ts'
 import type { Ledger } from './ledger.ts'
 import { instanceGoals } from './other-instances.ts'
 import { unsupported } from './route-gaps.ts'
+import { chooseRouteName } from './route-names.ts'
 import { Scheduler, type SchedulerOptions } from './scheduler.ts'
 
 /**
@@ -51,8 +52,9 @@ export class Checker implements RequestListener {
     return !this.ledger.isOutOfTime
   }
 
-  async answered(request: ObservedRequest): Promise<void> {
+  async answered(observed: ObservedRequest): Promise<void> {
     const { ledger, recent } = this
+    const request = { ...observed, route: chooseRouteName(observed.route, ledger.rules) }
     ledger.noteRequest(request)
     if (ledger.isOutOfTime) return this.noteUnfinished(request)
     recent.push(request)
@@ -73,7 +75,9 @@ export class Checker implements RequestListener {
     this.providers.add(captured.app)
     for (const retract of this.retractions.get(captured.app) ?? []) retract()
     this.retractions.delete(captured.app)
-    if (hasWritten) this.ledger.routeNamed(routeOf(captured).route).reasons.push(unsupported({ kind: 'nested' }))
+    if (!hasWritten) return
+    const route = chooseRouteName(routeOf(captured).route, this.ledger.rules)
+    this.ledger.routeNamed(route).reasons.push(unsupported({ kind: 'nested' }))
   }
 
   upgraded(path: string): void {
@@ -125,6 +129,7 @@ export class Checker implements RequestListener {
    */
   private noteUnfinished(request: ObservedRequest): void {
     if (!request.isOk || !triesToWrite(request)) return
+    if (this.ledger.isFromEarlierRun(request.route)) return
     const { gaps, reasons } = this.ledger.routeNamed(request.route)
     if (request.isRead && this.ledger.sharesAllWrites(request)) reasons.push({ reason: 'bookkeeping' })
     else gaps.push({ reason: 'not finished' })

@@ -117,6 +117,11 @@ export class Ledger implements SharedKnowledge {
     return record.run < this.run ? record.isUnfinished : record.mayImprove
   }
 
+  /** Whether an earlier run has set the goals of this route. Those goals already say what is left to check. */
+  isFromEarlierRun(route: string): boolean {
+    return this.findOwnGoals(route).some(({ run }) => run < this.run)
+  }
+
   wantsAgainAtOnce({ key }: Goal): boolean {
     return this.goals.get(key)!.isUnsettled
   }

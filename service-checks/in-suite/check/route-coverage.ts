@@ -3,6 +3,7 @@ import type { RouteCoverage } from '../../../checks/suite-results.ts'
 import type { DeclaredRoute } from '../../agent/protocol.ts'
 import { matchesRoute } from '../../journeys/format/routes.ts'
 import { normalizeRoutePath } from '../hub/requests.ts'
+import { maskRouteName } from './route-names.ts'
 
 const WRITING_METHODS = new Set(['POST', 'PUT', 'PATCH', 'DELETE'])
 /** A pattern with a wildcard or an optional part stands for an unknown number of routes. */
@@ -24,9 +25,15 @@ export class DeclaredRoutes {
     for (const seen of seenRoutes) {
       // The name of a GraphQL route continues with its field.
       const route = seen.split(' ', 2).join(' ')
-      const declared = this.names.has(route) ? route : [...this.names].find((name) => matchesRoute(route, name))
+      const declared = this.findDeclared(route)
       if (declared !== undefined) unreached.delete(declared)
     }
     return { declared: this.names.size, unreached: [...unreached].sort() }
+  }
+
+  private findDeclared(route: string): string | undefined {
+    if (this.names.has(route)) return route
+    // The name of a request may have a parameter in place of a router's prefix, such as `/oauth2`.
+    return [...this.names].find((name) => matchesRoute(route, name) || maskRouteName(route) === maskRouteName(name))
   }
 }

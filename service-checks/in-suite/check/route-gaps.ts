@@ -31,7 +31,14 @@ export function findRouteGaps(route: RouteRecord, goals: readonly GoalRecord[], 
       gaps.push(rival === undefined ? gap : { ...gap, rival })
   }
   const reason = chooseReason(route, goals)
-  return reason === undefined ? gaps : [...gaps, reason]
+  return omitFurtherFiles(reason === undefined ? gaps : [...gaps, reason])
+}
+
+/** An upload gets another file name in each request, and one name is enough to show the cause. */
+function omitFurtherFiles(gaps: readonly RouteGap[]): RouteGap[] {
+  const files = gaps.filter(({ obstacle, rival }) => obstacle?.kind === 'file' && rival === undefined)
+  const further = new Set(files.slice(1))
+  return gaps.filter((gap) => !further.has(gap))
 }
 
 function chooseReason({ reasons, gaps }: RouteRecord, goals: readonly GoalRecord[]): RouteGap | undefined {

@@ -71,18 +71,23 @@ export function redirectIn({ status, headers }: HttpResponse): string | undefine
   return redirectOf(status, headerOf(headers, 'location'))
 }
 
-export function normalizeRoutePath(path: string): string {
-  // The pattern of Express lacks the parameters of its router's prefix.
-  const segments = path
-    .split('/')
-    .map((segment) => (/^[:[]/.test(segment) ? PARAMETER : withoutIds(segment, PARAMETER)))
-  return segments.join('/').replace(/(?<=.)\/$/, '')
+/** Gives all parameters one name. Only `declaredEnd` is known to have no values, so ids before it are guessed. */
+export function normalizeRoutePath(path: string, declaredEnd = path): string {
+  const segments = path.replace(/(?<=.)\/$/, '').split('/')
+  const firstDeclared = segments.length - declaredEnd.split('/').filter(Boolean).length
+  const normalized = segments.map((segment, index) => {
+    if (/^[:[]/.test(segment)) return PARAMETER
+    return index < firstDeclared ? withoutIds(segment, PARAMETER) : segment
+  })
+  return normalized.join('/')
 }
 
-export function routeOf({ request, pattern }: CapturedRequest): Pick<SeenRequest, 'route' | 'isRead'> {
+export function routeOf({ request, pattern, routerPattern }: CapturedRequest): Pick<SeenRequest, 'route' | 'isRead'> {
   const { method } = request
-  const path = pattern === undefined || WILDCARD.test(pattern) ? request.path.split('?')[0]! : pattern
-  const message = { method, path, route: normalizeRoutePath(path), json: bodyOf(request) }
+  const isDeclared = pattern !== undefined && !WILDCARD.test(pattern)
+  const path = isDeclared ? pattern : request.path.split('?')[0]!
+  const route = normalizeRoutePath(path, isDeclared ? routerPattern : '')
+  const message = { method, path, route, json: bodyOf(request) }
   return { route: routeNameOf(message), isRead: isDeclaredRead(message) }
 }
 

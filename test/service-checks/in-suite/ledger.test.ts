@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Attempt } from '../../../service-checks/in-suite/check/attempt.ts'
+import { Checker } from '../../../service-checks/in-suite/check/checker.ts'
 import type { Goal } from '../../../service-checks/in-suite/check/goals.ts'
 import { Ledger } from '../../../service-checks/in-suite/check/ledger.ts'
 import type { Sendable } from '../../../service-checks/in-suite/trials/calls.ts'
@@ -13,4 +14,33 @@ test.each<[string, Attempt, string[]]>([
   const goal: Goal = { key: 'refusal', requests: [request], states: [], isGuess: true }
   ledger.record(goal, attempt)
   expect(ledger.summarize().routes.map(({ name }) => name)).toEqual(expected)
+})
+
+function recordUpload(ledger: Ledger, fileName: string) {
+  const request = { original: { route: 'POST /upload' } } as Sendable
+  const goal: Goal = { key: fileName, requests: [request], states: [], isGuess: false }
+  ledger.record(goal, { status: 'obstructed', obstacle: { kind: 'file', subject: fileName } })
+}
+
+test('a route that writes many files names one', () => {
+  const ledger = new Ledger({})
+  for (const name of ['a.png', 'b.png']) recordUpload(ledger, name)
+  expect(ledger.summarize().routes[0]!.gaps).toMatchObject([{ obstacle: { subject: 'a.png' } }])
+})
+
+test.each([
+  ['POST /upload', 1, true],
+  ['POST /upload', 2, false],
+  ['POST /new', 2, true],
+])('whether %s is unfinished after a request without trials in run %i is %s', async (route, run, expected) => {
+  const ledger = Object.assign(new Ledger({}), { run: 1, noteRequest: () => {} })
+  recordUpload(ledger, 'a.png')
+  Object.assign(ledger, { run, isOutOfTime: true })
+  const write = { access: () => ({ effect: 'write', reads: [], writes: ['files'] }) }
+  await new Checker({} as never, {} as never, { ledger } as never).answered({
+    route,
+    isOk: true,
+    taken: [write],
+  } as never)
+  expect(ledger.routeNamed(route).gaps).toEqual(expected ? [{ reason: 'not finished' }] : [])
 })

@@ -8,6 +8,7 @@ import { editSource } from '../../../service-checks/agent/loading/edits.ts'
 import { recognisePeer } from '../../../service-checks/agent/peers.ts'
 import { findDoubt } from '../../../service-checks/in-suite/check/doubts.ts'
 import { counterInMemory } from '../../../service-checks/in-suite/check/memory.ts'
+import { chooseRouteName } from '../../../service-checks/in-suite/check/route-names.ts'
 import { routeOf } from '../../../service-checks/in-suite/hub/requests.ts'
 import { isTelemetry } from '../../../service-checks/in-suite/hub/telemetry.ts'
 import {
@@ -98,7 +99,8 @@ describe('edits of packages', () => {
 
 test.each([
   ['/users/17/', undefined, '', 'POST /users/:id'],
-  ['/teams/4/users/ann', '/teams/4/users/:name', '', 'POST /teams/:id/users/:id'],
+  ['/users.saveFCMToken', '/users.saveFCMToken', '', 'POST /users.saveFCMToken'],
+  ['/users/ann/2fa', '/users/:name/2fa', '', 'POST /users/:id/2fa'],
   ['/auth/sign-in?next=1', '/auth/*', '', 'POST /auth/sign-in'],
   ['/', '/drinks/[drink]', '', 'POST /drinks/:id'],
   ['/graphql', undefined, '{"query":"mutation { pay }"}', 'POST /graphql pay'],
@@ -106,6 +108,22 @@ test.each([
   expect(routeOf({ pattern, request: { method: 'POST', path, body: toBase64(body) } } as CapturedRequest).route).toBe(
     route,
   )
+})
+
+test('ids are guessed only in the prefix of an Express router', () => {
+  const request = { method: 'POST', path: '/teams/4/2fa/ann', body: '' }
+  const captured = { pattern: '/teams/4/2fa/:name', routerPattern: '/2fa/:name', request } as CapturedRequest
+  expect(routeOf(captured).route).toBe('POST /teams/:id/2fa/:id')
+})
+
+test.each([
+  [{}, 'POST /auth/2fa'],
+  [{ exclude: ['/auth/2FA', '/auth/oauth2', '* /auth*'] }, 'POST /auth/2fa'],
+  [{ known: ['lost: POST /auth/:id', 'lost: POST /auth/2fa'] }, 'POST /auth/2fa'],
+  [{ known: ['lost: POST /auth/:id'] }, 'POST /auth/:id'],
+  [{ exclude: ['POST /auth/:id'] }, 'POST /auth/:id'],
+])('with the options %j, a route that version 0.5 took for an id is named %s', (rules, name) => {
+  expect(chooseRouteName('POST /auth/2fa', rules)).toBe(name)
 })
 
 test.each([
