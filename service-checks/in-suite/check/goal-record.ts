@@ -27,6 +27,8 @@ function isHangAfterFault(attempt: Attempt): boolean {
 export class GoalRecord {
   readonly routes: readonly string[]
   isGuess = false
+  /** The tables that the goal's first request has written. */
+  writtenTables: readonly string[] = []
   /** The attempts so far. Empty if the goal has only been deferred. */
   readonly attempts: Attempt[] = []
   /** The test files that have led to the goal. Undefined stands for an unknown one. */

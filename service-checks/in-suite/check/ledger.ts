@@ -22,8 +22,8 @@ import { StoreClockWaits } from './store-clock.ts'
 import { WrongGuesses } from './wrong-guesses.ts'
 
 /**
- * The most kinds of write that are checked for one route. A route with many optional fields has as many kinds of write,
- * which seldom differ in their races.
+ * The most kinds of write that are checked for one route on the same tables. A route with many optional fields has as
+ * many kinds of write, which seldom differ in their races.
  */
 const MAX_KINDS_PER_ROUTE = 3
 
@@ -112,7 +112,7 @@ export class Ledger implements SharedKnowledge {
     if (goal.isGuess && routes.some((route) => this.isUncheckable(route))) return false
     if (goal.adaptRival !== undefined && !this.borrowedPairs.admit(goal)) return false
     const record = this.goals.get(goal.key)
-    if (record === undefined) return goal.isGuess || this.findOwnGoals(routes[0]!).length < MAX_KINDS_PER_ROUTE
+    if (record === undefined) return goal.isGuess || this.admitsKindOfWrite(goal)
     // A later run shows whether the tests pass without the trials that have been made.
     return record.run < this.run ? record.isUnfinished : record.mayImprove
   }
@@ -145,6 +145,7 @@ export class Ledger implements SharedKnowledge {
     this.goals.set(goal.key, record)
     record.run = this.run
     record.isGuess = goal.isGuess
+    record.writtenTables = goal.requests[0].original.writtenTables
     record.files.add(file)
     if (attempt === undefined) return
     record.attempts.push(addTestFiles(attempt, goal))
@@ -179,6 +180,18 @@ export class Ledger implements SharedKnowledge {
 
   private findOwnGoals(route: string): readonly GoalRecord[] {
     return [...this.goals.values()].filter(({ routes, isGuess }) => routes[0] === route && !isGuess)
+  }
+
+  /**
+   * A write to a further table is checked even beyond the limit. It may come from another handler, because the
+   * procedures of several tRPC routers, or the methods of a JSON-RPC endpoint, can share one route name.
+   */
+  private admitsKindOfWrite({ requests }: Goal): boolean {
+    const { route, writtenTables } = requests[0].original
+    const kinds = this.findOwnGoals(route)
+    if (kinds.length < MAX_KINDS_PER_ROUTE) return true
+    const coveredTables = new Set(kinds.flatMap((kind) => kind.writtenTables))
+    return writtenTables.some((table) => !coveredTables.has(table))
   }
 
   private isUncheckable(route: string): boolean {

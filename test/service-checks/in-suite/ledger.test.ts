@@ -44,3 +44,14 @@ test.each([
   } as never)
   expect(ledger.routeNamed(route).gaps).toEqual(expected ? [{ reason: 'not finished' }] : [])
 })
+
+test('a fourth kind of write is checked only if it writes a further table', () => {
+  const ledger = new Ledger({})
+  const writing = (...writtenTables: string[]): Goal => {
+    const request = { original: { route: 'POST /create', writtenTables } } as unknown as Sendable
+    return { key: writtenTables.join(), requests: [request], states: [], isGuess: false }
+  }
+  for (const table of ['apps', 'boards', 'teams']) ledger.record(writing(table))
+  expect(ledger.wants(writing('apps', 'boards'))).toBe(false)
+  expect(ledger.wants(writing('apps', 'users'))).toBe(true)
+})
