@@ -26,6 +26,8 @@ import { WrongGuesses } from './wrong-guesses.ts'
  * many kinds of write, which seldom differ in their races.
  */
 const MAX_KINDS_PER_ROUTE = 3
+/** A Redis key with a word in it, such as a slug, counts as a table, so each request could write a further one. */
+const MAX_KINDS_WITH_FURTHER_TABLES = 20
 
 function listWritingSteps({ taken }: ObservedRequest): readonly string[] {
   return taken.filter((step) => isWrite(step.access())).map(({ service, key }) => JSON.stringify([service, key]))
@@ -190,6 +192,7 @@ export class Ledger implements SharedKnowledge {
     const { route, writtenTables } = requests[0].original
     const kinds = this.findOwnGoals(route)
     if (kinds.length < MAX_KINDS_PER_ROUTE) return true
+    if (kinds.length >= MAX_KINDS_WITH_FURTHER_TABLES) return false
     const coveredTables = new Set(kinds.flatMap((kind) => kind.writtenTables))
     return writtenTables.some((table) => !coveredTables.has(table))
   }

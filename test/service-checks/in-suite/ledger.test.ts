@@ -54,4 +54,6 @@ test('a fourth kind of write is checked only if it writes a further table', () =
   for (const table of ['apps', 'boards', 'teams']) ledger.record(writing(table))
   expect(ledger.wants(writing('apps', 'boards'))).toBe(false)
   expect(ledger.wants(writing('apps', 'users'))).toBe(true)
+  for (let kind = 3; kind < 20; kind++) ledger.record(writing(`key ${kind}`))
+  expect(ledger.wants(writing('users'))).toBe(false)
 })
