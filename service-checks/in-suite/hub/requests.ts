@@ -62,6 +62,8 @@ export interface ObservedRequest extends Activity, SeenRequest, Footprint {
 
 /** Such a pattern stands for many routes, as that of a mounted library does. */
 const WILDCARD = /\*|\.\.\.|\(\.|\{\//
+/** A declared segment with many digits, or a long one with any digit, may be a secret, as in the path of a webhook. */
+const POSSIBLE_TOKEN = /^(?:\D*\d){3}|^(?=.{16})\D*\d/
 
 export function bodyOf({ body }: Pick<HttpResponse, 'body'>): unknown {
   return parsedIfJson(fromBase64(body).toString())
@@ -71,13 +73,14 @@ export function redirectIn({ status, headers }: HttpResponse): string | undefine
   return redirectOf(status, headerOf(headers, 'location'))
 }
 
-/** Gives all parameters one name. Only `declaredEnd` is known to have no values, so ids before it are guessed. */
+/** Gives all parameters one name. The application has declared only `declaredEnd`, so ids before it are guessed. */
 export function normalizeRoutePath(path: string, declaredEnd = path): string {
   const segments = path.replace(/(?<=.)\/$/, '').split('/')
   const firstDeclared = segments.length - declaredEnd.split('/').filter(Boolean).length
   const normalized = segments.map((segment, index) => {
     if (/^[:[]/.test(segment)) return PARAMETER
-    return index < firstDeclared ? withoutIds(segment, PARAMETER) : segment
+    const mayBeValue = index < firstDeclared || POSSIBLE_TOKEN.test(segment)
+    return mayBeValue ? withoutIds(segment, PARAMETER) : segment
   })
   return normalized.join('/')
 }

@@ -100,6 +100,8 @@ describe('edits of packages', () => {
 test.each([
   ['/users/17/', undefined, '', 'POST /users/:id'],
   ['/users.saveFCMToken', '/users.saveFCMToken', '', 'POST /users.saveFCMToken'],
+  ['/hooks/a1b2c3', '/hooks/a1b2c3', '', 'POST /hooks/:id'],
+  ['/hooks/kJdQpLaZxWmB2nYc', '/hooks/kJdQpLaZxWmB2nYc', '', 'POST /hooks/:id'],
   ['/users/ann/2fa', '/users/:name/2fa', '', 'POST /users/:id/2fa'],
   ['/auth/sign-in?next=1', '/auth/*', '', 'POST /auth/sign-in'],
   ['/', '/drinks/[drink]', '', 'POST /drinks/:id'],
