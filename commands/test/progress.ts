@@ -11,7 +11,7 @@ import type { RerunReason } from './reruns.ts'
 
 /** How often a log shows that a slow route is still being checked. */
 const LOG_INTERVAL_MS = 10_000
-/** A usual route takes a few seconds. One that takes this long, such as a bulk import, can take hours. */
+/** The time after which a check is named as slow. A usual route takes a few seconds. */
 const SLOW_CHECK_MS = 60_000
 const RERUN_REASONS: Readonly<Record<RerunReason, string>> = {
   disturbed: 'trials may have disturbed the tests, so they run again without those trials',

@@ -101,7 +101,7 @@ export class GoalSearch {
     const routes = listRoutes(goal)
     const requestTimesMs = goal.requests.map(({ original }) => original.beganAtMs ?? 0)
     this.spec = specFor(knowledge.rules, requests, databases.services)
-    // With a scope, the search finishes the races before it begins the faults.
+    // The time limit may cut off only faults. Setting `scope` makes the search finish all races before them.
     if (faultsUntilMs < Infinity) this.spec = { scope: { alone: [...requests.keys()], pairs: [] }, ...this.spec }
     const awaitedOrigins = knowledge.storeClock.origins.of(routes)
     const knownOrigins = awaitedOrigins ?? (awaitsStoreClock ? undefined : knowledge.origins.of(routes))

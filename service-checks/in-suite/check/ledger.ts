@@ -26,7 +26,10 @@ import { WrongGuesses } from './wrong-guesses.ts'
  * many kinds of write, which seldom differ in their races.
  */
 const MAX_KINDS_PER_ROUTE = 3
-/** A Redis key with a word in it, such as a slug, counts as a table, so each request could write a further one. */
+/**
+ * The most kinds of write that are checked for one route in all. A Redis key with a word in it, such as a slug, counts as
+ * a table, so each request could write a further one.
+ */
 const MAX_KINDS_WITH_FURTHER_TABLES = 20
 
 function listWritingSteps({ taken }: ObservedRequest): readonly string[] {
