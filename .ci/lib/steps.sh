@@ -9,8 +9,10 @@ chmod a+rx "$work"
 cd "$root"
 export CI=true NO_COLOR=1 npm_config_audit=false npm_config_fund=false npm_config_update_notifier=false
 
-# Only ends a run that hangs. It is twice as long as a part may take on an idle machine.
-TESTS_TIMEOUT_SECONDS=3600
+# Timeouts only end a run that hangs. A machine that is slow, or runs several parts at once, needs longer ones.
+timeout_factor=${PETREL_CI_TIMEOUT_FACTOR:-1}
+# Twice as long as a part may take on an idle machine.
+TESTS_TIMEOUT_SECONDS=$((3600 * timeout_factor))
 
 passed=0
 failed=0
@@ -43,7 +45,7 @@ skip() { # skip WHAT_AND_WHY
 }
 
 step() { # step NAME TIMEOUT_SECONDS COMMAND…: returns the command's status, so follow it with `|| true` or `|| return 0`
-  local name=$1 seconds=$2 status=0 began=$SECONDS
+  local name=$1 seconds=$(($2 * timeout_factor)) status=0 began=$SECONDS
   shift 2
   echo "=== $name: $*"
   timeout --kill-after=10 "$seconds" "$@" </dev/null || status=$?

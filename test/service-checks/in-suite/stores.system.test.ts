@@ -18,7 +18,7 @@ import { PASSWORD, RACE, startPetrel, summaryOf } from './support.ts'
 
 type Case = readonly [driver: string, service: string, expected: object]
 
-/** `.ci/extended suites` installs these drivers. */
+/** An installed copy of `.ci/suites`, which has the other drivers. */
 const PACKAGES = process.env['PETREL_TEST_SUITE_PACKAGES']
 const OTHER_DRIVERS = new Set(['redis', 'mysql', 'mariadb', 'mongoose'])
 /** No process has this id. */
