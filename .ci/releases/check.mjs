@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { checkJourneys, mongodb, postgres } from 'petrel/testing'
 
-const { store = 'postgres', port, env, migrate, server, bugs, routes } = await import('./release.mjs')
+const { store = 'postgres', port, env, migrate, server, bugs, routes, budget = '5m' } = await import('./release.mjs')
 const [onlyStep] = process.argv.slice(2)
 const SCHEMA_FILE = 'schema.sql'
 
@@ -29,7 +29,8 @@ async function check() {
   const db = isSql ? postgres({ schema: readFileSync(SCHEMA_FILE, 'utf8') }) : mongodb()
   const api = { ...server, env: env(isSql ? 'postgres://postgres@db/postgres' : 'mongodb://db/test'), ready: port }
   const beganMs = performance.now()
-  const options = { services: { db, api }, journeys: 'journeys/', routes, timeBudget: process.env.TIME_BUDGET ?? '5m' }
+  const timeBudget = process.env.TIME_BUDGET ?? budget
+  const options = { services: { db, api }, journeys: 'journeys/', routes, timeBudget }
   const error = await checkJourneys(options).catch((thrown) => thrown)
   console.log(error?.message ?? 'The check has passed.')
   // A finding has an entry for each race or fault with its cause.

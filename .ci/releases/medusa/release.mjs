@@ -10,6 +10,8 @@ export const env = (DATABASE_URL) => ({
 })
 export const migrate = { run, arguments: ['db:migrate'] }
 export const server = { run, arguments: ['start'] }
+// Medusa starts slowly. On a busy machine, the usual five minutes end before the first trial.
+export const budget = '10m'
 
 export async function script(client) {
   const admin = { email: 'admin@example.com', password: 'test-password' }
