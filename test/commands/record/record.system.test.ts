@@ -189,9 +189,11 @@ function suiteFor(testImport: string): Record<string, string> {
 }
 
 const NODE_TEST = { files: suiteFor("import { test } from 'node:test'"), command: [NODE, '--test'] }
+// Each test starts the service, which can take longer than vitest's 5 s on a busy machine.
+const VITEST_FLAGS = ['--globals', '--maxWorkers=2', '--testTimeout=120000']
 const VITEST = {
   files: suiteFor(''),
-  command: [NODE, join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', '--globals', '--maxWorkers=2'],
+  command: [NODE, join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', ...VITEST_FLAGS],
 }
 const VITEST_THREADS = { ...VITEST, command: [...VITEST.command, '--pool=threads'] }
 
