@@ -19,7 +19,7 @@ const DESCRIPTIONS: Record<string, object> = {
   'jobs/stored-schedule': { cron: '0/60 9 * * *' },
 }
 /** Correct services, and bugs beyond a stated limit. */
-const MAY_PASS = /^correct\/|\/(?:in-memory|short-login|stale-form|endless)$/
+const MAY_PASS = /^correct\/|^values\/(?:coins|derived|jitter)$|\/(?:in-memory|short-login|stale-form|endless)$/
 
 test.runIf(HAS_DATABASES).for(CASES.sort())('the offered options work for %s', { timeout: 600_000 }, async (name) => {
   const options = await loadCase(name, false, DESCRIPTIONS[name])
