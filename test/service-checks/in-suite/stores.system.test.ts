@@ -1,5 +1,5 @@
 /** Each fixture asserts that its own data, subscribers and workers have seen only its two requests. */
-import { cpSync, readdirSync, symlinkSync } from 'node:fs'
+import { cpSync, existsSync, readdirSync, symlinkSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -149,6 +149,12 @@ describe.skipIf(MYSQL_BINS.length === 0)('petrel test on MySQL', () => {
     return `${server.replace('root', `app:${PASSWORD}`)}/shop`
   })
   const copies = async () => (await query<unknown[]>(url(), "SHOW DATABASES LIKE 'petrel%'")).length
+  const isMariadb = existsSync(join(MYSQL_BINS[0] ?? '', 'mariadbd'))
+  // The driver `mysql` logs in with mysql_native_password, which MySQL 9 does not have.
+  const nativePasswordCases: Case[] = [
+    ['mysql', 'racy', finds(RACE)],
+    ['mysql', 'correct', PASSES],
+  ]
   testCases(
     url,
     copies,
@@ -164,8 +170,7 @@ describe.skipIf(MYSQL_BINS.length === 0)('petrel test on MySQL', () => {
       ['mysql2', 'other-database', skips('unrecorded call')],
       ['mysql2', 'dynamic-sql', skips('server-wide')],
       ['compressed', 'racy', skips('unknown protocol')],
-      ['mysql', 'racy', finds(RACE)],
-      ['mysql', 'correct', PASSES],
+      ...(isMariadb ? nativePasswordCases : []),
       ['mariadb', 'correct', PASSES],
     ],
   )
