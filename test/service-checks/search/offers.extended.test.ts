@@ -18,8 +18,8 @@ const DESCRIPTIONS: Record<string, object> = {
   'masked/stale-time': { digits: 3 },
   'jobs/stored-schedule': { cron: '0/60 9 * * *' },
 }
-/** Correct services, and bugs beyond a stated limit. */
-const MAY_PASS = /^correct\/|^values\/(?:coins|derived|jitter)$|\/(?:in-memory|short-login|stale-form|endless)$/
+const CORRECT_SERVICES = /^correct\/|^values\/(?:coins|derived|jitter)$/
+const BEYOND_STATED_LIMITS = /\/(?:in-memory|short-login|stale-form|endless)$/
 
 test.runIf(HAS_DATABASES).for(CASES.sort())('the offered options work for %s', { timeout: 600_000 }, async (name) => {
   const options = await loadCase(name, false, DESCRIPTIONS[name])
@@ -28,5 +28,6 @@ test.runIf(HAS_DATABASES).for(CASES.sort())('the offered options work for %s', {
     const known = [...(options.known ?? []), ...(more.known ?? [])]
     return (await checkOnce({ ...options, ...more, known })).findings
   })
-  expect(count > 0 || MAY_PASS.test(name)).toBe(true)
+  const mayPass = CORRECT_SERVICES.test(name) || BEYOND_STATED_LIMITS.test(name)
+  expect(count > 0 || mayPass).toBe(true)
 })
