@@ -92,6 +92,8 @@ export interface Peer {
   readonly greeting?: Base64 | undefined
   /** Why a store is not relayed. */
   readonly obstacle?: Obstacle | undefined
+  /** Set if the connection repeats a failed attempt of a trial that has ended. It identifies the call of that trial. */
+  readonly reconnectOriginId?: number | undefined
 }
 
 export interface AgentStatus {

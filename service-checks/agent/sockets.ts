@@ -20,6 +20,7 @@ import {
   targetOf,
   unknownPeer,
 } from './peers.ts'
+import { noteConnectAttempt } from './reconnects.ts'
 import { idOf, isBackground, isInTrial, type Origin, origins, state } from './state.ts'
 
 type Socket = net.Socket & {
@@ -143,11 +144,16 @@ class SocketTap {
     const onReady: unknown = parameters.at(-1)
     if (typeof onReady === 'function') socket.once(readyEvent, onReady as () => void)
     Object.assign(socket, { connecting: true })
+    const server = nameOf(target)
+    const reconnect = knownPeers.has(server) ? undefined : noteConnectAttempt(this.origin, server)
+    if (reconnect?.isEndless === true) return this.leaveConnecting()
     this.detach()
+    // The tests do not know that a trial has started this client, so they may never close it.
+    if (reconnect !== undefined) socket.unref()
     setImmediate(() => {
       if (socket.destroyed) return
       Object.assign(socket, { connecting: false })
-      this.open(knownPeers.get(nameOf(target)) ?? unknownPeer(target))
+      this.open(knownPeers.get(server) ?? { ...unknownPeer(target), reconnectOriginId: reconnect?.originId })
       for (const event of new Set(['connect', 'ready', readyEvent])) socket.emit(event)
     })
     return socket
@@ -165,6 +171,15 @@ class SocketTap {
     const handleInContext = (): void => this.context.runInAsyncScope(() => origins.run(this.origin, handle))
     if (++this.deliveries > LOGIN_DELIVERIES || !(this.peer && hashesPassword(this.peer))) return handleInContext()
     send({ type: 'hashed', socket: this.id, inputs: inputsHashedBy(handleInContext).map(toBase64) })
+  }
+
+  /** Neither connects nor fails. That silences the client, whose retries would hide that the suite is stuck. */
+  private leaveConnecting(): Socket {
+    const { socket } = this
+    this.close()
+    socket.setTimeout(0)
+    socket.setTimeout = () => socket
+    return socket
   }
 
   private replace(name: string, around: Parameters<typeof intercept>[2]): void {

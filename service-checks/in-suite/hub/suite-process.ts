@@ -51,6 +51,8 @@ export class SuiteProcess implements LinkOwner {
   borrowedResponses = 0
   hasEnded = false
   hasHungInTrial = false
+  /** True if a trial has left a client that cannot connect. Whatever uses that client may wait forever. */
+  hasStrandedClient = false
   endOfCheck: Promise<void> | undefined
   private announceEndOfCheck = (): void => {}
   private readonly socket: Socket
@@ -84,10 +86,11 @@ export class SuiteProcess implements LinkOwner {
   /** A process may be stuck if a trial has kept something that it waits for, such as a connection of its pool. */
   get mayBeStuck(): boolean {
     if (this.hasEnded) return false
+    if (this.hasHungInTrial || this.hasStrandedClient) return true
     const pooled = [...this.links.values()].filter(
       ({ peer }) => peer.protocol === 'postgres' || peer.protocol === 'mysql',
     )
-    return this.hasHungInTrial || pooled.some(({ failedOrigin }) => failedOrigin !== undefined)
+    return pooled.some(({ failedOrigin }) => failedOrigin !== undefined)
   }
 
   get hasOpenTransaction(): boolean {
@@ -149,6 +152,7 @@ export class SuiteProcess implements LinkOwner {
     this.activity++
     if (message.type === 'open') {
       this.peers.set(message.socket, message.peer)
+      this.hasStrandedClient ||= message.peer.reconnectOriginId !== undefined
       // Some servers speak first.
       if (message.peer.isRelayed || message.localPort === undefined) this.linkOf(message.socket, true)
     }

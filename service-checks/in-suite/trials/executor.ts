@@ -23,7 +23,7 @@ import type { Send, Sendable } from './calls.ts'
 import { EarlyTwins, showsMoreLater } from './early-twins.ts'
 import { lineAt } from './log.ts'
 import { MockEffects } from './mock-effects.ts'
-import type { Stage } from './traffic.ts'
+import { peekNextOriginId, type Stage } from './traffic.ts'
 import { SuiteTrial } from './trial.ts'
 
 export interface ExecutorOptions extends Stage {
@@ -103,6 +103,7 @@ export class SuiteExecutor implements Executor {
   private readonly options: ExecutorOptions
   private readonly mocks = new MockEffects()
   private readonly earlyTwins = new EarlyTwins()
+  private readonly firstOriginId = peekNextOriginId()
   private beganWallMs = Date.now()
   /** The time taken by the requests that have prepared the state. Trials begin after it. */
   private preparationMs = 0
@@ -286,6 +287,7 @@ export class SuiteExecutor implements Executor {
       clientAddress: this.variesAddress ? `127.${octets.join('.')}` : undefined,
       keepsJournal: trials.length === 1 && variation === undefined,
       tracesLines: confirms !== undefined,
+      firstOriginId: this.firstOriginId,
       pairMs: this.pairMs,
       usualRepeats: this.usualRepeats,
       usualMockSteps: this.usualMockSteps.get(trial.operations[0]),

@@ -23,6 +23,11 @@ export interface Stage {
   readonly databases: TrialDatabases
 }
 
+export interface SearchStage extends Stage {
+  /** Calls with a lower id belong to the searches of earlier goals. */
+  readonly firstOriginId: number
+}
+
 interface TrialCall {
   readonly index: number
   /** What its providers answered to the original, and which of that it has been given. */
@@ -38,6 +43,10 @@ class Signal {
 
 let lastOriginId = 0
 
+export function peekNextOriginId(): number {
+  return lastOriginId + 1
+}
+
 export class TrialTraffic implements Controller {
   readonly log = new TrialLog()
   readonly mocks = new MockLog(this.log)
@@ -51,7 +60,7 @@ export class TrialTraffic implements Controller {
   isFollowUp = false
   /** The time that has been gained by firing timers early. */
   skippedMs = 0
-  private readonly stage: Stage
+  private readonly stage: SearchStage
   private readonly trial: Trial
   private readonly beganMs = performance.now()
   /** By the id of their origin. */
@@ -64,7 +73,7 @@ export class TrialTraffic implements Controller {
   private aimsInProcess = false
   private lastTurn: Promise<unknown> = Promise.resolve()
 
-  constructor(stage: Stage, trial: Trial) {
+  constructor(stage: SearchStage, trial: Trial) {
     this.stage = stage
     this.trial = trial
     this.countdown = trial.target?.occurrence ?? (trial.kind === 'race' ? 0 : -1)
@@ -112,8 +121,15 @@ export class TrialTraffic implements Controller {
       this.crashes.push(crashOf(API, message.message, message.frame && lineOf(lineAt(message.frame))))
   }
 
-  obstructed(obstacle: Obstacle): void {
+  obstructed(obstacle: Obstacle, exchange?: Exchange): void {
+    const isOfOtherCall = exchange !== undefined && this.callOf(exchange) === undefined
+    if (isOfOtherCall && this.isLeftByEarlierGoal(exchange.link)) return
     this.obstacles.push(obstacle)
+  }
+
+  /** A client that an earlier goal has left may reconnect during any trial. That says nothing about this goal. */
+  private isLeftByEarlierGoal({ peer }: Link): boolean {
+    return peer.reconnectOriginId !== undefined && peer.reconnectOriginId < this.stage.firstOriginId
   }
 
   /**
@@ -123,7 +139,7 @@ export class TrialTraffic implements Controller {
   refuseUnknownServers(): void {
     for (const link of this.stage.process.links.values()) {
       if (link.peer.protocol !== 'other' || link.openedAtMs < this.beganMs) continue
-      this.obstructed({ kind: 'unrecorded call', subject: addressOf(link.peer) })
+      if (!this.isLeftByEarlierGoal(link)) this.obstructed({ kind: 'unrecorded call', subject: addressOf(link.peer) })
       link.reset()
     }
   }

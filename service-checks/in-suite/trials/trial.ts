@@ -19,10 +19,10 @@ import type { MockCalls } from '../../agent/protocol.ts'
 import { addressCopy, classify, copyOf, parsed, type Send, type Sendable } from './calls.ts'
 import { AgedCells, planAgeing } from './leases.ts'
 import { describeHit, type LogEntry } from './log.ts'
-import { type Stage, TrialTraffic } from './traffic.ts'
+import { type SearchStage, TrialTraffic } from './traffic.ts'
 import { type Rest, type Wait, waitFor } from './waiting.ts'
 
-export interface TrialSetting extends Stage {
+export interface TrialSetting extends SearchStage {
   readonly spec: Spec
   readonly requestOf: (label: string) => Sendable
   readonly setupPeriods: readonly Period[]
@@ -175,10 +175,10 @@ export class SuiteTrial implements Caller {
       isPatient: true,
       isEnough: ({ idleMs }) => {
         if (idleMs > STUCK_MS) traffic.refuseUnknownServers()
-        return idleMs > (hasCrashed() || this.isStranded(sendable) ? STUCK_MS : HANG_MS)
+        return idleMs > (hasCrashed() ? STUCK_MS : HANG_MS) || this.isStranded(sendable, idleMs)
       },
     })
-    if (rest !== undefined && this.isStranded(sendable)) throw new Obstructed('unrecorded call')
+    if (rest !== undefined && this.isStranded(sendable, rest.idleMs)) throw new Obstructed('unrecorded call')
     if (rest !== undefined && !hasCrashed()) throw new Obstructed('hang')
     const response = rest === undefined ? await answer : 'socket hang up'
     this.setsCookie ||=
@@ -192,10 +192,13 @@ export class SuiteTrial implements Caller {
    * A rival from another test is stranded if it lacks a mock here, and so needs a server that trials cannot reach. Some
    * clients wait for that server forever. Unless the rival keeps a transaction open, this does not affect later checks.
    */
-  private isStranded({ borrowed }: Sendable): boolean {
+  private isStranded({ borrowed }: Sendable, idleMs: number): boolean {
+    const { process } = this.setting
     if (borrowed === undefined || this.trial.kind !== 'serial') return false
-    if (this.setting.process.hasOpenTransaction) return false
-    return this.traffic.obstacles.some(({ kind }) => kind === 'unrecorded call')
+    if (process.hasOpenTransaction) return false
+    if (this.traffic.obstacles.some(({ kind }) => kind === 'unrecorded call')) return idleMs > STUCK_MS
+    // A rival that uses the client of an earlier one only joins its queue, and sends nothing.
+    return process.hasStrandedClient && idleMs > MAX_SILENCE_MS
   }
 
   /** Time cannot be skipped, but the timers of the trial's own calls can fire early. */

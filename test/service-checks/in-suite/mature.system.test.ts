@@ -97,7 +97,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     if (EXTENDED) expect(await check('rules/reorder')).toMatchObject({ code: 0, findings: [] })
   })
 
-  test.each(['rules/unmocked-rival', 'rules/unmocked-queue'])(
+  test.each(['rules/unmocked-rival', 'rules/unmocked-queue', 'rules/retrying-rival'])(
     'leaves out the rival without its mock in %s',
     async (name) => {
       const { code, record, stderr } = await check(name)
@@ -106,6 +106,15 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
       expect(JSON.stringify(record)).toContain('POST /dismiss || POST /remind')
     },
   )
+
+  // Petrel needs up to three minutes of silence to see that the suite is stuck.
+  test.runIf(EXTENDED)('runs the tests again if one needs the client that a rival has left reconnecting', async () => {
+    expect(await check('rules/unmocked-queue', { USES_QUEUE: '1' })).toMatchObject({
+      suite: 'disturbed',
+      outcome: { wasStuck: true },
+      findings: ['half done: POST /remind'],
+    })
+  })
 
   test('lists a conflicting pair that has no common state', async () => {
     const { code, record } = await check('rules/no-common-state')

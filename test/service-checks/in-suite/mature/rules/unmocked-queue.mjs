@@ -5,7 +5,6 @@ import { query, route, start } from '../kit.mjs'
 
 const redis = new Redis(process.env.REDIS_URL, { lazyConnect: true, maxRetriesPerRequest: null })
 redis.on('error', console.error)
-after(() => redis.disconnect())
 
 const queue = { add: () => redis.rpush('reminders', 'ann') }
 route('POST /remind', async () => {
@@ -13,6 +12,7 @@ route('POST /remind', async () => {
   await query('UPDATE users SET reminders = reminders + 1')
 })
 route('POST /dismiss', () => query('UPDATE users SET reminders = 0'))
+route('POST /mute', () => query('UPDATE users SET reminders = -1'))
 route('POST /notes', () => query('INSERT INTO notes DEFAULT VALUES'))
 
 const tables = { users: 'id int PRIMARY KEY, reminders int', notes: 'id serial PRIMARY KEY' }
@@ -22,4 +22,12 @@ test('reminds', ({ mock }) => {
   return expect(200, 'POST /remind')
 })
 test('dismisses', () => expect(200, 'POST /dismiss'))
+// This route gets the same rival, whose client is already reconnecting.
+test('mutes', () => expect(200, 'POST /mute'))
 test('adds a note', () => expect(200, 'POST /notes'))
+
+// Only a suite that uses the client has a reason to close it.
+if (process.env.USES_QUEUE === '1') {
+  test('reminds through Redis', () => expect(200, 'POST /remind'))
+  after(() => redis.disconnect())
+}
