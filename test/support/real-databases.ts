@@ -1,9 +1,10 @@
 /** Private database servers on loopback, outside any simulation. Each stops when its test ends. */
 import { once } from 'node:events'
-import { chmodSync, existsSync, mkdtempSync, writeFileSync } from 'node:fs'
+import { chmodSync, closeSync, existsSync, mkdtempSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
 import { afterAll, beforeAll, onTestFinished } from 'vitest'
 import { systemTables } from '../../stores/databases/mysql/server.ts'
 import { execFileSync, spawn } from './child-process.ts'
@@ -13,6 +14,8 @@ import { reservePorts } from './ports.ts'
 const NOBODY = 65_534
 /** PostgreSQL and MySQL refuse to run as root. */
 const AS_USER = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : {}
+/** Adds little to the start of even Redis. */
+const LOG_POLL_MS = 10
 
 let afterUse: (cleanUp: () => Promise<void>) => void = onTestFinished
 
@@ -43,19 +46,22 @@ function temporaryFolder(): string {
 }
 
 async function serve(command: string, args: readonly string[], readyLine: RegExp, options: object = {}): Promise<void> {
-  const server = spawn(command, args, { ...options, timeout: 0, stdio: ['ignore', 'pipe', 'pipe'] })
+  // A pipe would fill up and block the server while a test runs a command or a simulation synchronously.
+  const logFile = join(temporaryFolder(), 'server.log')
+  const log = openSync(logFile, 'a')
+  const server = spawn(command, args, { ...options, timeout: 0, stdio: ['ignore', log, log] })
+  closeSync(log)
   const exited = once(server, 'exit')
   afterUse(async () => {
     // After SIGTERM, PostgreSQL would wait for its clients.
     server.kill(command.endsWith('postgres') ? 'SIGINT' : 'SIGTERM')
     await exited
   })
-  let output = ''
-  await new Promise<void>((resolve, reject) => {
-    for (const stream of [server.stdout, server.stderr])
-      stream.on('data', (text: Buffer) => void (readyLine.test((output += text.toString())) && resolve()))
-    void exited.then(() => reject(new Error(`${command} has exited:\n${output}`)))
-  })
+  const readLog = (): string => readFileSync(logFile, 'utf8')
+  while (!readyLine.test(readLog())) {
+    const hasExited = await Promise.race([exited.then(() => true), delay(LOG_POLL_MS, false)])
+    if (hasExited) throw new Error(`${command} has exited:\n${readLog()}`)
+  }
 }
 
 function sharedFolder(): string {
@@ -84,20 +90,7 @@ export async function startPostgres(password: string, binaries = POSTGRES_BINS[0
     '--locale=C',
   ]
   execFileSync(join(binaries, 'initdb'), initdb, options)
-  // Nothing reads its output during a simulation, so it must not log errors.
-  const args = [
-    '--log_min_messages=log',
-    '--log_checkpoints=off',
-    '-D',
-    data,
-    '-h',
-    '127.0.0.1',
-    '-p',
-    String(port),
-    '-k',
-    folder,
-    '-F',
-  ]
+  const args = ['-D', data, '-h', '127.0.0.1', '-p', String(port), '-k', folder, '-F']
   await serve(join(binaries, 'postgres'), args, /ready to accept connections/, options)
   return `postgres://postgres:${password}@127.0.0.1:${port}`
 }
