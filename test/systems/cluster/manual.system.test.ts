@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join as joinPath } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { blocksOf } from '../../docs/blocks.ts'
 import { ROOT } from '../../support/compiler.ts'
@@ -33,9 +33,14 @@ test('the quick start for the replicated store works as documented', async () =>
       await until(() => processesIn(cluster.text()).has(leader))
       process.kill(processesIn(cluster.text()).get(leader)!, 'SIGKILL')
     } else {
-      const { status, stdout, stderr } = await petrelInProcess(folder, command.split(' '))
-      expect([command, status, stderr]).toEqual([command, 0, ''])
-      said.push(stdout)
+      const run = async () => {
+        const { status, stdout, stderr } = await petrelInProcess(folder, command.split(' '))
+        expect([command, status, stderr]).toEqual([command, 0, ''])
+        return stdout
+      }
+      // `status` exits with 1 until the killed server has started again.
+      const needsAllServers = command.endsWith('status')
+      said.push(await (needsAllServers ? vi.waitFor(run, { timeout: 60_000 }) : run()))
     }
   }
   expect(said).toEqual([
