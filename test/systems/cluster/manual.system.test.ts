@@ -38,9 +38,9 @@ test('the quick start for the replicated store works as documented', async () =>
         expect([command, status, stderr]).toEqual([command, 0, ''])
         return stdout
       }
-      // `status` exits with 1 until the killed server has started again.
-      const needsAllServers = command.endsWith('status')
-      said.push(await (needsAllServers ? vi.waitFor(run, { timeout: 60_000 }) : run()))
+      // `status` exits with 1 unless a majority answers in time, and a busy machine may still be starting servers.
+      const isStatus = command.endsWith('status')
+      said.push(await (isStatus ? vi.waitFor(run, { timeout: 60_000 }) : run()))
     }
   }
   expect(said).toEqual([
