@@ -25,7 +25,8 @@ const DIRECT: Urls = HAS_SERVERS ? [`${await externalPostgres()}/postgres`, awai
 const [POSTGRES, REDIS] = DIRECT
 const supportFile = (name: string): string => fileURLToPath(new URL(`support/${name}.mjs`, import.meta.url))
 const messageOf = async <Message>(child: ChildProcess): Promise<Message> => (await once(child, 'message'))[0]
-const neighbour = HAS_SERVERS ? fork(supportFile('neighbour'), DIRECT, { timeout: 3_600_000 }) : undefined
+// The neighbour must outlast all tests of this file, however long they take.
+const neighbour = HAS_SERVERS ? fork(supportFile('neighbour'), DIRECT, { timeout: 0 }) : undefined
 const DELAYED = neighbour === undefined ? DIRECT : await messageOf<Urls>(neighbour)
 afterAll(() => void neighbour?.kill())
 
@@ -89,9 +90,11 @@ async function allCases(): Promise<readonly string[]> {
 }
 
 const CASES = EXTENDED ? await allCases() : []
+/** A case makes up to eight checks. The largest takes over ten minutes on a busy machine. */
+const CASE_TIMEOUT_MS = 1_800_000
 
 describe.runIf(HAS_SERVERS)('an external server', { timeout: 600_000 }, () => {
-  test.for(CASES)('gives the native findings for %s', async (name) => {
+  test.for(CASES)('gives the native findings for %s', { timeout: CASE_TIMEOUT_MS }, async (name) => {
     const hasFix = /fixed/i.test(readFileSync(pathOf(name), 'utf8'))
     for (const isFixed of hasFix ? [false, true] : [false])
       expect(await outcomeOf(name, isFixed, DIRECT)).toEqual(await outcomeOf(name, isFixed))
