@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { noteConnectAttempt } from '../../../service-checks/agent/reconnects.ts'
+import { peekNextOriginId, TrialTraffic } from '../../../service-checks/in-suite/trials/traffic.ts'
 
 const BROKER = 'broker:5672'
 
@@ -27,3 +28,23 @@ test('leaves the connections of the tests alone', () => {
   expect(noteConnectAttempt(endAfterAttempts(1, false), BROKER)).toBeUndefined()
   expect(noteConnectAttempt(undefined, BROKER)).toBeUndefined()
 })
+
+test.each([
+  { opener: 'earlier goal', writer: 'earlier goal', obstacles: 0 },
+  { opener: 'earlier goal', writer: 'current trial', obstacles: 1 },
+  { opener: 'same goal', writer: 'same goal', obstacles: 1 },
+] as const)(
+  'counts $obstacles obstacles if the $writer writes on a reconnect of the $opener',
+  ({ opener, writer, obstacles }) => {
+    const startTrial = (firstOriginId: number) =>
+      new TrialTraffic({ firstOriginId } as never, { kind: 'serial', operations: [] })
+    const earlierId = startTrial(peekNextOriginId()).addCall([])
+    const firstOriginId = peekNextOriginId()
+    const sameGoalId = startTrial(firstOriginId).addCall([])
+    const traffic = startTrial(firstOriginId)
+    const ids = { 'earlier goal': earlierId, 'same goal': sameGoalId, 'current trial': traffic.addCall([]) }
+    const link = { peer: { reconnectOriginId: ids[opener] } }
+    traffic.obstructed({ kind: 'unrecorded call' }, { link, origin: { id: ids[writer], isTrial: true } } as never)
+    expect(traffic.obstacles).toHaveLength(obstacles)
+  },
+)
