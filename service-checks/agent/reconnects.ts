@@ -11,7 +11,7 @@ export interface Reconnect {
 /** HTTP clients give up after a few retries. Those of queues and stores often have no limit. */
 const MAX_RECONNECTS = 10
 
-/** For each call of a trial, the servers that it has tried, and how often it has tried each since the trial ended. */
+/** The number of reconnects since a trial ended, by its call and then by each server that the call had tried. */
 const countsByOrigin = new WeakMap<Origin, Map<string, number>>()
 
 /** Notes an attempt to connect to an unknown server. Returns undefined unless it repeats an attempt of an ended trial. */

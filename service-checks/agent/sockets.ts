@@ -173,7 +173,7 @@ class SocketTap {
     send({ type: 'hashed', socket: this.id, inputs: inputsHashedBy(handleInContext).map(toBase64) })
   }
 
-  /** Neither connects nor fails. That silences the client, whose retries would hide that the suite is stuck. */
+  /** The socket stays pending. That silences the client, whose retries would hide that the suite is stuck. */
   private leaveConnecting(): Socket {
     const { socket } = this
     this.close()

@@ -14,7 +14,7 @@ import { reservePorts } from './ports.ts'
 const NOBODY = 65_534
 /** PostgreSQL and MySQL refuse to run as root. */
 const AS_USER = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : {}
-/** Adds little to the start of even Redis. */
+/** The interval is short because many tests wait for a server of their own. */
 const LOG_POLL_MS = 10
 
 let afterUse: (cleanUp: () => Promise<void>) => void = onTestFinished
