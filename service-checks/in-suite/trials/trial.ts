@@ -56,8 +56,6 @@ const SPINNING_REPEATS = 25
 const MAX_TIMERS = 20
 /** A call that is silent for this long hangs. It exceeds the backoff of common retries. */
 const HANG_MS = 8000
-/** A rival that is silent for this long is assumed to wait for a stranded client. Hashing a password takes less. */
-const QUEUED_RIVAL_MS = 1500
 
 const SECOND_MS = 1000
 
@@ -199,8 +197,8 @@ export class SuiteTrial implements Caller {
     if (borrowed === undefined || this.trial.kind !== 'serial') return false
     if (process.hasOpenTransaction) return false
     if (this.traffic.obstacles.some(({ kind }) => kind === 'unrecorded call')) return idleMs > STUCK_MS
-    // A rival that uses the client of an earlier one only joins its queue, and sends nothing.
-    return process.hasStrandedClient && idleMs > QUEUED_RIVAL_MS
+    // A rival that uses the client of an earlier one only joins its queue, so at first it looks like a slow rival.
+    return process.hasStrandedClient && idleMs > HANG_MS
   }
 
   /** Time cannot be skipped, but the timers of the trial's own calls can fire early. */

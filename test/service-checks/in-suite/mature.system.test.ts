@@ -116,6 +116,27 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     })
   })
 
+  test('needs one run if the set-up has used that client', async () => {
+    const { findings, stderr } = await check('rules/unmocked-queue', { USES_QUEUE: '1', CONNECTS_FIRST: '1' })
+    expect(findings).toEqual(['half done: POST /remind'])
+    expect(stderr).not.toContain('run again')
+  })
+
+  test.runIf(EXTENDED)('counts it as a hang if a rival waits for that client inside a transaction', async () => {
+    const { code, stderr } = await check('rules/unmocked-queue', { HOLDS_LOCK: '1' })
+    expect(stderr).toContain('skipped POST /dismiss || POST /remind, because a repeated request gets no response')
+    expect(code).toBe(0)
+  })
+
+  test.runIf(EXTENDED).each([
+    { BUG: '0', code: 0, findings: [] },
+    { BUG: '1', code: 1, findings: [race('POST /accept', 'POST /revoke')] },
+  ])('races a slow rival beside a client that is reconnecting, with BUG=$BUG', async ({ BUG, code, findings }) => {
+    const result = await check('rules/slow-rival', { BUG })
+    expect(result).toMatchObject({ code, findings })
+    expect(result.stderr).toContain('checked POST /revoke || POST /accept')
+  })
+
   test('lists a conflicting pair that has no common state', async () => {
     const { code, record } = await check('rules/no-common-state')
     expect(code).toBe(0)

@@ -1,14 +1,18 @@
 // A request needs the mock of its own test. As the rival of another, it waits for a Redis that no test has used.
 import { after, test } from 'node:test'
 import { Redis } from 'ioredis'
-import { query, route, start } from '../kit.mjs'
+import { query, route, start, transaction } from '../kit.mjs'
 
 const redis = new Redis(process.env.REDIS_URL, { lazyConnect: true, maxRetriesPerRequest: null })
 redis.on('error', console.error)
 
 const queue = { add: () => redis.rpush('reminders', 'ann') }
-route('POST /remind', async () => {
+async function addUnderLock(run) {
+  await run('SELECT id FROM users FOR UPDATE')
   await queue.add()
+}
+route('POST /remind', async () => {
+  await (process.env.HOLDS_LOCK === '1' ? transaction(addUnderLock) : queue.add())
   await query('UPDATE users SET reminders = reminders + 1')
 })
 route('POST /dismiss', () => query('UPDATE users SET reminders = 0'))
@@ -17,6 +21,7 @@ route('POST /notes', () => query('INSERT INTO notes DEFAULT VALUES'))
 
 const tables = { users: 'id int PRIMARY KEY, reminders int', notes: 'id serial PRIMARY KEY' }
 const expect = await start(tables, 'INSERT INTO users VALUES (1, 1)')
+if (process.env.CONNECTS_FIRST === '1') await redis.ping()
 test('reminds', ({ mock }) => {
   mock.method(queue, 'add', () => {})
   return expect(200, 'POST /remind')
