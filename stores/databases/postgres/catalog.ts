@@ -123,7 +123,13 @@ const TABLE = `(SELECT to_jsonb(stored) FROM (SELECT ${STORED}) stored) || jsonb
     (SELECT string_agg(attname, ',' ORDER BY attrelid, attnum) FROM pg_attribute
       WHERE attrelid IN (SELECT oid FROM pg_class WHERE ${USER_OBJECT} AND relkind = 'c')))))`
 
-const ROUTINE = `json_build_object('name', proname, 'isNative', lanname IN ('c', 'internal'),
+/**
+ * An IMMUTABLE function promises to use no table, whereas an aggregate has that mark whatever it calls. `unaccent` uses
+ * no table either, but its dictionary makes it STABLE.
+ */
+const USES_NO_TABLE = "(provolatile = 'i' AND prokind = 'f') OR prosrc = 'unaccent_dict'"
+
+const ROUTINE = `json_build_object('name', proname, 'isNative', lanname IN ('c', 'internal'), 'usesNoTable', ${USES_NO_TABLE},
   'body', CASE WHEN lanname IN ('sql', 'plpgsql') THEN coalesce(pg_get_function_sqlbody(p.oid), prosrc) END)`
 
 /** It leaves out the trigger and the schema `_petrel`, which an external server has. */
@@ -138,7 +144,7 @@ export interface CatalogRow {
   readonly version: string
   readonly relations: readonly (Omit<Relation, 'table'> & { readonly kind: 'r' | 'p' | 'v' | 'm' | 'f' })[]
   readonly tables: readonly Omit<Table, 'name'>[]
-  readonly routines: readonly (Routine & { readonly isNative: boolean })[]
+  readonly routines: readonly (Routine & { readonly isNative: boolean; readonly usesNoTable: boolean })[]
 }
 
 /** `prefix` goes before the names of tables. If the server `isObserved`, it reports what native code does. */
@@ -150,6 +156,7 @@ export function schemaOf(row: CatalogRow, prefix: string, isObserved: boolean): 
     table: names.get(relation.id) ?? null,
     query: kind === 'r' || kind === 'p' ? undefined : query,
   }))
-  const routines = row.routines.filter(({ isNative }) => !(isNative && isObserved))
+  // A native routine has no body to read, so the catalog would assume that it writes to every table.
+  const routines = row.routines.filter(({ isNative, usesNoTable }) => !isNative || !(isObserved || usesNoTable))
   return { version: row.version, catalog: new Catalog('postgres', relations, routines), tables }
 }

@@ -21,6 +21,7 @@ const RULES = [
   ['rules/row-lease', 'half done: POST /publish'],
   ['rules/last-active', 'half done: POST /notes.create'],
   ['rules/separate-tests', race('POST /accept', 'POST /invitations/:id/revoke')],
+  ['rules/extension-search', race('POST /tags')],
   ['rules/one-route', race('PATCH /claims/:id')],
 ]
 const GUIDES = [

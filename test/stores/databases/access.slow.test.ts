@@ -5,6 +5,8 @@ import { describe, expect, test } from 'vitest'
 import { mongodb, mysql, postgres, redis } from '../../../runner/testing/index.ts'
 import { type DataAccess, mayRead, mayWrite } from '../../../stores/contract/data-access.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
+import { catalogQuery, type CatalogRow, schemaOf } from '../../../stores/databases/postgres/catalog.ts'
+import { SqlRequest } from '../../../stores/databases/sql/requests.ts'
 import { accessOf, stepName } from '../../../service-checks/script/step.ts'
 import { MONGODB_BIN, MYSQL_BINS, POSTGRES_BINS, REDIS_BIN } from '../../support/databases.ts'
 import { mysqlSession } from './support/mysql.ts'
@@ -102,6 +104,21 @@ describe.each(POSTGRES_BINS)('PostgreSQL in %s', (binaries) => {
       return summaries
     })
     expect(Object.fromEntries(found)).toEqual(cases)
+  })
+
+  test('without reports from the server, native code may write anything unless it uses no table', async () => {
+    const rows = await withStore(db, async ({ sim }) => {
+      const server = sim.service('db')
+      for (const name of ['unaccent', 'pg_trgm', 'tablefunc']) await server.query(`CREATE EXTENSION ${name}`)
+      await server.query('CREATE AGGREGATE logged(text) (SFUNC = plus, STYPE = int)')
+      return (await server.query(catalogQuery())) as CatalogRow[]
+    })
+    const { catalog } = schemaOf(rows[0]!, '', false)
+    const summarize = (sql: string) => summaryOf(new SqlRequest('postgres', sql).access(catalog))
+    expect(summarize("SELECT similarity(unaccent(email), 'a') FROM users")).toBe('read users -> !')
+    expect(summarize("SELECT * FROM crosstab2('SELECT what, what, what FROM trail')")).toBe('commit all -> all')
+    expect(summarize('SELECT normal_rand(1, 0, 1)')).toBe('commit all -> all')
+    expect(summarize('SELECT logged(email) FROM users')).toBe('commit all -> all')
   })
 
   test('the tables of another database are compared, named and reset', () =>
