@@ -145,7 +145,8 @@ export interface BookkeepingColumn {
  * - `history`: a race repeats an entry, or copies a stale value into one, in a log that is read only to show it.
  * - `counter`: after a fault, a request is counted twice in a key that expires within a minute, as that of a rate limit does.
  * - `mock`: a fault changes the calls to a mock, and nothing shows that the real function must not be treated so.
- * - `bookkeeping`: only such a column differs. `petrel test` drops the finding if many routes update it.
+ * - `bookkeeping`: only such a column differs. `petrel test` drops the finding if many routes update it. If they do
+ *   not, the reasons in `otherwise` apply.
  * - `mail`: a mail is lost that has no code, link or attachment.
  * - `job`: a request tolerates the loss of a queued job that has no id, number, code or link.
  * - `sort key`: a race gives two new rows the same number in a column that queries only sort by.
@@ -155,7 +156,7 @@ export interface BookkeepingColumn {
 export type WarningReason =
   | ({ readonly kind: 'log'; readonly mayBeShown?: boolean } & LogTable)
   | { readonly kind: 'history' | 'counter' | 'mock'; readonly table: string }
-  | ({ readonly kind: 'bookkeeping' } & BookkeepingColumn)
+  | ({ readonly kind: 'bookkeeping'; readonly otherwise?: readonly WarningReason[] } & BookkeepingColumn)
   | { readonly kind: 'mail'; readonly table: string }
   | { readonly kind: 'job'; readonly table: string; readonly name: string }
   | { readonly kind: 'sort key'; readonly table: string; readonly column: string }

@@ -44,9 +44,7 @@ export class Hindsight {
     const cause = withTestedIndex(finding.cause, (table) =>
       Array.from(this.images.get(table) ?? [], ({ entries }) => entries.flatMap(({ rows }) => rows)),
     )
-    const reasons = (finding.warningReasons ?? []).map((reason) =>
-      this.stands(reason) ? reason : this.asHistory(reason),
-    )
+    const reasons = (finding.warningReasons ?? []).flatMap((reason) => this.reviewReason(reason))
     if (reasons.every((reason) => reason !== undefined)) return { ...finding, cause, warningReasons: distinct(reasons) }
     return {
       ...finding,
@@ -63,6 +61,14 @@ export class Hindsight {
       hints: [],
       known: finding.known.map(entryForErrors),
     }
+  }
+
+  /** Returns the reasons that take the place of one. Undefined stands for a reason that no longer excuses its finding. */
+  private reviewReason(reason: WarningReason): readonly (WarningReason | undefined)[] {
+    if (this.stands(reason)) return [reason]
+    if (reason.kind === 'bookkeeping' && reason.otherwise !== undefined)
+      return reason.otherwise.flatMap((other) => this.reviewReason(other))
+    return [this.asHistory(reason)]
   }
 
   private asHistory(reason: WarningReason): WarningReason | undefined {

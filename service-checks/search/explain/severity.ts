@@ -67,7 +67,9 @@ export class SeverityRules {
       if (columns.length === 0) continue
       const { anomalies } = judge(result, this.ignoring(columns.map(pathOf)))
       const isExplained = anomalies.every((other) => checkOf(other) === 'crash' || this.findDoubtfulMocks(other))
-      if (isExplained) return columns.map((column) => ({ kind: 'bookkeeping', ...column }))
+      if (!isExplained) continue
+      const otherwise = this.warningOf(anomaly)
+      return columns.map((column) => ({ kind: 'bookkeeping', ...column, ...(otherwise && { otherwise }) }))
     }
     return undefined
   }

@@ -20,6 +20,7 @@ const RULES = [
   ['rules/redis-lock', 'stuck: POST /deposits'],
   ['rules/row-lease', 'half done: POST /publish'],
   ['rules/last-active', 'half done: POST /notes.create'],
+  ['rules/mocked-notice', 'half done: POST /submit'],
   ['rules/separate-tests', race('POST /accept', 'POST /invitations/:id/revoke')],
   ['rules/extension-search', race('POST /tags')],
   ['rules/one-route', race('PATCH /claims/:id')],
@@ -65,6 +66,11 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
   test.runIf(EXTENDED).each([...TWINS, ...OTHER_TWINS])('offers options that work for the twin of %s', async (name) => {
     const findWith = async (rules: object) => (await check(name, { BUG: '1' }, rules)).record.findings
     expect(await expectOffersToWork(findWith)).toBeGreaterThan(0)
+  })
+
+  test('keeps the warning about a mock if a write turns out not to be bookkeeping', async () => {
+    const { record } = await check('rules/mocked-notice')
+    expect(record.findings).toMatchObject([{ severity: 'warning', warningReasons: [{ kind: 'mock' }] }])
   })
 
   test('lets a lease expire before the last retry', async () => {
