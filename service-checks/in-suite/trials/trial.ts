@@ -168,6 +168,8 @@ export class SuiteTrial implements Caller {
     const crashes = traffic.crashes.length
     const id = traffic.addCall(sendable.original.calls)
     const answer = process.call('sendCopy', { id, ...addressCopy(sendable), request, clientAddress })
+    const sentAtMs = performance.now()
+    const isStranded = (idleMs: number): boolean => this.isStranded(sendable, idleMs, performance.now() - sentAtMs)
     // The process would have ended, and with it the connection.
     const hasCrashed = (): boolean => traffic.crashes.length > crashes && traffic.heldLink === undefined
     const rest = await this.wait({
@@ -175,10 +177,10 @@ export class SuiteTrial implements Caller {
       isPatient: true,
       isEnough: ({ idleMs }) => {
         if (idleMs > STUCK_MS) traffic.refuseUnknownServers()
-        return idleMs > (hasCrashed() ? STUCK_MS : HANG_MS) || this.isStranded(sendable, idleMs)
+        return idleMs > (hasCrashed() ? STUCK_MS : HANG_MS) || isStranded(idleMs)
       },
     })
-    if (rest !== undefined && this.isStranded(sendable, rest.idleMs)) throw new Obstructed('unrecorded call')
+    if (rest !== undefined && isStranded(rest.idleMs)) throw new Obstructed('unrecorded call')
     if (rest !== undefined && !hasCrashed()) throw new Obstructed('hang')
     const response = rest === undefined ? await answer : 'socket hang up'
     this.setsCookie ||=
@@ -192,13 +194,14 @@ export class SuiteTrial implements Caller {
    * A rival from another test is stranded if it lacks a mock here, and so needs a server that trials cannot reach. Some
    * clients wait for that server forever. Unless the rival keeps a transaction open, this does not affect later checks.
    */
-  private isStranded({ borrowed }: Sendable, idleMs: number): boolean {
+  private isStranded({ borrowed }: Sendable, idleMs: number, waitedMs: number): boolean {
     const { process } = this.setting
     if (borrowed === undefined || this.trial.kind !== 'serial') return false
     if (process.hasOpenTransaction) return false
     if (this.traffic.obstacles.some(({ kind }) => kind === 'unrecorded call')) return idleMs > STUCK_MS
     // A rival that uses the client of an earlier one only joins its queue, so at first it looks like a slow rival.
-    return process.hasStrandedClient && idleMs > HANG_MS
+    // The retries of that client keep the process from being idle for long.
+    return process.hasStrandedClient && waitedMs > HANG_MS
   }
 
   /** Time cannot be skipped, but the timers of the trial's own calls can fire early. */

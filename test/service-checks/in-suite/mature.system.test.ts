@@ -114,6 +114,12 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     },
   )
 
+  test.runIf(EXTENDED)('leaves out a rival that waits for a client with a long backoff', async () => {
+    const { code, stderr } = await check('rules/unmocked-queue', { BACKS_OFF: '1' })
+    expect(code).toBe(0)
+    expect(stderr).not.toContain('run again')
+  })
+
   // Petrel needs up to three minutes of silence to see that the suite is stuck.
   test.runIf(EXTENDED)('runs the tests again if one needs the client that a rival has left reconnecting', async () => {
     expect(await check('rules/unmocked-queue', { USES_QUEUE: '1' })).toMatchObject({

@@ -3,7 +3,9 @@ import { after, test } from 'node:test'
 import { Redis } from 'ioredis'
 import { query, route, start, transaction } from '../kit.mjs'
 
-const redis = new Redis(process.env.REDIS_URL, { lazyConnect: true, maxRetriesPerRequest: null })
+// After a few quick retries, this client keeps the process from ever being silent for as long as a hang.
+const backoff = process.env.BACKS_OFF === '1' && { retryStrategy: (attempt) => (attempt < 4 ? 100 : 6000) }
+const redis = new Redis(process.env.REDIS_URL, { lazyConnect: true, maxRetriesPerRequest: null, ...backoff })
 redis.on('error', console.error)
 
 const queue = { add: () => redis.rpush('reminders', 'ann') }
