@@ -1,8 +1,9 @@
 /** Applications that tests call as a function from a Request to a Response: Hono, and the route files of Next.js. */
-import { type DeclaredRoute, fromBase64, type HttpRequest, type HttpResponse, toBase64 } from '../protocol.ts'
-import { type AnyFunction, type Arguments, clearTimeout, intercept, isThenable, setTimeout } from '../native.ts'
+import { type DeclaredRoute, fromBase64, type HttpRequest, type HttpResponse } from '../protocol.ts'
+import { type AnyFunction, type Arguments, intercept, isThenable } from '../native.ts'
 import { origins, state } from '../state.ts'
 import { declareRoutes } from './declared-routes.ts'
+import { copyBody } from './fetch-bodies.ts'
 import { isNewRequest, Original, type RouteContext } from './originals.ts'
 
 interface Hono {
@@ -21,8 +22,6 @@ interface HandlerCall {
 }
 
 const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE']
-/** A body that takes longer to read is a stream, which may not end before the test has read some of it. */
-const STREAM_MS = 250
 /** What a server answers if its handler throws. */
 const SERVER_ERROR: HttpResponse = { status: 500, headers: [], body: '' }
 
@@ -89,7 +88,7 @@ function capture({ app, method, pattern, request, context, handle }: HandlerCall
   const isReal = typeof request?.clone === 'function'
   const url = new URL(isReal ? request.url : 'http://localhost')
   const head = { method, path: url.pathname + url.search, headers: isReal ? [...request.headers] : [] }
-  const requestBody = isReal ? bodyOf(request) : ''
+  const requestBody = isReal ? copyBody(request) : ''
   const entry = { kind: 'handler', host: url.host, isImitation: !isReal && request !== undefined, context } as const
   const original = new Original(app, entry, async ({ request: sent, borrowed }) => {
     const { path, headers, body } = sent
@@ -130,18 +129,6 @@ async function responseOf(result: unknown): Promise<HttpResponse | undefined> {
   if (settled.status === 'rejected' || settled.value?.status === undefined) return SERVER_ERROR
   const { status, headers, clone } = settled.value
   if (typeof clone !== 'function') return { status, headers: [], body: '' }
-  const body = await bodyOf(settled.value)
+  const body = await copyBody(settled.value)
   return body === undefined ? undefined : { status, headers: [...headers], body }
-}
-
-/** Undefined if the body is a stream, or fails. Its real reader then sees the failure. */
-function bodyOf(message: Request | Response): Promise<string | undefined> {
-  if (message.bodyUsed) return Promise.resolve('')
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, STREAM_MS, undefined)
-    void Promise.allSettled([message.clone().arrayBuffer()]).then(([read]) => {
-      clearTimeout(timer)
-      return resolve(read.status === 'fulfilled' ? toBase64(new Uint8Array(read.value)) : undefined)
-    })
-  })
 }

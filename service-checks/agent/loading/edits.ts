@@ -167,6 +167,7 @@ const EDITS: readonly Edit[] = [
     file: /^(?:@vitest\/spy|vitest)\/dist\//,
     changes: [
       [/\b(config\.onceMockImplementations)\.shift\(\)/, nextFrom('mock')],
+      [/\b\w+Shift\((config\.onceMockImplementations)\)/, nextFrom('mock')],
       [/\b(onceImplementations)\.shift\(\)/, nextFrom('stub')],
     ],
     requiredIf: '.mockImplementationOnce =',

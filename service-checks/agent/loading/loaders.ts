@@ -11,6 +11,7 @@ import { type Arguments, intercept } from '../native.ts'
 import { state } from '../state.ts'
 import { EDITED_MODULES, editSource, HOOKS_KEY } from './edits.ts'
 import { editModule } from './module-hooks.ts'
+import { canMixLoaderHooks } from './node-versions.ts'
 
 type Load = (url: string, context: object) => LoadFnOutput
 type RegisterHooks = (hooks: { load: (url: string, context: object, next: Load) => LoadFnOutput }) => void
@@ -73,7 +74,7 @@ function editModules(): void {
 
   const { registerHooks } = Module as { registerHooks?: RegisterHooks }
   const mark = tracker && ((url: string, source: string): string => tracker.mark(url, source, false))
-  if (registerHooks !== undefined)
+  if (registerHooks !== undefined && canMixLoaderHooks(process.versions.node))
     return registerHooks({ load: (url, context, next) => editModule(url, next(url, context), mark) })
   const data = tracker && { settings: tracker.settings, port: tracker.connectLoader() }
   // The bundle of the agent is one folder above this file.

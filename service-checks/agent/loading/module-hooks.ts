@@ -1,4 +1,4 @@
-/** The hook for ES modules. Before Node 22.15, it runs in the thread that `module.register` starts. */
+/** The hook for ES modules. On older versions of Node, it runs in the thread that `module.register` starts. */
 import type { InitializeHook, LoadFnOutput, LoadHook } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import type { MessagePort } from 'node:worker_threads'
