@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
+import { isMap } from 'yaml'
 import { readText } from '../../runner/project/read-text.ts'
-import { readYaml } from './package-file.ts'
+import { readYamlDocument } from './package-file.ts'
 import { expand, type Variables } from './variables.ts'
 
 /** A service of a Compose file. Paths are absolute. */
@@ -34,14 +35,42 @@ export function readCompose(folders: readonly string[], variables: Readonly<Vari
   const path = folders.flatMap((folder) => FILES.map((name) => join(folder, name))).find((one) => existsSync(one))
   if (path === undefined) return []
   const overrides = ['yaml', 'yml'].map((extension) => path.replace(/\.ya?ml$/, `.override.${extension}`))
-  const documents = [path, ...overrides.filter((one) => existsSync(one)).slice(0, 1)].map(
-    (file) => (readYaml(file) as { readonly services?: Record<string, Fields | null> }).services ?? {},
+  const files = [path, ...overrides.filter((one) => existsSync(one)).slice(0, 1)].map(readYamlDocument)
+  const [base, override] = files
+  if (override !== undefined) applyMergeTags(override.document.contents, base!.value, override.value)
+  const documents = files.map(
+    ({ value }) => (value as { readonly services?: Record<string, Fields | null> }).services ?? {},
   )
   const names = new Set(documents.flatMap((services) => Object.keys(services)))
   return [...names].map((name) => {
     const layers = documents.map((services) => services[name] ?? {})
     return containerOf(name, layers, dirname(path), variables)
   })
+}
+
+/** Removes from `base` what the override's node tags with `!override`, and from both what it tags with `!reset`. */
+function applyMergeTags(node: unknown, base: unknown, override: unknown): void {
+  if (!isMap<unknown, { readonly tag?: string }>(node)) return
+  for (const { key, value } of node.items) {
+    const name = String(key)
+    if (value?.tag === '!reset') removeEntry(override, name)
+    if (value?.tag === '!reset' || value?.tag === '!override') removeEntry(base, name)
+    else applyMergeTags(value, detachEntry(base, name), detachEntry(override, name))
+  }
+}
+
+/** Replaces an entry by a copy, because an anchor may share it with other services. */
+function detachEntry(collection: unknown, name: string): unknown {
+  const entries: Record<string, unknown> = Object(collection)
+  if (name in entries) entries[name] = structuredClone(entries[name])
+  return entries[name]
+}
+
+/** Variables may also be a list of NAME=value. */
+function removeEntry(collection: unknown, name: string): void {
+  if (!Array.isArray(collection)) return void Reflect.deleteProperty(Object(collection), name)
+  const index = collection.findIndex((item) => String(item).split('=')[0] === name)
+  if (index >= 0) collection.splice(index, 1)
 }
 
 /** A later layer replaces single values, and adds to lists. */

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { parse } from 'yaml'
+import { type Document, parseDocument } from 'yaml'
 import { UsageError } from '../../explore/usage-error.ts'
 import { isInPackage } from '../../nodejs/modules/resolve-file.ts'
 import { readText } from '../../runner/project/read-text.ts'
@@ -31,8 +31,15 @@ export function readPackage(root: string): PackageFile | undefined {
 }
 
 export function readYaml(path: string): unknown {
+  return readYamlDocument(path).value
+}
+
+/** The document keeps the tags, which the value lacks. */
+export function readYamlDocument(path: string): { readonly document: Document; readonly value: unknown } {
   try {
-    return parse(readText(path), { merge: true, logLevel: 'error' }) ?? {}
+    const document = parseDocument(readText(path), { merge: true, logLevel: 'error' })
+    if (document.errors.length > 0) throw document.errors[0]
+    return { document, value: document.toJS() ?? {} }
   } catch (error) {
     const reason = (error as Error).message.split('\n')[0]
     throw new UsageError('bad-package', `${path} is not valid YAML (${reason}). Fix it and run petrel init again.`)
