@@ -62,7 +62,8 @@ export function sarifDocument(checks: readonly CheckRecord[], version: string): 
   )
   const run = {
     tool: { driver: { name: 'Petrel', version, rules } },
-    invocations: [{ executionSuccessful: notifications.length === 0, toolExecutionNotifications: notifications }],
+    // Each check has run to its verdict. Code scanning may discard all results of a run that is marked as failed.
+    invocations: [{ executionSuccessful: true, toolExecutionNotifications: notifications }],
     results: checks.flatMap((check) => check.findings.map((finding) => resultOf(check, finding))),
   }
   return { $schema: SCHEMA, version: '2.1.0', runs: [run] }

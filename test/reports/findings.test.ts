@@ -109,3 +109,9 @@ test('a pass names what it has not compared, and what its engine leaves out', ()
   const report = { ...checkReport('shop', result, []), notices: ['No deadlocks.'] }
   expect(reportText(report, PLAIN)).toMatch(/^PASS.*No deadlocks.*the memory and the files of api/s)
 })
+
+test('SARIF calls a run with an unchecked route successful, and keeps the notification', () => {
+  const checks = exported(ERROR).map((check) => ({ ...check, problems: ['POST /exports could not be checked'] }))
+  const invocations = [{ executionSuccessful: true, toolExecutionNotifications: [{ level: 'error' }] }]
+  expect(sarifDocument(checks, '1')).toMatchObject({ runs: [{ invocations, results: [{ level: 'error' }] }] })
+})
