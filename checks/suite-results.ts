@@ -18,6 +18,10 @@ export interface Obstacle {
     | 'session state'
     | 'server-wide'
     | 'shared object'
+    | 'uncopied state'
+    | 'other values'
+    | 'list order'
+    | 'old server'
     | 'changed by trial'
     | 'pooler'
     | 'standby'
@@ -64,21 +68,44 @@ export class Obstructed extends Error {
   }
 }
 
+/** What Petrel needs of another package. */
+export type PackageFeature =
+  | 'requests'
+  | 'isolation'
+  | 'mocks'
+  | 'tests'
+  | 'timeouts'
+  | 'failed commits'
+  | 'jobs'
+  | 'route list'
+  | 'hashing'
+
+export interface UnsupportedPackage {
+  readonly name: string
+  readonly version: string
+  readonly feature: PackageFeature
+}
+
 /**
  * How the tests themselves have ended.
  * - `disturbed`: they failed beside the trials, and passed in a later run.
- * - `failed`: they failed in a run without any trial.
- * - `undecided`: they failed beside the trials, and were not run again.
+ * - `failed`: they failed in a run without Petrel's agent.
+ * - `undecided`: they failed with the agent, and either passed without it or were not run again.
  */
 export interface SuiteOutcome {
   readonly status: 'passed' | 'disturbed' | 'failed' | 'undecided' | 'interrupted'
-  /** Of the last run. */
+  /** Of the last run, unless that has only shown that the tests pass without the agent. */
   readonly exitCode: number
   readonly runs: number
   /** The requests that Petrel has seen in all runs. */
   readonly requests: number
   /** How many test files the runner has reported in the first run. */
   readonly testFiles?: number | undefined
+  /** The tests that have failed in the last run with the agent. Omitted if the suite has passed. */
+  readonly failedTests?: readonly string[] | undefined
+  /** True if the tests have failed with the agent even without trials, and have passed without it. */
+  readonly passesWithoutAgent?: boolean | undefined
+  readonly unsupportedPackages?: readonly UnsupportedPackage[] | undefined
   /** Why a further run that was needed has not taken place. */
   readonly rerunPreventedBy?: 'outside calls' | 'option' | 'run limit' | undefined
   /** True if Petrel has stopped a run that was stuck after a trial. */

@@ -28,3 +28,12 @@ aws_examples() {
   project examples/aws 24 --ignore-scripts || return 0
   step 'S3 and SQS examples' 900 npm test || true
 }
+
+vitest_version() { # vitest_version VERSION: simulationTest and petrel test
+  local PATH=$PATH
+  project .ci/vitest 24 --ignore-scripts "vitest@$1" pg@8.23.1 || return 0
+  step "petrel init with vitest $1" 120 npx --no -- petrel init || return 0
+  step "simulationTest with vitest $1" 600 npx --no -- vitest run || true
+  PETREL_TEST_SUITE_PACKAGES=$PWD/node_modules tests "petrel test with vitest $1" --maxWorkers=1 \
+    test/service-checks/in-suite/{tools,scheduling}.system.test.ts -t 'under vitest'
+}

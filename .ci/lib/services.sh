@@ -58,6 +58,8 @@ databases() {
   export PETREL_TEST_POSTGRES_BINS=${PETREL_TEST_POSTGRES_BINS:-${debian[0]%/initdb}}
   [ -n "${PETREL_TEST_MONGODB_BIN:-}" ] || from_conda mongodb mongodb=8.3 || true
   export PETREL_TEST_MONGODB_BIN=${PETREL_TEST_MONGODB_BIN:-$work/mongodb/bin}
+  [ -n "${PETREL_TEST_NEW_REDIS_BIN:-}" ] || from_conda redis-8 redis-server=8.8 || true
+  export PETREL_TEST_NEW_REDIS_BIN=${PETREL_TEST_NEW_REDIS_BIN:-$work/redis-8/bin}
   export PETREL_TEST_MYSQL_BINS=${PETREL_TEST_MYSQL_BINS:-/usr/sbin}
   export PETREL_TEST_REDIS_BIN=${PETREL_TEST_REDIS_BIN:-$(dirname "$(command -v redis-server)")}
 }

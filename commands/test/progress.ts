@@ -16,6 +16,7 @@ const SLOW_CHECK_MS = 60_000
 const RERUN_REASONS: Readonly<Record<RerunReason, string>> = {
   disturbed: 'trials may have disturbed the tests, so they run again without those trials',
   unfinished: 'some checks are left, so the tests run again',
+  'fails without trials': 'the tests failed without any trial. Running them once without Petrel',
   'needs all files': 'the command fails without the other test files, so all of them run again',
 }
 const CHANGES = {

@@ -1,6 +1,6 @@
 /**
- * Decides when the suite runs again. Trials cannot restore memory, so only a run without them shows whether a failure
- * is the suite's own.
+ * Decides when the suite runs again. Trials cannot restore memory, so a failed run is repeated without them. Only a
+ * run without the agent shows that a failure is the suite's own.
  */
 import type { SuiteOutcome } from '../../checks/suite-results.ts'
 import type { SuiteRun } from './run-suite.ts'
@@ -11,7 +11,7 @@ export interface FinishedRun extends Pick<SuiteRun, 'exitCode' | 'fileResults'> 
   readonly unfinishedFiles: ReadonlySet<string | undefined>
 }
 
-export type RerunReason = 'disturbed' | 'unfinished' | 'needs all files'
+export type RerunReason = 'disturbed' | 'unfinished' | 'needs all files' | 'fails without trials'
 
 /** Decides after each run whether another is needed, and which test files that one can skip. */
 export class Reruns {
@@ -21,7 +21,6 @@ export class Reruns {
   private readonly passedFiles = new Set<string>()
   private hasPassed = false
   private hasFailed = false
-  private failsAlone = false
   private needsAllFiles = false
 
   constructor(onlyFiles?: readonly string[]) {
@@ -30,7 +29,7 @@ export class Reruns {
 
   get status(): SuiteOutcome['status'] {
     if (this.hasPassed) return this.hasFailed ? 'disturbed' : 'passed'
-    return this.failsAlone ? 'failed' : 'undecided'
+    return 'undecided'
   }
 
   /** Returns undefined if no further run is needed. */
@@ -44,8 +43,7 @@ export class Reruns {
     const reason = this.findReason(run)
     this.needsAllFiles ||= reason === 'needs all files'
     if (this.needsAllFiles) this.onlyFiles = undefined
-    this.failsAlone = !this.hasPassed && reason === undefined
-    this.skippedFiles = this.chooseSkippedFiles(run)
+    this.skippedFiles = reason === 'fails without trials' ? [] : this.chooseSkippedFiles(run)
     return reason
   }
 
@@ -53,7 +51,7 @@ export class Reruns {
     const hasSkipped = this.skippedFiles.length > 0 || this.onlyFiles !== undefined
     // A file may depend on an earlier one, and a threshold of coverage on all of them.
     if (exitCode !== 0 && !hadTrials && hasSkipped) return 'needs all files'
-    if (!this.hasPassed) return hadTrials ? 'disturbed' : undefined
+    if (!this.hasPassed) return hadTrials ? 'disturbed' : 'fails without trials'
     return unfinishedFiles.size > 0 ? 'unfinished' : undefined
   }
 

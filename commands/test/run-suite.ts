@@ -10,7 +10,12 @@ import { Hub } from '../../service-checks/in-suite/hub/hub.ts'
 import { spawnCommand } from '../record/spawn-command.ts'
 import type { TestOptions } from './test-options.ts'
 
-export interface SuiteRun extends Pick<Hub, 'hasCalledOutside' | 'fileResults' | 'laterCalls'> {
+export interface SuiteRun
+  extends
+    Pick<Hub, 'hasCalledOutside' | 'fileResults' | 'laterCalls' | 'failedTests' | 'unsupportedPackages'>,
+    Ending {}
+
+export interface Ending {
   readonly exitCode: number
   /** The end of what the command has printed. It stays in memory, since it may have secrets. */
   readonly output: string
@@ -50,14 +55,9 @@ export async function runSuite(command: readonly string[], options: RunOptions):
       checkers.push(checker)
       return checker.watcher
     })
-    const child = spawnCommand(command, {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      env: environment.variables,
-      detached: HAS_PROCESS_GROUPS,
-    })
-    const ending = await supervise(child, hub, options)
-    const { hasCalledOutside, fileResults, laterCalls } = hub
-    return { ...ending, hasCalledOutside, fileResults, laterCalls }
+    const ending = await supervise(start(command, environment.variables), hub.processes, options)
+    const { hasCalledOutside, fileResults, laterCalls, failedTests, unsupportedPackages } = hub
+    return { ...ending, hasCalledOutside, fileResults, laterCalls, failedTests, unsupportedPackages }
   } finally {
     for (const reason of await hub.close())
       warn(`could not remove a copy of the database (${reason}). The next run removes it.`)
@@ -65,6 +65,17 @@ export async function runSuite(command: readonly string[], options: RunOptions):
     environment.remove()
     process.off('exit', environment.remove)
   }
+}
+
+export function runWithoutAgent(
+  command: readonly string[],
+  options: Pick<RunOptions, 'signal' | 'verbose'>,
+): Promise<Ending> {
+  return supervise(start(command, process.env), new Set(), options)
+}
+
+function start(command: readonly string[], env: NodeJS.ProcessEnv): ChildProcess {
+  return spawnCommand(command, { stdio: ['ignore', 'pipe', 'pipe'], env, detached: HAS_PROCESS_GROUPS })
 }
 
 function signalAll(child: ChildProcess, signal: NodeJS.Signals): void {
@@ -75,9 +86,9 @@ function signalAll(child: ChildProcess, signal: NodeJS.Signals): void {
 
 async function supervise(
   child: ChildProcess,
-  hub: Hub,
-  options: RunOptions,
-): Promise<Pick<SuiteRun, 'exitCode' | 'output' | 'wasStuck'>> {
+  processes: Hub['processes'],
+  options: Pick<RunOptions, 'signal' | 'verbose'>,
+): Promise<Ending> {
   const streams = [child.stdout!, child.stderr!]
   let [output, chunks] = ['', 0]
   for (const stream of streams)
@@ -93,8 +104,8 @@ async function supervise(
   let lastActivity = 0
   let wasStuck = false
   const watchdog = setInterval(() => {
-    const activity = [...hub.processes].reduce((sum, one) => sum + one.activity, chunks)
-    wasStuck ||= activity === lastActivity && [...hub.processes].some(({ mayBeStuck }) => mayBeStuck)
+    const activity = [...processes].reduce((sum, one) => sum + one.activity, chunks)
+    wasStuck ||= activity === lastActivity && [...processes].some(({ mayBeStuck }) => mayBeStuck)
     if (wasStuck) stop()
     lastActivity = activity
   }, SILENCE_MS)

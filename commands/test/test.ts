@@ -16,7 +16,7 @@ import { SuiteProgress } from './progress.ts'
 import { Reruns } from './reruns.ts'
 import { readRouteCosts, saveRouteCosts } from './route-costs.ts'
 import { rulesFor } from './rules.ts'
-import { type RunOptions, runSuite, type SuiteRun } from './run-suite.ts'
+import { type Ending, type RunOptions, runSuite, runWithoutAgent, type SuiteRun } from './run-suite.ts'
 import type { TestOptions } from './test-options.ts'
 
 /** Each further run gets past one route that disturbs the tests. The run after these has no trials. */
@@ -139,6 +139,7 @@ async function runUntilDecided(
   const reruns = new Reruns(options.onlyFiles)
   const runs: SuiteRun[] = []
   let rerunPreventedBy: SuiteOutcome['rerunPreventedBy']
+  let plainRun: Ending | undefined
   progress.say('running the tests')
   while (!signal.aborted) {
     ledger.run++
@@ -161,14 +162,25 @@ async function runUntilDecided(
       break
     }
     progress.announceRerun(reason, reruns.skippedFiles.length)
+    if (reason !== 'fails without trials') continue
+    plainRun = await runWithoutAgent(command, { ...options, signal })
+    break
   }
-  const { exitCode, output } = runs.at(-1)!
-  const status = signal.aborted ? 'interrupted' : reruns.status
-  if (status === 'failed' && options.verbose !== true) process.stderr.write(output)
+  const lastRun = runs.at(-1)!
+  const ownFailure = plainRun?.exitCode === 0 ? undefined : plainRun
+  const { exitCode, output } = ownFailure ?? lastRun
+  const statusOfRuns = ownFailure === undefined ? reruns.status : 'failed'
+  const status = signal.aborted ? 'interrupted' : statusOfRuns
+  const hasFailed = status === 'failed' || status === 'undecided'
+  if (hasFailed && options.verbose !== true) process.stderr.write(output)
+  const unsupported = runs.flatMap((run) => run.unsupportedPackages)
   return {
     status,
     exitCode,
-    runs: runs.length,
+    runs: runs.length + (plainRun === undefined ? 0 : 1),
+    failedTests: hasFailed ? Array.from(lastRun.failedTests, (name) => ledger.secrets.redact(name)) : undefined,
+    passesWithoutAgent: plainRun && plainRun.exitCode === 0,
+    unsupportedPackages: [...new Map(unsupported.map((one) => [JSON.stringify(one), one])).values()],
     requests: ledger.requests,
     testFiles: runs[0]!.fileResults.size,
     rerunPreventedBy,

@@ -1,5 +1,5 @@
 /** The table of routes and the totals, with which the terminal report ends and the page begins. */
-import type { RouteResult } from '../../checks/check-result.ts'
+import type { RouteGap, RouteResult } from '../../checks/check-result.ts'
 import { RACE_KINDS, SEVERITIES, type Severity } from '../../checks/operation-results.ts'
 import { gapText } from '../operations/check-text.ts'
 import { plural } from '../text/words.ts'
@@ -52,7 +52,6 @@ function rowOf({ result, failures }: CheckReport, route: RouteResult): RouteRow 
   const worst = SEVERITIES.find((severity) => own.some((failure) => severityOf(failure) === severity))
   const withoutFindings =
     status === 'has findings' ? 'error' : status === 'passed' && hasKnownFinding ? 'known' : status
-  const gaps = route.gaps.map((gap) => (gap.rival === undefined ? '' : `not raced with ${gap.rival}: `) + gapText(gap))
   return {
     name,
     outcome: worst ?? withoutFindings,
@@ -60,8 +59,21 @@ function rowOf({ result, failures }: CheckReport, route: RouteResult): RouteRow 
     races,
     faults: trials - races,
     findings: own.map((failure) => failures.indexOf(failure) + 1),
-    gaps: [...new Set(gaps)],
+    gaps: describeGaps(route.gaps),
   }
+}
+
+/** A check that ends early can leave dozens of pairs for one route. The JSON report lists them all. */
+const MAX_NAMED_RIVALS = 3
+
+function describeGaps(gaps: readonly RouteGap[]): string[] {
+  const lines = gaps.map((gap) => {
+    const text = gapText(gap)
+    if (gap.rival === undefined) return text
+    const rivals = new Set(gaps.filter((other) => gapText(other) === text).flatMap(({ rival }) => rival ?? []))
+    return `not raced with ${rivals.size > MAX_NAMED_RIVALS ? plural(rivals.size, 'route') : gap.rival}: ${text}`
+  })
+  return [...new Set(lines)]
 }
 
 function describeCoverage({ routeCoverage }: CheckReport): readonly (readonly [label: string, text: string])[] {

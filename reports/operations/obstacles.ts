@@ -15,6 +15,12 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
   'other client': (session) => `another program is connected to the database ${session}. Close it`,
   'session state': (what = 'a lock') => `a session of the tests holds ${what}, which it would lose`,
   'shared object': (name) => `it changes ${name}, which belongs to the whole server and has no copy. ${SIMULATE}`,
+  'uncopied state': (name) => `it uses ${name}, which Petrel cannot copy or compare`,
+  'other values': (path) =>
+    `it writes another value to ${path} when it is repeated on the same rows, so it depends on something that the copy lacks. If that value does not matter, add it to "ignore"`,
+  'list order': (path) =>
+    `it reorders the items of ${path}, and Petrel does not compare their order. To check only the rest, add that to "ignore"`,
+  'old server': (oldest) => `its server is older than ${oldest}, the oldest that Petrel supports`,
   'changed by trial': (name) => `${name} changed on the server during a trial. Undo that, and exclude the route`,
   pooler: (server) =>
     `${server} is a connection pooler, such as PgBouncer. Let the tests connect to PostgreSQL directly`,
@@ -30,7 +36,7 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
   file: (name) => `it writes a file (${name}), which cannot be undone. ${SIMULATE}`,
   'unknown protocol': (server) => `it talks to ${server} in a protocol that cannot be replayed`,
   'unrecorded call': (call) => `a trial needs a reply that no test has received (${call})`,
-  'unknown version': (name) => `Petrel does not know this version of ${name}`,
+  'unknown version': (name) => `it needs ${name}, a version that Petrel does not know`,
   stream: () => 'its response is streamed, aborted or returned synchronously, so it cannot be held',
   'large body': () => 'its body is over the limit of 1 MiB. Add a test with a smaller one',
   'large database': () => `its database is over the limit of ${MAX_DATABASE_MIB} MiB. Run the tests on less data`,

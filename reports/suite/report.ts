@@ -1,5 +1,5 @@
 /** Adds to the report of a check what only a running suite has. */
-import type { SuiteOutcome } from '../../checks/suite-results.ts'
+import type { PackageFeature, SuiteOutcome, UnsupportedPackage } from '../../checks/suite-results.ts'
 import type { CheckReport } from '../findings/report.ts'
 
 const LIMITS = 'Only simulation checks kills, timeouts, jobs, memory: petrel record'
@@ -12,16 +12,40 @@ const RERUN_OBSTACLES = {
   'run limit': 'only three runs have trials. Check the remaining routes with --route',
 }
 
-function problemOf({ status, exitCode, runs }: SuiteOutcome): string | undefined {
-  const afterEarlierRun =
-    runs > 1 ? ' It was not their first run, so if they need a new database, make that a part of the command.' : ''
-  return {
-    passed: undefined,
-    disturbed: undefined,
-    failed: `the tests fail on their own, without any trial (exit code ${exitCode}). Their output is above.${afterEarlierRun}`,
-    undecided: `the tests ended with exit code ${exitCode}, perhaps only because trials disturbed them. Run them without Petrel, or see their output with --verbose.`,
-    interrupted: 'the tests were interrupted.',
-  }[status]
+const LOST_FEATURES: Readonly<Record<PackageFeature, string>> = {
+  requests: 'it misses the requests that tests pass to it directly',
+  isolation: 'a process that loads it gets no trials',
+  mocks: 'a route that calls one of its mocks gets no trials',
+  tests: 'it may check in the middle of a test, and may not be able to skip test files',
+  timeouts: 'a test may time out during a check, and then runs again',
+  'failed commits': 'a failed COMMIT may cost its pool a connection',
+  jobs: 'it cannot tell what its jobs repair',
+  'route list': 'it cannot list the routes that no test reaches',
+  hashing: 'trials hash passwords at the full cost',
+}
+/** The output of the tests has the others. */
+const MAX_NAMED_TESTS = 10
+
+function describeUnsupported({ name, version, feature }: UnsupportedPackage): string {
+  return `Petrel does not know ${name} ${version}, so ${LOST_FEATURES[feature]}.`
+}
+
+function describeFailure({ status, exitCode, passesWithoutAgent }: SuiteOutcome): string {
+  if (status === 'failed')
+    return `the tests fail on their own, without Petrel (exit code ${exitCode}). It was not their first run, so if they need a new database, make that a part of the command.`
+  if (passesWithoutAgent === true)
+    return `the tests failed while Petrel only watched them (exit code ${exitCode}), and passed without it. Unless they are flaky or short of time, that is a bug in Petrel.`
+  return `the tests ended with exit code ${exitCode}, perhaps only because Petrel disturbed them. Run them without it.`
+}
+
+function problemOf(outcome: SuiteOutcome): string | undefined {
+  const { status, failedTests = [] } = outcome
+  if (status === 'passed' || status === 'disturbed') return undefined
+  if (status === 'interrupted') return 'the tests were interrupted.'
+  const names = failedTests.slice(0, MAX_NAMED_TESTS).map((name) => JSON.stringify(name))
+  if (failedTests.length > names.length) names.push(`and ${failedTests.length - names.length} more`)
+  const list = names.length === 0 ? '' : ` Failed under Petrel: ${names.join(', ')}.`
+  return `${describeFailure(outcome)} Their output is above.${list}`
 }
 
 function describeNoRequests(otherTestScripts: readonly string[]): string {
@@ -57,14 +81,23 @@ export function withSuiteOutcome(
   const lacksDatabase = report.result.routes.some(({ gaps }) =>
     gaps.some(({ obstacle }) => obstacle?.kind === 'no database'),
   )
+  const { unsupportedPackages = [] } = outcome
+  // A route that Petrel has not seen cannot be marked as unchecked.
+  const hidingRoutes = unsupportedPackages.filter(({ feature }) => feature === 'requests')
+  const otherPackages = unsupportedPackages.filter(({ feature }) => feature !== 'requests')
   const problems = [
     problemOf(outcome),
+    ...hidingRoutes.map(describeUnsupported),
     ...(outcome.requests === 0 ? [describeNoRequests(otherTestScripts)] : report.problems),
     lacksDatabase &&
       embeddedDatabases.length > 0 &&
       `The project uses ${embeddedDatabases.join(' and ')}, which runs inside the process and has no connections to race.`,
   ].filter((problem) => typeof problem === 'string')
-  const warnings = [...listWarnings(outcome), report.verdict === 'violated' ? OPTIONS : LIMITS]
+  const warnings = [
+    ...otherPackages.map(describeUnsupported),
+    ...listWarnings(outcome),
+    report.verdict === 'violated' ? OPTIONS : LIMITS,
+  ]
   const verdict = report.verdict === 'ok' && problems.length > 0 ? 'unknown' : report.verdict
   return { ...report, verdict, optionSyntax: 'json', problems, warnings: [...report.warnings, ...warnings] }
 }

@@ -10,13 +10,12 @@ import { beginTrial, METHODS } from './checks.ts'
 import { watchEmbeddedDatabases } from './embedded.ts'
 import { raiseFences } from './fences.ts'
 import { shortenKeyDerivations } from './hashing/key-derivations.ts'
-import { watchHashing } from './hashing/libraries.ts'
 import { HUB_OBSERVER, release } from './held-requests.ts'
 import { trackInputs } from './inputs/tracker.ts'
+import { refuseRequest, reportUnsupported } from './packages/unsupported.ts'
 import { type AnyFunction, nextTick } from './native.ts'
-import { watchMocha } from './runners/mocha.ts'
 import { watchNodeTests } from './runners/node-test.ts'
-import * as testPhases from './runners/test-phases.ts'
+import { continueTest } from './runners/test-phases.ts'
 import { allowSkippingAllFiles } from './runners/vitest.ts'
 import { deliver, watchSockets } from './sockets.ts'
 import { releaseHold } from './sqlite/holds.ts'
@@ -24,6 +23,7 @@ import { aimAt } from './sqlite/statements.ts'
 import { state } from './state.ts'
 import { pausedMs, setPaused, watchTimers } from './timers.ts'
 import { installTrialClock } from './trial-clock.ts'
+import { TRIAL_WRAPPERS } from './wrappers/trials.ts'
 
 let hasHubFinished = false
 
@@ -36,13 +36,12 @@ export function start(settings: AgentSettings): void {
   state.skippedFiles = settings.skippedFiles ?? []
   state.onlyFiles = settings.onlyFiles
   if (settings.cacheRoot !== undefined) trackInputs(settings.cacheRoot, settings.preloadOption)
-  const runner = { ...testPhases, watchMocha }
   installTrialClock(globalThis)
   captureRequests(HUB_OBSERVER, settings.preloadOption, {
     pausedMs,
-    unknownVersion,
-    runner,
-    watchHashing,
+    reportUnsupported,
+    refuseRequest,
+    wrappers: TRIAL_WRAPPERS,
     sandboxCreated: installTrialClock,
   })
   watchNodeTests()
@@ -53,10 +52,6 @@ export function start(settings: AgentSettings): void {
   raiseFences()
   watchEmbeddedDatabases({ followsSqlite: true })
   syncBuiltinESMExports()
-}
-
-function unknownVersion(subject: string): void {
-  state.obstacle ??= { kind: 'unknown version', subject }
 }
 
 function receive(message: HubMessage): void {
@@ -70,7 +65,7 @@ function receive(message: HubMessage): void {
     case 'release':
       return release(message.request)
     case 'continue test':
-      return testPhases.continueTest(message.test)
+      return continueTest(message.test)
     case 'pause':
     case 'resume':
       return setPaused(message.type === 'pause')

@@ -1,55 +1,44 @@
 /** The part of the agent that `petrel test` and `petrel record` share: it catches requests, however they are sent. */
+import type { PackageFeature } from '../../checks/suite-results.ts'
 import { preloadInChildren } from './children.ts'
-import { declareKoaRoutes, noteExpressLayer, noteExpressMount } from './entries/declared-routes.ts'
-import { watchHono, watchRouteFile } from './entries/fetch-handlers.ts'
+import { watchRouteFile } from './entries/fetch-handlers.ts'
 import { watchHttp } from './entries/node-http.ts'
 import { type Observer, setObserver } from './entries/originals.ts'
-import { watchProcedure, watchRouter } from './entries/trpc.ts'
-import type { watchHashing } from './hashing/libraries.ts'
-import { watchJob } from './jobs.ts'
 import { editAsLoaded } from './loading/loaders.ts'
+import { WRAPPED_FILES, type WrapperName } from './packages/files.ts'
+import type { Wrappers } from './packages/wrapping.ts'
 import { beforeSinonCall, nextImplementation, watchNodeMocks } from './mocks/libraries.ts'
-import { isInTrial, origins } from './state.ts'
+import { isInTrial } from './state.ts'
+import { FRAMEWORK_WRAPPERS } from './wrappers/frameworks.ts'
+import { POOL_WRAPPERS } from './wrappers/pools.ts'
 
 /** What edited packages call, and the two commands answer differently. */
 export interface CommandHooks {
-  /** The functions that follow the test runner. A recording has none. */
-  readonly runner?: object
+  /** Beyond those of frameworks and pools. */
+  readonly wrappers?: Wrappers
   readonly sandboxCreated?: (realm: typeof globalThis) => void
-  readonly watchHashing?: typeof watchHashing
   pausedMs(): number
-  unknownVersion(packageName: string): void
+  reportUnsupported?(location: string, feature: PackageFeature): void
+  refuseRequest?(location: string): void
 }
 
 export function captureRequests(observer: Observer, preloadOption: string, hooks: CommandHooks): void {
   setObserver(observer)
+  const wrappers = { ...FRAMEWORK_WRAPPERS, ...POOL_WRAPPERS, ...hooks.wrappers }
+  const wrapExports = (name: WrapperName, location: string, exports: unknown): unknown => {
+    try {
+      return wrappers[name]?.(exports) ?? exports
+    } catch {
+      // The error is the wrapper's own, and must not keep the package from loading.
+      hooks.reportUnsupported?.(location, WRAPPED_FILES[name].feature)
+      return exports
+    }
+  }
   editAsLoaded(
-    {
-      declareKoaRoutes,
-      noteExpressLayer,
-      noteExpressMount,
-      watchHono,
-      watchJob,
-      watchRouteFile,
-      watchProcedure,
-      watchRouter,
-      nextImplementation,
-      beforeSinonCall,
-      keepOrigin,
-      isInTrial,
-      ...hooks,
-    },
+    { wrapExports, watchRouteFile, nextImplementation, beforeSinonCall, isInTrial, ...hooks },
     hooks.sandboxCreated,
   )
   watchHttp()
   watchNodeMocks()
   preloadInChildren(preloadOption)
-}
-
-function keepOrigin(callback: unknown): unknown {
-  if (typeof callback !== 'function') return callback
-  const origin = origins.getStore()
-  return function (this: unknown, ...parameters: unknown[]): unknown {
-    return origins.run(origin, () => callback.apply(this, parameters))
-  }
 }

@@ -2,7 +2,9 @@
 import { isConnected, keepAlive, send } from './channel.ts'
 import type { Answer, Observer, Original } from './entries/originals.ts'
 import { wallMs } from './native.ts'
-import { idOf, state } from './state.ts'
+import { runPostponedChecks } from './runners/test-phases.ts'
+import { verifyVitestRunner } from './runners/vitest.ts'
+import { idOf, isBackground, origins, state } from './state.ts'
 import { isClockFaked } from './trial-clock.ts'
 
 /** The hub races a request only with the few before it. Older ones would keep whole applications in memory. */
@@ -16,12 +18,15 @@ export const HUB_OBSERVER: Observer = {
   isActive: isConnected,
   began,
   answered,
+  // A request that closes an application would wait for its own check.
+  closing: () => (isBackground(origins.getStore()) && !state.isChecking ? runPostponedChecks() : undefined),
   upgraded: (path) => send({ type: 'upgrade', path }),
 }
 
 /** A request that arrives during a check would run on the copy, so it waits. */
 function began(original: Original): Promise<void> | undefined {
   if (state.isChecking) return new Promise<void>((resolve) => waiting.push(resolve)).then(() => began(original))
+  verifyVitestRunner()
   originals.set(original.id, original)
   originals.delete(original.id - MAX_KEPT)
   state.begunRequests++

@@ -23,7 +23,7 @@ const scheduledJobs = new Map<string, Job[]>()
 let listed: readonly Job[] = []
 
 /**
- * Registers a job of an edited cron package. Cron packages read the clock before they run a job, so their timers cannot
+ * Registers a job of a cron package. Cron packages read the clock before they run a job, so their timers cannot
  * be fired early.
  */
 export function watchJob(timerPackage: string, work: unknown, self?: unknown, argument?: unknown): void {

@@ -1,6 +1,6 @@
 /** What `petrel test` (the hub) and the agent in each process of a suite send each other, as lines of JSON. */
 import type { DataLibrary, StoreKind } from '../../checks/finding-cause.ts'
-import type { Obstacle } from '../../checks/suite-results.ts'
+import type { Obstacle, UnsupportedPackage } from '../../checks/suite-results.ts'
 import type { SqliteDump } from '../../stores/databases/sqlite/dump.ts'
 import type { HttpHeaders } from '../../sim/protocols/http.ts'
 import type { StepRequest } from '../../sim/protocols/steps.ts'
@@ -278,6 +278,8 @@ export type AgentMessage =
   /** The body of a test has ended. The runner waits for `continue test`. */
   | { readonly type: 'body ended'; readonly test: number }
   | { readonly type: 'file ended'; readonly file: string; readonly hasPassed: boolean }
+  | { readonly type: 'test failed'; readonly name: string }
+  | { readonly type: 'unsupported package'; readonly unsupported: UnsupportedPackage }
   /** A call outside any request, after this thread has had trials. `requestLine` is empty unless it is HTTP. */
   | { readonly type: 'later call'; readonly peer: Peer; readonly requestLine: string }
   | { readonly type: 'answered'; readonly captured: CapturedRequest }

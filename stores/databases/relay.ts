@@ -32,6 +32,8 @@ export interface RelayedRequest {
   readonly steps: readonly StepRequest[]
   /** Undefined while the client logs in. */
   readonly database: SuiteDatabase | undefined
+  /** Names state that it uses, of a kind that the store does not both copy and compare. Exact only after an `image`. */
+  findUncopiedState?(): string | undefined
   /** Returns the bytes for the client. */
   execute(execution: Execution): Promise<Buffer>
   /** The error for a request that is obstructed. Without it the connection is reset, and a driver may send it again. */

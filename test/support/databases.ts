@@ -16,3 +16,6 @@ export const MYSQL_BINS = optIn('PETREL_TEST_MYSQL_BINS')
 
 /** The directory of `mongod`, or an empty string if its tests are skipped. */
 export const MONGODB_BIN = optIn('PETREL_TEST_MONGODB_BIN')
+
+/** The directory of a `redis-server` of version 8.8 or later, which has all current data types. */
+export const NEW_REDIS_BIN = optIn('PETREL_TEST_NEW_REDIS_BIN')

@@ -135,9 +135,11 @@ export async function startMongodb(...options: string[]): Promise<string> {
   return `mongodb://127.0.0.1:${port}`
 }
 
-export async function startRedis(password: string): Promise<string> {
+export async function startRedis(password: string, binaries = REDIS_BIN, ...options: string[]): Promise<string> {
   const [port] = await reservePorts(1)
   const args = ['--bind', '127.0.0.1', '--port', String(port), '--save', '', '--requirepass', password]
-  await serve(join(REDIS_BIN, 'redis-server'), args, /Ready to accept connections/, { cwd: temporaryFolder() })
+  await serve(join(binaries, 'redis-server'), [...args, ...options], /Ready to accept connections/, {
+    cwd: temporaryFolder(),
+  })
   return `redis://:${password}@127.0.0.1:${port}`
 }

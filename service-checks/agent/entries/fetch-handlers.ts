@@ -27,8 +27,11 @@ const SERVER_ERROR: HttpResponse = { status: 500, headers: [], body: '' }
 
 /** The handlers of the route files that have been loaded, by pattern. */
 const routeFiles = new Map<string | undefined, Readonly<Record<string, unknown>>>()
+const watchedApps = new WeakSet<Hono>()
 
-export function watchHono(app: Hono): void {
+export function watchHono(app: Hono): Hono {
+  if (watchedApps.has(app)) return app
+  watchedApps.add(app)
   intercept(app, 'fetch', (proceed, [request, ...rest]) => {
     const { method, url } = request as Request
     const [matches] = app.router.match(method, new URL(url).pathname)
@@ -42,6 +45,7 @@ export function watchHono(app: Hono): void {
     if (origin !== undefined) origin.pattern ??= pattern
     return handle(request)
   })
+  return app
 }
 
 /** Returns the exports of a route file with its handlers watched. It is the same object if that can be changed. */

@@ -67,6 +67,10 @@ export function watchHttp(): void {
 function watchFastify(fastify: Fastify): void {
   const routes: DeclaredRoute[] = []
   fastify.addHook('onRoute', ({ method, url }) => void routes.push(...expandRoute([method].flat(), [url])))
+  intercept(fastify, 'close', (proceed) => {
+    const checked = observer.closing?.()
+    return checked === undefined ? proceed() : checked.then(() => proceed())
+  })
   fastify.addHook('onRequest', ({ raw: request, routeOptions }, { raw: response }, done) => {
     const proceed = (): void => {
       const origin = origins.getStore()

@@ -36,6 +36,8 @@ export interface Observer {
   answered(original: Original, answer: Answer): Promise<void>
   /** A response that `answered` was told is a stream has come to its end. */
   streamEnded?(original: Original, answer: Answer): void
+  /** An application is about to refuse all further requests. Returns a promise if that must wait. */
+  closing?(): Promise<void> | undefined
   upgraded(path: string): void
 }
 

@@ -1,6 +1,7 @@
 /** Procedures that tests call through a tRPC caller. They are presented as the requests that a client would send. */
 import { STATUS_CODES } from 'node:http'
 import { fromBase64, type HttpRequest, type HttpResponse, toBase64 } from '../protocol.ts'
+import { intercept } from '../native.ts'
 import { state } from '../state.ts'
 import { isNewRequest, Original, type Transformer } from './originals.ts'
 
@@ -38,15 +39,49 @@ let transformer: Transformer | undefined
 const procedures = new Map<string, Procedure>()
 const contextIds = new WeakMap<object, number>()
 
-export function watchRouter(router: Router): void {
+/** Watches the routers and procedures that are made with the result of `initTRPC.create()`. */
+export function watchTrpc(root: { readonly procedure: object }): object {
+  watchBuilder(root.procedure)
+  for (const name of ['router', 'mergeRouters']) intercept(root, name, (proceed) => watchRouter(proceed() as Router))
+  intercept(root, 'createCallerFactory', (proceed, [router]) => {
+    noteRouter(router)
+    return proceed()
+  })
+  return root
+}
+
+/** Each method of a builder returns another builder, or the finished procedure. */
+function watchBuilder(builder: object): object {
+  for (const name of Object.keys(builder))
+    intercept(builder, name, (proceed) => {
+      const result = proceed() as object
+      return typeof result === 'function' ? watchProcedure(result as Procedure) : watchBuilder(result)
+    })
+  return builder
+}
+
+function watchRouter(router: Router): Router {
+  noteRouter(router)
+  intercept(router, 'createCaller', (proceed) => {
+    noteRouter(router)
+    return proceed()
+  })
+  return router
+}
+
+function noteRouter(router: Router): void {
   for (const [path, procedure] of Object.entries(router._def?.procedures ?? {})) procedures.set(path, procedure)
   transformer = router._def?._config?.transformer
 }
 
-/** Returns undefined if the procedure should run as it is. */
-export function watchProcedure(procedure: Procedure, call: ProcedureCall | undefined): Promise<unknown> | undefined {
-  const isRequest = call?.type === 'mutation' || call?.type === 'query'
-  return isRequest && isNewRequest() ? capture(procedure, call) : undefined
+function watchProcedure(procedure: Procedure): Procedure {
+  return new Proxy(procedure, {
+    apply: (_procedure, self, parameters: [ProcedureCall?]) => {
+      const [call] = parameters
+      const isRequest = typeof call?.path === 'string' && (call.type === 'mutation' || call.type === 'query')
+      return isRequest && isNewRequest() ? capture(procedure, call) : Reflect.apply(procedure, self, parameters)
+    },
+  })
 }
 
 async function capture(procedure: Procedure, call: ProcedureCall): Promise<unknown> {

@@ -59,10 +59,12 @@ const SHORTCUTS = {
 
 export type HashingLibrary = keyof typeof SHORTCUTS
 
-/** Replaces the functions of a password library. The edited package calls this hook. */
-export function watchHashing(library: HashingLibrary, functions: object): object {
-  for (const [name, shortcut] of Object.entries(SHORTCUTS[library]))
-    if (Object.getOwnPropertyDescriptor(functions, name)?.writable === true)
-      intercept(functions, name, (proceed, parameters) => shortcut(`${library} ${name}`, proceed, parameters))
-  return functions
+/** Replaces the functions of a password library. */
+export function watchHashing(library: HashingLibrary, exports: { readonly default?: object }): void {
+  for (const functions of new Set([exports, exports.default ?? exports]))
+    for (const [name, shortcut] of Object.entries(SHORTCUTS[library])) {
+      const { writable, set } = Object.getOwnPropertyDescriptor(functions, name) ?? {}
+      if (writable === true || set !== undefined)
+        intercept(functions, name, (proceed, parameters) => shortcut(`${library} ${name}`, proceed, parameters))
+    }
 }

@@ -1,7 +1,5 @@
 /** Applies the edits in each of the ways in which a suite loads code: Node's two loaders, and those of jest and vitest. */
-import { existsSync } from 'node:fs'
-import Module, { createRequire, type LoadFnOutput } from 'node:module'
-import { join } from 'node:path'
+import Module, { type LoadFnOutput } from 'node:module'
 import vm from 'node:vm'
 import { isMainThread, parentPort } from 'node:worker_threads'
 import { watchWebAssembly } from '../embedded.ts'
@@ -9,9 +7,11 @@ import { nearFrames } from '../frames.ts'
 import { inputTracker } from '../inputs/tracker.ts'
 import { type Arguments, intercept } from '../native.ts'
 import { state } from '../state.ts'
-import { EDITED_MODULES, editSource, HOOKS_KEY } from './edits.ts'
+import { findInstalled } from '../packages/installed.ts'
 import { editModule } from './module-hooks.ts'
 import { canMixLoaderHooks } from './node-versions.ts'
+import { EDITED_MODULES, HOOKS_KEY } from '../packages/files.ts'
+import { editSource } from './sources.ts'
 
 type Load = (url: string, context: object) => LoadFnOutput
 type RegisterHooks = (hooks: { load: (url: string, context: object, next: Load) => LoadFnOutput }) => void
@@ -65,11 +65,9 @@ function editInConstructor(name: 'Script' | 'SourceTextModule', sourceOf: (param
 
 /** Any hook changes how Node loads modules a little, so a project that needs none gets none. */
 function editModules(): void {
-  const folders = createRequire(join(process.cwd(), 'index.js')).resolve.paths('any') ?? []
-  const isInstalled = (name: string): boolean => folders.some((folder) => existsSync(join(folder, name)))
   const isLoaderThread = !isMainThread && parentPort === null
   const tracker = inputTracker
-  const needsHook = tracker !== undefined || process.env['VITEST'] !== undefined || EDITED_MODULES.some(isInstalled)
+  const needsHook = tracker !== undefined || process.env['VITEST'] !== undefined || EDITED_MODULES.some(findInstalled)
   if (isLoaderThread || !needsHook) return
 
   const { registerHooks } = Module as { registerHooks?: RegisterHooks }

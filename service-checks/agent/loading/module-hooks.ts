@@ -3,7 +3,7 @@ import type { InitializeHook, LoadFnOutput, LoadHook } from 'node:module'
 import { fileURLToPath } from 'node:url'
 import type { MessagePort } from 'node:worker_threads'
 import { type MarkSettings, markUnits } from '../inputs/code-units.ts'
-import { editSource, isEdited } from './edits.ts'
+import { editSource, isEdited } from './sources.ts'
 
 type Mark = (url: string, source: string) => string
 

@@ -9,7 +9,7 @@ import { Recorder } from './recorder.ts'
 export function start(settings: Settings): void {
   const recorder = new Recorder(settings)
   // A recording pauses no clock, and needs none of the edits that protect the tests from trials.
-  captureRequests(recorder, settings.preloadOption, { pausedMs: () => 0, unknownVersion: () => {} })
+  captureRequests(recorder, settings.preloadOption, { pausedMs: () => 0 })
   watchConnections(recorder)
   watchEmbeddedDatabases()
   syncBuiltinESMExports()

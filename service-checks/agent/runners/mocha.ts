@@ -1,7 +1,7 @@
 import type { EventEmitter } from 'node:events'
 import { createRequire } from 'node:module'
-import { intercept } from '../native.ts'
-import { bodyBegan, endingBody, fileEnded, hookBegan, isSkippedFile } from './test-phases.ts'
+import { wrapMethod } from '../packages/wrapping.ts'
+import { bodyBegan, endingBody, fileEnded, hookBegan, isSkippedFile, testFailed } from './test-phases.ts'
 
 export const MOCHA_RUNNABLE = /[\\/]node_modules[\\/]mocha[\\/]lib[\\/]runnable\.[cm]?js$/
 
@@ -32,22 +32,21 @@ interface MochaRunner extends EventEmitter {
   readonly test?: { readonly file?: string }
 }
 
-export function watchMocha({ Runner }: { readonly Runner?: { readonly prototype: MochaRunner } }): void {
-  if (Runner === undefined) return
+export function watchMocha({ Runner }: { readonly Runner: { readonly prototype: MochaRunner } }): void {
   const { prototype } = Runner
-  intercept(prototype, 'hook', (proceed, [name], runner) => {
+  wrapMethod(prototype, 'hook', (proceed, [name], runner) => {
     hookBegan(name, runner.suite.file)
     return proceed()
   })
-  intercept(prototype, 'runTest', (proceed, [done], runner) => {
+  wrapMethod(prototype, 'runTest', (proceed, [done], runner) => {
     bodyBegan(runner.test?.file)
     return proceed([endingBody(done)])
   })
   // A skipped file is still loaded, because it may have hooks for all files.
-  intercept(prototype, 'runSuite', (proceed, [suite, done]) =>
+  wrapMethod(prototype, 'runSuite', (proceed, [suite, done]) =>
     !suite.root && isSkippedFile(suite.file) ? done() : proceed(),
   )
-  intercept(prototype, 'run', (proceed, _parameters, runner) => {
+  wrapMethod(prototype, 'run', (proceed, _parameters, runner) => {
     runner.suite.tests = runner.suite.tests.filter(({ file }) => !isSkippedFile(file))
     reportFiles(runner)
     return proceed()
@@ -58,6 +57,7 @@ function reportFiles(runner: MochaRunner): void {
   const passedByFile = new Map<string | undefined, boolean>()
   runner.on('pass', ({ file }) => passedByFile.set(file, passedByFile.get(file) ?? true))
   runner.on('fail', ({ file, ctx }) => passedByFile.set(file, false).set(ctx?.currentTest?.file, false))
+  runner.on('fail', (test) => testFailed(test.fullTitle()))
   runner.prependOnceListener('end', () => {
     for (const [file, hasPassed] of passedByFile) if (file) fileEnded(file, hasPassed)
   })

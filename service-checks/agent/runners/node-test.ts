@@ -2,11 +2,13 @@
 import { createHook } from 'node:async_hooks'
 import { isMainThread } from 'node:worker_threads'
 import { type Arguments, intercept, isThenable } from '../native.ts'
-import { bodyBegan, bodyEnded, endingBody, fileEnded, hookBegan, isSkippedFile } from './test-phases.ts'
+import { bodyBegan, bodyEnded, endingBody, fileEnded, hookBegan, isSkippedFile, testFailed } from './test-phases.ts'
 
 interface NodeTest {
   /** The enclosing test or suite. Null for the root. */
   readonly parent: object | null
+  readonly name: string
+  readonly isTodo?: boolean
   readonly hookType?: string
 }
 
@@ -27,10 +29,14 @@ export function watchNodeTests(): void {
 }
 
 function watchTest(test: NodeTest, file: string | undefined): void {
+  const isBody = (): boolean => test.constructor.name === 'Test' && test.parent !== null
+  intercept(test, 'fail', (proceed) => {
+    if (isBody() && test.isTodo !== true) testFailed(test.name)
+    return proceed()
+  })
   intercept(test, 'runInAsyncScope', (proceed, parameters) => {
     if (test.hookType !== undefined) hookBegan(test.hookType, file)
-    const isBody = test.constructor.name === 'Test' && test.parent !== null
-    if (!isBody) return proceed()
+    if (!isBody()) return proceed()
     bodyBegan(file)
     return runUntilChecked(proceed, parameters)
   })

@@ -32,6 +32,11 @@ export function bodyBegan(file: string | undefined): void {
 export function bodyEnded(): Promise<void> | undefined {
   runningBodies = Math.max(0, runningBodies - 1)
   if (runningBodies === 0) send({ type: 'test phase', phase: 'none', file: undefined })
+  return runPostponedChecks()
+}
+
+/** Returns a promise if the hub may have checks that wait for the end of the test. */
+export function runPostponedChecks(): Promise<void> | undefined {
   const mayHaveChecks = state.hasNewRequests || waitingTests.size > 0
   state.hasNewRequests = false
   return mayHaveChecks && isConnected() ? waitForChecks(++lastTestId) : undefined
@@ -67,6 +72,10 @@ export function endingBody(resume: AnyFunction): AnyFunction {
     hasEnded = true
     return checked === undefined ? resume(...results) : void checked.then(() => resume(...results))
   }
+}
+
+export function testFailed(name: string): void {
+  send({ type: 'test failed', name })
 }
 
 export function fileEnded(file: string, hasPassed: boolean): void {

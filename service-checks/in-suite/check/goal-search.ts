@@ -16,9 +16,11 @@ import { NeedsStoreClock, SuiteExecutor } from '../trials/executor.ts'
 import { type Attempt, type AttemptOptions, type CheckedAttempt, type Clock, NOT_APPLICABLE } from './attempt.ts'
 import { findDoubt, isRepairable } from './doubts.ts'
 import { type Goal, listRoutes } from './goals.ts'
+import { findReorderedList } from './list-order.ts'
 import { cachedTable, counterInMemory } from './memory.ts'
 import { labelled, specFor } from './options.ts'
 import { findOmittedStep } from './original-steps.ts'
+import { findOtherValue } from './original-values.ts'
 
 /**
  * The obstacles that a test can cause after its request, as by closing a pool, removing a stub or beginning a
@@ -81,7 +83,8 @@ export class GoalSearch {
     try {
       await this.prepare(state)
       const attempt = await this.runOnCopies(depth)
-      return { ...attempt, isTooLate: isPostponed && this.obstacles.length > 0 }
+      const mayBeCausedByTest = this.obstacles.some(({ kind }) => kind !== 'list order')
+      return { ...attempt, isTooLate: isPostponed && mayBeCausedByTest }
     } catch (error) {
       const obstacle = obstacleOf(error)
       const isTooLate = isPostponed && !this.hasRepeated && CAUSED_BY_TEST.has(obstacle.kind)
@@ -179,6 +182,7 @@ export class GoalSearch {
     try {
       const result = await executor.complete(searchOperations(spec, executor, this.options.control))
       if (result !== undefined && !isPlainPass(result)) await executor.learnStoreClock()
+      if (!goal.isGuess && this.obstacles.length === 0) await this.noteBlindSpots(labels[0]!, singles[0]!)
       await this.confirmWrites()
       this.shareOrigins()
       return result
@@ -187,6 +191,20 @@ export class GoalSearch {
       this.needsStoreClock = true
       return undefined
     }
+  }
+
+  /** Notes an obstacle if the values of a repetition show that trials cannot see all of the request's effect. */
+  private async noteBlindSpots(label: string, repetition: TrialResult): Promise<void> {
+    const path = await findOtherValue({
+      original: this.goal.requests[0].original,
+      repetition,
+      origins: this.learnedOrigins ?? [],
+      ignore: this.spec.ignore,
+      probe: (circumstances) => this.executor.probe(label, circumstances),
+    })
+    if (path !== undefined) this.obstacles.push({ kind: 'other values', subject: path })
+    const list = findReorderedList(repetition.changes.tables, this.spec.ignore)
+    if (list !== undefined) this.obstacles.push({ kind: 'list order', subject: list })
   }
 
   private shareOrigins(): void {

@@ -1,6 +1,7 @@
 /** Accepts the agents of one run of a suite, and has what they share. */
 import { once } from 'node:events'
 import { createServer } from 'node:net'
+import type { UnsupportedPackage } from '../../../checks/suite-results.ts'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { RelayedServer, SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { isLoopback, STORES } from '../../../stores/databases/stores.ts'
@@ -35,8 +36,12 @@ export class Hub {
   readonly runnersByPort = new Map<number, TestRunner>()
   /** Maps each finished test file to true if it has passed. */
   readonly fileResults = new Map<string, boolean>()
+  readonly failedTests = new Set<string>()
+  readonly unsupportedPackages: UnsupportedPackage[] = []
   /** The calls outside any request, by processes that have had trials. They may carry what the trials have buffered. */
   readonly laterCalls = new Set<string>()
+  /** The requests of all processes whose effect is still being observed. */
+  readonly runningRequests = new Set<{ readonly writtenByOthers: Set<SuiteDatabase> }>()
   private readonly servers = new Map<string, Promise<RelayedServer>>()
   private readonly listener = createServer()
   private pauses = 0

@@ -49,6 +49,8 @@ export interface Activity {
   readonly calls: readonly RecordedCall[]
   readonly before: SavedState
   readonly after: SavedState
+  /** The databases whose changes from `before` to `after` may not all be its own. */
+  readonly writtenByOthers: ReadonlySet<SuiteDatabase>
   /** True if it has left a timer, or if something has written meanwhile whose origin is unknown. */
   readonly mayWriteUnseen: boolean
   readonly obstacle: Obstacle | undefined

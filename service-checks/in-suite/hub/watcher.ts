@@ -1,7 +1,7 @@
 /** Lets the requests of one process run on the suite's own data, and notes what each does and what it has found there. */
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Obstacle, Obstructed } from '../../../checks/suite-results.ts'
-import { findChangedObject, type SuiteDatabase } from '../../../stores/databases/relay.ts'
+import { findChangedObject, type RelayedRequest, type SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import type { AgentMessage, CapturedRequest, OriginId } from '../../agent/protocol.ts'
 import type { Hub } from './hub.ts'
@@ -32,6 +32,8 @@ interface Running extends Caller {
   readonly databases: Map<SuiteDatabase, string>
   /** Each is saved just before the first write to it, so a read costs nothing. */
   readonly before: Map<SuiteDatabase, Promise<SavedDatabase>>
+  readonly storeRequests: RelayedRequest[]
+  readonly writtenByOthers: Set<SuiteDatabase>
   isAnswered: boolean
   mayWriteUnseen: boolean
 }
@@ -95,6 +97,10 @@ export class Watcher implements Controller {
         return runner.enter(message)
       case 'body ended':
         return void this.endBody(message.test)
+      case 'test failed':
+        return void hub.failedTests.add(message.name)
+      case 'unsupported package':
+        return void hub.unsupportedPackages.push(message.unsupported)
       case 'file ended':
         // A runner with several projects can run a file more than once.
         hub.fileResults.set(message.file, message.hasPassed && hub.fileResults.get(message.file) !== false)
@@ -109,7 +115,8 @@ export class Watcher implements Controller {
   obstructed(obstacle: Obstacle, { origin }: Pick<Exchange, 'origin'>): void {
     const own = this.runningOf(origin)
     if (own !== undefined) own.obstacle ??= obstacle
-    if (origin?.isTrial === false && obstacle.kind !== 'file') this.hub.hasUnknownEffects = true
+    const staysInSuite = obstacle.kind === 'file' || obstacle.kind === 'unknown version'
+    if (origin?.isTrial === false && !staysInSuite) this.hub.hasUnknownEffects = true
   }
 
   handle(exchange: Exchange): Promise<void> {
@@ -151,7 +158,9 @@ export class Watcher implements Controller {
   }
 
   private began({ request, atMs }: Extract<AgentMessage, { type: 'began' }>): void {
-    this.running.set(request, {
+    const own: Running = {
+      storeRequests: [],
+      writtenByOthers: new Set(),
       taken: [],
       calls: [],
       links: new Set(),
@@ -162,7 +171,9 @@ export class Watcher implements Controller {
       obstacle: undefined,
       isAnswered: false,
       mayWriteUnseen: false,
-    })
+    }
+    this.running.set(request, own)
+    this.hub.runningRequests.add(own)
   }
 
   private async endBody(test: number): Promise<void> {
@@ -181,6 +192,7 @@ export class Watcher implements Controller {
     if (own !== undefined && step !== undefined && database !== undefined) {
       own.databases.set(database, service)
       own.links.add(link)
+      own.storeRequests.push(request)
       own.taken.push({
         service,
         key: step.key,
@@ -195,7 +207,15 @@ export class Watcher implements Controller {
     if (writes && own === undefined) this.wroteOutsideRequest(exchange, `${service} ${step.key}`)
     if (writes && !fails && database !== undefined && this.listener.needsRows)
       await this.saveBeforeWrite(exchange, database, service)
+    // Other requests may end or begin while the statement runs.
+    if (writes) this.noteWriteForOthers(database, own)
     link.send(await request.execute({ usesCopy: false, fails }))
+    if (writes) this.noteWriteForOthers(database, own)
+  }
+
+  private noteWriteForOthers(database: SuiteDatabase | undefined, writer: Running | undefined): void {
+    if (database === undefined) return
+    for (const other of this.hub.runningRequests) if (other !== writer) other.writtenByOthers.add(database)
   }
 
   private runningOf(origin: OriginId | undefined): Running | undefined {
@@ -241,6 +261,7 @@ export class Watcher implements Controller {
     own.isAnswered = true
     const release = (): void => {
       this.running.delete(captured.id)
+      this.hub.runningRequests.delete(own)
       this.process.send({ type: 'release', request: captured.id })
     }
     const hasWritten = own.taken.some((step) => isWrite(step.access()))
@@ -272,10 +293,13 @@ export class Watcher implements Controller {
           if (changed !== undefined) throw new Obstructed('shared object', changed)
           if (before.get(database)!.image.structure !== now.image.structure) throw new Obstructed('schema change')
         }
+        const [uncopied] = own.storeRequests.flatMap((request) => request.findUncopiedState?.() ?? [])
+        if (uncopied !== undefined) throw new Obstructed('uncopied state', uncopied)
       }
     } catch (error) {
       own.obstacle ??= obstacleOf(error)
     }
+    this.hub.runningRequests.delete(own)
     return describeRequest({ ...own, captured, testFile: this.findSender(captured).file, before, after })
   }
 

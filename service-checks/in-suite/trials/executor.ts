@@ -49,6 +49,14 @@ export interface Repetition extends TrialResult {
   readonly sent: readonly StepRequest[]
 }
 
+/** What differs between a test's own request and its repetitions, however complete the copy is. */
+export interface Circumstances {
+  readonly idOffset?: number
+  readonly startMs?: number
+  readonly stepDelayMs?: number
+  readonly clientAddress?: string | undefined
+}
+
 /** Work of a process that no request starts. */
 export interface ObservedJob {
   /** The line that schedules the job. */
@@ -157,6 +165,12 @@ export class SuiteExecutor implements Executor {
     if (result.calls[0]!.outcome === 'ok') this.usualMockSteps.set(label, result.mockSteps)
     this.laterTimerMs ??= result.timers[0]?.delayMs
     return { ...result, sent: trial.traffic.log.entries.map(({ exchange }) => exchange.step) }
+  }
+
+  /** Sends one request in a new world, only to see what it writes. */
+  async probe(label: string, circumstances: Circumstances): Promise<TrialResult> {
+    await this.options.databases.load(circumstances.idOffset ?? 0)
+    return await this.trialFor({ idleMs: 0, trials: [] }, serialTrial(label), circumstances).execute()
   }
 
   /** Lets the intervals flush what trials have left in memory. */
@@ -270,7 +284,7 @@ export class SuiteExecutor implements Executor {
     return withDerivations({ ...this.options.spec, settleMs }, derivations)
   }
 
-  private trialFor(experiment: Experiment, trial: Trial): SuiteTrial {
+  private trialFor(experiment: Experiment, trial: Trial, circumstances?: Circumstances): SuiteTrial {
     const { trials, variation, derivations, confirms } = experiment
     // Numbers of equal length keep the shape of a stored address.
     const octets = Array.from({ length: 3 }, () => randomInt(100, 255))
@@ -291,6 +305,7 @@ export class SuiteExecutor implements Executor {
       pairMs: this.pairMs,
       usualRepeats: this.usualRepeats,
       usualMockSteps: this.usualMockSteps.get(trial.operations[0]),
+      ...circumstances,
     }
     return new SuiteTrial(setting, trial)
   }

@@ -1,4 +1,5 @@
 /** Sends the statements of one trial to the copies, and holds or fails the step at which the trial aims. */
+import { setTimeout as delay } from 'node:timers/promises'
 import type { Crash } from '../../../checks/operation-results.ts'
 import type { Obstacle } from '../../../checks/suite-results.ts'
 import type { Execution } from '../../../stores/databases/relay.ts'
@@ -26,6 +27,8 @@ export interface Stage {
 export interface SearchStage extends Stage {
   /** Calls with a lower id belong to the searches of earlier goals. */
   readonly firstOriginId: number
+  /** Slows the trial down, which shows the values that are measured durations. */
+  readonly stepDelayMs?: number | undefined
 }
 
 interface TrialCall {
@@ -161,6 +164,9 @@ export class TrialTraffic implements Controller {
     const call = this.callOf(given)?.index
     if (call === undefined && origin?.isTrial === true && isWrite(accessOf(given)))
       this.obstructed({ kind: 'late write', subject: step.key })
+    const uncopied = call === undefined ? undefined : request.findUncopiedState?.()
+    if (uncopied !== undefined) this.obstructed({ kind: 'uncopied state', subject: uncopied })
+    if (this.stage.stepDelayMs !== undefined) await delay(this.stage.stepDelayMs)
     const exchange: LoggedExchange = { ...given, step, service, call, isFollowUp: this.isFollowUp }
     if (request.executed !== undefined) return this.noteExecuted(exchange, request.executed.isHit)
     const { kind, holdsCommit, status } = this.trial

@@ -111,7 +111,7 @@ export abstract class MirroredState implements StoreState {
     }
   }
 
-  private async changes(): Promise<StoreChanges> {
+  protected async changes(): Promise<StoreChanges> {
     const held = await this.refresh()
     const tables = this.sortedCopies()
       .filter(([, copy]) => copy.differsFromBaseline)

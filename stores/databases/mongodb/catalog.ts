@@ -6,3 +6,8 @@ export async function listCollections(query: StoreQuery, $db?: string): Promise<
   const all = await query<Document[]>('listCollections', [$db === undefined ? {} : { $db }])
   return all.filter(({ name }) => !name.startsWith('system.')).sort((a, b) => (a['name'] < b['name'] ? -1 : 1))
 }
+
+/** The type of a listed collection. The server lists an encrypted one as ordinary, although it refuses plain writes. */
+export function typeOfCollection({ type, options }: Document): string {
+  return options.encryptedFields === undefined ? type : 'encrypted'
+}

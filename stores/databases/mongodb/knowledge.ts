@@ -8,6 +8,8 @@ import { deleting, type DocumentAccess, inserting, isDocument, matching, updatin
 export interface Collection {
   readonly $db: string
   readonly name: string
+  /** As the server lists it, or `encrypted`. */
+  readonly type: string
   readonly isView: boolean
   readonly hasCollation: boolean
   /** Apart from that of `_id`. */

@@ -1,10 +1,11 @@
+import { types } from 'node:util'
 import { deserialize, type Document, Double, serialize } from 'bson'
 import type { StoredRow, StoreQuery } from '../../contract/service-provider.ts'
 import { type Ageing, ageTime } from '../data/ageing.ts'
 import { MirroredState } from '../data/mirrored-state.ts'
 import type { Entry, TableCopy } from '../data/table-copy.ts'
 import type { UniqueKey } from '../sql/catalog.ts'
-import { listCollections } from './catalog.ts'
+import { listCollections, typeOfCollection } from './catalog.ts'
 import { EXACT } from './codec.ts'
 import type { Collection, Knowledge } from './knowledge.ts'
 import { type Oplog, SYSTEM_DATABASES, type Write } from './oplog.ts'
@@ -18,6 +19,8 @@ const IDLE_TRANSACTIONS = [
 const LARGE_REPLY_BYTES = 2 ** 20
 /** Keeps a command below the limit of 16 MiB. */
 const MAX_BATCH_BYTES = 2 ** 23
+/** Measurements are small, so this many fit into one reply. */
+const TIME_SERIES_PAGE = 5000
 const DUPLICATE_KEY = 11_000
 
 function packed(document: Document): string {
@@ -31,6 +34,9 @@ function unpacked(text: string): Document {
 /** Ids and dates become strings, as in an HTTP response. */
 function rowOf(document: Document): StoredRow {
   const plain = (_: string, value: Document | null): unknown => {
+    // JSON would make these equal to other values.
+    if (types.isRegExp(value) || (typeof value === 'number' && !Number.isFinite(value))) return String(value)
+    if (value?.['_bsontype'] === 'MinKey' || value?.['_bsontype'] === 'MaxKey') return value['_bsontype']
     if (value?.['_bsontype'] !== 'Long') return value?.['$numberDecimal'] ?? value
     return Number.isSafeInteger(Number(value)) ? Number(value) : String(value)
   }
@@ -48,6 +54,11 @@ function ageFields(document: Document, ageing: Ageing): void {
 
 function entryOf(document: Document): Entry {
   return { id: packed({ _id: document['_id'] }), exact: packed(document), rows: [rowOf(document)] }
+}
+
+/** A time series does not keep the order of fields. */
+function withSortedFields(document: Document): Document {
+  return Object.fromEntries(Object.entries(document).sort(([a], [b]) => (a < b ? -1 : 1)))
 }
 
 function uniqueKeyOf({ key, collation, partialFilterExpression }: Document): UniqueKey {
@@ -146,7 +157,14 @@ export class MongodbState extends MirroredState {
     const indexes =
       type === 'collection' ? await this.query<Document[]>('listIndexes', [{ listIndexes: name, $db }]) : []
     const uniqueKeys = indexes.filter(({ unique }) => unique).map(uniqueKeyOf)
-    return { $db, name, isView: type === 'view', hasCollation: options.collation !== undefined, uniqueKeys }
+    return {
+      $db,
+      name,
+      type: typeOfCollection({ type, options }),
+      isView: type === 'view',
+      hasCollation: options.collation !== undefined,
+      uniqueKeys,
+    }
   }
 
   private async readSome(writes: readonly Write[]): Promise<void> {
@@ -163,7 +181,19 @@ export class MongodbState extends MirroredState {
     )
   }
 
-  private async find({ $db, name }: Collection, filter: Document): Promise<readonly Entry[]> {
+  /** The server runs a `find` on a time series as an aggregation, which cannot be limited to one batch. */
+  private async findMeasurements($db: string, name: string, filter: Document): Promise<readonly Entry[]> {
+    const entries: Entry[] = []
+    for (let skip = 0; skip === entries.length; skip += TIME_SERIES_PAGE) {
+      const command = { find: name, $db, filter, skip, limit: TIME_SERIES_PAGE }
+      const page = await this.query<Document[]>('find', [command, EXACT])
+      for (const measurement of page) entries.push(entryOf(withSortedFields(measurement)))
+    }
+    return entries
+  }
+
+  private async find({ $db, name, type }: Collection, filter: Document): Promise<readonly Entry[]> {
+    if (type === 'timeseries') return await this.findMeasurements($db, name, filter)
     const entries: Entry[] = []
     for (let isLarge = true; isLarge;) {
       const command = { find: name, $db, filter, skip: entries.length, singleBatch: true }
@@ -174,7 +204,8 @@ export class MongodbState extends MirroredState {
     return entries
   }
 
-  private async restoreCollection({ $db, name }: Collection, { added, removed, refill }: TableCopy): Promise<void> {
+  private async restoreCollection({ $db, name, type }: Collection, copy: TableCopy): Promise<void> {
+    const { added, removed, refill } = copy
     const send = async (
       command: string,
       list: string,
@@ -190,10 +221,11 @@ export class MongodbState extends MirroredState {
     const insert = (entries: readonly Entry[]) => send('insert', 'documents', entries, ({ exact }) => unpacked(exact))
     const [addedIds, removedIds] = [new Set(added.map(({ id }) => id)), new Set(removed.map(({ id }) => id))]
     const deleted = removed.filter(({ id }) => !addedIds.has(id))
-    // An update keeps the place of a document, so only a deletion changes the order.
-    if (refill !== undefined && deleted.length > 0) {
+    // An update keeps the place of a document, so only a deletion changes the order. A measurement cannot be replaced.
+    if (type === 'timeseries' || (refill !== undefined && deleted.length > 0)) {
+      const unchanged = [...copy.entries.values()].filter(({ id }) => !addedIds.has(id))
       await this.query('delete', [{ delete: name, $db, deletes: [{ q: {}, limit: 0 }] }])
-      return await insert(refill)
+      return await insert(refill ?? [...unchanged, ...removed])
     }
     await remove(added.filter(({ id }) => !removedIds.has(id)))
     const updated = removed.filter(({ id }) => addedIds.has(id))

@@ -25,6 +25,7 @@ export interface Table {
   readonly triggers: readonly string[]
   /** The last id that its counter has issued, when the catalog was read. */
   readonly lastId: number
+  readonly isTransactional: boolean
 }
 
 /** The databases of a scope. */
@@ -37,10 +38,10 @@ export interface Schema {
 
 /** The columns of each view of information_schema that are needed. The first is the database. */
 const SOURCES = {
-  tables: 'table_schema, table_name, table_type, auto_increment',
+  tables: 'table_schema, table_name, table_type, auto_increment, engine',
   columns:
     'table_schema, table_name, ordinal_position, column_name, column_type, column_key, extra, is_nullable, column_default, collation_name, character_maximum_length',
-  statistics: 'table_schema, table_name, index_name, non_unique, column_name, sub_part',
+  statistics: 'table_schema, table_name, index_name, seq_in_index, non_unique, column_name, sub_part',
   key_column_usage:
     'table_schema, table_name, constraint_name, ordinal_position, column_name, referenced_table_schema, referenced_table_name, referenced_column_name',
   referential_constraints: 'constraint_schema, table_name, constraint_name, delete_rule, update_rule',
@@ -182,8 +183,17 @@ export function schemaOf(results: readonly (readonly object[])[], mainDatabase: 
     const table = database === mainDatabase ? name : `${database}.${name}`
     const columns = own('columns').map(tableColumnOf)
     const triggers = own('triggers').map((trigger) => pathOf(database, trigger['trigger_name']))
+    const isTransactional = row['engine'] === 'InnoDB'
     if (isStored)
-      tables.push({ name: table, database, path, columns, triggers, lastId: Number(row['auto_increment']) - 1 })
+      tables.push({
+        name: table,
+        database,
+        path,
+        columns,
+        triggers,
+        isTransactional,
+        lastId: Number(row['auto_increment']) - 1,
+      })
     return {
       id: path,
       schema: database,

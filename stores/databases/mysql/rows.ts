@@ -1,4 +1,5 @@
 /** The SQL that reads and restores the rows of a table. Values travel as hex, so that they can be restored exactly. */
+import { parseExactJson } from '../data/exact-json.ts'
 import type { Entry, TableCopy } from '../data/table-copy.ts'
 import { quoted, type Table, type TableColumn } from './catalog.ts'
 
@@ -19,7 +20,11 @@ function jsonOf(hex: string, { type }: TableColumn): unknown {
   if (BINARY.test(type)) return hex.toLowerCase()
   const text = Buffer.from(hex, 'hex').toString()
   if (NUMERIC.test(type)) return text.length < 16 ? Number(text) : text
-  return type === 'json' ? JSON.parse(text) : /^(?:datetime|timestamp)/.test(type) ? `${text.replace(' ', 'T')}Z` : text
+  return type === 'json'
+    ? parseExactJson(text)
+    : /^(?:datetime|timestamp)/.test(type)
+      ? `${text.replace(' ', 'T')}Z`
+      : text
 }
 
 function literalOf(hex: string, { type }: TableColumn): string {

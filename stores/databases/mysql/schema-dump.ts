@@ -9,13 +9,15 @@ export interface SchemaObject {
   readonly kind: 'TABLE' | 'SEQUENCE' | 'VIEW' | 'FUNCTION' | 'PROCEDURE' | 'TRIGGER'
   readonly name: string
   readonly engine?: string | null
+  /** The table of a trigger. */
+  readonly tableName?: string
 }
 
 const LISTS = [
   `SELECT IF(table_type IN ('VIEW', 'SEQUENCE'), table_type, 'TABLE') AS kind, table_name AS name, engine AS engine
     FROM information_schema.tables WHERE table_schema = database() ORDER BY 1, 2`,
   'SELECT routine_type AS kind, routine_name AS name FROM information_schema.routines WHERE routine_schema = database()',
-  "SELECT 'TRIGGER' AS kind, trigger_name AS name FROM information_schema.triggers WHERE trigger_schema = database() ORDER BY action_order",
+  "SELECT 'TRIGGER' AS kind, trigger_name AS name, event_object_table AS tableName FROM information_schema.triggers WHERE trigger_schema = database() ORDER BY action_order",
 ]
 const DEFINITION_COLUMN = /^(?:Create |SQL Original)/
 /** A view may call a function. */

@@ -122,8 +122,11 @@ export class MysqlState extends MirroredState {
         creations.push(`USE ${quoted(table.database)}; SET sql_mode = '${shown!['sql_mode']}'; ${creation}\n;`)
       }
     }
+    // With GTIDs, which MySQL 9 has by default, a transaction may not also write the tables of other engines.
+    const inside = changed.filter(({ table }) => table.isTransactional).map(({ sql }) => sql)
+    const outside = changed.filter(({ table }) => !table.isTransactional).map(({ sql }) => sql)
     await this.query(`SET @petrel_mode = @@sql_mode, sql_mode = 'NO_AUTO_VALUE_ON_ZERO', foreign_key_checks = 0;
-      BEGIN; ${changed.map(({ sql }) => sql).join(' ')} COMMIT; ${creations.join(' ')}
+      BEGIN; ${inside.join(' ')} COMMIT; ${[...outside, ...creations].join(' ')}
       SET sql_mode = @petrel_mode, foreign_key_checks = 1; USE ${quoted(this.database)}`)
   }
 

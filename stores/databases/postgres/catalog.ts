@@ -24,6 +24,9 @@ export interface Table extends Stored {
   readonly shape: string
   /** Changes when its rows have been rewritten or truncated. */
   readonly file: string
+  readonly isMaterializedView: boolean
+  /** The select list from which the JSON of a row is made. Null if that is the row itself. */
+  readonly jsonColumns: string | null
 }
 
 /** One database of a server. */
@@ -114,10 +117,26 @@ const STORED = `c.oid::text AS id, c.oid::regclass::text AS path, relkind = 'S' 
 /** The part of the catalog that suffices to copy the data. It returns {@link Stored} rows. */
 export const STORED_QUERY = `SELECT ${STORED} FROM ${CLASSES} AND relkind IN ('r', 'S') ORDER BY c.oid`
 
+/**
+ * The types that have or contain a cast to JSON, which `json_agg` would call. Such a cast may round values or refuse
+ * some, as that of PostGIS does. That of hstore does neither, and gives each key a path.
+ */
+const TYPES_WITH_JSON_CAST = `WITH RECURSIVE types(id) AS (
+    SELECT castsource FROM pg_cast JOIN pg_type t ON t.oid = castsource
+      WHERE casttarget = 'json'::regtype AND t.${USER_OBJECT} AND typname <> 'hstore'
+    UNION SELECT t.oid FROM types, pg_type t WHERE t.${USER_OBJECT}
+      AND (id IN (typelem, typbasetype) OR EXISTS (SELECT FROM pg_attribute WHERE attrelid = typrelid AND atttypid = id)))
+  SELECT id FROM types`
+
+const JSON_COLUMNS = `SELECT string_agg(format('_r.%I%s', attname, suffix), ',' ORDER BY attnum)
+  FROM (SELECT attname, attnum, CASE WHEN atttypid = ANY(ARRAY(${TYPES_WITH_JSON_CAST})) THEN '::text' END AS suffix FROM ${ATTRIBUTES}) listed
+  HAVING count(suffix) > 0`
+
 const TABLE = `(SELECT to_jsonb(stored) FROM (SELECT ${STORED}) stored) || jsonb_build_object('type', reltype::regtype::text,
   'key', ARRAY(SELECT attname FROM pg_index, ${ATTRIBUTES} AND indrelid = c.oid AND indisprimary
     AND attnum = ANY(indkey[0:indnkeyatts - 1]) ORDER BY attnum),
   'file', concat(c.oid, ' ', relfilenode),
+  'isMaterializedView', relkind = 'm', 'jsonColumns', (${JSON_COLUMNS}),
   'shape', md5(concat((SELECT string_agg(concat(attname, ' ', atttypid, ' ', attmissingval), ',' ORDER BY attnum) FROM ${ATTRIBUTES}),
     (SELECT string_agg(enumlabel, ',' ORDER BY oid) FROM pg_enum),
     (SELECT string_agg(attname, ',' ORDER BY attrelid, attnum) FROM pg_attribute
@@ -133,16 +152,21 @@ const ROUTINE = `json_build_object('name', proname, 'isNative', lanname IN ('c',
   'body', CASE WHEN lanname IN ('sql', 'plpgsql') THEN coalesce(pg_get_function_sqlbody(p.oid), prosrc) END)`
 
 /** It leaves out the trigger and the schema `_petrel`, which an external server has. */
-export const catalogQuery = (version = SCHEMA_VERSION): string => `SELECT ${version} AS version,
+export const catalogQuery = (
+  version = SCHEMA_VERSION,
+  isStored = "relkind = 'r'",
+): string => `SELECT ${version} AS version,
   to_json(ARRAY(SELECT ${RELATION} FROM ${RELATIONS} ORDER BY c.oid)) AS relations,
-  to_json(ARRAY(SELECT ${TABLE} FROM ${RELATIONS} AND relkind = 'r' ORDER BY c.oid)) AS tables,
+  to_json(ARRAY(SELECT ${TABLE} FROM ${RELATIONS} AND (${isStored}) ORDER BY c.oid)) AS tables,
   to_json(ARRAY(SELECT ${ROUTINE} FROM pg_proc p JOIN pg_language l ON l.oid = prolang WHERE p.${USER_OBJECT}
     AND pronamespace::regnamespace::text <> '_petrel' ORDER BY p.oid)) AS routines`
+
+const RELATION_KINDS = { r: 'table', p: 'partitioned table', v: 'view', m: 'materialized view', f: 'foreign table' }
 
 /** The only row that {@link catalogQuery} returns. */
 export interface CatalogRow {
   readonly version: string
-  readonly relations: readonly (Omit<Relation, 'table'> & { readonly kind: 'r' | 'p' | 'v' | 'm' | 'f' })[]
+  readonly relations: readonly (Omit<Relation, 'table' | 'kind'> & { readonly kind: keyof typeof RELATION_KINDS })[]
   readonly tables: readonly Omit<Table, 'name'>[]
   readonly routines: readonly (Routine & { readonly isNative: boolean; readonly usesNoTable: boolean })[]
 }
@@ -154,7 +178,8 @@ export function schemaOf(row: CatalogRow, prefix: string, isObserved: boolean): 
   const relations = row.relations.map(({ kind, query, ...relation }) => ({
     ...relation,
     table: names.get(relation.id) ?? null,
-    query: kind === 'r' || kind === 'p' ? undefined : query,
+    kind: RELATION_KINDS[kind],
+    query: names.has(relation.id) || kind === 'p' ? undefined : query,
   }))
   // A native routine has no body to read, so the catalog would assume that it writes to every table.
   const routines = row.routines.filter(({ isNative, usesNoTable }) => !isNative || !(isObserved || usesNoTable))

@@ -2,7 +2,7 @@
 import type { StoreQuery } from '../../contract/service-provider.ts'
 import type { Entry, TableCopy } from '../data/table-copy.ts'
 import type { Table } from './catalog.ts'
-import { entriesOf, ROW_LISTS, type RowsResult } from './rows.ts'
+import { entriesOf, rowLists, type RowsResult } from './rows.ts'
 
 /** A change costs reading one range, of about a thousand small rows. Each range costs the planner time. */
 const MIN_RANGE_PAGES = 8
@@ -49,8 +49,12 @@ function rangesOf(table: Table, pages: number): readonly Range[] {
   }))
 }
 
-async function select(query: StoreQuery, columns: string, ranges: readonly Range[]): Promise<readonly Result[]> {
-  const selects = ranges.map(({ source }, index) => `SELECT ${index} AS index, ${columns} ${source}`)
+async function select(
+  query: StoreQuery,
+  columnsOf: (table: Table) => string,
+  ranges: readonly Range[],
+): Promise<readonly Result[]> {
+  const selects = ranges.map(({ table, source }, index) => `SELECT ${index} AS index, ${columnsOf(table)} ${source}`)
   return selects.length === 0 ? [] : await query<Result[]>(`${selects.join(' UNION ALL ')} ORDER BY 1`)
 }
 
@@ -88,7 +92,7 @@ function findLatest({ table, source }: Range): Contents | undefined {
 
 async function readRanges(query: StoreQuery, ranges: readonly Range[], copies: Copies): Promise<void> {
   for (const batch of splitIntoBatches(ranges))
-    for (const result of await select(query, `${CHECKSUM}, ${ROW_LISTS}`, batch)) {
+    for (const result of await select(query, (table) => `${CHECKSUM}, ${rowLists(table)}`, batch)) {
       const { table, source } = batch[result.index]!
       const entries = entriesOf(table, result).map((entry) => copies.get(table)!.shareContents(entry))
       if (!latestReads.has(table)) latestReads.set(table, new Map())
@@ -105,7 +109,7 @@ export async function readChangedPages(query: StoreQuery, copies: Copies): Promi
   const ranges = [...rangesByTable.values()].flat()
   const unread = ranges.filter((range) => findLatest(range) === undefined)
   const known = ranges.filter((range) => findLatest(range) !== undefined)
-  const checksums = await select(query, CHECKSUM, known)
+  const checksums = await select(query, () => CHECKSUM, known)
   const changed = known.filter((range, at) => findLatest(range)!.checksum !== checksums[at]!.checksum)
   await readRanges(query, [...unread, ...changed], copies)
   for (const [table, copy] of copies) apply(copy, new Set(rangesByTable.get(table)!.map((range) => findLatest(range)!)))

@@ -1,5 +1,6 @@
 /** The SQL that reads and restores the rows of a table. */
 import type { StoredRow } from '../../contract/service-provider.ts'
+import { parseExactJson } from '../data/exact-json.ts'
 import type { Entry, TableCopy } from '../data/table-copy.ts'
 import { quoted, type Table } from './catalog.ts'
 
@@ -16,15 +17,18 @@ function atPositions(positions: Iterable<string>): string {
 }
 
 /** The columns of a {@link RowsResult}, for a table with the alias `_r`. */
-export const ROW_LISTS = `string_agg(ctid::text, ' ') AS positions, json_agg(_r.*)::text AS json, json_agg(ROW(_r.*)::text)::text AS texts`
+export function rowLists({ jsonColumns }: Table): string {
+  const row = jsonColumns ? `(SELECT _j FROM (SELECT ${jsonColumns}) _j)` : '_r.*'
+  return `string_agg(ctid::text, ' ') AS positions, json_agg(${row})::text AS json, json_agg(ROW(_r.*)::text)::text AS texts`
+}
 
 /** Without `positions`, it reads all rows. */
-export function rowsQuery(index: number, { path }: Table, positions: Iterable<string> | undefined): string {
-  return `SELECT ${index} AS index, ${ROW_LISTS} FROM ONLY ${path} _r ${positions === undefined ? '' : atPositions(positions)}`
+export function rowsQuery(index: number, table: Table, positions: Iterable<string> | undefined): string {
+  return `SELECT ${index} AS index, ${rowLists(table)} FROM ONLY ${table.path} _r ${positions === undefined ? '' : atPositions(positions)}`
 }
 
 export function entriesOf({ shape }: Table, { positions, json, texts }: RowsResult): readonly Entry[] {
-  const rows = parseRows(json ?? '[]')
+  const rows = parseExactJson(json ?? '[]') as StoredRow[]
   const exact = JSON.parse(texts ?? '[]') as readonly string[]
   return positions?.split(' ').map((id, at) => ({ id, shape, exact: exact[at]!, rows: [rows[at]!] })) ?? []
 }
@@ -40,14 +44,6 @@ export function allEntriesOf(table: Table, result: RowsResult): readonly Entry[]
   const entries = entriesOf(table, result)
   latestReads.set(table, { result, entries })
   return entries
-}
-
-/** Numbers that a double cannot hold become strings. */
-function parseRows(json: string): StoredRow[] {
-  const exact = json.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|-?[\d.]{16,}(?:e[+-]?\d+)?/gi, (token) =>
-    token.startsWith('"') ? token : `"${token}"`,
-  )
-  return JSON.parse(exact) as StoredRow[]
 }
 
 function asRows({ type }: Table, entries: readonly Entry[]): string {
@@ -69,6 +65,17 @@ export function restoration(table: Table, copy: TableCopy): string {
       ? atPositions(added.map(({ id }) => id))
       : `WHERE (${keyColumns}) IN (SELECT ${keyColumns} FROM ${asRows(table, [...added, ...removed])})`
   const target = columns === '' ? path : `${path} (${columns}) OVERRIDING SYSTEM VALUE`
-  return `DELETE FROM ONLY ${path} ${refill === undefined ? condition : ''};
+  const statements = `DELETE FROM ONLY ${path} ${refill === undefined ? condition : ''};
     INSERT INTO ${target} SELECT ${columns} FROM ${asRows(table, inserted)};`
+  return table.isMaterializedView ? whileWritable(table, statements) : statements
+}
+
+/**
+ * No statement gives a materialized view chosen rows, and REFRESH would lose its staleness. It is stored like a table, so
+ * the catalog calls it one for a part of the transaction. Only a copy that Petrel has made is ever restored this way.
+ */
+function whileWritable({ id }: Table, statements: string): string {
+  return `UPDATE pg_class SET relkind = 'r', relhasrules = false WHERE oid = ${id};
+    ${statements}
+    UPDATE pg_class SET relkind = 'm', relhasrules = true WHERE oid = ${id};`
 }

@@ -38,9 +38,14 @@ export async function dumpSchema(address: DatabaseAddress, query: StoreQuery): P
   return parts.join('').replaceAll(LEFT_OUT, '')
 }
 
+/** A newer pg_dump writes this setting even for a server before version 17, which lacks it. */
+export function withoutNewerSettings(dump: string): string {
+  return dump.replace(/^SET transaction_timeout = 0;$/m, '')
+}
+
 /** The SQL that rebuilds a database on its own server, with its rows, owners and privileges. */
 export async function dumpDatabase(address: DatabaseAddress): Promise<string> {
-  const dump = await pgDump(address, ['--rows-per-insert=1000'])
+  const dump = withoutNewerSettings(await pgDump(address, ['--rows-per-insert=1000']))
   // Two commands for psql enclose the output. Their random key tells them from a line of data.
   const key = /^\\restrict (\w+)/m.exec(dump)?.[1]
   return key === undefined ? dump : dump.replace(`\\restrict ${key}`, '').replace(`\\unrestrict ${key}`, '')

@@ -8,6 +8,7 @@ import { Session, valueOf } from '../engine/session.ts'
 import type { Time } from '../engine/supervisor.ts'
 import { postgresCodec, type PostgresError } from './codec.ts'
 import { PORT } from './server.ts'
+import { withoutNewerSettings } from './schema-dump.ts'
 
 /** Applies the schema and the migration, in the virtual hour before every run. */
 export function setUp(
@@ -75,8 +76,7 @@ function accountStatements({ database, user, password }: Account): readonly stri
 /** Loads pg_dump output, which names roles that it does not create and changes settings such as the search path. */
 function loadDump(session: Session, text: string): Outcome | undefined {
   for (;;) {
-    // Servers before version 17 lack this setting.
-    const { outcome } = session.query(`${text.replace(/^SET transaction_timeout = 0;$/m, '')}\n;RESET ALL`)
+    const { outcome } = session.query(`${withoutNewerSettings(text)}\n;RESET ALL`)
     const role = outcome && 'error' in outcome && /^role "([^"]+)" does not exist/.exec(outcome.error.message)?.[1]
     if (!role || 'error' in session.query(`CREATE ROLE "${role}" LOGIN`).outcome!) return outcome
   }

@@ -20,6 +20,8 @@ import type { WrittenTables } from './written-tables.ts'
 export interface PostgresScope {
   /** An expression that changes with the schema. */
   readonly version: string
+  /** A condition on `pg_class` for the relations whose rows are read. Default: ordinary tables. */
+  readonly isStored?: string
   /** A query that returns one {@link Status}. */
   readonly status: string
   /** The statement that uses up some transaction ids, which all databases of a server share. */
@@ -42,13 +44,24 @@ export const WHOLE_SERVER: PostgresScope = {
     `DO $$ BEGIN FOR n IN 1..${count} LOOP PERFORM pg_current_xact_id(); ROLLBACK; END LOOP; PERFORM pg_sleep(0.05); END $$`,
 }
 
-export const ONE_DATABASE: PostgresScope = {
-  version: STRUCTURE_VERSION,
-  status: `SELECT ${STRUCTURE_VERSION} AS version, json_build_object(datname, oid::text) AS databases,
+const oneDatabase = (version: string): PostgresScope => ({
+  version,
+  status: `SELECT ${version} AS version, json_build_object(datname, oid::text) AS databases,
     EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE datid = d.oid AND backend_xid IS NOT NULL) AS "isWriting",
     (SELECT count(*) FROM pg_stat_get_activity(NULL) WHERE datid = d.oid AND ${IS_HOLDING})::int AS held
     FROM pg_database d WHERE datname = current_database()`,
   skipTransactionIds: () => 'SELECT',
+})
+
+export const ONE_DATABASE = oneDatabase(STRUCTURE_VERSION)
+
+/** Only a superuser can write the rows of a materialized view, and nobody can read one that has not been populated. */
+const IS_COPIED_VIEW = "relkind = 'm' AND relispopulated AND current_setting('is_superuser')::bool"
+
+/** A database of a suite, or its copy. */
+export const RELAYED_DATABASE: PostgresScope = {
+  ...oneDatabase(`concat(${STRUCTURE_VERSION}, ARRAY(SELECT oid FROM pg_class WHERE ${IS_COPIED_VIEW} ORDER BY oid))`),
+  isStored: `relkind = 'r' OR ${IS_COPIED_VIEW}`,
 }
 
 const SEQUENCES = `SELECT seqrelid::text AS id, coalesce(pg_sequence_last_value(seqrelid), seqstart)::float8 AS last, seqmax::float8 AS max
@@ -215,7 +228,7 @@ export class PostgresState extends MirroredState {
 
   private async readSchema(database: Database): Promise<Schema> {
     const { knowledge, mainName } = this
-    const [row] = await database.channel.query<CatalogRow[]>(catalogQuery(this.scope.version))
+    const [row] = await database.channel.query<CatalogRow[]>(catalogQuery(this.scope.version, this.scope.isStored))
     // A schema of the main database may have the same name as this database.
     const isAmbiguous = knowledge.schemas.get(mainName)?.tables.some(({ name }) => name.startsWith(`${database.name}.`))
     const prefix = database.name === mainName ? '' : database.name + (isAmbiguous === true ? ':' : '.')

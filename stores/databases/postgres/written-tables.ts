@@ -1,7 +1,7 @@
 /** Tracks which tables the statements of a relay may have changed, so that the others need not be read. */
 import type { Catalog, Relation } from '../sql/catalog.ts'
-import { Reach } from '../sql/reach.ts'
-import { parseRequest, type Script } from '../sql/script.ts'
+import { findReach } from '../sql/reach.ts'
+import { parseRequest } from '../sql/script.ts'
 
 /** The names that the tables have in snapshots. `all` includes the schema and the sequences. */
 export type TableNames = ReadonlySet<string> | 'all'
@@ -28,18 +28,10 @@ export class WrittenTables {
   }
 }
 
-const tablesByScript = new WeakMap<Script, { readonly catalog: Catalog; readonly tables: TableNames }>()
-
 export function findWrittenTables(sql: string | undefined, catalog: Catalog | undefined): TableNames {
   if (sql === undefined || catalog === undefined) return 'all'
   const script = parseRequest(sql, 'postgres')
-  if (tablesByScript.get(script)?.catalog !== catalog)
-    tablesByScript.set(script, { catalog, tables: followWrites(script, catalog) })
-  return tablesByScript.get(script)!.tables
-}
-
-function followWrites(script: Script, catalog: Catalog): TableNames {
-  const reach = new Reach(catalog, script, [])
+  const reach = findReach(script, catalog)
   const mayRewindSequence = script.calls.has('setval') || script.keywords.has('restart')
   if (reach.isOpaque || mayRewindSequence) return 'all'
 

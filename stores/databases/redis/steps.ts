@@ -30,8 +30,8 @@ function stepOf(command: string, value: RedisValue, isInMulti: boolean): StepReq
     return { label: command, key: `EVAL[SHA] ${hash.slice(0, 7)}`, effect, form: 'script' }
   }
   const [, milli, lifetime] =
-    /^(?:SET .*? (?:(P)X|EX)) (\d+)/is.exec(`${command} ${rest.join(' ')}`) ??
-    /^(P)?(?:EXPIRE|SETEX) (\d+)/.exec(`${command} ${rest[0]}`) ??
+    /^(?:(?:SET .*? |HSETEX (?:F[NX]X )?)(?:(P)X|EX)) (\d+)/is.exec(`${command} ${rest.join(' ')}`) ??
+    /^H?(P)?(?:EXPIRE|SETEX) (\d+)/.exec(`${command} ${rest[0]}`) ??
     []
   return {
     label: `${command} ${first}`.trim(),

@@ -34,6 +34,8 @@ export interface Relation {
   readonly id: string
   readonly schema: string
   readonly name: string
+  /** In the words of the store's manual, such as `materialized view`. */
+  readonly kind?: string
   /** Its name in snapshots. Null if it stores no rows that are compared, like a view or a partitioned table. */
   readonly table: string | null
   /** Set for a view, and null if its rows can come from anywhere. */

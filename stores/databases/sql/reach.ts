@@ -33,6 +33,10 @@ export class Reach {
   readonly reads = new Map<string, RowFilter[]>()
   readonly writes = new Map<string, RowFilter[]>()
   readonly rowWrites: RowWrite[] = []
+  /** The relations that it reads or writes, including those that store no rows. */
+  readonly relations = new Set<Relation>()
+  /** The script itself, and the stored code that it may run. */
+  readonly scripts: Script[] = []
   /** It may read and write anything. */
   isOpaque = false
   /** It takes a named lock, or affects other sessions in a similar way. */
@@ -73,6 +77,7 @@ export class Reach {
 
   private run(script: Script, parameters: readonly Parameter[] = []): void {
     if (!this.isFirst(script)) return
+    this.scripts.push(script)
     this.isOpaque ||= script.isOpaque
     this.mayTruncate ||= script.isOpaque || script.keywords.has('truncate')
     this.testsLocks ||= script.keywords.has('nowait') || script.keywords.has('locked')
@@ -103,6 +108,7 @@ export class Reach {
   }
 
   private read(relation: Relation, given: Known): void {
+    this.relations.add(relation)
     const known = relation.policies.length > 0 ? NOTHING_KNOWN : given
     add(this.reads, relation, known)
     this.runAll(relation.query === undefined ? relation.policies : [relation.query])
@@ -112,6 +118,7 @@ export class Reach {
   /** For an insert, `known` describes the new row, and `change` what happens to a row that it collides with. */
   private write(relation: Relation, verb: Verb, known: Known, change: Change | undefined): void {
     const { triggers, policies, expressions, query } = relation
+    this.relations.add(relation)
     if (!this.isFirst(JSON.stringify([relation.id, verb, [...known], change?.columns, change && [...change.values]])))
       return
     this.runAll([...triggers, ...policies, ...(verb === 'delete' ? [] : expressions)])
@@ -195,6 +202,15 @@ export class Reach {
   private isFirst(visit: unknown): boolean {
     return this.visited.size < this.visited.add(visit).size
   }
+}
+
+const reachesByScript = new WeakMap<Script, { readonly catalog: Catalog; readonly reach: Reach }>()
+
+/** Returns what a script can reach with any parameters. The result is cached, because trials repeat their statements. */
+export function findReach(script: Script, catalog: Catalog): Reach {
+  if (reachesByScript.get(script)?.catalog !== catalog)
+    reachesByScript.set(script, { catalog, reach: new Reach(catalog, script, []) })
+  return reachesByScript.get(script)!.reach
 }
 
 function isAffected(columns: readonly string[], assigned: readonly string[] | undefined): boolean {

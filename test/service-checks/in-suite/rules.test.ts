@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest'
 import { summarize, withError } from '../../../stores/databases/postgres/relay/messages.ts'
 import { splitStatements } from '../../../stores/databases/postgres/relay/statements.ts'
 import type { TrialResult } from '../../../service-checks/search/data/trial.ts'
-import { editSource } from '../../../service-checks/agent/loading/edits.ts'
 import { recognisePeer } from '../../../service-checks/agent/peers.ts'
 import { findDoubt } from '../../../service-checks/in-suite/check/doubts.ts'
 import { counterInMemory } from '../../../service-checks/in-suite/check/memory.ts'
@@ -71,29 +70,6 @@ describe('connections', () => {
         expect(received).toEqual(messages)
       }),
     )
-  })
-})
-
-describe('edits of packages', () => {
-  const HONO = '/app/node_modules/hono/dist/hono-base.js'
-
-  test('an edit keeps the lines of its file', () => {
-    const edited = editSource(
-      HONO,
-      'class Hono extends Base {\nconstructor(options) { Object.assign(this, options); }\n}',
-    )
-    expect(edited.split('\n')).toEqual([expect.anything(), expect.stringContaining('watchHono'), '}'])
-  })
-
-  test.each([
-    ['lacks the pattern', 'export function Hono() {}'],
-    [
-      'would no longer parse',
-      'class Hono extends Base { constructor(a) { if (a) Object.assign(this, a); else super() } }',
-    ],
-  ])('a version that %s stays as it is, and is reported', (_, source) => {
-    const [first, added] = editSource(HONO, source).split('\n')
-    expect([first, added]).toEqual([source, expect.stringContaining('unknownVersion("hono")')])
   })
 })
 

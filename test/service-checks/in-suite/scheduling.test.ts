@@ -62,7 +62,7 @@ describe('a further run', () => {
     expect(reruns.skippedFiles).toEqual(skipped)
   })
 
-  test('blames the tests only after all files have run without trials', () => {
+  test('asks for a run without the agent only after all files have run without trials', () => {
     const reruns = new Reruns()
     reruns.follow(run(1, { a: true, b: false }))
     expect([reruns.follow(run(1, { b: false }, false)), reruns.status, reruns.skippedFiles]).toEqual([
@@ -70,7 +70,10 @@ describe('a further run', () => {
       'undecided',
       [],
     ])
-    expect([reruns.follow(run(1, { a: true, b: false }, false)), reruns.status]).toEqual([undefined, 'failed'])
+    expect([reruns.follow(run(1, { a: true, b: false }, false)), reruns.status]).toEqual([
+      'fails without trials',
+      'undecided',
+    ])
   })
 })
 

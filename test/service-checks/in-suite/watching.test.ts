@@ -1,6 +1,8 @@
 import { expect, test, vi } from 'vitest'
 import { copyBody } from '../../../service-checks/agent/entries/fetch-bodies.ts'
 import { canMixLoaderHooks } from '../../../service-checks/agent/loading/node-versions.ts'
+import { editSource } from '../../../service-checks/agent/loading/sources.ts'
+import { parseSource } from '../../../service-checks/agent/parse-source.ts'
 
 const sendEvent = (controller: ReadableStreamDefaultController): void => controller.enqueue(new Uint8Array([7]))
 
@@ -21,4 +23,27 @@ test('synchronous loader hooks are used only where they work beside tsx', () => 
   const working = ['22.22.3', '22.24.0', '24.11.1', '24.12.0', '25.1.0', '26.0.0', '27.0.0-pre']
   const failing = ['20.19.0', '22.17.1', '22.18.0', '22.22.2', '23.11.0', '24.2.0', '24.11.0', '25.0.0']
   expect([...working, ...failing].filter(canMixLoaderHooks)).toEqual(working)
+})
+
+test.each([
+  'var a=class{};export{a as Cron}',
+  'export class Cron {}\n// no line break follows',
+  'export { Cron, default } from "./other.js"',
+  'const Cron = 1\nexport default{ Cron }',
+  'module.exports = { Cron: 1 }',
+])('the module %j hands over its exports, once and without moving a line', (source) => {
+  const path = '/app/node_modules/croner/dist/croner.js'
+  const edited = editSource(path, source)
+  expect(parseSource(edited)).toBeDefined()
+  expect(edited.split('\n').findIndex((line) => line.includes('wrapExports'))).toBe(source.split('\n').length)
+  expect(editSource(path, edited)).toBe(edited)
+})
+
+test.each([
+  ['fits', 'class TaskDeadline { exceeded() { return now() >= this.endTime } }', false],
+  ['is not needed', 'class Other {}', false],
+  ['lacks its pattern', 'class TaskDeadline {}', true],
+  ['would not parse', "class TaskDeadline { text = 'now() >= this.endTime' }", true],
+])('an edit that %s is reported only if it fails', (_, source, isReported) => {
+  expect(editSource('/app/node_modules/vitest/dist/run.js', source).includes('reportUnsupported')).toBe(isReported)
 })

@@ -9,6 +9,7 @@ import { type Frame, Framer, NO_BYTES } from '../../relaying/wire.ts'
 import { SYSTEM_DATABASES } from '../oplog.ts'
 import { MongodbSteps } from '../steps.ts'
 import { collectionsWrittenBy, WITHOUT_DATA } from './containment.ts'
+import { findUncopiedState } from './copied-state.ts'
 import type { MongodbDatabase, MongodbDatabases, Transaction } from './databases.ts'
 import { errorReply, summarize, withDatabase, withoutCompression } from './messages.ts'
 import { MongodbSession } from './session.ts'
@@ -105,6 +106,7 @@ export class MongodbRelay implements Relay {
         reader.response(reply)
         return reply
       },
+      findUncopiedState: () => database && findUncopiedState(name, command.body, database.knowledge),
       refuse: fail,
       withError: error,
       summarize,
@@ -128,6 +130,8 @@ export class MongodbRelay implements Relay {
     session.isServingClient = true
     const reply = await session.exchange(bytes)
     session.isServingClient = false
+    if (usesCopy && name === 'createIndexes' && reply !== undefined)
+      command.database?.currentCopy?.refuseNewIndex(body[name], reply.document())
     if (isHandshake) this.connectionId = reply?.document()['connectionId']
     const changeStream: Document | undefined = body['pipeline']?.[0]?.$changeStream
     if (!usesCopy && (changeStream !== undefined || body['tailable'] === true))

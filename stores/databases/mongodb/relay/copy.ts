@@ -1,12 +1,14 @@
 /** A copy of a suite's database, on the same server. */
 import type { Document } from 'bson'
+import { Obstructed } from '../../../../checks/suite-results.ts'
 import type { ChangeTracker, StoreQuery } from '../../../contract/service-provider.ts'
 import type { DatabaseCopy, DatabaseImage } from '../../relay.ts'
 import { hasNoLocalOwner, isFromThisMachine, newCopyName } from '../../relaying/copy-names.ts'
-import { listCollections } from '../catalog.ts'
+import { listCollections, typeOfCollection } from '../catalog.ts'
 import { canonicalText } from '../codec.ts'
 import { Knowledge } from '../knowledge.ts'
 import { MongodbState } from '../state.ts'
+import { COPIED_TYPES } from './copied-state.ts'
 
 /** Nothing on the server shows that a run is alive, so the copies of other machines stay. */
 export async function dropCopiesOfKilledRuns(query: StoreQuery): Promise<void> {
@@ -37,6 +39,7 @@ export class MongodbCopy implements DatabaseCopy {
   async follow(original: StoreQuery): Promise<void> {
     const collections = await listCollections(original)
     for (const { name, type, options } of collections) {
+      if (!COPIED_TYPES.has(typeOfCollection({ type, options }))) continue
       const all = type === 'view' ? [] : await original<Document[]>('listIndexes', [{ listIndexes: name }])
       const indexes = all.filter((index) => index['name'] !== '_id_' && index['clustered'] !== true)
       await this.define(name, options, indexes)
@@ -54,6 +57,13 @@ export class MongodbCopy implements DatabaseCopy {
     return this.state.image()
   }
 
+  /** Throws if a trial has given a copied collection an index that its original lacks. Indexes are not compared. */
+  refuseNewIndex(collection: string, { numIndexesBefore, numIndexesAfter }: Document): void {
+    if (!this.definitions.has(collection) || numIndexesAfter === numIndexesBefore) return
+    this.definitions.delete(collection)
+    throw new Obstructed('uncopied state', `a new index of ${collection}`)
+  }
+
   async drop(): Promise<void> {
     if (this.exists || this.written.size > 0) await this.query('dropDatabase')
   }
@@ -64,9 +74,10 @@ export class MongodbCopy implements DatabaseCopy {
     if (this.definitions.get(name) === definition) return
     const existing = await query<unknown[]>('listCollections', [{ filter: { name }, nameOnly: true }])
     if (existing.length > 0) await query('drop', [{ drop: name }])
-    await query('create', [{ create: name, ...options }])
-    this.exists = true
     // The server must not delete documents in the middle of a trial.
+    const { expireAfterSeconds: _collectionLifetime, ...lastingOptions } = options
+    await query('create', [{ create: name, ...lastingOptions }])
+    this.exists = true
     const lasting = indexes.map(({ expireAfterSeconds: _lifetime, ns: _namespace, ...index }) => index)
     if (lasting.length > 0) await query('createIndexes', [{ createIndexes: name, indexes: lasting }])
     this.definitions.set(name, definition)

@@ -7,6 +7,7 @@ import type { Execution, Relay, RelayClient, RelayedRequest } from '../../relay.
 import { opaqueRequest } from '../../relaying/requests.ts'
 import { Turns } from '../../relaying/turns.ts'
 import { bytesOf, type Frame, Framer, NO_BYTES } from '../../relaying/wire.ts'
+import { findReach } from '../../sql/reach.ts'
 import { SqlRequest } from '../../sql/requests.ts'
 import { quoted } from '../catalog.ts'
 import { proves } from '../gateway.ts'
@@ -16,6 +17,7 @@ import type { MysqlCopy } from './copy.ts'
 import type { MysqlDatabase } from './database.ts'
 import { type Login, nonceOf, readLogin, threadIdOf } from './login.ts'
 import { COM, INJECTED_ERROR, type Packet, packetDecoder, summarize, withSql } from './messages.ts'
+import { refuseUncopiedState } from './omissions.ts'
 import { SavedVariables } from './saved-variables.ts'
 import { type Answer, MysqlSession } from './session.ts'
 import { type Prepared, PreparedStatements } from './statements.ts'
@@ -253,10 +255,12 @@ export class MysqlRelay implements Relay {
   private async forCopy({ request: { sql, script }, prepared, database }: Statement): Promise<string> {
     const { session, defaultDatabase } = this
     // A new connection without a default database has not shown yet which one it will use.
-    const copy = (database ?? this.server.lastCopied())?.currentCopy
+    const original = database ?? this.server.lastCopied()
+    const copy = original?.currentCopy
     const defaults = [defaultDatabase, prepared?.database ?? '']
     if (copy === undefined || defaults.some((name) => name !== '' && name !== copy.names.original))
       throw new Obstructed('server-wide', `the database ${database?.name ?? defaultDatabase}`)
+    refuseUncopiedState(findReach(script, original!.knowledge.schema!.catalog), copy.omissions)
     const contained = containStatements(sql, copy.names)
     if (this.visit?.copy !== copy) {
       if (session.isInTransaction) throw new Obstructed('open transaction')

@@ -10,6 +10,7 @@ import { mysqlClient } from '../client.ts'
 import { Knowledge } from '../knowledge.ts'
 import { MysqlState, NEEDS_PRIVILEGE, spreadCounters } from '../state.ts'
 import type { Names } from './containment.ts'
+import type { Omission } from './omissions.ts'
 import { copySchema } from './schema.ts'
 
 const ER_DBACCESS_DENIED = 1044
@@ -32,6 +33,7 @@ export class MysqlCopy implements DatabaseCopy {
   readonly structure: string
   readonly names: Names & { readonly omitted: Set<string> }
   readonly knowledge = Object.assign(new Knowledge(undefined), { seesAllRequests: true })
+  omissions: readonly Omission[] = []
   private readonly original: DatabaseAddress
   private readonly connection = new OwnConnection(() => mysqlClient.connect(this.original))
   private readonly state = new MysqlState(this.knowledge, this.connection.query, this.name, 'database')
@@ -57,7 +59,7 @@ export class MysqlCopy implements DatabaseCopy {
       throw new Error(`Petrel cannot make a copy as ${account}. As root, run: ${grant}`, { cause: error })
     }
     this.exists = true
-    await withConnection(mysqlClient.connect({ ...this.original, database: name }), (query) =>
+    this.omissions = await withConnection(mysqlClient.connect({ ...this.original, database: name }), (query) =>
       copySchema(original, query, this.names),
     )
   }
@@ -65,7 +67,9 @@ export class MysqlCopy implements DatabaseCopy {
   async load(image: DatabaseImage, firstId: number, spacing: number, ranges: number): Promise<ChangeTracker> {
     if (image.structure !== this.structure) throw new Obstructed('schema change')
     const { query } = this.connection
-    const tracker = await this.state.trackFrom(image.tables)
+    const copiedTables = new Map(image.tables)
+    for (const { object } of this.omissions) if (object.kind === 'TABLE') copiedTables.delete(object.name)
+    const tracker = await this.state.trackFrom(copiedTables)
     const lastIds = new Map<string, number>(JSON.parse(image.idCounters))
     const tables = this.knowledge.schema!.tables.map((table) => ({ ...table, lastId: lastIds.get(table.name)! }))
     const starts = new Map(

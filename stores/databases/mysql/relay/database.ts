@@ -13,7 +13,7 @@ const OBJECTS = [
   'SELECT trigger_schema AS db, trigger_name AS name FROM information_schema.triggers WHERE trigger_schema = database()',
 ]
 const ROUTINES =
-  'SELECT routine_name, routine_definition FROM information_schema.routines WHERE routine_schema = database() ORDER BY 1'
+  'SELECT routine_name, routine_definition FROM information_schema.routines WHERE routine_schema = database() ORDER BY 1, 2'
 const SIZE = 'SELECT sum(data_length) AS bytes FROM information_schema.tables WHERE table_schema = database()'
 const SETTINGS = `SHOW GLOBAL VARIABLES WHERE variable_name IN ('version', 'sql_mode', 'tx_isolation', 'transaction_isolation')`
 

@@ -5,10 +5,13 @@ import { Fields, postgresDecoder } from '../../../../sim/protocols/postgres.ts'
 import type { StepReader } from '../../../../sim/protocols/steps.ts'
 import { type DatabaseAddress, prepared } from '../../definition.ts'
 import type { Execution, Relay, RelayClient, RelayedRequest } from '../../relay.ts'
+import { findReach, type Reach } from '../../sql/reach.ts'
+import { parseRequest } from '../../sql/script.ts'
 import { SSL_REFUSAL, startupParameters } from '../startup.ts'
 import { postgresSteps } from '../steps.ts'
 import { findWrittenTables, WrittenTables } from '../written-tables.ts'
 import { AUTHENTICATION, Backend } from './backend.ts'
+import { findUncopiedState } from './copied-state.ts'
 import type { Client, PostgresDatabase } from './database.ts'
 import { exchangeFailing, exchangeHoldingCommit } from './faults.ts'
 import { encode, int32, isStatement, type Message, message, summarize, withError } from './messages.ts'
@@ -146,7 +149,9 @@ export class PostgresRelay implements Relay, Client {
   private async reopen(state: SessionState): Promise<Backend> {
     const backend = await this.openSession(this.databaseName, state)
     return await prepared(backend, async () => {
-      refuseDifference(state, await this.readState(backend))
+      // The server lists the settings of a module only in a session that has loaded it.
+      const names = new Set([...this.database!.customSettings.names, ...Object.keys(state.settings)])
+      refuseDifference(state, await readSessionState(backend, [...names]))
       return backend
     })
   }
@@ -176,9 +181,16 @@ export class PostgresRelay implements Relay, Client {
       database: messages.some(isStatement) ? this.database : undefined,
       execute: async (execution) =>
         first.type === 'ssl' ? SSL_REFUSAL : encode(await this.execute(messages, execution)),
+      findUncopiedState: () => this.listReaches(messages).flatMap((reach) => findUncopiedState(reach) ?? [])[0],
       withError,
       summarize,
     }
+  }
+
+  private listReaches(messages: readonly Message[]): readonly Reach[] {
+    const catalog = this.database?.knowledge.schemas.get(this.databaseName)?.catalog
+    if (catalog === undefined) return []
+    return messages.filter(isStatement).map(({ sql = '' }) => findReach(parseRequest(sql, 'postgres'), catalog))
   }
 
   private get databaseName(): string {
@@ -205,6 +217,8 @@ export class PostgresRelay implements Relay, Client {
       return await this.logIn(database)
     }
 
+    if (execution.usesCopy && this.listReaches(messages).some(({ isOpaque }) => isOpaque))
+      await database.currentCopy?.admitOpaqueStatement()
     for (const one of messages) database.customSettings.learnFromMessage(one)
     this.isUsingOriginal = !execution.usesCopy
     try {

@@ -10,8 +10,10 @@ import { catalogQuery, type CatalogRow, quoted, schemaOf } from '../catalog.ts'
 import { postgresClient, requireRightToRestore } from '../client.ts'
 import { Knowledge } from '../knowledge.ts'
 import { dumpDatabase } from '../schema-dump.ts'
-import { ONE_DATABASE, PostgresState } from '../state.ts'
+import { PostgresState, RELAYED_DATABASE } from '../state.ts'
 import { WrittenTables } from '../written-tables.ts'
+import { adjustCopy } from './adjustments.ts'
+import { readCatalogVersions } from './copied-state.ts'
 import { CounterWriter } from './counters.ts'
 import { prepareSharedObjects, readSharedObjects } from './shared-objects.ts'
 import { TypeIds } from './type-ids.ts'
@@ -43,12 +45,17 @@ export class PostgresCopy implements DatabaseCopy {
   private readonly isSuperuser: boolean
   private readonly counters = new CounterWriter()
   private sharedObjects: SharedObjects | undefined
+  /** A link to other data that the original has, and that does not work in the copy. */
+  private readonly link: string | undefined
+  /** As they were before the first statement of the current trial whose effect is not known. */
+  private catalogVersions: Promise<ReadonlyMap<string, string>> | undefined
   private readonly shapes = new Map<string, string>()
   private readonly reshapedTables = new WeakMap<TableImage, TableImage>()
   private live: Connection | undefined
   private state: PostgresState | undefined
 
-  constructor(original: DatabaseAddress, structure: string, isSuperuser: boolean) {
+  constructor(original: DatabaseAddress, structure: string, isSuperuser: boolean, link: string | undefined) {
+    this.link = link
     this.isSuperuser = isSuperuser
     this.original = original
     this.structure = structure
@@ -84,12 +91,20 @@ export class PostgresCopy implements DatabaseCopy {
     await query(`ALTER DATABASE ${name} SET synchronous_commit = off`)
     const live = (this.live = await postgresClient.connect({ ...original, database: name }))
     await requireRightToRestore(live.query)
+    await adjustCopy(live.query)
     await prepareSharedObjects(live.query, original.database, this.isSuperuser)
     await this.typeIds.learn(query, live.query)
-    const [catalog] = await live.query<[CatalogRow]>(`SET row_security = off; ${catalogQuery(ONE_DATABASE.version)}`)
+    const { version, isStored } = RELAYED_DATABASE
+    const [catalog] = await live.query<[CatalogRow]>(`SET row_security = off; ${catalogQuery(version, isStored)}`)
     const schema = schemaOf(catalog, '', false)
     for (const table of schema.tables) this.shapes.set(table.name, table.shape)
-    this.state = new PostgresState(new Knowledge(false, [[name, schema]]), name, () => live, ONE_DATABASE, this.written)
+    this.state = new PostgresState(
+      new Knowledge(false, [[name, schema]]),
+      name,
+      () => live,
+      RELAYED_DATABASE,
+      this.written,
+    )
   }
 
   async load(image: DatabaseImage, firstId: number, spacing: number, ranges: number): Promise<ChangeTracker> {
@@ -101,11 +116,22 @@ export class PostgresCopy implements DatabaseCopy {
     return tracker
   }
 
+  /** Call this before a statement whose effect cannot be told from its text. */
+  async admitOpaqueStatement(): Promise<void> {
+    if (this.link !== undefined) throw new Obstructed('server-wide', this.link)
+    await (this.catalogVersions ??= readCatalogVersions(this.live!.query))
+  }
+
   async verify(): Promise<void> {
+    const catalogVersions = await this.catalogVersions
+    this.catalogVersions = undefined
     const before = this.sharedObjects
     this.sharedObjects = await readSharedObjects(this.live!.query)
     const changed = findChangedObject(before, this.sharedObjects)
     if (changed !== undefined) throw new Obstructed('changed by trial', changed)
+    if (catalogVersions === undefined) return
+    const catalog = findChangedObject(catalogVersions, await readCatalogVersions(this.live!.query))
+    if (catalog !== undefined) throw new Obstructed('uncopied state', `the catalog ${catalog}`)
   }
 
   async confirmWrites(): Promise<boolean> {
@@ -117,6 +143,7 @@ export class PostgresCopy implements DatabaseCopy {
   /** Forgets the server-wide objects, because the tests may change them between two checks. */
   async release(): Promise<void> {
     this.sharedObjects = undefined
+    this.catalogVersions = undefined
   }
 
   tables(): Promise<DatabaseImage['tables']> {

@@ -2,17 +2,17 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { Obstructed } from '../../../../checks/suite-results.ts'
 import type { StoreQuery } from '../../../contract/service-provider.ts'
-import { type Connection, type DatabaseAddress, TIMEOUT_MS } from '../../definition.ts'
+import { type Connection, type DatabaseAddress, prepared, TIMEOUT_MS } from '../../definition.ts'
 import { type DatabaseImage, refuseLargeDatabase, type SuiteDatabase } from '../../relay.ts'
 import { OwnConnection } from '../../relaying/own-connection.ts'
 import { postgresClient } from '../client.ts'
 import { Knowledge } from '../knowledge.ts'
-import { ONE_DATABASE, PostgresState } from '../state.ts'
+import { PostgresState, RELAYED_DATABASE } from '../state.ts'
 import { WrittenTables } from '../written-tables.ts'
 import { dropCopiesOfKilledRuns, PostgresCopy } from './copy.ts'
 import { CounterReader } from './counters.ts'
 import { readDefinitions } from './definitions.ts'
-import { isPooler, refuseRowSecurity, refuseUncopyable } from './preflight.ts'
+import { findLink, isPooler, refuseOldServer, refuseRowSecurity, refuseUncopyable } from './preflight.ts'
 import { CustomSettings } from './session-state.ts'
 import { prepareSharedObjects, readSharedObjects } from './shared-objects.ts'
 import { Visitors } from './visitors.ts'
@@ -42,7 +42,7 @@ const STORED_CODE = `SELECT prosrc AS sql FROM pg_proc WHERE oid >= 16384
   UNION SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef
   UNION SELECT pg_get_ruledef(oid) FROM pg_rewrite WHERE oid >= 16384`
 const SIZE = `SELECT coalesce(sum(pg_relation_size(oid) + coalesce(pg_relation_size(reltoastrelid), 0)), 0)::float8 AS bytes
-  FROM pg_class WHERE oid >= 16384 AND relkind = 'r' AND relpersistence <> 't'`
+  FROM pg_class WHERE oid >= 16384 AND relkind IN ('r', 'm') AND relpersistence <> 't'`
 
 export class PostgresDatabase implements SuiteDatabase {
   readonly knowledge = new Knowledge(false, [])
@@ -68,7 +68,7 @@ export class PostgresDatabase implements SuiteDatabase {
   constructor(address: DatabaseAddress) {
     const channel = { query: this.query, close: () => {} }
     this.account = address
-    this.state = new PostgresState(this.knowledge, address.database, () => channel, ONE_DATABASE, this.written)
+    this.state = new PostgresState(this.knowledge, address.database, () => channel, RELAYED_DATABASE, this.written)
   }
 
   /**
@@ -109,8 +109,11 @@ export class PostgresDatabase implements SuiteDatabase {
       if (this.currentCopy?.structure === this.structure()) return this.currentCopy
       await this.dropCopy()
       await refuseUncopyable(this.query, this.account)
+      const link = await findLink(this.query)
+      // Only a superuser can cut the links of a copy.
+      if (link !== undefined && !this.hasSuperuser) throw new Obstructed('server-wide', link)
       await dropCopiesOfKilledRuns(this.query)
-      const copy = (this.currentCopy = new PostgresCopy(this.account, this.structure(), this.hasSuperuser))
+      const copy = (this.currentCopy = new PostgresCopy(this.account, this.structure(), this.hasSuperuser, link))
       const creation = this.create(copy)
       this.copying = Promise.allSettled([creation]).then(() => (this.copying = undefined))
       await this.copying
@@ -139,6 +142,7 @@ export class PostgresDatabase implements SuiteDatabase {
     this.isPooled ??= await isPooler(this.account)
     if (this.isPooled) throw new Obstructed('pooler', `${this.account.host}:${this.account.port}`)
     const connection = await postgresClient.connect(this.account)
+    await prepared(connection, () => refuseOldServer(connection.query))
     // A policy that hides rows then causes an error instead of an incomplete copy.
     await connection.query('SET row_security = off')
     await prepareSharedObjects(connection.query, this.account.database, this.hasSuperuser)

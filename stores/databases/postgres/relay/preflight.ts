@@ -5,9 +5,13 @@ import type { DatabaseAddress } from '../../definition.ts'
 import { quoted } from '../catalog.ts'
 import { Backend } from './backend.ts'
 
+export const IS_LINKING_EXTENSION = "extname IN ('dblink', 'http')"
+/** Earlier versions can neither scan a range of pages nor print the body of every SQL function. */
+const OLDEST_MAJOR = 14
+
 const HINDRANCES = `SELECT current_user AS role, pg_is_in_recovery() AS "isStandby",
-  (SELECT rolsuper OR rolcreatedb FROM pg_roles WHERE rolname = current_user) AS "mayCreate",
-  (SELECT min(name) FROM (SELECT srvname AS name FROM pg_foreign_server UNION SELECT extname FROM pg_extension WHERE extname IN ('dblink', 'http')) links) AS link`
+  (SELECT rolsuper OR rolcreatedb FROM pg_roles WHERE rolname = current_user) AS "mayCreate"`
+const LINKS = `SELECT srvname AS name FROM pg_foreign_server UNION SELECT extname FROM pg_extension WHERE ${IS_LINKING_EXTENSION} ORDER BY 1`
 const HIDING_ROLE =
   'SELECT current_user AS role FROM pg_class WHERE relrowsecurity AND row_security_active(oid) LIMIT 1'
 
@@ -15,8 +19,6 @@ interface Hindrances {
   readonly role: string
   readonly isStandby: boolean
   readonly mayCreate: boolean
-  /** A way for SQL to reach other data than that of the copy. */
-  readonly link: string | null
 }
 
 /**
@@ -35,11 +37,21 @@ export async function isPooler(account: DatabaseAddress): Promise<boolean> {
 }
 
 export async function refuseUncopyable(query: StoreQuery, { host, port }: DatabaseAddress): Promise<void> {
-  const [{ role, isStandby, mayCreate, link }] = await query<[Hindrances]>(HINDRANCES)
+  const [{ role, isStandby, mayCreate }] = await query<[Hindrances]>(HINDRANCES)
   if (isStandby) throw new Obstructed('standby', `${host}:${port}`)
   if (!mayCreate)
     throw new Error(`Petrel cannot make a copy as ${role}. As a superuser, run: ALTER ROLE ${quoted(role)} CREATEDB`)
-  if (link !== null) throw new Obstructed('server-wide', link)
+}
+
+/** Names a way for SQL to reach other data than that of its database. */
+export async function findLink(query: StoreQuery): Promise<string | undefined> {
+  const [link] = await query<{ name: string }[]>(LINKS)
+  return link?.name
+}
+
+export async function refuseOldServer(query: StoreQuery): Promise<void> {
+  const [{ server_version: version }] = await query<[{ server_version: string }]>('SHOW server_version')
+  if (Number.parseInt(version) < OLDEST_MAJOR) throw new Obstructed('old server', `PostgreSQL ${OLDEST_MAJOR}`)
 }
 
 export async function refuseRowSecurity(query: StoreQuery): Promise<void> {

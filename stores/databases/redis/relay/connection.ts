@@ -116,13 +116,15 @@ export class RedisRelay implements Relay {
 
   private requestOf(batch: Batch): RelayedRequest {
     const { kind, commands } = batch
+    const { database } = this
     const steps = kind === 'without data' ? [] : this.reader.request(bytesOf(commands))
     // The reader would otherwise keep every request as unanswered.
     this.reader.response?.(Buffer.concat(steps.map(() => OK)))
     return {
       // Before version 7, the server does not say which commands block.
       steps: kind === 'blocking' ? [{ ...steps[0]!, form: 'blocking' }] : steps,
-      database: kind === 'without data' ? undefined : this.database,
+      database: kind === 'without data' ? undefined : database,
+      findUncopiedState: () => commands.flatMap(({ words }) => database.findUncopiedState(words) ?? [])[0],
       execute: (execution) => this.turns.take(() => this.execute(batch, execution)),
       refuse: () => this.turns.take(() => this.fail(commands)),
       withError: (reply) => withError(commands, reply),

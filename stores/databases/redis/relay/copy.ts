@@ -1,14 +1,15 @@
 /** A copy of a suite's keys, in a numbered database that was empty. */
 import { Obstructed } from '../../../../checks/suite-results.ts'
-import type { ChangeTracker, StoreQuery } from '../../../contract/service-provider.ts'
+import type { ChangeTracker, StoreChanges, StoreQuery } from '../../../contract/service-provider.ts'
 import { type Connection, type DatabaseAddress, prepared } from '../../definition.ts'
 import type { DatabaseCopy, DatabaseImage } from '../../relay.ts'
 import { hasNoLocalOwner, newCopyName } from '../../relaying/copy-names.ts'
 import { withConnection } from '../../relaying/own-connection.ts'
 import { connect } from '../client.ts'
 import type { Knowledge } from '../knowledge.ts'
-import { type Lifetimes, RedisState } from '../state.ts'
+import type { Lifetimes } from '../state.ts'
 import { MARKER } from './containment.ts'
+import { RelayedState } from './copied-state.ts'
 
 /** Bounds the search on a server that accepts any number. */
 const MAX_DATABASES = 256
@@ -25,7 +26,13 @@ const CLAIM = `local avoided = {}
   end`
 const OWNER = `redis.call('SELECT', ARGV[1]) local owner = redis.pcall('HGET', '${MARKER}', 'owner')`
 const READ_OWNER = `${OWNER} return type(owner) == 'string' and owner or ''`
-const RELEASE = `${OWNER} if owner == ARGV[2] then redis.call('FLUSHDB') end`
+/** Many servers disable FLUSHDB. */
+const RELEASE = `${OWNER} if owner ~= ARGV[2] then return end
+  for _, key in ipairs(redis.call('KEYS', '*')) do redis.call('DEL', key) end`
+
+function prolong(ttlsMs: Lifetimes['ttlsMs']): Lifetimes['ttlsMs'] {
+  return ttlsMs.map(([name, ttlMs]) => [name, Math.max(ttlMs, MIN_LIFETIME_MS)])
+}
 
 async function selectedDatabases(query: StoreQuery): Promise<string[]> {
   return (await query<string>('CLIENT LIST')).match(/(?<= db=)\d+/g) ?? []
@@ -40,13 +47,15 @@ export async function dropCopiesOfKilledRuns(query: StoreQuery): Promise<void> {
   }
 }
 
-export class RedisCopy extends RedisState implements DatabaseCopy {
+export class RedisCopy extends RelayedState implements DatabaseCopy {
   readonly address: DatabaseAddress
   readonly connection: Connection
   /** Counts how often the keys have been restored. */
   generation = 0
   hasMemoryLimit = false
   private readonly owner: string
+  /** The unreadable keys right after the last reset. Their dumps may differ from those that were restored. */
+  private restoredKeys: RelayedState['unreadableKeys'] | undefined
 
   private constructor(knowledge: Knowledge, address: DatabaseAddress, connection: Connection, owner: string) {
     super(knowledge, connection, 'database')
@@ -70,9 +79,9 @@ export class RedisCopy extends RedisState implements DatabaseCopy {
   }
 
   load({ tables, idCounters }: DatabaseImage): Promise<ChangeTracker> {
-    const { ttlsMs, expiries }: Lifetimes = JSON.parse(idCounters)
-    const lasting = ttlsMs.map(([id, ttlMs]) => [id, Math.max(ttlMs, MIN_LIFETIME_MS)] as const)
-    return this.trackFrom(tables, { ttlsMs: lasting, expiries })
+    const { ttlsMs, fieldTtls, expiries }: Lifetimes = JSON.parse(idCounters)
+    const prolongedFields = fieldTtls.map(([id, ttls]) => [id, prolong(ttls)] as const)
+    return this.trackFrom(tables, { ttlsMs: prolong(ttlsMs), fieldTtls: prolongedFields, expiries })
   }
 
   tables(): Promise<DatabaseImage['tables']> {
@@ -90,7 +99,7 @@ export class RedisCopy extends RedisState implements DatabaseCopy {
    * Empties the copy if the server has a memory limit. Its keys would take the room of those that the tests add later.
    */
   async release(): Promise<void> {
-    if (this.hasMemoryLimit) await this.trackFrom(new Map(), { ttlsMs: [], expiries: [] })
+    if (this.hasMemoryLimit) await this.trackFrom(new Map(), { ttlsMs: [], fieldTtls: [], expiries: [] })
   }
 
   async drop(): Promise<void> {
@@ -102,12 +111,22 @@ export class RedisCopy extends RedisState implements DatabaseCopy {
   protected override async refresh(): Promise<number> {
     const held = await super.refresh()
     this.copies.delete(MARKER)
+    this.restoredKeys ??= this.unreadableKeys
     await this.verify()
     return held
   }
 
   protected override restore(): Promise<void> {
     this.generation++
+    this.restoredKeys = undefined
     return super.restore()
+  }
+
+  /** A script need not declare its keys, so only the dumps show that it has changed one that cannot be compared. */
+  protected override async changes(): Promise<StoreChanges> {
+    const changes = await super.changes()
+    for (const [key, { name, dump }] of this.unreadableKeys)
+      if (this.restoredKeys!.get(key)?.dump !== dump) throw new Obstructed('uncopied state', name)
+    return changes
   }
 }

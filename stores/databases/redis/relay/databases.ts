@@ -6,8 +6,8 @@ import { Turns } from '../../relaying/turns.ts'
 import { connect } from '../client.ts'
 import { CommandTable } from '../command-table.ts'
 import { Knowledge } from '../knowledge.ts'
-import { RedisState } from '../state.ts'
 import { Containment } from './containment.ts'
+import { changesConsumerGroup, RelayedState } from './copied-state.ts'
 import { dropCopiesOfKilledRuns, RedisCopy } from './copy.ts'
 import { BUFFER_FACTOR, readMemory, requireRoom } from './memory.ts'
 
@@ -71,7 +71,7 @@ export class RedisDatabase implements SuiteDatabase {
   readonly connection = new OwnConnection(() => connect({ ...this.server.account, database: this.number }, 'latin1'))
   currentCopy: RedisCopy | undefined
   private readonly server: RedisDatabases
-  private readonly state: RedisState
+  private readonly state: RelayedState
   /**
    * The largest size that the data has had. It bounds every image, even one whose keys the tests have since deleted.
    */
@@ -80,7 +80,7 @@ export class RedisDatabase implements SuiteDatabase {
   constructor(server: RedisDatabases, number: string) {
     this.server = server
     this.number = number
-    this.state = new RedisState(server.knowledge, this.connection, 'database')
+    this.state = new RelayedState(server.knowledge, this.connection, 'database')
   }
 
   /**
@@ -89,6 +89,12 @@ export class RedisDatabase implements SuiteDatabase {
    */
   get sharedResource(): object {
     return this.server
+  }
+
+  findUncopiedState(words: readonly string[]): string | undefined {
+    if (changesConsumerGroup(words)) return 'a consumer group'
+    const { keys = [] } = this.server.knowledge.commands.useOf(words)
+    return keys.flatMap((key) => this.state.unreadableKeys.get(key) ?? [])[0]?.name
   }
 
   async describeSchema(): Promise<string> {

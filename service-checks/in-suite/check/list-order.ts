@@ -1,0 +1,32 @@
+/** Comparisons leave out the order of a list's items, so they are blind to a request that changes only that order. */
+import { coveredBy } from '../../search/data/paths.ts'
+import type { Changes } from '../../search/data/trial.ts'
+import { decoded, isTree } from '../../search/data/values.ts'
+import type { StoredRow } from '../../../stores/contract/service-provider.ts'
+
+/** Returns the path of a list within a row that has the same items as before, in another order. */
+export function findReorderedList(tables: Changes['tables'], ignore: readonly string[]): string | undefined {
+  const isIgnored = coveredBy(ignore)
+  const paths = Object.entries(tables).flatMap(([table, { key, removed, added }]) => {
+    const identify = (row: StoredRow): string => JSON.stringify(key.map((column) => row[column]))
+    const oldRows = new Map(removed.map((row) => [identify(row), row]))
+    return added.flatMap((row) => listReorderings(oldRows.get(identify(row)), row, table))
+  })
+  return paths.find((path) => !isIgnored(path))
+}
+
+function listReorderings(oldValue: unknown, newValue: unknown, path: string): readonly string[] {
+  const before = decoded(oldValue)
+  const after = decoded(newValue)
+  if (!isTree(before) || !isTree(after)) return []
+  if (Array.isArray(before) && Array.isArray(after) && isPermuted(before, after)) return [path]
+  return Object.keys(after).flatMap((name) =>
+    listReorderings(before[name], after[name], Array.isArray(after) ? path : `${path}.${name}`),
+  )
+}
+
+function isPermuted(before: readonly unknown[], after: readonly unknown[]): boolean {
+  const oldItems = before.map((item) => JSON.stringify(item))
+  const newItems = after.map((item) => JSON.stringify(item))
+  return oldItems.join() !== newItems.join() && oldItems.sort().join() === newItems.sort().join()
+}
