@@ -22,9 +22,9 @@ import { until } from '../runtime/host/support/hosted.ts'
 import { pathsIn } from './support/archive.ts'
 import { mustRun } from './support/petrel.ts'
 import type { Acknowledged } from './support/make-clusters.ts'
-import { copyOf, keptJson, present, releases, releasesWith, unpacked } from './support/releases.ts'
+import { copyOf, keptJson, present, releasesWithFile, releasesWith, unpacked } from './support/releases.ts'
 
-describe.each(releases)('cluster data from %s', (release) => {
+describe.each(releasesWithFile('raft-kv.json'))('cluster data from %s', (release) => {
   test('raft-kv starts from its disks and has every acknowledged value', { timeout: 120_000 }, async () => {
     const acknowledged = Object.entries(keptJson<Acknowledged>(release, 'raft-kv.json'))
     const folder = copyOf(release, 'raft-kv')

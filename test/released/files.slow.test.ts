@@ -1,13 +1,14 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parseRecording } from '../../checks/index.ts'
+import { readRouteCosts } from '../../commands/test/route-costs.ts'
 import { readToken, scenarioOfToken } from '../../explore/run/token.ts'
 import { readCorpus } from '../../runner/project/corpus-file.ts'
 import { shippedScenarios } from '../../runner/project/shipped-scenarios.ts'
-import { copyOf, keptJson, present, releases } from './support/releases.ts'
+import { copyOf, keptJson, present, releasesWithFile } from './support/releases.ts'
 
-describe.each(releases)('files written by %s', (release) => {
+describe.each(releasesWithFile('tokens.json'))('files written by %s', (release) => {
   test('each token decodes to its original plan', async () => {
     const folder = copyOf(release, 'tokens')
     const plans = keptJson<Readonly<Record<string, { readonly plan: object }>>>(release, 'tokens.json')
@@ -101,6 +102,13 @@ describe.each(releases)('files written by %s', (release) => {
     const check = await present.call(folder, ['check', 'raft-kv.jsonl', '--model', 'found-dictionary'])
     expect(check).toMatchObject({ status: 0, stdout: expect.stringContaining('PASS') })
   })
+})
+
+test.each(releasesWithFile('costs'))('the costs of routes that %s saved are read', (release) => {
+  vi.stubEnv('PETREL_REPORT_DIR', copyOf(release))
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const { costsMs } = keptJson<{ costsMs: object }>(release, 'costs/shop.json')
+  expect(readRouteCosts('shop')).toEqual(costsMs)
 })
 
 /** Replaces the stored code hash, which could otherwise equal the current one just after a release. */

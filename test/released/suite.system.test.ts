@@ -6,7 +6,7 @@ import { POSTGRES_BINS } from '../support/databases.ts'
 import { sharedServer, startPostgres } from '../support/real-databases.ts'
 import { runSuite, type SuiteRun } from './support/make-suite.ts'
 import { buildAt } from './support/petrel.ts'
-import { present, releasesWith, unpackedProject } from './support/releases.ts'
+import { keptJson, present, releasesWith, unpackedProject } from './support/releases.ts'
 
 const readJson = (folder: string, file: string) => JSON.parse(readFileSync(join(folder, file), 'utf8'))
 
@@ -19,6 +19,13 @@ describe.skipIf(POSTGRES_BINS.length === 0).each(releasesWith('suite'))('a suite
     const folder = unpackedProject(release, 'suite')
     const runs: SuiteRun[] = readJson(folder, 'runs.json')
     expect(runs.map(({ flags }) => run(folder, flags))).toEqual(runs)
+  })
+
+  test('has the same findings and exit code with the flags of 1ebe0d44', () => {
+    const folder = unpackedProject(release, 'suite')
+    const runs = keptJson<SuiteRun[]>('1ebe0d44', 'suite-flags.json')
+    expect(runs.map(({ flags }) => run(folder, flags))).toEqual(runs)
+    expect(readJson(folder, 'result.json')).toMatchObject({ verdict: runs.at(-1)!.verdict })
   })
 
   test('passes with its baseline', () => {

@@ -1,5 +1,5 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type * as tokens from '../../../explore/run/token.ts'
 import type * as shipped from '../../../runner/project/shipped-scenarios.ts'
@@ -93,4 +93,15 @@ export function makePrograms(build: Build, folder: string): void {
     const name = furtherPages.includes(page) ? page.replaceAll('/', '-') : basename(page)
     if (texts.length > 0) writeFileSync(join(folder, 'programs', name), texts.join('\n'))
   }
+}
+
+/** Removes the pages of programs that another release already has. */
+export function removeKeptPrograms(folder: string): void {
+  const listPages = (release: string): string[] => {
+    const programs = join(dirname(folder), release, 'programs')
+    return existsSync(programs) ? readdirSync(programs).map((page) => join(programs, page)) : []
+  }
+  const others = readdirSync(dirname(folder)).filter((name) => name !== basename(folder))
+  const kept = new Set(others.flatMap(listPages).map((page) => readFileSync(page, 'utf8')))
+  for (const page of listPages(basename(folder))) if (kept.has(readFileSync(page, 'utf8'))) rmSync(page)
 }

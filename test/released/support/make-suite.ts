@@ -46,3 +46,18 @@ export function makeSuite(build: Build, release: string): void {
   rmSync(join(folder, 'node_modules'), { recursive: true })
   pack(folder)
 }
+
+const FLAGS_SINCE_0_6: readonly (readonly string[])[] = [
+  ['--trials', 'faults', '--file', 'shop.test.mjs', '--no-rerun'],
+  ['--trials', 'races', '--cache', '--shard', '1/1', '--output-file', 'result.json'],
+]
+
+/** Returns the results of the same suite with the flags that 0.6 added, and keeps the costs of its routes. */
+export function makeSuiteFlags(build: Build, release: string): readonly SuiteRun[] {
+  const folder = createProject(build, release, 'suite', ['pg'])
+  runSuite(build, folder, ['--name', 'shop'])
+  renameSync(join(folder, 'petrel-reports', 'costs'), join(release, 'costs'))
+  const runs = FLAGS_SINCE_0_6.map((flags) => runSuite(build, folder, flags))
+  rmSync(folder, { recursive: true })
+  return runs
+}

@@ -36,8 +36,13 @@ export function archiveOf(release: string, name: string): string {
 
 /** The releases that have the archive `NAME.zip`. Older ones predate the feature. */
 export function releasesWith(name: string): readonly string[] {
-  const found = releases.filter((release) => existsSync(archiveOf(release, name)))
-  if (found.length === 0) throw new Error(`No release has ${name}.zip.`)
+  return releasesWithFile(`${name}.zip`)
+}
+
+/** A release has no fixture for a format that it lacks or did not change. */
+export function releasesWithFile(file: string): readonly string[] {
+  const found = releases.filter((release) => existsSync(join(RELEASED, release, file)))
+  if (found.length === 0) throw new Error(`No release has ${file}.`)
   return found
 }
 
