@@ -45,7 +45,7 @@ export function benchmarks(histories: string | undefined): readonly Benchmark[] 
     { name: 'table-merkle', isDrawn: true, run: async () => (await import('./dht/dht.ts')).dhtMerkle() },
     { name: 'full-text', run: async () => (await import('./full-text/full-text.ts')).fullText() },
     { name: 'full-text-large', run: async () => (await import('./full-text/full-text.ts')).fullTextLarge() },
-    { name: 'exhaustive', run: async () => (await import('./simulation/exhaustive.ts')).exhaustive() },
+    { name: 'exhaustive', run: async () => (await import('./model-checking/exhaustive.ts')).exhaustive() },
     { name: 'shrinking', run: async () => (await import('./simulation/shrinking.ts')).shrinking() },
     { name: 'long-run', run: async () => (await import('./simulation/long-run.ts')).longRun('long-run', 90_000) },
     {

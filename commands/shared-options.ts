@@ -72,7 +72,7 @@ export function addSweepOptions(command: Command): void {
     .option(
       '--clients <count>',
       'Number of simulated clients in each run (default: set by the scenario)',
-      parseCount('--clients', 1, 1000),
+      parseCount('--clients', 0, 1000),
     )
     .option(
       '--operations <count>',

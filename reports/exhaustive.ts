@@ -1,7 +1,7 @@
-import type { Bounds } from '../explore/exhaustive/bounds.ts'
-import type { ExhaustiveResult } from '../explore/exhaustive/search.ts'
+import type { Bounds, SearchLimit } from '../explore/exhaustive/bounds.ts'
+import type { ExhaustiveResult } from '../explore/exhaustive/result.ts'
 import type { Step } from '../explore/exhaustive/steps/step.ts'
-import type { Settings } from '../explore/scenario/scenario.ts'
+import type { PlannedOperation, Settings } from '../explore/scenario/scenario.ts'
 import { dataWords, detailWords } from './text/data.ts'
 import { COLUMNS, colours, glyphsOf, heading, type Style } from './text/style.ts'
 import { clip, safe, wrap } from './text/text.ts'
@@ -11,6 +11,9 @@ import { count, duration, plural, significant } from './text/words.ts'
 export interface ExhaustiveReport {
   readonly scenario: string
   readonly settings: Settings
+  /** The seed from which `operations` were generated. */
+  readonly seed: number
+  readonly operations: readonly PlannedOperation[]
   readonly bounds: Bounds
   readonly result: ExhaustiveResult
   readonly wallMs: number
@@ -38,11 +41,17 @@ function headLines({ scenario, settings, result }: ExhaustiveReport, style: Styl
   const world = `${plural(nodes, 'server')}, ${plural(clients, 'client')}, ${plural(operations, 'operation')}`
   const what =
     result.violation === undefined
-      ? `every behaviour of ${world}`
+      ? describeCoverage(result, world)
       : `${result.violation.property}: ${result.violation.summary}`
   const separator = result.violation === undefined ? ' ' : ' > '
   const lines = wrap(safe(`${word} ${scenario}${bug}${separator}${what}`, style), COLUMNS, 5)
   return lines.map((line, index) => (index === 0 ? paint(word) + line.slice(word.length) : line))
+}
+
+function describeCoverage({ verdict, explored, completeDepth, cutBy = [] }: ExhaustiveResult, world: string): string {
+  if (verdict === 'ok' && cutBy.length === 0) return `every behaviour of ${world}`
+  const isUndecided = verdict === 'unknown' && explored !== 'a part'
+  return `${isUndecided ? 'no verdict' : 'no violation'} up to depth ${completeDepth} with ${world}`
 }
 
 function pathLines({ result }: ExhaustiveReport, style: Style): readonly string[] {
@@ -91,13 +100,36 @@ export function stepWords({ kind, node, from, what, kept }: Step, style: Style):
   }
 }
 
-function figureLines({ result, bounds, wallMs }: ExhaustiveReport, style: Style): readonly string[] {
-  const { states, steps, terminalStates, leftOut, neverSeen, reason } = result
+const LIMIT_NAMES: Readonly<Record<SearchLimit, string>> = {
+  depth: '--depth',
+  maxStates: '--max-states',
+  timeouts: '--timeouts',
+  timers: '--timers',
+  drops: '--drops',
+  duplicates: '--duplicates',
+  kills: '--kills',
+  powerLosses: '--power-losses',
+  within: 'the state constraint',
+  memory: 'memory',
+  time: '--time-limit',
+}
+
+function describeWorkload(seed: number, operations: readonly PlannedOperation[]): string {
+  const listed = operations.map(({ client, input }) => `client ${client + 1}: ${dataWords(input)}`)
+  const caveat = operations.length === 1 ? ['one operation cannot conflict with another'] : []
+  return [`seed ${seed}`, ...listed, ...caveat].join('; ')
+}
+
+function figureLines({ result, seed, operations, bounds, wallMs }: ExhaustiveReport, style: Style): readonly string[] {
+  const { states, steps, terminalStates, leftOut, neverSeen, reason, cutBy = [] } = result
+  const limits = result.verdict === 'violated' ? [] : cutBy.map((limit) => LIMIT_NAMES[limit])
   const rate = wallMs > 0 ? `, ${significant(states / (wallMs / 1000))} states/s` : ''
   const lines = [
     `  states      ${plural(states, 'state')}, ${plural(steps, 'step')} between them, in ${duration(wallMs)}${rate}`,
     `  explored    ${exploredWords(result)}`,
     `  bounds      ${boundWords(bounds).join(', ')}`,
+    ...(limits.length === 0 ? [] : [`  cut by      ${limits.join(', ')}`]),
+    ...(operations.length === 0 ? [] : [`  workload    ${describeWorkload(seed, operations)}`]),
     ...(terminalStates > 0 ? [`  ends        ${plural(terminalStates, 'state')} with no further step`] : []),
     ...(reason === undefined ? [] : [`  unknown     ${reason}`]),
     ...(leftOut.length === 0 ? [] : [`  not judged  ${leftOut.join(', ')}`]),
@@ -106,10 +138,11 @@ function figureLines({ result, bounds, wallMs }: ExhaustiveReport, style: Style)
   return lines.flatMap((line) => wrap(safe(line, style), COLUMNS, 14)).map((line) => heading(line, style))
 }
 
-function exploredWords({ explored, depth, verdict }: ExhaustiveResult): string {
+function exploredWords({ explored, depth, completeDepth = 0, verdict }: ExhaustiveResult): string {
   if (explored === 'all') return `all states within these bounds, to a depth of ${plural(depth, 'step')}`
   if (explored === 'depth') return `all states within ${plural(depth, 'step')}; deeper states were not explored`
-  return verdict === 'violated' ? 'up to the first violation, nearest states first' : 'a part'
+  if (verdict === 'violated') return 'up to the first violation, nearest states first'
+  return `all states within ${plural(completeDepth, 'step')}, and a part of the deeper ones`
 }
 
 /** Describes the bounds of the search. */
@@ -120,7 +153,9 @@ export function boundWords(bounds: Bounds): readonly string[] {
   const names = timers === undefined ? '' : ` (${timers.join(', ')})`
   return [
     Number.isFinite(timeouts) ? `${plural(timeouts, 'timeout')} a node${names}` : `any timeouts${names}`,
+    ...(bounds.clientTimeouts === undefined ? [] : [`${plural(bounds.clientTimeouts, 'timeout')} a client`]),
     `${network} network`,
+    ...(kills + powerLosses === 0 ? ['no crashes'] : []),
     ...most(drops, 'loss', 'losses'),
     ...most(duplicates, 'duplicate'),
     ...most(kills, 'kill'),
@@ -140,7 +175,7 @@ export function exhaustiveDocument(reports: readonly ExhaustiveReport[]): object
   return scenarios.length === 1 ? { ...head, ...only } : { ...head, scenarios }
 }
 
-function fields({ scenario, settings, bounds, result, wallMs }: ExhaustiveReport): object {
+function fields({ scenario, settings, seed, bounds, result, wallMs }: ExhaustiveReport): object {
   const { verdict, violation, path, reason, explored, states, steps, terminalStates, depth, leftOut, neverSeen } =
     result
   const { nodes, clients, operations, bug } = settings
@@ -154,10 +189,13 @@ function fields({ scenario, settings, bounds, result, wallMs }: ExhaustiveReport
     states,
     steps,
     depth,
+    completeDepth: result.completeDepth,
+    cutBy: result.cutBy,
     terminalStates,
     statesPerSecond: wallMs > 0 ? Math.round((states * 1000) / wallMs) : null,
     wallMs,
     settings: { nodes, clients, operations, ...(bug === undefined ? {} : { bug }) },
+    workloadSeed: seed,
     // JSON writes an infinite bound as null.
     bounds,
     notJudged: leftOut,

@@ -45,25 +45,18 @@ export function addExhaustiveOptions(run: Command): void {
       new Option(
         '--exhaustive',
         'Explore every state within the bounds below instead of sampling random runs',
-      ).conflicts([
-        'runs',
-        'timeLimit',
-        'shard',
-        'jobs',
-        'bail',
-        'verify',
-        'nemesis',
-        'wire',
-        'reporter',
-        'outputFile',
-        'html',
-      ]),
+      ).conflicts(['runs', 'shard', 'jobs', 'bail', 'verify', 'nemesis', 'wire', 'reporter', 'outputFile', 'html']),
     )
     .addOption(
       bound('--depth <steps>', 'Maximum steps (deliveries, timeouts, faults) in one explored path (default: 10)'),
     )
     .addOption(bound('--max-states <count>', 'Maximum states to explore (default: 1000000)', 1e8))
-    .addOption(bound('--timeouts <count>', 'Maximum timer firings per node in one explored path (default: 1)'))
+    .addOption(
+      bound(
+        '--timeouts <count>',
+        'Maximum timer firings per node in one explored path (default: 1, and for a client 1 per operation)',
+      ),
+    )
     .addOption(
       new Option('--timers <names>', 'Comma-separated names of the timers that may fire (default: all)').argParser(
         (text) => text.split(','),

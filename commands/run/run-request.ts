@@ -94,6 +94,8 @@ export function requestOf(scenario: Scenario, options: Omit<RunOptions, 'shard' 
       'bad-option',
       `--runs all applies only to script tests. Give a number of runs for ${scenario.name}.`,
     )
+  if (clients === 0 && scenario.defaults.clients > 0)
+    throw new UsageError('bad-option', `--clients must be at least 1 for a sweep of ${scenario.name}.`)
   const base = settingsWithBug(scenario, bug)
   const settings: Settings = {
     ...base,

@@ -17,6 +17,8 @@ export interface Bounds {
   readonly maxStates: number
   /** Maximum number of timer firings per node. */
   readonly timeouts: number
+  /** Replaces `timeouts` for clients, which usually start each operation from a timer. */
+  readonly clientTimeouts?: number | undefined
   /** Names of the timers that may fire. Default: all. */
   readonly timers?: readonly string[] | undefined
   /** Maximum number of dropped datagrams. */
@@ -51,4 +53,23 @@ export const defaultBounds: Bounds = {
   syncs: 'immediate',
   symmetry: false,
   partialOrder: false,
+}
+
+/** A bound or a resource that can keep a model check from exploring a step. */
+export type SearchLimit =
+  | 'depth'
+  | 'maxStates'
+  | 'timeouts'
+  | 'timers'
+  | 'drops'
+  | 'duplicates'
+  | 'kills'
+  | 'powerLosses'
+  | 'within'
+  | 'memory'
+  | 'time'
+
+/** The maximum number of timer firings of a node with this role. */
+export function timeoutLimit({ timeouts, clientTimeouts = timeouts }: Bounds, role: string): number {
+  return role === 'client' ? clientTimeouts : timeouts
 }

@@ -1,54 +1,29 @@
-import type { VerdictName, Violation } from '../../checks/verdict.ts'
+import type { Violation } from '../../checks/verdict.ts'
 import { UsageError } from '../usage-error.ts'
-import { areIndependent, type Action } from './steps/action.ts'
-import { type Bounds, defaultBounds } from './bounds.ts'
+import { type Bounds, defaultBounds, type SearchLimit } from './bounds.ts'
 import { FingerprintTable } from './fingerprints/fingerprint-table.ts'
-import type { SmallState } from './state/state.ts'
-import { stepOf, type Step } from './steps/step.ts'
 import { MAX_INTERCHANGEABLE } from './fingerprints/symmetry.ts'
-import { type Outcome, SmallWorld, type SmallSystem } from './world.ts'
+import type { Row } from './parts/parts.ts'
+import { Rows } from './parts/rows.ts'
+import type { ExhaustiveResult, SearchMonitor, SearchStop } from './result.ts'
+import { SleepSets } from './sleep-sets.ts'
+import type { Action } from './steps/action.ts'
+import type { Step } from './steps/step.ts'
+import type { SmallSystem } from './system.ts'
+import { type Branch, type Outcome, SmallWorld } from './world.ts'
 
-/** The result of bounded model checking with {@link exploreAll}. */
-export interface ExhaustiveResult {
-  readonly verdict: VerdictName
-  readonly violation: Violation | undefined
-  /** A shortest sequence of steps that leads to the violation. */
-  readonly path: readonly Step[]
-  /** Why the verdict is unknown. */
-  readonly reason: string | undefined
-  /** `all`: every state within the bounds. `depth`: every state up to the depth limit. `a part`: it stopped early. */
-  readonly explored: 'all' | 'depth' | 'a part'
-  /** The number of distinct states. `steps` counts the transitions between them. */
-  readonly states: number
-  readonly steps: number
-  /** The number of states with no enabled step. */
-  readonly terminalStates: number
-  /** The greatest depth reached. */
-  readonly depth: number
-  /** Properties that model checking cannot evaluate. */
-  readonly leftOut: readonly string[]
-  /** `sometimes` properties that held in no state. */
-  readonly neverSeen: readonly string[]
-}
-
-/** A state on the search frontier. */
-interface Open {
-  readonly number: number
-  readonly state: SmallState
-  /** The sleep set: actions that can be skipped here, because another ordering covers them. */
-  sleeping: readonly Action[]
-}
-
-/**
- * Model-checks a system: explores every state within the bounds, breadth first, so a counterexample is as short as
- * possible. States are compared by a 64-bit hash. With a million states, the probability of a collision is about
- * 3 in 100 million.
- */
-export function exploreAll(system: SmallSystem, bounds: Partial<Bounds> = {}): ExhaustiveResult {
+/** Explores every state within the bounds, breadth first, so a counterexample is as short as possible. */
+export function exploreAll(
+  system: SmallSystem,
+  bounds: Partial<Bounds> = {},
+  monitor?: SearchMonitor,
+): ExhaustiveResult {
   const all = { ...defaultBounds, ...bounds }
   validateBounds(system, all)
   // First leave disks out of the state where possible. Start again if a handler turns out to read its disk.
-  return new Search(system, all, false).go() ?? new Search(system, all, true).go()!
+  const search = (includesAllDisks: boolean): ExhaustiveResult | undefined =>
+    new Search(new SmallWorld(system, all, includesAllDisks), all, monitor).run()
+  return search(false) ?? search(true)!
 }
 
 function validateBounds({ nodes, role = 'server' }: SmallSystem, { symmetry, partialOrder }: Bounds): void {
@@ -62,184 +37,228 @@ function validateBounds({ nodes, role = 'server' }: SmallSystem, { symmetry, par
     )
 }
 
-const NOTHING_CHECKED =
-  'nothing was checked: no operation completed within these bounds, and no property inspects node state; allow more steps or timeouts'
+/** The columns of an edge: the number of the state that it leaves, and the indexes of its action and its branch. */
+const PARENT = 0
+const ACTION = 1
+const BRANCH = 2
+const EDGE_WIDTH = 3
+/** The parent of an initial state, whose branch is its index among them. */
+const NO_PARENT = -1
+
+/** The monitor is called after this many states or handler calls. Handlers can be slow, and can allocate much. */
+const STATES_PER_POLL = 256
+const EXECUTIONS_PER_POLL = 16
+/** A JavaScript Map holds at most 2^24 entries. */
+const MAX_STORED_OBJECTS = 16_000_000
 
 class Search {
   private readonly world: SmallWorld
   private readonly bounds: Bounds
-  private readonly names: readonly string[]
-  private readonly table = new FingerprintTable()
-  /** Indexed by state number: the parent state, the action's key and the index of its outcome. */
-  private readonly parents: number[] = []
-  private readonly keys: number[] = []
-  private readonly branches: number[] = []
+  private readonly monitor: SearchMonitor | undefined
+  private readonly sleepSets: SleepSets | undefined
+  /** Numbers the states in the order of their discovery, which is also the order of their expansion. */
+  private readonly visited = new FingerprintTable()
+  private readonly queue: Rows
+  /** The edge by which each state was first reached. */
+  private readonly edges = new Rows(EDGE_WIDTH)
+  /** The state that is being expanded, and the edge that is being followed. After a violation, that edge leads to it. */
+  private readonly row: Row
+  private readonly edge = new Int32Array(EDGE_WIDTH)
+  private readonly cutBy = new Set<SearchLimit>()
+  private expanded = 0
   private steps = 0
   private terminalStates = 0
+  private depth = 0
+  private completeDepth = 0
+  private executionsAtPoll = 0
   private undecided: string | undefined
-  private found:
-    | { readonly from: number; readonly key: number; readonly branch: number; violation: Violation }
-    | undefined
-  private readonly readDisksBefore: boolean
+  private violation: Violation | undefined
+  private stop: SearchStop | undefined
 
-  constructor(system: SmallSystem, bounds: Bounds, readsDisks: boolean) {
+  constructor(world: SmallWorld, bounds: Bounds, monitor: SearchMonitor | undefined) {
+    this.world = world
     this.bounds = bounds
-    this.names = system.nodes.map(({ id }) => id)
-    this.world = new SmallWorld(system, bounds, readsDisks)
-    this.readDisksBefore = readsDisks
+    this.monitor = monitor
+    this.sleepSets = bounds.partialOrder ? new SleepSets(bounds.within !== undefined) : undefined
+    this.queue = new Rows(world.width)
+    this.row = new Int32Array(world.width)
   }
 
   /** Returns undefined if a handler read its disk while disks were left out of the state. */
-  go(): ExhaustiveResult | undefined {
-    let depth = 0
-    let frontier = this.begin()
-    while (frontier.length > 0 && depth < this.bounds.depth && this.found === undefined && !this.isFull) {
-      const next: Open[] = []
-      const level = new Map<number, Open>()
-      for (const open of frontier) {
-        this.expand(open, next, level)
-        if (this.world.readsDisks !== this.readDisksBefore) return undefined
-        if (this.found !== undefined || this.isFull) break
-      }
-      frontier = next
-      if (next.length > 0) depth++
+  run(): ExhaustiveResult | undefined {
+    for (const [index, outcome] of this.world.starts().entries()) {
+      this.edge.set([NO_PARENT, 0, index])
+      this.reach(outcome)
+      if (this.violation !== undefined) break
     }
-    return this.result(depth, frontier.length === 0)
+    this.stop = this.checkLimits()
+    while (this.expanded < this.visited.size && this.depth < this.bounds.depth && !this.isOver) this.expandLevel()
+    return this.world.lacksDisks ? undefined : this.result()
   }
 
-  private get isFull(): boolean {
-    return this.table.size > this.bounds.maxStates
+  private get isOver(): boolean {
+    return this.violation !== undefined || this.stop !== undefined || this.world.lacksDisks
   }
 
-  private begin(): Open[] {
-    const frontier: Open[] = []
-    for (const [branch, outcome] of this.world.starts().entries())
-      this.reach(-1, 0, branch, outcome, [], frontier, new Map())
-    return frontier
-  }
-
-  /**
-   * Takes every action that is not in the state's sleep set (P. Godefroid, 1996). No state is missed: consider the
-   * lexicographically first shortest path to it. If one of its steps were asleep, that step could move ahead of those
-   * it commutes with, which would give an earlier path.
-   */
-  private expand(open: Open, next: Open[], level: Map<number, Open>): void {
-    const { number, state } = open
-    const done: Action[] = [...open.sleeping]
-    let moves = 0
-    for (const action of this.world.actions(state)) {
-      if (open.sleeping.some(({ key }) => key === action.key)) continue
-      const outcomes = this.world.perform(state, action)
-      moves += outcomes.length
-      const visible = outcomes.some((outcome) => outcome.visible)
-      const sleeping = this.bounds.partialOrder && !visible ? done.filter((other) => areIndependent(other, action)) : []
-      let inside = outcomes.length > 0
-      for (const [branch, outcome] of outcomes.entries()) {
-        if (!this.reach(number, action.key, branch, outcome, sleeping, next, level)) inside = false
-        if (this.found !== undefined) return
-      }
-      if (this.bounds.partialOrder && !visible && inside) done.push(action)
+  private expandLevel(): void {
+    const levelEnd = this.visited.size
+    this.sleepSets?.beginLevel()
+    while (this.expanded < levelEnd && !this.isOver) {
+      this.expand(this.expanded++)
+      this.stop = this.checkLimits()
     }
-    if (moves > 0 || open.sleeping.length > 0) return
+    if (this.visited.size > levelEnd) this.depth++
+    if (this.expanded === levelEnd) this.completeDepth = this.depth
+  }
+
+  private expand(number: number): void {
+    const { row, edge, sleepSets } = this
+    const { actions } = this.world
+    this.queue.take(number, row)
+    sleepSets?.beginState(number)
+    edge[PARENT] = number
+    let isTerminal = true
+    const count = actions.list(row)
+    for (let index = 0; index < count; index++) {
+      const action = actions.enabled[index]!
+      edge[ACTION] = index
+      if (sleepSets?.isAsleep(action) === true || this.take(action)) isTerminal = false
+      if (this.violation !== undefined) return
+    }
+    if (!isTerminal) return
     this.terminalStates++
-    this.judgeIfFinished(open, true)
+    this.edges.read(number, edge)
+    this.checkIfFinished(row, true)
   }
 
-  private judgeIfFinished({ number, state }: Open, isTerminal: boolean): void {
-    const { violation, unknown } = this.world.watch.judgeIfFinished(state.history, this.world.view(state), isTerminal)
+  /** Follows every branch of an action. Returns false if none of them is a step. */
+  private take(action: Action): boolean {
+    const { world, row, sleepSets } = this
+    const branches = world.branches(row, action)
+    const hasGlobalEffect = sleepSets !== undefined && this.hasGlobalEffect(action, branches)
+    sleepSets?.beginAction(action, hasGlobalEffect)
+    let isStep = false
+    let staysWithin = true
+    for (let index = 0; index < branches.length && this.violation === undefined; index++) {
+      if (!world.perform(row, action, branches[index])) continue
+      isStep = true
+      this.edge[BRANCH] = index
+      if (this.reach(world.outcome)) this.steps++
+      else staysWithin = false
+    }
+    if (isStep && staysWithin && !hasGlobalEffect) sleepSets?.cover(action)
+    return isStep
+  }
+
+  private hasGlobalEffect(action: Action, branches: readonly Branch[]): boolean {
+    const { world, row } = this
+    return branches.some((branch) => world.perform(row, action, branch) && world.hasGlobalEffect(row, branch))
+  }
+
+  /** Visits the state at the end of `edge`. Returns false if the state constraint excludes it. */
+  private reach({ row, violation, unknown }: Outcome): boolean {
+    const { world, visited, sleepSets } = this
+    if (this.bounds.within?.(world.watch.views.show(row)) === false) {
+      this.cutBy.add('within')
+      return false
+    }
+    this.violation = violation ?? (sleepSets && world.watch.observeEveryNode(row))
+    if (this.violation !== undefined) return true
     this.undecided ??= unknown
-    if (violation !== undefined)
-      this.found = { from: this.parents[number]!, key: this.keys[number]!, branch: this.branches[number]!, violation }
-  }
-
-  /** Visits a state. Returns false if the state constraint excludes it. */
-  private reach(
-    from: number,
-    key: number,
-    branch: number,
-    outcome: Outcome,
-    sleeping: readonly Action[],
-    next: Open[],
-    level: Map<number, Open>,
-  ): boolean {
-    const { state } = outcome
-    if (this.bounds.within?.(this.world.view(state)) === false) return false
-    if (from >= 0) this.steps++
-    const violation = outcome.violation ?? (this.bounds.partialOrder ? this.world.lookAround(state) : undefined)
-    if (violation !== undefined) {
-      this.found = { from, key, branch, violation }
-      return true
+    const print = world.fingerprint(row)
+    let number = visited.find(print[0]!, print[1]!)
+    if (number < 0) {
+      number = visited.add(print[0]!, print[1]!)
+      this.edges.push(this.edge)
+      // The last level is usually the largest, and is never expanded.
+      if (this.edge[PARENT] === NO_PARENT || this.depth + 1 < this.bounds.depth) this.queue.push(row)
+      this.checkIfFinished(row, false)
     }
-    this.undecided ??= outcome.unknown
-    const print = this.world.fingerprint(state)
-    const known = this.table.find(print)
-    if (known >= 0) {
-      const open = level.get(known)
-      if (open !== undefined)
-        open.sleeping = open.sleeping.filter((one) => sleeping.some((other) => other.key === one.key))
-      return true
-    }
-    const number = this.table.add(print)
-    this.parents.push(from)
-    this.keys.push(key)
-    this.branches.push(branch)
-    const open = { number, state, sleeping }
-    next.push(open)
-    if (this.bounds.partialOrder) level.set(number, open)
-    this.judgeIfFinished(open, false)
+    sleepSets?.reach(number)
     return true
   }
 
-  private result(depth: number, ended: boolean): ExhaustiveResult {
-    const { found, isFull } = this
-    const path = found === undefined ? [] : this.pathTo(found)
-    const explored = found !== undefined || isFull ? 'a part' : ended ? 'all' : 'depth'
-    const reason = isFull
-      ? `there are more than ${this.bounds.maxStates} states; raise --max-states or tighten the bounds to explore the rest`
-      : (this.undecided ?? this.whyUnchecked())
-    return {
-      verdict: found !== undefined ? 'violated' : reason !== undefined ? 'unknown' : 'ok',
-      violation: found?.violation,
-      path,
-      reason: found === undefined ? reason : undefined,
+  private checkIfFinished(row: Row, isTerminal: boolean): void {
+    const { violation, unknown } = this.world.watch.histories.checkIfFinished(
+      this.world.historyOf(row),
+      row,
+      isTerminal,
+    )
+    this.undecided ??= unknown
+    this.violation = violation
+  }
+
+  private checkLimits(): SearchStop | undefined {
+    const { maxStates } = this.bounds
+    const states = this.visited.size
+    if (states > maxStates) {
+      const reason = `there are more than ${maxStates} states; raise --max-states or tighten the bounds to explore the rest`
+      return { limit: 'maxStates', reason }
+    }
+    const { executions } = this.world.stepper
+    const isDue = this.expanded % STATES_PER_POLL === 0 || executions - this.executionsAtPoll >= EXECUTIONS_PER_POLL
+    const queuedStates = states - this.expanded
+    if (!isDue || queuedStates === 0) return undefined
+    this.executionsAtPoll = executions
+    if (this.world.parts.store.size > MAX_STORED_OBJECTS)
+      return {
+        limit: 'memory',
+        reason: `the states hold more than ${MAX_STORED_OBJECTS} distinct objects; tighten the bounds`,
+      }
+    const { steps, completeDepth } = this
+    return this.monitor?.({ states, steps, completeDepth, queuedStates, growthBytes: this.visited.growthBytes })
+  }
+
+  private result(): ExhaustiveResult {
+    const { violation, stop, cutBy } = this
+    const { watch, actions } = this.world
+    const isComplete = this.expanded === this.visited.size
+    const explored = this.isOver ? 'a part' : isComplete ? 'all' : 'depth'
+    if (explored === 'depth') cutBy.add('depth')
+    if (stop !== undefined) cutBy.add(stop.limit)
+    const totals = {
       explored,
-      states: this.table.size,
+      states: this.visited.size,
       steps: this.steps,
       terminalStates: this.terminalStates,
-      depth: found === undefined ? depth : path.length,
-      leftOut: [...this.world.watch.leftOut, ...(found === undefined ? this.world.watch.unreached : [])],
-      neverSeen: this.world.watch.neverSeen,
+      cutBy: [...cutBy, ...actions.cutBy].sort(),
+      leftOut: watch.listNotJudged().filter((name) => name !== violation?.property),
+      neverSeen: watch.listNeverSeen(),
+    } as const
+    if (violation !== undefined) {
+      const path = this.replayPath()
+      return { verdict: 'violated', violation, path, reason: undefined, ...totals, depth: path.length }
+    }
+    const reason = stop?.reason ?? this.undecided ?? this.findDoubt()
+    const { depth, completeDepth } = this
+    return {
+      verdict: reason === undefined ? 'ok' : 'unknown',
+      violation,
+      path: [],
+      reason,
+      ...totals,
+      depth,
+      completeDepth,
     }
   }
 
-  private whyUnchecked(): string | undefined {
-    const { judgedNothing, unreached } = this.world.watch
-    if (!judgedNothing) return undefined
-    if (unreached.length === 0) return NOTHING_CHECKED
-    return `nothing was checked: "${unreached[0]}" needs a finished history, but no path within these bounds answers every operation; raise --depth or --timeouts`
+  /** Returns a reason if a search without a violation is still no pass. */
+  private findDoubt(): string | undefined {
+    if (this.visited.size === 0) return 'nothing was checked: "within" excludes every initial state'
+    const node = this.world.transitions.findUnrepeatableNode()
+    if (node === undefined) return this.world.watch.explainEmptyPass()
+    return `a handler of ${node} gave two results for the same state and input; keep all mutable data in its state, and use ctx.random and ctx.now`
   }
 
-  /** Replays the path to a violation, to collect the descriptions and notes of its steps. */
-  private pathTo(found: { readonly from: number; readonly key: number; readonly branch: number }): readonly Step[] {
-    const moves = [{ key: found.key, branch: found.branch }]
-    let at = found.from
-    for (; at >= 0 && this.parents[at]! >= 0; at = this.parents[at]!) {
-      moves.push({ key: this.keys[at]!, branch: this.branches[at]! })
+  private replayPath(): readonly Step[] {
+    const { world } = this
+    const edge = this.edge.slice()
+    const edges: Int32Array[] = []
+    while (edge[PARENT] !== NO_PARENT) {
+      edges.push(edge.slice())
+      this.edges.read(edge[PARENT]!, edge)
     }
-    if (at < 0) return []
-    const path: Step[] = []
-    let { state } = this.world.starts()[this.branches[at]!]!
-    for (const { key, branch } of moves.reverse()) {
-      const action = this.world.actions(state).find((one) => one.key === key)
-      const outcome = action && this.world.perform(state, action)[branch]
-      if (outcome === undefined || action === undefined)
-        throw new UsageError(
-          'not-deterministic',
-          'Repeating the same steps produced a different state. Check for a machine or property that keeps mutable data outside its state.',
-        )
-      path.push(stepOf(action, this.names, outcome.notes))
-      state = outcome.state
-    }
-    return path
+    const { row } = world.starts()[edge[BRANCH]!]!
+    return edges.reverse().map((taken) => world.replay(row, taken[ACTION]!, taken[BRANCH]!))
   }
 }

@@ -1,347 +1,240 @@
-import { DiskError, InvariantError, type NodeId } from '../../sim/machine/machine.ts'
-import { orTooDeep } from '../../sim/encoding/nesting.ts'
-import type { Protocol } from '../../sim/machine/protocol.ts'
-import type { ClusterView, Property } from '../../checks/property.ts'
 import type { Violation } from '../../checks/verdict.ts'
-import type { NodeSpec } from '../scenario/scenario.ts'
-import { Actions } from './steps/actions.ts'
-import type { Action } from './steps/action.ts'
+import { UsageError } from '../usage-error.ts'
 import type { Bounds } from './bounds.ts'
-import { OutputExecutor, nextIncarnation, type CellDraft } from './steps/carry-out.ts'
-import { Choices } from './steps/choices.ts'
-import { Copying } from './state/copy.ts'
-import { killed, newDisk, powerLost } from './state/disk.ts'
-import { same, type Fingerprint } from './fingerprints/fingerprint.ts'
-import { afterCrash, EMPTY_HISTORY, type SmallHistory } from './state/history.ts'
-import { Memories } from './memories.ts'
-import { type Envelope, Mail, NOTHING_IN_FLIGHT } from './state/network.ts'
-import { Prints } from './prints.ts'
-import { violationOf, Watch } from './properties.ts'
-import type { Cell, SmallState, Spent } from './state/state.ts'
-import { renamingsOf } from './fingerprints/symmetry.ts'
-import { type Note, Turn } from './steps/turn.ts'
-
-/** A model for `exploreAll`: the nodes and the properties to check. */
-export interface SmallSystem {
-  readonly protocol: Protocol
-  readonly nodes: readonly NodeSpec[]
-  readonly properties: readonly Property[]
-  /** The role of the nodes that may crash and that symmetry reduction treats as interchangeable. Default: `server`. */
-  readonly role?: string | undefined
-  /**
-   * The ids of the workload's operations. `inHistory` properties are checked once all have ended. Without them, those
-   * properties are checked in states with no further step.
-   */
-  readonly operations?: readonly number[] | undefined
-}
+import type { HistoryPart } from './parts/histories.ts'
+import type { NodePart } from './parts/nodes.ts'
+import { createParts, type Parts, type Row } from './parts/parts.ts'
+import { Watch } from './properties/watch.ts'
+import type { Envelope } from './state/network.ts'
+import { type Spent, unstartedCell } from './state/state.ts'
+import type { Action } from './steps/action.ts'
+import { Actions, firstStart } from './steps/actions.ts'
+import { NodeStepper, type Transition } from './steps/node-stepper.ts'
+import { type Step, stepOf } from './steps/step.ts'
+import { sendsSame, Transitions } from './steps/transitions.ts'
+import type { SmallSystem } from './system.ts'
 
 /** The result of a step. */
 export interface Outcome {
-  readonly state: SmallState
-  /** Whether the step changed the history or the properties' shared memory, and not just its node and the network. */
-  readonly visible: boolean
-  readonly violation: Violation | undefined
+  readonly row: Row
+  violation: Violation | undefined
   /** Why a checker could not decide. */
-  readonly unknown: string | undefined
-  readonly notes: readonly Note[]
+  unknown: string | undefined
 }
 
-type Handler = (cell: Cell, turn: Turn) => void
+/** One way in which an action can go. It is undefined for a drop, in which no node takes part. */
+export type Branch = Transition | undefined
 
-/** The transition system for model checking. States are immutable values, and there is no clock. */
+const BRANCHES_OF_DROP: readonly Branch[] = [undefined]
+
+/** The transition system for model checking. States are rows of interned parts, and there is no clock. */
 export class SmallWorld {
+  readonly parts: Parts
   readonly watch: Watch
-  /** Set once a handler other than `start` is known to read its disk. Fingerprints then include all disks. */
-  readsDisks: boolean
-  private readonly bounds: Bounds
+  readonly actions: Actions
+  readonly stepper: NodeStepper
+  readonly transitions: Transitions
+  /** The length of a row. */
+  readonly width: number
+  /** The result of the last `perform`. It is reused, so that a step allocates nothing. */
+  readonly outcome: Outcome
   private readonly system: SmallSystem
-  private readonly mail: Mail
-  private readonly prints: Prints
-  private readonly places: ReadonlyMap<NodeId, number>
-  private readonly names: readonly NodeId[]
-  private readonly choosing: Actions
-  private readonly memories: Memories
-  private starting = false
+  private readonly keepsDelivered: boolean
+  private readonly includesAllDisks: boolean
+  private readonly keyHandles: Int32Array
 
-  constructor(system: SmallSystem, bounds: Bounds, readsDisks: boolean) {
+  constructor(system: SmallSystem, bounds: Bounds, includesAllDisks: boolean) {
     this.system = system
-    this.bounds = bounds
-    this.readsDisks = readsDisks
-    this.names = system.nodes.map(({ id }) => id)
-    this.places = new Map(this.names.map((id, index) => [id, index]))
-    const role = system.role ?? 'server'
-    const members = system.nodes.flatMap((node, index) => (node.role === role ? [index] : []))
-    const renamings = renamingsOf(this.names, bounds.symmetry ? members : [])
-    this.mail = new Mail(
-      bounds.network,
-      system.protocol,
-      this.names,
-      renamings.map(({ reading }) => reading),
-    )
-    this.prints = new Prints(bounds, this.mail, renamings)
-    this.choosing = new Actions(bounds, this.mail, role)
-    this.watch = new Watch(system.properties, system.operations)
-    this.memories = new Memories(this.watch, this.prints, this.mail.shared)
+    this.keepsDelivered = bounds.network === 'duplicating'
+    this.includesAllDisks = includesAllDisks
+    this.parts = createParts(system, bounds)
+    this.watch = new Watch(system, this.parts)
+    this.actions = new Actions(bounds, this.parts, system.role ?? 'server')
+    this.stepper = new NodeStepper(system, bounds, this.parts, this.watch.stateful.length > 0)
+    this.transitions = new Transitions(this.stepper, this.parts.keys)
+    this.width = this.parts.columns.memories + this.watch.stateful.length
+    this.outcome = { row: new Int32Array(this.width), violation: undefined, unknown: undefined }
+    this.keyHandles = new Int32Array(this.width)
+  }
+
+  /** Whether a handler has read a disk that fingerprints leave out, so that distinct states may have been merged. */
+  get lacksDisks(): boolean {
+    return this.stepper.hasReadDisk && !this.includesAllDisks
   }
 
   /** Starts all nodes in order. There are several initial states if a `start` handler makes random choices. */
   starts(): readonly Outcome[] {
-    const spent: Spent = { drops: 0, duplicates: 0, kills: 0, powerLosses: 0 }
-    const cells = this.system.nodes.map(({ id, role, disk }, index) =>
-      this.finished({
-        index,
-        id,
-        role,
-        up: false,
-        incarnation: 0,
-        state: undefined,
-        ended: false,
-        machine: undefined,
-        timers: [],
-        fired: 0,
-        drawn: 0,
-        exitReason: undefined,
-        disk: newDisk(disk),
-        backlog: [],
-      }),
-    )
-    const memory = this.memories.first()
-    const state: SmallState = { cells, inFlight: NOTHING_IN_FLIGHT, history: EMPTY_HISTORY, memory, spent }
-    let outcomes: readonly Outcome[] = [{ state, visible: false, violation: undefined, unknown: undefined, notes: [] }]
-    for (const { index } of cells) outcomes = outcomes.flatMap((outcome) => this.startNext(outcome, index))
+    // Every other kind of part gives its initial value the id 0.
+    const row = new Int32Array(this.width)
+    row.set(this.system.nodes.map((spec, place) => this.parts.nodes.intern(unstartedCell(spec, place)).id))
+    let outcomes: readonly Outcome[] = [{ row, violation: undefined, unknown: undefined }]
+    for (const place of this.system.nodes.keys()) outcomes = outcomes.flatMap((before) => this.start(before, place))
     return outcomes
   }
 
-  private startNext(outcome: Outcome, index: number): readonly Outcome[] {
-    return outcome.violation === undefined ? this.start(outcome.state, index) : [outcome]
+  branches(row: Row, action: Action): readonly Branch[] {
+    if (action.kind === 'drop') return BRANCHES_OF_DROP
+    return this.transitions.of(this.nodeAt(row, action.node), action, this.historyOf(row))
   }
 
-  /** The enabled actions, sorted by key. */
-  actions(state: SmallState): readonly Action[] {
-    return this.choosing.of(state)
+  /**
+   * Takes a step and fills `outcome`. Returns false if the receiver ignores a datagram, which is no step: it is
+   * equivalent to delivering the datagram later or never.
+   */
+  perform(from: Row, action: Action, branch: Branch): boolean {
+    const { outcome } = this
+    const { row } = outcome
+    for (let column = 0; column < row.length; column++) row[column] = from[column]!
+    outcome.violation = undefined
+    outcome.unknown = undefined
+    this.consume(row, action)
+    if (branch === undefined) return true
+
+    row[action.node] = branch.node.id
+    if (branch.history !== undefined) row[this.parts.columns.history] = branch.history.id
+    const hasSent = this.send(row, branch)
+    if (!branch.node.cell.up) this.disconnect(row, action.node)
+    outcome.violation = branch.violation ?? this.watch.observe(row, branch)
+    if (outcome.violation !== undefined) return true
+    if (branch.returned) {
+      const { violation, unknown } = this.watch.histories.checkResponse(this.historyOf(row), row)
+      outcome.violation = violation
+      outcome.unknown = unknown
+    }
+    const canBeIgnored = action.envelope !== undefined && !action.envelope.queued
+    return !canBeIgnored || !branch.keepsNode || hasSent || this.hasChangedMemory(from, 'any')
   }
 
-  /** The outcomes of an action. Empty if the receiver ignores a message, which then stays in flight. */
-  perform(state: SmallState, action: Action): readonly Outcome[] {
+  /** Whether the last step, from `from`, did more than change its node and send messages. */
+  hasGlobalEffect(from: Row, branch: Branch): boolean {
+    if (branch === undefined) return false
+    if (branch.history !== undefined || branch.mutated !== undefined || !branch.node.cell.up) return true
+    return this.hasChangedMemory(from, 'shared')
+  }
+
+  /** Returns the two words of a state's fingerprint, which are valid until the next call. */
+  fingerprint(row: Row): Int32Array {
+    const { keyHandles } = this
+    const { columns, inboxes, budgets, keys, names } = this.parts
+    const { stateful } = this.watch
+    const budget = budgets.all[row[columns.budget]!]!
+    // Unless handlers read it, a disk matters only for a restart: the node is down, or can still crash.
+    const includesDisks = this.includesAllDisks || budget.allowsCrash
+    for (let place = 0; place < names.length; place++) {
+      const node = this.nodeAt(row, place)
+      keyHandles[place] = includesDisks || !node.cell.up ? node.key : node.keyWithoutDisk
+      keyHandles[columns.inboxes + place] = inboxes.all[row[columns.inboxes + place]!]!.key
+    }
+    keyHandles[columns.history] = this.historyOf(row).key
+    keyHandles[columns.budget] = budget.key
+    for (let index = 0; index < stateful.length; index++) {
+      const column = columns.memories + index
+      keyHandles[column] = stateful[index]!.memories[row[column]!]!.key
+    }
+    keys.sum(keyHandles)
+    return keys.total
+  }
+
+  historyOf(row: Row): HistoryPart {
+    return this.parts.histories.all[row[this.parts.columns.history]!]!
+  }
+
+  /** Advances `row` by a step of a counterexample. Its handler runs again, because transitions keep no notes. */
+  replay(row: Row, actionIndex: number, branchIndex: number): Step {
+    this.actions.list(row)
+    const action = this.actions.enabled[actionIndex]!
+    const branch = this.branches(row, action)[branchIndex]
+    const repeated =
+      branch && this.stepper.executeAll(this.nodeAt(row, action.node), action, this.historyOf(row))[branchIndex]
+    if (branch !== undefined && (repeated === undefined || !sendsSame(branch, repeated.transition)))
+      throw new UsageError(
+        'not-deterministic',
+        'Repeating the same steps produced a different state. Check for a machine or property that keeps mutable data outside its state.',
+      )
+    this.perform(row, action, branch)
+    row.set(this.outcome.row)
+    return stepOf(action, this.parts.names, repeated?.notes ?? [])
+  }
+
+  private start(before: Outcome, place: number): readonly Outcome[] {
+    if (before.violation !== undefined) return [before]
+    const action = firstStart(place)
+    return this.branches(before.row, action).map((branch) => {
+      this.perform(before.row, action, branch)
+      const { row, violation, unknown } = this.outcome
+      return { row: row.slice(), violation, unknown: unknown ?? before.unknown }
+    })
+  }
+
+  private nodeAt(row: Row, place: number): NodePart {
+    return this.parts.nodes.all[row[place]!]!
+  }
+
+  /** Removes what the action uses up: a message, or one fault of the budget. */
+  private consume(row: Row, action: Action): void {
     switch (action.kind) {
       case 'deliver':
-        return this.deliver(state, action.envelope, true)
+        if (action.envelope.queued || !this.keepsDelivered) this.remove(row, action.envelope)
+        return
+      case 'drop':
+        this.remove(row, action.envelope)
+        return this.spend(row, 'drops')
       case 'duplicate':
-        return this.deliver(this.spend(state, 'duplicates'), action.envelope, false)
-      case 'drop': {
-        const inFlight = this.mail.without(state.inFlight, action.envelope)
-        return [this.quiet({ ...this.spend(state, 'drops'), inFlight })]
-      }
-      case 'timeout':
-        return this.timeout(state, action.node, action.timer.key)
-      case 'synced':
-        return [this.after(state, action.node, (executor) => executor.synced())]
-      case 'restart':
-        return this.start(state, action.node)
+        return this.spend(row, 'duplicates')
       case 'kill':
-        return [this.crash(this.spend(state, 'kills'), action.node, undefined)]
+        return this.spend(row, 'kills')
       case 'power loss':
-        return [this.crash(this.spend(state, 'powerLosses'), action.node, action.kept)]
+        return this.spend(row, 'powerLosses')
+      default:
     }
   }
 
-  fingerprint(state: SmallState): Fingerprint {
-    return this.prints.state(state, this.readsDisks)
+  private remove(row: Row, envelope: Envelope): void {
+    const column = this.parts.columns.inboxes + envelope.to
+    row[column] = this.parts.inboxes.remove(row[column]!, envelope)
   }
 
-  /** Checks the stateless invariants for every node, regardless of which one took the last step. */
-  lookAround(state: SmallState): Violation | undefined {
-    return this.watch.lookAround(this.view(state), state.cells)
+  private spend(row: Row, fault: keyof Spent): void {
+    const { budgets, columns } = this.parts
+    row[columns.budget] = budgets.spend(budgets.all[row[columns.budget]!]!, fault).id
   }
 
-  view(state: Pick<SmallState, 'cells'>): ClusterView {
-    const { cells } = state
-    return { nowMs: 0, nodes: cells, node: (id) => cells.find((cell) => cell.id === id) }
-  }
-
-  // ── Steps ────────────────────────────────────────────────────────────────────────────────────────────────────
-
-  private start(state: SmallState, index: number): readonly Outcome[] {
-    const machine = this.system.nodes[index]!.machine()
-    const cell = nextIncarnation(state.cells[index]!, machine)
-    this.starting = true
-    const outcomes = this.handle(state, cell, state.inFlight, (fresh, turn) => {
-      ;(fresh as CellDraft).state = machine.start(turn)
-    })
-    this.starting = false
-    return outcomes
-  }
-
-  private deliver(state: SmallState, envelope: Envelope, takes: boolean): readonly Outcome[] {
-    const { from, to, message } = envelope
-    const cell = state.cells[to]!
-    if (!this.mail.isUnchanged(envelope)) {
-      const summary = `${message.type} from ${this.names[from]} was changed after it was sent`
-      return [this.wrong(state, violationOf('messages are not changed once they are sent', summary, cell))]
+  /** Returns whether the messages in flight may have changed. */
+  private send(row: Row, { sent, mutated }: Transition): boolean {
+    const { inboxes, columns } = this.parts
+    if (mutated !== undefined) {
+      for (let column = columns.inboxes; column < columns.history; column++)
+        row[column] = inboxes.afterMutation(row[column]!, mutated)
     }
-    const inFlight = takes ? this.mail.delivered(state.inFlight, envelope) : state.inFlight
-    const outcomes = this.handle(state, cell, inFlight, ({ machine, state: own }, turn) =>
-      machine!.onMessage(own, turn, this.names[from]!, message),
-    )
-    return envelope.queued ? outcomes : outcomes.filter((outcome) => !this.changesNothing(state, outcome, inFlight, to))
-  }
-
-  private timeout(state: SmallState, index: number, key: string): readonly Outcome[] {
-    const old = state.cells[index]!
-    const { timer } = old.timers.find((armed) => armed.key === key)!
-    const fired = old.fired + (Number.isFinite(this.bounds.timeouts) ? 1 : 0)
-    const cell = { ...old, fired, timers: old.timers.filter((armed) => armed.key !== key) }
-    return this.handle(state, cell, state.inFlight, ({ machine, state: own }, turn) =>
-      machine!.onTimer!(own, turn, timer),
-    )
-  }
-
-  /** Whether the receiver ignored a message. That is equivalent to delivering it later or never. */
-  private changesNothing(
-    state: SmallState,
-    outcome: Outcome,
-    inFlight: SmallState['inFlight'],
-    index: number,
-  ): boolean {
-    return (
-      outcome.violation === undefined &&
-      !outcome.visible &&
-      same(outcome.state.memory.prints[0]!, state.memory.prints[0]!) &&
-      outcome.state.inFlight === inFlight &&
-      same(outcome.state.cells[index]!.prints[0]!, state.cells[index]!.prints[0]!) &&
-      outcome.state.cells[index]!.disk === state.cells[index]!.disk
-    )
-  }
-
-  /** Runs a handler once for each combination of its random choices, each time on a copy of the node. */
-  private handle(
-    state: SmallState,
-    cell: Cell,
-    inFlight: SmallState['inFlight'],
-    handler: Handler,
-  ): readonly Outcome[] {
-    const outcomes: Outcome[] = []
-    const choices = new Choices()
-    do {
-      const copying = new Copying(this.mail.shared)
-      const fork: CellDraft = { ...cell, state: copying.state(cell.state) }
-      const turn = new Turn(cell, state.history, choices, {
-        placeOf: (id) => this.places.get(id),
-        diskWasRead: () => {
-          if (!this.starting) this.readsDisks = true
-        },
-      })
-      const executor = new OutputExecutor(fork, inFlight, this.mail, this.bounds.syncs)
-      const broken = this.run(executor, turn, handler)
-      outcomes.push(this.observed(state, executor, turn, copying, broken))
-    } while (choices.next())
-    return outcomes
-  }
-
-  /** Runs the handler and applies its outputs. Returns a violation if it throws anything but a disk error. */
-  private run(executor: OutputExecutor, turn: Turn, handler: Handler): Violation | undefined {
-    const cell = executor.cell as unknown as Cell
-    let thrown: unknown
-    let threw = false
-    try {
-      handler(cell, turn)
-    } catch (error) {
-      thrown = error
-      threw = true
+    let hasChanged = mutated !== undefined
+    for (let index = 0; index < sent.length; index++) {
+      const envelope = sent[index]!
+      const column = columns.inboxes + envelope.to
+      const inbox = inboxes.add(row[column]!, envelope)
+      hasChanged ||= inbox !== row[column]
+      row[column] = inbox
     }
-    turn.end()
-    if (turn.versions !== cell.disk.versions) executor.cell.disk = { ...cell.disk, versions: turn.versions }
-    executor.cell.timers = turn.timers
-    executor.cell.drawn = turn.drawn
-    if (!threw) {
-      executor.all(turn.outputs)
-      return undefined
+    return hasChanged
+  }
+
+  /** Ends the streams and the pending operations of a node that has gone down. */
+  private disconnect(row: Row, place: number): void {
+    const { inboxes, histories, columns } = this.parts
+    for (let column = columns.inboxes; column < columns.history; column++)
+      row[column] = inboxes.afterCrash(row[column]!, place)
+    row[columns.history] = histories.afterCrash(this.historyOf(row), place).id
+  }
+
+  /** `shared` leaves out the memories that are kept per node. */
+  private hasChangedMemory(from: Row, which: 'any' | 'shared'): boolean {
+    const { stateful } = this.watch
+    const { columns, keys } = this.parts
+    for (let index = 0; index < stateful.length; index++) {
+      const { memories, property } = stateful[index]!
+      if (which === 'shared' && property.nodeByNode === true) continue
+      const column = columns.memories + index
+      if (!keys.areEqual(memories[from[column]!]!.key, memories[this.outcome.row[column]!]!.key)) return true
     }
-    executor.stop(turn.outputs)
-    if (thrown instanceof DiskError) return undefined
-    const words = thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : String(thrown)
-    return violationOf(
-      thrown instanceof InvariantError ? 'invariant of the machine' : 'no machine throws',
-      `${cell.id}: ${words}`,
-      cell,
-    )
-  }
-
-  /** Builds the state after a handler call and evaluates the properties on it. */
-  private observed(
-    state: SmallState,
-    executor: OutputExecutor,
-    turn: Turn,
-    copying: Copying,
-    broken: Violation | undefined,
-  ): Outcome {
-    const history = executor.cell.up ? turn.operations : afterCrash(turn.operations, executor.cell.index)
-    const next = this.replaced(state, executor, history)
-    if (broken !== undefined) return { ...this.wrong(next, broken), notes: turn.notes }
-    const { memory, violation } = this.remembered(state, next, executor.cell.index, copying)
-    const checked = turn.returned ? this.watch.judge(history, this.view(next)) : {}
-    return {
-      state: { ...next, memory },
-      visible: history !== state.history || !same(memory.common, state.memory.common),
-      violation: violation ?? checked.violation,
-      unknown: checked.unknown,
-      notes: turn.notes,
-    }
-  }
-
-  private remembered(
-    state: SmallState,
-    next: SmallState,
-    index: number,
-    copying: Copying,
-  ): ReturnType<Memories['after']> {
-    return this.memories.after(state.memory, state.cells, this.view(next), next.cells[index]!, copying)
-  }
-
-  private crash(state: SmallState, index: number, kept: number | undefined): Outcome {
-    const outcome = this.after(state, index, (executor) => {
-      const { disk } = executor.cell
-      executor.goDown(kept === undefined ? killed(disk) : powerLost(disk, kept))
-    })
-    return { ...outcome, visible: true }
-  }
-
-  /** A step of a node in which none of its handlers runs. */
-  private after(state: SmallState, index: number, change: (executor: OutputExecutor) => void): Outcome {
-    const executor = new OutputExecutor({ ...state.cells[index]! }, state.inFlight, this.mail, this.bounds.syncs)
-    change(executor)
-    const history = executor.cell.up ? state.history : afterCrash(state.history, index)
-    const next = this.replaced(state, executor, history)
-    const { memory, violation } = this.remembered(state, next, index, new Copying(this.mail.shared))
-    const visible = history !== state.history || !same(memory.common, state.memory.common)
-    return { state: { ...next, memory }, visible, violation, unknown: undefined, notes: [] }
-  }
-
-  private replaced(state: SmallState, executor: OutputExecutor, history: SmallHistory): SmallState {
-    const cells = [...state.cells]
-    cells[executor.cell.index] = this.finished(executor.cell)
-    return { cells, inFlight: executor.inFlight, history, memory: state.memory, spent: state.spent }
-  }
-
-  private quiet(state: SmallState): Outcome {
-    return { state, visible: false, violation: undefined, unknown: undefined, notes: [] }
-  }
-
-  private wrong(state: SmallState, violation: Violation): Outcome {
-    return { ...this.quiet(state), violation }
-  }
-
-  /** Unlimited budgets are not counted, because the counter would make every state distinct. */
-  private spend(state: SmallState, what: keyof Spent): SmallState {
-    if (!Number.isFinite(this.bounds[what])) return state
-    return { ...state, spent: { ...state.spent, [what]: state.spent[what] + 1 } }
-  }
-
-  private finished(cell: CellDraft): Cell {
-    try {
-      return { ...cell, prints: this.prints.cell(cell) }
-    } catch (error) {
-      throw orTooDeep(error, cell.state, `the state of ${cell.id}`)
-    }
+    return false
   }
 }

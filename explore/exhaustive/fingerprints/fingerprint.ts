@@ -1,4 +1,4 @@
-import { finish, mix } from '../../../sim/random/mix.ts'
+import { finish as finishUnsigned, mix } from '../../../sim/random/mix.ts'
 
 /** A 64-bit hash of a state, a message or a part of one. */
 export interface Fingerprint {
@@ -26,13 +26,18 @@ export function mixOther(hash: number, value: number): number {
   return (Math.imul(h, 9) + 0x297a2d39) | 0
 }
 
+/** Words are signed, because V8 boxes integers of 2^31 and above. */
+function finish(hash: number): number {
+  return finishUnsigned(hash) | 0
+}
+
 /** Spreads the second word over all of its bits. */
 export function finishOther(hash: number): number {
   let h = hash ^ (hash >>> 15)
   h = Math.imul(h, 0x2c1b3c6d)
   h ^= h >>> 12
   h = Math.imul(h, 0x297a2d39)
-  return (h ^ (h >>> 15)) >>> 0
+  return h ^ (h >>> 15)
 }
 
 /** The maximum number of cached string fingerprints. */
@@ -55,19 +60,32 @@ export class Hasher {
   private a = 0
   private b = 0
   private readonly reading: HashOptions
-  private readonly visited: WeakSet<object> | undefined
   private readonly texts = new Map<string, Fingerprint>()
 
-  /** Every object that is hashed is added to `visited`. */
-  constructor(reading: HashOptions, visited?: WeakSet<object>) {
+  constructor(reading: HashOptions) {
     this.reading = reading
-    this.visited = visited
   }
 
   of(...values: readonly unknown[]): Fingerprint {
     this.a = 1
     this.b = 2
     for (const value of values) this.fold(value)
+    return { a: finish(this.a), b: finishOther(this.b) }
+  }
+
+  /** Hashes a list without looking into its objects, functions and symbols, which `idOf` numbers instead. */
+  shallow(items: readonly unknown[], seed: number, idOf: (item: unknown) => number): Fingerprint {
+    this.a = seed
+    this.b = seed
+    this.add(items.length)
+    for (const item of items) {
+      const hasIdentity =
+        (typeof item === 'object' && item !== null) || typeof item === 'function' || typeof item === 'symbol'
+      if (hasIdentity) {
+        this.add(15)
+        this.add(idOf(item))
+      } else this.fold(item)
+    }
     return { a: finish(this.a), b: finishOther(this.b) }
   }
 
@@ -124,7 +142,6 @@ export class Hasher {
   }
 
   private object(value: object): void {
-    this.visited?.add(value)
     if (Array.isArray(value)) {
       if (this.isSetOfNodes(value)) {
         this.sum(14, value.length, value, (item) => this.fold(item))
@@ -223,13 +240,4 @@ export function join(parts: readonly Fingerprint[]): Fingerprint {
     b = mixOther(b, part.b)
   }
   return { a: finish(a), b: finishOther(b) }
-}
-
-export function same(left: Fingerprint, right: Fingerprint): boolean {
-  return left.a === right.a && left.b === right.b
-}
-
-/** Whether `left` sorts before `right`. */
-export function before(left: Fingerprint, right: Fingerprint): boolean {
-  return left.a === right.a ? left.b < right.b : left.a < right.a
 }

@@ -1,9 +1,8 @@
 import type { AnyMachine, NodeId, Tagged, TimerName } from '../../../sim/machine/machine.ts'
 import type { NodeView } from '../../../checks/property.ts'
-import type { DiskState } from './disk.ts'
-import type { Fingerprint } from '../fingerprints/fingerprint.ts'
-import type { SmallHistory } from './history.ts'
-import type { InFlight } from './network.ts'
+import type { NodeSpec } from '../../scenario/scenario.ts'
+import { type DiskState, newDisk } from './disk.ts'
+import type { Envelope } from './network.ts'
 
 /** One output of a handler. Outputs take effect in program order. */
 export type Output =
@@ -11,6 +10,9 @@ export type Output =
   | { readonly kind: 'write' }
   | { readonly kind: 'sync' }
   | { readonly kind: 'exit'; readonly reason: string }
+
+/** An output whose message has been interned. */
+export type StoredOutput = Exclude<Output, { kind: 'send' }> | { readonly kind: 'send'; readonly envelope: Envelope }
 
 /** An active timer. Model checking has no clock, so it may fire at any step or never. */
 export interface ArmedTimer {
@@ -33,9 +35,7 @@ export interface Cell extends NodeView {
   readonly drawn: number
   readonly disk: DiskState
   /** Outputs that wait for the sync in progress. */
-  readonly backlog: readonly Output[]
-  /** Fingerprints of everything but the disk, one for each renaming of nodes. */
-  readonly prints: readonly Fingerprint[]
+  readonly backlog: readonly StoredOutput[]
 }
 
 /** How much of each fault budget has been used. */
@@ -46,23 +46,21 @@ export interface Spent {
   readonly powerLosses: number
 }
 
-/** The memory of the properties, with a fingerprint for each renaming of nodes. */
-export interface Memory {
-  readonly values: readonly unknown[]
-  /** An unused copy of `values` that the next step can take. */
-  spare: readonly unknown[] | undefined
-  /** Whether the memory refers to an unsent object in a node's state. */
-  readonly pointsIntoStates: boolean
-  /** The fingerprint of the memories that are not kept per node. */
-  readonly common: Fingerprint
-  readonly prints: readonly Fingerprint[]
-}
-
-/** An immutable state of the whole model. */
-export interface SmallState {
-  readonly cells: readonly Cell[]
-  readonly inFlight: InFlight
-  readonly history: SmallHistory
-  readonly memory: Memory
-  readonly spent: Spent
+export function unstartedCell({ id, role, disk }: NodeSpec, index: number): Cell {
+  return {
+    index,
+    id,
+    role,
+    up: false,
+    incarnation: 0,
+    state: undefined,
+    ended: false,
+    machine: undefined,
+    timers: [],
+    fired: 0,
+    drawn: 0,
+    exitReason: undefined,
+    disk: newDisk(disk),
+    backlog: [],
+  }
 }

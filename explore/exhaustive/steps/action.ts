@@ -1,14 +1,27 @@
 import type { ArmedTimer } from '../state/state.ts'
 import type { Envelope } from '../state/network.ts'
 
-/** A possible next step. `key` identifies the same action across all states. */
-export type Action = { readonly key: number; readonly node: number } & (
-  | { readonly kind: 'deliver' | 'duplicate' | 'drop'; readonly envelope: Envelope }
-  | { readonly kind: 'timeout'; readonly timer: ArmedTimer }
-  | { readonly kind: 'synced' | 'restart' | 'kill' }
-  /** `kept` is the number of non-durable writes that survive. */
-  | { readonly kind: 'power loss'; readonly kept: number }
-)
+interface ActionFields {
+  /** Identifies the same action across all states. */
+  readonly key: number
+  /** Identifies what the node handles. A delivery and its duplicate have the same input. */
+  readonly input: number
+  readonly node: number
+  /** The number of non-durable writes that survive a power loss. */
+  readonly kept: number
+}
+
+/** A possible next step. */
+export type Action = ActionFields &
+  (
+    | { readonly kind: 'deliver' | 'duplicate' | 'drop'; readonly envelope: Envelope; readonly timer: undefined }
+    | { readonly kind: 'timeout'; readonly envelope: undefined; readonly timer: ArmedTimer }
+    | {
+        readonly kind: 'synced' | 'restart' | 'kill' | 'power loss'
+        readonly envelope: undefined
+        readonly timer: undefined
+      }
+  )
 
 /**
  * Whether two enabled actions commute and neither disables the other. A local action changes one node, consumes only

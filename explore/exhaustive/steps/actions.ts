@@ -1,78 +1,128 @@
-import type { TimerName } from '../../../sim/machine/machine.ts'
+import { type Bounds, type SearchLimit, timeoutLimit } from '../bounds.ts'
+import type { Parts, Row } from '../parts/parts.ts'
+import { PairMap } from '../fingerprints/fingerprint-table.ts'
+import type { Envelope, InFlight } from '../state/network.ts'
+import type { ArmedTimer, Cell, Spent } from '../state/state.ts'
 import type { Action } from './action.ts'
-import type { Bounds } from '../bounds.ts'
-import type { Mail } from '../state/network.ts'
-import type { Cell, SmallState } from '../state/state.ts'
 
-/** The key of a message action is its envelope number times this, plus its kind. That avoids a lookup. */
+/** A key is the number of an envelope or of another event times `KINDS`, plus one of these. */
+const KEY_OFFSETS = { deliver: 0, duplicate: 1, drop: 2, other: 3 } as const
 const KINDS = 4
-const OTHER = 3
 
 /** Enumerates the actions that are enabled in a state and allowed by the bounds. */
 export class Actions {
+  /** The result of the last `list`. It is reused, so it may have stale actions at its end. */
+  readonly enabled: Action[] = []
+  /** The bounds that have ruled out an action. */
+  readonly cutBy = new Set<SearchLimit>()
   private readonly bounds: Bounds
-  private readonly mail: Mail
+  private readonly parts: Parts
   private readonly role: string
-  private readonly keys = new Map<string, number>()
+  private readonly eventNumbers = new Map<string, number>()
+  /** By the id of the envelope and the offset of the kind. */
+  private readonly messageActions = new PairMap<Action>()
+  /** These three are by the ids of the part and the budget. */
+  private readonly ofNodes = new PairMap<readonly Action[]>()
+  private readonly ofInboxesWhileUp = new PairMap<readonly Action[]>()
+  private readonly ofInboxesWhileDown = new PairMap<readonly Action[]>()
 
-  constructor(bounds: Bounds, mail: Mail, role: string) {
+  constructor(bounds: Bounds, parts: Parts, role: string) {
     this.bounds = bounds
-    this.mail = mail
+    this.parts = parts
     this.role = role
   }
 
-  /** Sorted by key, so the order is consistent across states. */
-  of(state: SmallState): readonly Action[] {
+  /** Fills `enabled` and returns its length. It is sorted by key, so the order is consistent across states. */
+  list(row: Row): number {
+    const { nodes, inboxes, budgets, columns, names } = this.parts
+    const { id: budget, spent } = budgets.all[row[columns.budget]!]!
+    let count = 0
+    for (let place = 0; place < names.length; place++) {
+      const { id, cell } = nodes.all[row[place]!]!
+      const own = this.ofNodes.get(id, budget) ?? this.ofNodes.add(id, budget, this.listOfNode(cell, spent))
+      count = this.insert(own, count)
+
+      const inbox = row[columns.inboxes + place]!
+      const cache = cell.up ? this.ofInboxesWhileUp : this.ofInboxesWhileDown
+      const arrivals =
+        cache.get(inbox, budget) ??
+        cache.add(inbox, budget, this.listOfInbox(inboxes.all[inbox]!.inFlight, cell.up, spent))
+      count = this.insert(arrivals, count)
+    }
+    return count
+  }
+
+  /** An insertion sort, which beats `Array.prototype.sort` on such short lists. */
+  private insert(actions: readonly Action[], count: number): number {
+    const { enabled } = this
+    for (let index = 0; index < actions.length; index++) {
+      const action = actions[index]!
+      let at = count + index
+      for (; at > 0 && enabled[at - 1]!.key > action.key; at--) enabled[at] = enabled[at - 1]!
+      enabled[at] = action
+    }
+    return count + actions.length
+  }
+
+  private listOfInbox(inFlight: InFlight, isUp: boolean, spent: Spent): readonly Action[] {
     const actions: Action[] = []
-    this.deliveries(state, actions)
-    for (const cell of state.cells) this.ofNode(state, cell, actions)
-    return actions.sort((left, right) => left.key - right.key)
+    for (const envelope of this.parts.mail.arriving(inFlight)) {
+      if (isUp) actions.push(this.messageAction('deliver', envelope))
+      if (envelope.transport !== 'datagram') continue
+      if (isUp && this.allows('duplicates', spent)) actions.push(this.messageAction('duplicate', envelope))
+      if (this.allows('drops', spent)) actions.push(this.messageAction('drop', envelope))
+    }
+    return actions
   }
 
-  private deliveries({ cells, inFlight, spent }: SmallState, actions: Action[]): void {
-    const { drops, duplicates } = this.bounds
-    for (const envelope of this.mail.arriving(inFlight)) {
-      const { number, to: node, transport } = envelope
-      const key = number * KINDS
-      if (cells[node]!.up) actions.push({ kind: 'deliver', key, node, envelope })
-      if (transport !== 'datagram') continue
-      if (cells[node]!.up && spent.duplicates < duplicates)
-        actions.push({ kind: 'duplicate', key: key + 1, node, envelope })
-      if (spent.drops < drops) actions.push({ kind: 'drop', key: key + 2, node, envelope })
-    }
+  private listOfNode(cell: Cell, spent: Spent): readonly Action[] {
+    const { index: node, up, ended, timers, disk, role } = cell
+    if (!up) return ended ? [] : [this.nodeAction('restart', node)]
+    const actions: Action[] = []
+    for (const timer of timers) if (this.mayFire(cell, timer)) actions.push(this.nodeAction('timeout', node, timer))
+    if (disk.syncing > 0) actions.push(this.nodeAction('synced', node))
+    if (role !== this.role) return actions
+    if (this.allows('kills', spent)) actions.push(this.nodeAction('kill', node))
+    if (!this.allows('powerLosses', spent)) return actions
+    for (let kept = 0; kept <= disk.carriedOut; kept++)
+      actions.push(this.nodeAction('power loss', node, undefined, kept))
+    return actions
   }
 
-  private ofNode({ spent }: SmallState, cell: Cell, actions: Action[]): void {
-    const { index: node, up, ended, timers, fired, disk, role } = cell
-    const { timeouts, kills, powerLosses } = this.bounds
-    if (!up) {
-      if (!ended) actions.push({ kind: 'restart', key: this.key(`restart ${node}`), node })
-      return
-    }
-    for (const timer of timers) {
-      if (fired < timeouts && this.mayFire(timer.timer))
-        actions.push({ kind: 'timeout', key: this.key(`timeout ${node} ${timer.key}`), node, timer })
-    }
-    if (disk.syncing > 0) actions.push({ kind: 'synced', key: this.key(`synced ${node}`), node })
-    if (role !== this.role) return
-    if (spent.kills < kills) actions.push({ kind: 'kill', key: this.key(`kill ${node}`), node })
-    if (spent.powerLosses >= powerLosses) return
-    for (let kept = 0; kept <= disk.carriedOut; kept++) {
-      actions.push({ kind: 'power loss', key: this.key(`power loss ${node} ${kept}`), node, kept })
-    }
+  /** A fault with a bound of 0 is no part of the model, so it does not count as cut. */
+  private allows(fault: keyof Spent, spent: Spent): boolean {
+    if (spent[fault] < this.bounds[fault]) return true
+    if (spent[fault] > 0) this.cutBy.add(fault)
+    return false
   }
 
-  private mayFire(timer: TimerName): boolean {
+  private mayFire({ fired, role }: Cell, { timer }: ArmedTimer): boolean {
     const name = typeof timer === 'string' ? timer : timer.type
-    return this.bounds.timers === undefined || this.bounds.timers.includes(name)
+    const isSelected = this.bounds.timers?.includes(name) ?? true
+    if (isSelected && fired < timeoutLimit(this.bounds, role)) return true
+    this.cutBy.add(isSelected ? 'timeouts' : 'timers')
+    return false
   }
 
-  private key(words: string): number {
-    let number = this.keys.get(words)
-    if (number === undefined) {
-      number = this.keys.size
-      this.keys.set(words, number)
-    }
-    return number * KINDS + OTHER
+  private messageAction(kind: 'deliver' | 'duplicate' | 'drop', envelope: Envelope): Action {
+    const offset = KEY_OFFSETS[kind]
+    const known = this.messageActions.get(envelope.id, offset)
+    if (known !== undefined) return known
+    const key = envelope.number * KINDS + offset
+    const action = { kind, key, input: envelope.id * KINDS, node: envelope.to, envelope, timer: undefined, kept: 0 }
+    return this.messageActions.add(envelope.id, offset, action)
   }
+
+  /** All actions have the same fields in the same order, which keeps the search loop monomorphic. */
+  private nodeAction(kind: Action['kind'], node: number, timer?: ArmedTimer, kept = 0): Action {
+    const event = JSON.stringify([kind, node, timer?.key, kept])
+    if (!this.eventNumbers.has(event)) this.eventNumbers.set(event, this.eventNumbers.size)
+    const key = this.eventNumbers.get(event)! * KINDS + KEY_OFFSETS.other
+    return { kind, key, input: key, node, envelope: undefined, timer, kept } as Action
+  }
+}
+
+/** The first start of a node. It is no step of a path, so its key is outside the range of the others. */
+export function firstStart(node: number): Action {
+  return { kind: 'restart', key: -1, input: -1, node, envelope: undefined, timer: undefined, kept: 0 }
 }

@@ -1,31 +1,27 @@
-import type { AnyMachine, Tagged } from '../../../sim/machine/machine.ts'
-import { orTooDeep } from '../../../sim/encoding/nesting.ts'
+import type { AnyMachine } from '../../../sim/machine/machine.ts'
 import type { Bounds } from '../bounds.ts'
 import { beginSync, carryOut, completeSync, killed, type DiskState } from '../state/disk.ts'
-import type { Envelope, InFlight, Mail } from '../state/network.ts'
-import type { ArmedTimer, Cell, Output } from '../state/state.ts'
+import type { Envelope } from '../state/network.ts'
+import type { ArmedTimer, Cell, Output, StoredOutput } from '../state/state.ts'
 
-/** A mutable cell that a step is still building. It has no fingerprints yet. */
-export type CellDraft = { -readonly [Field in keyof Omit<Cell, 'prints'>]: Cell[Field] }
+/** A mutable cell that a step is still building. */
+export type CellDraft = { -readonly [Field in keyof Cell]: Cell[Field] }
 
-/** Applies a handler's outputs, in program order, to a draft cell and the in-flight messages. */
+/** Applies a handler's outputs, in program order, to a draft cell, and collects the messages that leave it. */
 export class OutputExecutor {
-  inFlight: InFlight
+  readonly sent: Envelope[] = []
   readonly cell: CellDraft
-  private readonly mail: Mail
   private readonly syncs: Bounds['syncs']
 
-  constructor(cell: CellDraft, inFlight: InFlight, mail: Mail, syncs: Bounds['syncs']) {
+  constructor(cell: CellDraft, syncs: Bounds['syncs']) {
     this.cell = cell
-    this.inFlight = inFlight
-    this.mail = mail
     this.syncs = syncs
   }
 
   /** If syncs are separate steps, the outputs after a sync wait in the backlog. */
-  all(outputs: readonly Output[]): void {
+  all(outputs: readonly StoredOutput[]): void {
     const { cell } = this
-    const backlog: Output[] = [...cell.backlog]
+    const backlog: StoredOutput[] = [...cell.backlog]
     for (const item of outputs) {
       if (cell.disk.syncing > 0) backlog.push(item)
       else this.one(item)
@@ -61,22 +57,13 @@ export class OutputExecutor {
     cell.timers = []
     cell.backlog = []
     cell.drawn = 0
-    this.inFlight = this.mail.afterCrash(this.inFlight, cell.index)
   }
 
-  private envelope(to: number, message: Tagged): Envelope {
-    try {
-      return this.mail.envelope(this.cell.index, to, message)
-    } catch (error) {
-      throw orTooDeep(error, message, `${message.type} that ${this.cell.id} sent`)
-    }
-  }
-
-  private one(item: Output): void {
+  private one(item: StoredOutput): void {
     const { cell } = this
     switch (item.kind) {
       case 'send':
-        this.inFlight = this.mail.send(this.inFlight, this.envelope(item.to, item.message))
+        this.sent.push(item.envelope)
         break
       case 'write':
         cell.disk = carryOut(cell.disk)

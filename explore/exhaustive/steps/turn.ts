@@ -42,6 +42,8 @@ export class Turn implements ClientContext<Tagged, TimerName> {
   readonly notes: Note[] = []
   /** How many random numbers this incarnation has drawn without branching on them. */
   drawn: number
+  /** Whether the handler asked for the history, so that its result may depend on it. */
+  usedHistory = false
   private readonly draft: DiskDraft
   private readonly record: HistoryDraft
   private readonly choices: Choices
@@ -72,6 +74,7 @@ export class Turn implements ClientContext<Tagged, TimerName> {
   }
 
   get history(): HistoryRecorder {
+    this.usedHistory = true
     return this.record
   }
 

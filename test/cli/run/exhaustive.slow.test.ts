@@ -20,11 +20,11 @@ test('--exhaustive checks a bounded model and reports its states', () => {
     statesPerSecond: expect.any(Number),
     settings: { nodes: 2, clients: 1, operations: 0 },
     bounds: { depth: 3, timeouts: 1, timers: ['election'], network: 'unordered' },
-    notJudged: expect.arrayContaining(['a leader is known to a majority']),
+    notJudged: expect.arrayContaining(['linearizable', 'a leader is known to a majority']),
   })
   expect(petrel(temporaryFolder(), args)).toMatchObject({
     status: 0,
-    stdout: expect.stringMatching(/^PASS raft-kv every behaviour of 2 servers, 1 client, 0 operations\n/),
+    stdout: expect.stringMatching(/^PASS raft-kv no violation up to depth 3 with 2 servers, 1 client, 0 operations\n/),
   })
 })
 

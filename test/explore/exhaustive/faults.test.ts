@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { always } from '../../../checks/property.ts'
 import { exploreAll } from '../../../explore/exhaustive/search.ts'
-import type { SmallSystem } from '../../../explore/exhaustive/world.ts'
+import type { SmallSystem } from '../../../explore/exhaustive/system.ts'
 import type { AnyMachine, Machine } from '../../../sim/machine/machine.ts'
 import { protocol } from '../../../sim/machine/protocol.ts'
 import { keeper } from './systems/keeper.ts'

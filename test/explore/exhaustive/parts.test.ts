@@ -1,8 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { Choices, exploredRandom } from '../../../explore/exhaustive/steps/choices.ts'
-import { Copying } from '../../../explore/exhaustive/state/copy.ts'
-import { Hasher, same } from '../../../explore/exhaustive/fingerprints/fingerprint.ts'
+import { Copying } from '../../../explore/exhaustive/objects/copy.ts'
+import { type Fingerprint, Hasher } from '../../../explore/exhaustive/fingerprints/fingerprint.ts'
 import { FingerprintTable } from '../../../explore/exhaustive/fingerprints/fingerprint-table.ts'
+
+const same = (left: Fingerprint, right: Fingerprint): boolean => left.a === right.a && left.b === right.b
 
 describe('fingerprints', () => {
   const folder = new Hasher({ unordered: false })
@@ -42,10 +44,10 @@ describe('fingerprints', () => {
 
   test('are numbered in insertion order by FingerprintTable', () => {
     const table = new FingerprintTable()
-    for (let value = 0; value < 10_000; value++) expect(table.add(folder.of(value))).toBe(value)
+    for (let value = 0; value < 10_000; value++) expect(table.add(value, -value)).toBe(value)
     expect(table.size).toBe(10_000)
-    expect([0, 4_711, 9_999].map((value) => table.find(folder.of(value)))).toEqual([0, 4_711, 9_999])
-    expect(table.find(folder.of('another'))).toBe(-1)
+    expect([0, 4_711, 9_999].map((value) => table.find(value, -value))).toEqual([0, 4_711, 9_999])
+    expect(table.find(1, 1)).toBe(-1)
   })
 })
 
@@ -53,7 +55,7 @@ describe('copies of a state', () => {
   test('are independent of the original and preserve aliasing', () => {
     const inner = { value: 1 }
     const state = { one: inner, other: inner, all: new Map([['x', new Set([1])]]), bytes: new Uint8Array([1]) }
-    const copy = new Copying(new WeakSet()).state(state)
+    const copy = new Copying().copy(state)
     expect(copy).toEqual(state)
     expect(copy.one).toBe(copy.other)
     copy.one.value = 2
@@ -63,11 +65,11 @@ describe('copies of a state', () => {
     expect(state.all.get('x')!.size).toBe(1)
   })
 
-  test('reuse objects already sent in messages, and update the references that properties hold', () => {
+  test('use substitutes, and preserve aliasing across calls', () => {
     const [sent, kept] = [{ entry: 1 }, { entry: 2 }]
-    const copying = new Copying(new WeakSet([sent]))
-    const state = copying.state({ log: [sent, kept] })
-    const memory = copying.memory({ first: sent, last: kept })
+    const copying = new Copying((object) => (object === sent ? sent : undefined))
+    const state = copying.copy({ log: [sent, kept] })
+    const memory = copying.copy({ first: sent, last: kept })
     expect(state.log[0]).toBe(sent)
     expect(state.log[1]).not.toBe(kept)
     expect(memory).toEqual({ first: sent, last: kept })

@@ -4,7 +4,7 @@ import { abd } from './systems/abd.ts'
 import { paxos } from './systems/paxos.ts'
 import { pingPong, upTo } from './systems/ping-pong.ts'
 import { registerSystem, singleCopy } from './systems/register.ts'
-import { twoPhaseCommit } from './systems/two-phase-commit.ts'
+import { twoPhaseCommit } from '../../../bench/model-checking/two-phase-commit.ts'
 
 /**
  * Expected counts come from the examples and tests of stateright (Jon Nadal, github.com/stateright/stateright), which

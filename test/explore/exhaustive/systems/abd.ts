@@ -1,4 +1,4 @@
-import type { SmallSystem } from '../../../../explore/exhaustive/world.ts'
+import type { SmallSystem } from '../../../../explore/exhaustive/system.ts'
 import type { Machine, NodeId } from '../../../../sim/machine/machine.ts'
 import { registerSystem, type RegisterMessage } from './register.ts'
 

@@ -1,6 +1,6 @@
 import { linearizable } from '../../../../checks/linearizability/linearizable.ts'
 import { casRegister } from '../../../../checks/models/cas-register.ts'
-import type { SmallSystem } from '../../../../explore/exhaustive/world.ts'
+import type { SmallSystem } from '../../../../explore/exhaustive/system.ts'
 import { workloadClient } from '../../../../nodes/workload-client.ts'
 import type { Machine } from '../../../../sim/machine/machine.ts'
 import { protocol } from '../../../../sim/machine/protocol.ts'

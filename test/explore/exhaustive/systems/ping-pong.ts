@@ -1,6 +1,6 @@
 import { always } from '../../../../checks/property.ts'
 import type { ClusterView } from '../../../../checks/property.ts'
-import type { SmallSystem } from '../../../../explore/exhaustive/world.ts'
+import type { SmallSystem } from '../../../../explore/exhaustive/system.ts'
 import type { Machine } from '../../../../sim/machine/machine.ts'
 import { protocol } from '../../../../sim/machine/protocol.ts'
 

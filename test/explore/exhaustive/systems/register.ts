@@ -1,7 +1,7 @@
 import { linearizable } from '../../../../checks/linearizability/linearizable.ts'
 import { casRegister } from '../../../../checks/models/cas-register.ts'
 import { sometimes } from '../../../../checks/property.ts'
-import type { SmallSystem } from '../../../../explore/exhaustive/world.ts'
+import type { SmallSystem } from '../../../../explore/exhaustive/system.ts'
 import type { AnyMachine, ClientMachine, Machine } from '../../../../sim/machine/machine.ts'
 import type { Protocol } from '../../../../sim/machine/protocol.ts'
 

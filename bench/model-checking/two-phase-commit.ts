@@ -1,8 +1,8 @@
-import { always, sometimes } from '../../../../checks/property.ts'
-import type { ClusterView } from '../../../../checks/property.ts'
-import type { SmallSystem } from '../../../../explore/exhaustive/world.ts'
-import type { Machine, NodeId } from '../../../../sim/machine/machine.ts'
-import { protocol } from '../../../../sim/machine/protocol.ts'
+import { always, sometimes } from '../../checks/property.ts'
+import type { ClusterView } from '../../checks/property.ts'
+import type { SmallSystem } from '../../explore/exhaustive/system.ts'
+import type { Machine, NodeId } from '../../sim/machine/machine.ts'
+import { protocol } from '../../sim/machine/protocol.ts'
 
 type Message = { readonly type: 'prepared' | 'commit' | 'abort' }
 

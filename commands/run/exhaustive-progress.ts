@@ -1,0 +1,27 @@
+import type { SearchProgress } from '../../explore/exhaustive/result.ts'
+import { count, duration, plural } from '../../reports/text/words.ts'
+
+/** The interval grows with the elapsed time between these limits, so that a check of hours does not flood a log. */
+const MIN_INTERVAL_MS = 3_000
+const MAX_INTERVAL_MS = 30_000
+
+/** Returns a listener that writes whole lines, which suit a terminal and a log alike. */
+export function reportProgress(
+  scenario: string,
+  write: (line: string) => void,
+): (progress: SearchProgress, elapsedMs: number) => void {
+  let dueAtMs = MIN_INTERVAL_MS
+  return ({ states, completeDepth, queuedStates }, elapsedMs) => {
+    if (elapsedMs < dueAtMs) return
+    dueAtMs = elapsedMs + Math.min(elapsedMs, MAX_INTERVAL_MS)
+    const residentMib = Math.round(process.memoryUsage.rss() / (1024 * 1024))
+    const facts = [
+      `depth ${completeDepth} complete`,
+      plural(states, 'state'),
+      `${count(queuedStates)} queued`,
+      `${count(residentMib)} MiB`,
+      duration(elapsedMs),
+    ]
+    write(`${scenario}: ${facts.join(', ')}\n`)
+  }
+}
