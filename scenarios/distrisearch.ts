@@ -105,7 +105,10 @@ function fileOf(random: Random, client: number): string {
   return `c${client + 1}/${random.pick(FILES)}`
 }
 
-type Features = Pick<SearchNodeConfiguration, 'catchesUp' | 'phiThreshold' | 'computer' | 'replaceAfterMs'> &
+type Features = Pick<
+  SearchNodeConfiguration,
+  'catchesUp' | 'ranksGlobally' | 'phiThreshold' | 'computer' | 'replaceAfterMs'
+> &
   Pick<SearchNodeConfiguration['control'], 'followsMembers'>
 
 export function searchTopology(

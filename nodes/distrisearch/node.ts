@@ -75,6 +75,8 @@ export interface SearchNodeConfiguration {
   readonly isWorker?: boolean
   /** After a restart or an absence, fetch missed writes before vouching for search results. Default: false. */
   readonly catchesUp?: boolean
+  /** Score with the statistics of all readable files in the cluster, which takes a second round. Default: false. */
+  readonly ranksGlobally?: boolean
   /** Report a member as down only once its φ has also passed this value. Default: the fixed timeout alone. */
   readonly phiThreshold?: number
   /** How long a member may be down before other nodes take over its copies. Default: forever. */
@@ -108,11 +110,11 @@ export function searchNode(
   const { lookAgainMs = own.options.retryMs, forgetUploadsAfterMs = FORGET_UPLOADS_AFTER_MS } = configuration
   const { markersWithinMs = MARKERS_WITHIN_MS, keepCheckpointsMs = KEEP_CHECKPOINTS_MS } = configuration
   const waits = { rosterEveryMs, forgetUploadsAfterMs, lookAgainMs, markersWithinMs, keepCheckpointsMs }
-  const { catchesUp = false, phiThreshold, replaceAfterMs = Infinity } = configuration
+  const { catchesUp = false, ranksGlobally = false, phiThreshold, replaceAfterMs = Infinity } = configuration
   const setup: SearchSetup = {
     whole,
     storage: own,
-    options: { ...waits, computer, isWorker, catchesUp, phiThreshold, control, replaceAfterMs },
+    options: { ...waits, computer, isWorker, catchesUp, ranksGlobally, phiThreshold, control, replaceAfterMs },
     rules,
   }
   // `state` and `ctx` rarely change, so cache the object instead of allocating one per event.
@@ -235,9 +237,11 @@ function onMessage(node: SearchNode, from: NodeId, message: SearchMessage): void
       break
     }
     case 'Look':
+    case 'Rank':
       onLook(node, from, message)
       break
     case 'Seen':
+    case 'Counted':
       onSeen(node, from, message)
       break
     case 'Roster':

@@ -2,8 +2,9 @@ import { extended } from '../../sim/machine/records.ts'
 import { patternOf, queryOf, type Term } from './query.ts'
 import { snippetOf, type Snippet } from './snippet.ts'
 import { isUnspaced, bigramsOf } from './words.ts'
-import { InvertedIndex } from './inverted-index.ts'
+import { type Corpus, InvertedIndex, type Lookup } from './inverted-index.ts'
 import { composed } from './compose.ts'
+import { NO_FILES, type Statistics } from './statistics.ts'
 
 /** A file that can be searched by its name, folder and text. */
 export interface IndexedFile {
@@ -36,7 +37,7 @@ export interface SearchRequest {
 }
 
 export interface Hit extends Omit<IndexedFile, 'text'>, Snippet {
-  /** Higher is better. Rare words weigh more, so scores are comparable only within one index. */
+  /** Higher is better. Rare words weigh more, so scores are comparable only if they use the same statistics. */
   readonly score: number
 }
 
@@ -49,12 +50,22 @@ export interface SearchResult {
   readonly ignoredWords: number
 }
 
+/** Lets several indexes rank as one. */
+export interface Ranking {
+  /** Default: those of all files in the index. */
+  readonly statistics?: Statistics | undefined
+  /** Orders files with equal scores. Default: by id. */
+  readonly sortKeyOf?: (id: string) => string
+}
+
 export interface FullTextIndex {
   /** Adds a file, replacing any with the same id. */
   add(file: IndexedFile): void
   remove(id: string): void
   /** Searches the files whose ids pass `isIncluded`, or all files by default. */
-  search(request: SearchRequest, isIncluded?: (id: string) => boolean): SearchResult
+  search(request: SearchRequest, isIncluded?: (id: string) => boolean, ranking?: Ranking): SearchResult
+  /** Returns a query's statistics for each group of files. `groupOf` returns undefined for a file that is left out. */
+  count(words: string, groups: number, groupOf: (id: string) => number | undefined): readonly Statistics[]
   readonly size: number
 }
 
@@ -76,6 +87,8 @@ export function fullTextIndex(files: Map<string, IndexedFile> = new Map()): Full
 interface Found {
   readonly file: IndexedFile
   readonly score: number
+  /** Computed at the first tie. */
+  sortKey?: string
 }
 
 const FIELDS = [
@@ -122,14 +135,45 @@ class FileIndex implements FullTextIndex {
     this.files.delete(id)
   }
 
-  search(request: SearchRequest, isIncluded: (id: string) => boolean = () => true): SearchResult {
+  count(words: string, groups: number, groupOf: (id: string) => number | undefined): readonly Statistics[] {
+    const lookups = queryOf(words).terms.flatMap(lookupsOf)
+    const totals = Array.from({ length: groups }, () => ({
+      files: 0,
+      fields: this.fields.map(() => ({ length: 0, matches: lookups.map(() => 0) })),
+    }))
+    const groupsByNumber = new Map<number, number>()
+    for (const [id, number] of this.numbers) {
+      const group = groupOf(id)
+      if (group === undefined) continue
+      groupsByNumber.set(number, group)
+      totals[group]!.files++
+    }
+    for (const [field, { index }] of this.fields.entries()) {
+      for (const [number, group] of groupsByNumber) totals[group]!.fields[field]!.length += index.lengthOf(number)
+      for (const [place, lookup] of lookups.entries()) {
+        for (const number of index.matching(lookup)) {
+          const group = groupsByNumber.get(number)
+          if (group !== undefined) totals[group]!.fields[field]!.matches[place]!++
+        }
+      }
+    }
+    return totals.map((total) => (total.files === 0 ? NO_FILES : total))
+  }
+
+  search(
+    request: SearchRequest,
+    isIncluded: (id: string) => boolean = () => true,
+    ranking: Ranking = {},
+  ): SearchResult {
+    const { statistics, sortKeyOf = (id) => id } = ranking
     const { terms, ignoredWords } = queryOf(request.words)
     const patterns = terms.map(patternOf)
     const phrases = patterns.filter((_, place) => lookupsOf(terms[place]!).length > 1)
-    const found = this.candidates(request.words, terms).filter(
+    const found = this.candidates(request.words, terms, statistics).filter(
       ({ file }) => isIncluded(file.id) && passes(file, request) && phrases.every((phrase) => hasPhrase(file, phrase)),
     )
-    found.sort((one, other) => other.score - one.score || (one.file.id < other.file.id ? -1 : 1))
+    const keyOf = (one: Found): string => (one.sortKey ??= sortKeyOf(one.file.id))
+    found.sort((one, other) => other.score - one.score || (keyOf(one) < keyOf(other) ? -1 : 1))
     const hits = found.slice(0, Math.max(0, request.limit)).map(({ file: { text, ...rest }, score }): Hit => {
       return extended(rest, { score, ...snippetOf(composed(text), patterns) })
     })
@@ -137,13 +181,16 @@ class FileIndex implements FullTextIndex {
   }
 
   /** Returns the files that contain all the words. Phrase order is checked later. */
-  private candidates(typed: string, terms: readonly Term[]): readonly Found[] {
+  private candidates(typed: string, terms: readonly Term[], statistics: Statistics | undefined): readonly Found[] {
     if (typed.trim() === '') return Array.from(this.files.values(), (file) => ({ file, score: 0 }))
     if (terms.length === 0) return []
     let matching: ReadonlyMap<number, number> | undefined
-    for (const { term, isPrefix } of terms.flatMap(lookupsOf)) {
+    for (const [place, lookup] of terms.flatMap(lookupsOf).entries()) {
       const scores = new Map<number, number>()
-      for (const { index, boost } of this.fields) index.score(term, isPrefix, boost, scores)
+      for (const [field, { index, boost }] of this.fields.entries()) {
+        const corpus = statistics === undefined ? index.corpusFor(lookup) : corpusOf(statistics, field, place)
+        index.score(lookup, corpus, boost, scores)
+      }
       for (const [number, score] of scores) {
         const before = matching === undefined ? 0 : matching.get(number)
         if (before === undefined) scores.delete(number)
@@ -160,8 +207,12 @@ class FileIndex implements FullTextIndex {
   }
 }
 
+function corpusOf({ files, fields }: Statistics, field: number, lookup: number): Corpus {
+  return { documents: files, length: fields[field]?.length ?? 0, matches: fields[field]?.matches[lookup] ?? 0 }
+}
+
 /** The index terms that a file must have to match. */
-function lookupsOf({ words, isPrefix }: Term): readonly { readonly term: string; readonly isPrefix: boolean }[] {
+function lookupsOf({ words, isPrefix }: Term): readonly Lookup[] {
   return words.flatMap((word, index) => {
     if (!isUnspaced(word)) return [{ term: word, isPrefix: isPrefix && index === words.length - 1 }]
     if (word.length === 1) return [{ term: word, isPrefix: true }]

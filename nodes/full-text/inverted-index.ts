@@ -10,6 +10,18 @@ const PREFIX_WEIGHT = 0.375
 const COUNTS = 256
 const GROUP_LENGTH = 2
 
+export interface Lookup {
+  readonly term: string
+  readonly isPrefix: boolean
+}
+
+/** The documents that a score is relative to: their number, their total length, and how many match the lookup. */
+export interface Corpus {
+  readonly documents: number
+  readonly length: number
+  readonly matches: number
+}
+
 /** The terms of one field of all documents. Documents are numbered by the caller, and no number is used twice. */
 export class InvertedIndex {
   private readonly postings = new Map<string, number[]>()
@@ -55,15 +67,35 @@ export class InvertedIndex {
     }
   }
 
-  /** Adds the score of every matching document to `scores`. */
-  score(query: string, isPrefix: boolean, boost: number, scores: Map<number, number>): void {
-    const { size } = this.lengths
-    const meanLength = this.livePostings / size
+  lengthOf(document: number): number {
+    return this.lengths.get(document)!
+  }
+
+  /** The documents that have the term, or any term with the prefix. */
+  matching({ term, isPrefix }: Lookup): ReadonlySet<number> {
+    const documents = new Set<number>()
+    for (const found of isPrefix ? this.termsFrom(term) : [term])
+      for (const posting of this.liveOf(found)) documents.add(Math.floor(posting / COUNTS))
+    return documents
+  }
+
+  /** Describes this index's own documents. */
+  corpusFor(lookup: Lookup): Corpus {
+    const matches = lookup.isPrefix ? this.matching(lookup).size : this.liveOf(lookup.term).length
+    return { documents: this.lengths.size, length: this.livePostings, matches }
+  }
+
+  /** Adds the score of every matching document to `scores`. All terms with a prefix share its rarity. */
+  score({ term: query, isPrefix }: Lookup, corpus: Corpus, boost: number, scores: Map<number, number>): void {
+    const { documents, length, matches } = corpus
+    // A corpus that was counted before a document arrived can be empty.
+    const meanLength = length / documents || 1
+    const rarity = logarithm(1 + (documents - matches + 0.5) / (matches + 0.5))
     for (const term of isPrefix ? this.termsFrom(query) : [query]) {
       const list = this.liveOf(term)
       const closeness =
         term === query ? 1 : (PREFIX_WEIGHT * term.length) / (term.length + 0.3 * (term.length - query.length))
-      const weight = boost * closeness * logarithm(1 + (size - list.length + 0.5) / (list.length + 0.5))
+      const weight = boost * closeness * rarity
       for (const posting of list) {
         const document = Math.floor(posting / COUNTS)
         const count = posting % COUNTS

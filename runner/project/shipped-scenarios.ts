@@ -77,6 +77,11 @@ export const shippedScenarios: readonly ShippedScenario[] = [
     load: async () => (await import('../../scenarios/distrisearch-healing.ts')).distriSearchHealing,
   },
   {
+    name: 'distrisearch-ranking',
+    folders: DISTRISEARCH,
+    load: async () => (await import('../../scenarios/distrisearch-ranking.ts')).distriSearchRanking,
+  },
+  {
     name: 'raft-kv-overlaps',
     folders: RAFT,
     load: async () => (await import('../../scenarios/overlaps/raft-kv.ts')).raftKvOverlaps,

@@ -43,7 +43,7 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, options: Ser
   const { keyFile = ownKeyFile(dataDirectory) } = node
   const { bug, folder, role, log = silentLog } = options
   const configuration: OpenNodeConfiguration<unknown> = {
-    revision: 3,
+    revision: 4,
     seeds,
     tokens,
     parameters,

@@ -149,6 +149,7 @@ function server(
       serverTimeoutMs: parameters.ELECTION_INTERVAL[0],
     },
     replaceAfterMs: parameters.REPLACE_AFTER ?? Infinity,
+    ranksGlobally: (revision ?? 0) >= 4,
     lookAgainMs: SEARCH_RETRY_MS,
     ...(revision === undefined ? {} : { catchesUp: true, phiThreshold: 8 }),
     computer,

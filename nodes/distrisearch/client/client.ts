@@ -190,6 +190,7 @@ function requestFor({ step, upload: own, file, pieces }: SearchClientState, id: 
       limit: MOST_HITS,
       isThorough: input.isThorough,
       ...(input.isStrong === true && { needsAllReplicas: true }),
+      ...(input.readableOwner !== undefined && { within: [{ node: input.readableOwner, path: '' }] }),
     }
   }
   const name = nameOf(input.file)
@@ -250,7 +251,9 @@ function outputOf(
       const { hits = [], isWhole = false } = answer
       const files = hits.map(({ node, path, upload }) => [`${node}/${path}`, operationOf(upload)])
       state.lastSearch = { files: files.length, isWhole }
-      return status === 200 ? { files, isWhole } : undefined
+      if (status !== 200) return undefined
+      if (input.recordsScores !== true) return { files, isWhole }
+      return { files, isWhole, scores: hits.map(({ upload, score }) => [operationOf(upload), score]) }
     }
     default:
       return status === 200 ? {} : undefined

@@ -13,7 +13,15 @@ export type SearchInput =
     }
   | { readonly action: 'download'; readonly file: string }
   /** A final search runs long after the faults, and is repeated until its answer is complete. */
-  | { readonly action: 'search'; readonly isThorough: boolean; readonly isStrong?: boolean; readonly isFinal?: boolean }
+  | {
+      readonly action: 'search'
+      readonly isThorough: boolean
+      readonly isStrong?: boolean
+      readonly isFinal?: boolean
+      readonly recordsScores?: boolean
+      /** The user may read only the files of this client. */
+      readonly readableOwner?: string
+    }
   /** Tells a node to join or leave the ring. */
   | { readonly action: 'join' | 'leave'; readonly node: NodeId }
 
@@ -64,8 +72,12 @@ export function contentOf(operation: number, pieces: readonly Uint8Array[], pros
     hash: sha256Of(whole),
     pieces: pieces.map(sha256Of),
     pieceBytes: PIECE_BYTES,
-    text: `${COMMON_WORD} number ${operation}${prose === undefined ? '' : ` ${prose}`}`,
+    text: textOf(operation, prose),
   }
+}
+
+export function textOf(operation: number, prose?: string): string {
+  return `${COMMON_WORD} number ${operation}${prose === undefined ? '' : ` ${prose}`}`
 }
 
 /** Whether these chunks are exactly what the operation uploaded. */

@@ -2,6 +2,7 @@ import type { Millis, NodeId } from '../../../sim/machine/machine.ts'
 import type { Position } from '../../ring/ring.ts'
 import type { Service } from '../control/registry.ts'
 import type { FileAnswer, FileRequest, FoundFile, Holding, ReadCheckpoint, Search, SearchEvent } from './requests.ts'
+import type { Statistics } from '../../full-text/statistics.ts'
 
 /** The ring interval (after, upTo], which is the whole ring if the ends are equal. */
 export type Arc = readonly [after: Position, upTo: Position]
@@ -26,6 +27,19 @@ export interface Seen {
   readonly hits: readonly FoundFile[]
   /** False if this member's results may be incomplete, so that other replicas must be asked. */
   readonly isWhole: boolean
+}
+
+/** The reply to a `Look` that asks for counts. */
+export interface Counted extends Omit<Seen, 'type' | 'hits'> {
+  readonly type: 'Counted'
+  /** One item for each arc. */
+  readonly counts: readonly Statistics[]
+}
+
+/** Like `Look`, with the statistics of the whole cluster to score by. */
+export interface Rank extends Omit<Look, 'type'> {
+  readonly type: 'Rank'
+  readonly statistics: Statistics
 }
 
 /** The coordinator's broadcast of all nodes' status and storage use, with its fencing token. */
@@ -105,6 +119,8 @@ export interface FileAnswerMessage {
 export type SearchMessage =
   | Look
   | Seen
+  | Counted
+  | Rank
   | RosterMessage
   | HoldingMessage
   | Subscribe

@@ -27,6 +27,8 @@ export function distriSearchProtocol(contents: Transport = 'stream', gossip: Tra
       PartRead: { transport: 'stream', schema: schemas.PartRead },
       Request: { transport: 'stream', schema: schemas.Request, open: true, identity: ({ id }) => mix(id, 3) },
       Answer: { transport: 'stream', schema: schemas.Answer, identity: ({ id }) => mix(id, 4) },
+      Counted: { transport: contents, schema: schemas.Counted, identity: ({ id, part }) => mix(mix(id, part), 6) },
+      Rank: { transport: contents, schema: schemas.Rank, identity: ({ id, part }) => mix(mix(id, part), 7) },
     }),
     ...composeProtocols({
       storage: dhtProtocol(contents, gossip),

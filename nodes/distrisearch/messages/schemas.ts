@@ -100,6 +100,17 @@ const found = z.strictObject({
   marked: z.array(z.tuple([count, count])),
   score: z.number(),
 })
+const subRequest = { id: count, part: count, view: position }
+const look = {
+  ...subRequest,
+  to: z.string().min(1).max(64),
+  arcs: z.array(z.tuple([position, position])).max(MAX_ARCS),
+  search,
+}
+const statistics = z.strictObject({
+  files: count,
+  fields: z.array(z.strictObject({ length: count, matches: z.array(count) })),
+})
 const hits = z.array(found).max(MOST_HITS)
 const answer = z.strictObject({
   status: z.union([200, 400, 404, 409, 413, 503].map((status) => z.literal(status))),
@@ -122,16 +133,15 @@ const answer = z.strictObject({
 })
 
 const schemas = {
-  Look: z.strictObject({
-    type: z.literal('Look'),
-    id: count,
-    part: count,
-    view: position,
-    to: z.string().min(1).max(64),
-    arcs: z.array(z.tuple([position, position])).max(MAX_ARCS),
-    search,
+  Look: z.strictObject({ type: z.literal('Look'), ...look }),
+  Rank: z.strictObject({ type: z.literal('Rank'), ...look, statistics }),
+  Seen: z.strictObject({ type: z.literal('Seen'), ...subRequest, hits, isWhole: z.boolean() }),
+  Counted: z.strictObject({
+    type: z.literal('Counted'),
+    ...subRequest,
+    counts: z.array(statistics).max(MAX_ARCS),
+    isWhole: z.boolean(),
   }),
-  Seen: z.strictObject({ type: z.literal('Seen'), id: count, part: count, view: position, hits, isWhole: z.boolean() }),
   Roster: z.strictObject({
     type: z.literal('Roster'),
     token: count,

@@ -23,6 +23,8 @@ interface Streak {
   isOnTrial: boolean
 }
 
+export const BREAKER_PROPERTY = 'searches skip exactly the members that keep failing'
+
 interface Model {
   readonly pending: Map<Part, Gathering>
   readonly streaks: Map<string, Streak>
@@ -36,7 +38,7 @@ interface Model {
  */
 export function breakersFollowAnswers(suspectAfterMs: Millis, minWaitMs: Millis): AlwaysProperty {
   const options = { ...defaultDhtOptions, suspectAfterMs }
-  return followsModel('searches skip exactly the members that keep failing', {
+  return followsModel(BREAKER_PROPERTY, {
     implementationRule: true,
     stateOf: searchState,
     initial: (): Model => ({ pending: new Map(), streaks: new Map(), searchesBegun: 0 }),

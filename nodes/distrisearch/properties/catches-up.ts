@@ -11,6 +11,7 @@ import { sha1OfText } from '../../ring/sha1.ts'
 import { fileKey } from '../files/version.ts'
 import type { Arc, Seen, SearchMessage } from '../messages/messages.ts'
 import { searchState } from './search-state.ts'
+import type { Search } from '../messages/requests.ts'
 
 interface Write {
   readonly key: string
@@ -121,7 +122,7 @@ function observe(
   } else if (message.type === 'Answer' && message.answer.status === 200) {
     const write = writes.get(requests.get(`${to} ${message.id}`) ?? '')
     if (write?.acknowledgedMs === Infinity) write.acknowledgedMs = view.nowMs
-  } else if (message.type === 'Look' && message.search.isThorough === false) {
+  } else if ((message.type === 'Look' || message.type === 'Rank') && trustsOneReplicaForAll(message.search)) {
     const { ring, atMs } = starts.get(to)!
     const query = `${from} ${to} ${message.id} ${message.part} ${message.view}`
     if (ring === message.view && !queries.has(query)) queries.set(query, { arcs: message.arcs, startedMs: atMs })
@@ -132,6 +133,11 @@ function observe(
   return undefined
 }
 
+/** Whether a search takes one replica's word, and may see every file. */
+function trustsOneReplicaForAll({ isThorough, within }: Search): boolean {
+  return isThorough === false && within === undefined
+}
+
 /** A server that stores the whole ring answers a client without asking any other. */
 function observeOwnSearch(
   view: ClusterView,
@@ -140,7 +146,7 @@ function observeOwnSearch(
   node: NodeView,
   message: SearchMessage,
 ): string | undefined {
-  if (message.type === 'Request' && message.request.type === 'SEARCH' && message.request.isThorough === false) {
+  if (message.type === 'Request' && message.request.type === 'SEARCH' && trustsOneReplicaForAll(message.request)) {
     const start = starts.get(node.id)
     if (start === undefined || start.ring !== searchState(node)?.storage.history.view) return undefined
     const searches = ownSearches.get(node.id) ?? new Map<string, Query | undefined>()

@@ -173,7 +173,7 @@ function keptIn(view: ClusterView): Kept {
 }
 
 /** How long anti-entropy may take to bring a write to the last replica. */
-const MAX_STALENESS_MS = 5_000
+export const MAX_STALENESS_MS = 5_000
 
 /** Once the cluster has recovered, every search must be complete and up to date, even with eventual consistency. */
 export function finalSearchesAreComplete(fromMs: number): HistoryProperty {

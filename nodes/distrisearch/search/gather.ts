@@ -4,15 +4,17 @@ import type { Member } from '../../dht/messages/member.ts'
 import { isDoubtful } from '../../dht/membership/doubt.ts'
 import { positionOf } from '../../dht/state/items.ts'
 import { fileKey, isLater, latestOf } from '../files/version.ts'
-import type { Arc, Seen } from '../messages/messages.ts'
+import type { Counted, Look, Rank, Seen } from '../messages/messages.ts'
 import type { FoundFile, Search } from '../messages/requests.ts'
 import { nodeNameAt } from '../roster/holdings.ts'
 import { askStorage, type SearchNode } from '../state/search-node.ts'
 import type { Gathering, Part, Requester } from '../state/state.ts'
 import { chooseMembers, coverOf, coverFor } from './choose-members.ts'
 import { isExpectedToAnswer, noteAsked, noteAnswered, noteSilent } from './slow-members.ts'
-import { findHere, knowsAll, updated } from './look.ts'
+import { replyTo, updated } from './look.ts'
 import { isWithin, joined, sectionsOf } from './sections.ts'
+import { needsCounts, sumCounts, toCountingSearch } from './counting.ts'
+import type { Statistics } from '../../full-text/statistics.ts'
 
 /** Starts a scatter-gather search across members that together cover the ring. */
 export function beginSearch(node: SearchNode, asker: Requester, search: Search): void {
@@ -27,6 +29,7 @@ export function beginSearch(node: SearchNode, asker: Requester, search: Search):
     id: state.nextId++,
     asker,
     search,
+    ...(needsCounts(node, search) && { round: { kind: 'counting' } }),
     untilMs: ctx.now + dht.options.requestTimeoutMs,
     view: '',
     sections: [],
@@ -57,11 +60,9 @@ function advance(node: SearchNode, gathering: Gathering): void {
 }
 
 function query(node: SearchNode, gathering: Gathering, part: Part): void {
-  const { search, parts } = gathering
-  parts.push(part)
+  gathering.parts.push(part)
   if (part.member.id === node.state.storage.identity.id) {
-    const arcs = arcsOf(gathering, part)
-    addResults(node, gathering, part, findHere(node, arcs, search), knowsAll(node, arcs, search))
+    addResults(node, gathering, part, replyTo(node, requestFor(gathering, part)))
     return
   }
   noteAsked(node, part.member)
@@ -69,22 +70,35 @@ function query(node: SearchNode, gathering: Gathering, part: Part): void {
 }
 
 function sendLook({ ctx }: SearchNode, gathering: Gathering, part: Part): void {
-  const { id, view, search, parts } = gathering
-  const { id: to, uri } = part.member
-  ctx.send(uri, { type: 'Look', id, part: parts.indexOf(part), view, to, arcs: arcsOf(gathering, part), search })
+  ctx.send(part.member.uri, requestFor(gathering, part))
 }
 
-function arcsOf({ sections }: Gathering, part: Part): readonly Arc[] {
-  return joined(part.sections.map((place) => sections[place]!.arc))
+function requestFor(gathering: Gathering, part: Part): Look | Rank {
+  const { id, view, search, parts, sections, round } = gathering
+  const arcs = part.sections.map((place) => sections[place]!.arc)
+  const look: Look = {
+    type: 'Look',
+    id,
+    part: parts.indexOf(part),
+    view,
+    to: part.member.id,
+    arcs: joined(arcs),
+    search,
+  }
+  // The parts of a search can overlap, so each section is counted by itself.
+  if (round?.kind === 'counting') return { ...look, arcs, search: toCountingSearch(search) }
+  const statistics = statisticsOf(gathering)
+  return statistics === undefined ? look : { ...look, type: 'Rank', statistics }
 }
 
-function addResults(
-  { options }: SearchNode,
-  gathering: Gathering,
-  part: Part,
-  hits: readonly FoundFile[],
-  isWhole: boolean,
-): void {
+function statisticsOf({ round }: Gathering): Statistics | undefined {
+  return round?.kind === 'scoring' ? round.statistics : undefined
+}
+
+function addResults({ options }: SearchNode, gathering: Gathering, part: Part, reply: Seen | Counted): void {
+  const { isWhole } = reply
+  const hits = reply.type === 'Seen' ? reply.hits : []
+  if (gathering.round?.kind === 'counting') part.counts = reply.type === 'Counted' ? reply.counts : 'unsupported'
   part.outcome = isWhole ? 'answered' : 'silent'
   if (!isWhole && options.catchesUp) part.fallback = hits
   else merge(gathering, part, hits)
@@ -100,12 +114,14 @@ function merge({ found }: Gathering, part: Part, hits: readonly FoundFile[]): vo
   }
 }
 
-export function onSeen(node: SearchNode, from: NodeId, { id, part: place, view, hits, isWhole }: Seen): void {
+export function onSeen(node: SearchNode, from: NodeId, reply: Seen | Counted): void {
+  const { id, part: place, view, isWhole } = reply
   const gathering = node.state.searches.get(id)
   const part = gathering?.parts[place]
   if (gathering?.view !== view || part?.member.uri !== from || gathering.lookUps !== null) return
-  if (part.outcome === 'awaited') noteAnswered(node, part.member)
-  addResults(node, gathering, part, hits, isWhole)
+  // Counts alone do not close a circuit breaker, because the member may be too slow only at scoring.
+  if (part.outcome === 'awaited' && gathering.round?.kind !== 'counting') noteAnswered(node, part.member)
+  addResults(node, gathering, part, reply)
   if (!isWhole) advance(node, gathering)
   else if (!isAwaited(node, gathering)) conclude(node, gathering)
 }
@@ -156,11 +172,35 @@ export function isCoveredByAnswers({ dht }: SearchNode, { parts, sections, searc
   return sections.every(({ homes }, place) => isCovered(homes, answered[place]!))
 }
 
+/** Starts the second round, with the members that have replied in the first. */
+function beginScoring(node: SearchNode, counting: Gathering): void {
+  const { state } = node
+  const scoring: Gathering = {
+    ...counting,
+    // A new id keeps late replies of the first round out of this one.
+    id: state.nextId++,
+    round: { kind: 'scoring', statistics: sumCounts(counting), hasAllCounts: isCoveredByAnswers(node, counting) },
+    parts: counting.parts.filter(({ outcome, counts }) => outcome === 'silent' && counts === undefined),
+    found: new Map(),
+  }
+  state.searches.delete(counting.id)
+  state.searches.set(scoring.id, scoring)
+  const replied = counting.parts.filter(({ counts }) => counts !== undefined)
+  if (scoring.view === state.storage.history.view)
+    for (const { member, sections } of replied)
+      query(node, scoring, { member, sections, outcome: 'awaited', shown: new Map() })
+  advance(node, scoring)
+}
+
 function conclude(node: SearchNode, gathering: Gathering): void {
   const { ctx } = node
-  const { id, search, found } = gathering
+  const { id, search, found, round } = gathering
   ctx.cancelTimer({ type: 'search', id })
-  gathering.isWhole = node.rules.isComplete(node, gathering)
+  if (round?.kind === 'counting') {
+    beginScoring(node, gathering)
+    return
+  }
+  gathering.isWhole = node.rules.isComplete(node, gathering) && round?.hasAllCounts !== false
   if (!gathering.isWhole) for (const part of gathering.parts) merge(gathering, part, part.fallback ?? [])
   const hits = best(gathering)
   const doubtful = search.isThorough === true ? hits.filter((hit) => !isCertain(node, gathering, hit)) : []
@@ -195,7 +235,7 @@ export function onLookedUp(node: SearchNode, search: number, hit: FoundFile, { s
   const gathering = state.searches.get(search)
   if (gathering === undefined) return
   const version = latestOf(values)
-  const now = version === undefined ? undefined : updated(hit, version, gathering.search)
+  const now = version === undefined ? undefined : updated(hit, version, gathering.search, statisticsOf(gathering))
   if (now !== hit) state.tally.outdated++
   if (now !== undefined) gathering.found.set(fileKey(hit), now)
   if (status === 503) gathering.isWhole = false

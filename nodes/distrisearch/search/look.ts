@@ -1,9 +1,9 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { extended } from '../../../sim/machine/records.ts'
 import { sendSyn } from '../../dht/membership/gossip.ts'
-import { fullTextIndex, type Hit } from '../../full-text/full-text-index.ts'
+import { fullTextIndex, type Hit, type Ranking } from '../../full-text/full-text-index.ts'
 import { type FileVersion, fileKey, isFileKey, latestOf, type FileName } from '../files/version.ts'
-import type { Arc, Look } from '../messages/messages.ts'
+import type { Arc, Counted, Look, Rank, Seen } from '../messages/messages.ts'
 import { isInAny } from '../files/folders.ts'
 import type { FoundFile, Search } from '../messages/requests.ts'
 import { isIndexed, described } from '../state/indexing.ts'
@@ -13,24 +13,30 @@ import { isWithin } from './sections.ts'
 import { readItem } from '../../dht/state/long-values.ts'
 import { valuesOf, NOTHING } from '../../versions/siblings.ts'
 import { hasHandedOver } from './catch-up.ts'
+import { countHere, isCountingSearch } from './counting.ts'
+import type { Statistics } from '../../full-text/statistics.ts'
 
 /** Handles another node's sub-request. If the views differ, starts a gossip exchange instead of replying. */
-export function onLook(node: SearchNode, from: NodeId, { id, part, view, to, arcs, search }: Look): void {
+export function onLook(node: SearchNode, from: NodeId, request: Look | Rank): void {
+  const { view, to } = request
   const { dht, ctx } = node
   const { state } = dht
   if (!dht.rules.isSameView(view, state.history.view)) {
     state.tally.refusedViews++
     sendSyn(dht, from)
   } else if (to === state.identity.id) {
-    ctx.send(from, {
-      type: 'Seen',
-      id,
-      part,
-      view,
-      hits: findHere(node, arcs, search),
-      isWhole: knowsAll(node, arcs, search),
-    })
+    ctx.send(from, replyTo(node, request))
   }
+}
+
+export function replyTo(node: SearchNode, request: Look | Rank): Seen | Counted {
+  const { id, part, view, arcs, search } = request
+  if (request.type === 'Look' && node.options.ranksGlobally && isCountingSearch(search)) {
+    const counts = countHere(node, arcs, search)
+    return { type: 'Counted', id, part, view, counts, isWhole: knowsAll(node, arcs, search) }
+  }
+  const hits = findHere(node, arcs, search, request.type === 'Rank' ? request.statistics : undefined)
+  return { type: 'Seen', id, part, view, hits, isWhole: knowsAll(node, arcs, search) }
 }
 
 /** Whether this node's results for these arcs are complete, so that a missing hit means there is no such file. */
@@ -41,10 +47,26 @@ export function knowsAll(node: SearchNode, arcs: readonly Arc[], { uploads, isTh
   return isIndexed(node) && !(uploads !== undefined && hasLostFile(node))
 }
 
-export function findHere(node: SearchNode, arcs: readonly Arc[], search: Search): readonly FoundFile[] {
+function findHere(
+  node: SearchNode,
+  arcs: readonly Arc[],
+  search: Search,
+  statistics: Statistics | undefined,
+): readonly FoundFile[] {
   if (search.trace !== undefined) node.ctx.note('looks', { trace: search.trace })
   const isIncluded = (id: string): boolean => arcs.some((arc) => isWithin(id, arc))
-  return search.list === undefined ? find(node.state.files, search, isIncluded) : listed(node, search, isIncluded)
+  if (search.list !== undefined) return listed(node, search, isIncluded)
+  return find(node.state.files, search, rankingFor(node, search, statistics), isIncluded)
+}
+
+const WHOLE_RING: Arc = ['', '']
+
+function rankingFor(node: SearchNode, search: Search, statistics: Statistics | undefined): Ranking {
+  if (!node.options.ranksGlobally) return {}
+  // Ties must be cut at the limit in the order in which the hits of all members are merged.
+  const sortKeyOf = (id: string): string => fileKey(node.state.files.get(id)!.file)
+  const needsOwnCounts = statistics === undefined && search.within !== undefined
+  return { sortKeyOf, statistics: needsOwnCounts ? countHere(node, [WHOLE_RING], search)[0] : statistics }
 }
 
 function listed(
@@ -71,12 +93,18 @@ function hasLostFile({ state }: SearchNode): boolean {
 }
 
 /** Updates a hit to the file's latest version. Returns undefined if that version no longer matches. */
-export function updated(hit: FoundFile, version: FileVersion, search: Search): FoundFile | undefined {
+export function updated(
+  hit: FoundFile,
+  version: FileVersion,
+  search: Search,
+  statistics?: Statistics,
+): FoundFile | undefined {
   if (version.upload === hit.upload) return hit
   const file = described(fileKey(version), version)
   if (file === undefined) return undefined
   if (search.list !== undefined) return unranked(file)
-  const [found] = find(new Map([[file.id, file]]), search)
+  const [found] = find(new Map([[file.id, file]]), search, { statistics })
+  if (statistics !== undefined) return found
   // Keep the old score, because one from a single-file index is not comparable.
   return found === undefined ? undefined : { ...found, score: hit.score }
 }
@@ -84,6 +112,7 @@ export function updated(hit: FoundFile, version: FileVersion, search: Search): F
 function find(
   files: Map<string, IndexedVersion>,
   search: Search,
+  ranking: Ranking,
   isIncluded?: (id: string) => boolean,
 ): readonly FoundFile[] {
   const {
@@ -102,7 +131,7 @@ function find(
     (within === undefined || isInAny(within, files.get(id)!.file)) &&
     (folder === undefined || isBelow(files.get(id)!.file, folder, folderAlias))
   return fullTextIndex(files)
-    .search(request, isShown)
+    .search(request, isShown, ranking)
     .hits.map((hit) => shown(files.get(hit.id)!, hit))
 }
 

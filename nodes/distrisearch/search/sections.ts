@@ -28,3 +28,17 @@ export function joined(arcs: readonly Arc[]): readonly Arc[] {
   }
   return all
 }
+
+/** Returns the index of the arc that contains a position. The arcs must be disjoint, and sorted by their ends. */
+export function findArc(position: Position, arcs: readonly Arc[]): number | undefined {
+  let low = 0
+  let high = arcs.length
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if (arcs[middle]![1] < position) low = middle + 1
+    else high = middle
+  }
+  // Only the first arc can wrap around.
+  const index = low < arcs.length ? low : 0
+  return arcs.length > 0 && isWithin(position, arcs[index]!) ? index : undefined
+}

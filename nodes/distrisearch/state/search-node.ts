@@ -50,6 +50,7 @@ export interface SearchOptions {
   readonly control: ControlConfiguration
   readonly replaceAfterMs: Millis
   readonly catchesUp: boolean
+  readonly ranksGlobally: boolean
   readonly phiThreshold: number | undefined
   /** An upload without a file counts as abandoned once no new chunk has arrived for this long. */
   readonly forgetUploadsAfterMs: Millis

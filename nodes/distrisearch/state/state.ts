@@ -21,6 +21,7 @@ import type {
   StoreFile,
 } from '../messages/requests.ts'
 import type { Arrivals } from '../../phi-accrual/phi-accrual.ts'
+import type { Statistics } from '../../full-text/statistics.ts'
 
 /** The machines that a node is composed of. */
 export type SearchParts = {
@@ -83,12 +84,21 @@ export interface Part {
   readonly shown: Map<string, string>
   /** Hits of a member that may be behind. They are used only if the result is incomplete anyway. */
   fallback?: readonly FoundFile[]
+  /** Its reply in the counting round, with one item for each section. */
+  counts?: readonly Statistics[] | 'unsupported'
 }
+
+/** A ranked search first counts, and then scores with the totals. They are missing if a member cannot count. */
+export type Round =
+  | { readonly kind: 'counting' }
+  | { readonly kind: 'scoring'; readonly statistics: Statistics | undefined; readonly hasAllCounts: boolean }
 
 export interface Gathering {
   readonly id: number
   readonly asker: Requester
   readonly search: Search
+  /** Absent if the search has only one round. */
+  readonly round?: Round
   readonly untilMs: Millis
   /** The view that `sections` was computed for. A view change restarts the search. */
   view: string

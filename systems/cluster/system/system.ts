@@ -73,7 +73,7 @@ export interface OpenNodeConfiguration<Parameters> {
   readonly computer?: string | undefined
   readonly role?: NodeRole | undefined
   /** Lets a recording replay with the protocol features that its release had. Absent in the earliest recordings. */
-  readonly revision?: 2 | 3
+  readonly revision?: 2 | 3 | 4
 }
 
 /** A `worker` only stores data, a `gateway` only serves clients, and a `hybrid` does both. */

@@ -42,7 +42,7 @@ export class SearchCluster {
     options: Partial<DhtOptions> = {},
     ring = 1,
     forgetUploadsAfterMs = Infinity,
-    more: Partial<SearchNodeConfiguration> = {},
+    more: Partial<SearchNodeConfiguration> | ((id: string) => Partial<SearchNodeConfiguration>) = {},
   ) {
     const ids = Array.from({ length: nodes }, (_, place) => `n${place + 1}`)
     const disks = foundedDisks(ids, options.tokens ?? 2, ring)
@@ -57,7 +57,13 @@ export class SearchCluster {
           id,
           role: 'server',
           machine: () =>
-            searchNode({ storage, control: { voters }, rosterEveryMs: 100, forgetUploadsAfterMs, ...more }),
+            searchNode({
+              storage,
+              control: { voters },
+              rosterEveryMs: 100,
+              forgetUploadsAfterMs,
+              ...(typeof more === 'function' ? more(id) : more),
+            }),
           disk: new Map([
             ...embedFiles('storage', disks.get(id)!),
             ...(voters.includes(id) ? embedFiles('control', formatServer(id)) : []),

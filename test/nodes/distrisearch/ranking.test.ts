@@ -1,0 +1,69 @@
+import { expect, test } from 'vitest'
+import { sha256Of } from '../../../nodes/distrisearch/files/version.ts'
+import type { FileRequest, Search } from '../../../nodes/distrisearch/messages/requests.ts'
+import { SearchCluster } from '../support/search-cluster.ts'
+
+const hash = sha256Of(new Uint8Array())
+
+function upload(node: string, number: number): FileRequest {
+  const words = ['storm '.repeat(number % 7), 'stone '.repeat(number % 3), number % 4 === 0 ? 'wave cliff' : 'calm']
+  const content = { type: 'txt', sizeBytes: 0, modifiedMs: 0, hash, pieces: [], pieceBytes: 3, text: words.join('') }
+  return { type: 'STORE FILE', file: { node, path: `file${number}`, upload: `${node}-${number}`, content } }
+}
+
+const PUBLIC = Array.from({ length: 40 }, (_, number) => upload('public', number))
+const PRIVATE = Array.from({ length: 10 }, (_, number) => upload('private', 4 * number))
+
+interface Setup {
+  readonly nodes: number
+  readonly files?: readonly FileRequest[]
+  readonly oldNodes?: readonly string[]
+  /** The first member that is sent a message of this type never gets one. */
+  readonly lostType?: string
+}
+
+/** Returns the complete answer of each node, as paths and scores. */
+function rank(query: Partial<Search>, { nodes, files = PUBLIC, oldNodes = [], lostType }: Setup) {
+  const search: Search = { type: 'SEARCH', words: 'storm', limit: 5, ...query }
+  const uploads = files.map((file) => [100, 'n1', file] as const)
+  const searches = Array.from({ length: nodes }, (_, index) => [1_000, `n${index + 1}`, search] as const)
+  const cluster = new SearchCluster(nodes, [...uploads, ...searches], { retryMs: 100 }, 1, Infinity, (id) => ({
+    ranksGlobally: !oldNodes.includes(id),
+  }))
+  let silent: string | undefined
+  cluster.world.rule(({ to, message: { type } }) => {
+    if (oldNodes.includes(to) && (type === 'Rank' || type === 'Counted')) throw new Error(`${to} was sent ${type}`)
+    return type === lostType && to === (silent ??= to) ? 'drop' : 'pass'
+  })
+  const answers = cluster.answers(2_000).slice(files.length)
+  expect(answers.map(({ isWhole }) => isWhole)).toEqual(searches.map(() => true))
+  return answers.map(({ hits }) => hits!.map(({ path, score }) => ({ path, score })))
+}
+
+test.each<Partial<Search>>([
+  {},
+  { words: 'storm wave' },
+  { words: 'sto*' },
+  { words: '"wave cliff"' },
+  { words: '' },
+  { isThorough: true },
+  { isThorough: true, needsAllReplicas: true },
+])('every node ranks %j as a single node does', (query) => {
+  const [single] = rank(query, { nodes: 1 })
+  expect(single).toHaveLength(5)
+  for (const ranking of rank(query, { nodes: 7 })) expect(ranking).toEqual(single)
+})
+
+test.each(['Look', 'Rank'])('the ranking stays the same if a member never gets its %s', (lostType) => {
+  expect(rank({}, { nodes: 7, lostType })).toEqual(rank({}, { nodes: 7 }))
+})
+
+test('scores do not depend on files that the user may not read', () => {
+  const query = { words: 'storm wave', within: [{ node: 'public', path: '' }] }
+  expect(rank(query, { nodes: 5, files: [...PUBLIC, ...PRIVATE] })).toEqual(rank(query, { nodes: 5 }))
+})
+
+test('a cluster with nodes that cannot count finds every file', () => {
+  for (const hits of rank({ words: 'wave', limit: 50 }, { nodes: 7, oldNodes: ['n1', 'n2', 'n3', 'n4'] }))
+    expect(hits).toHaveLength(10)
+})
