@@ -31,10 +31,13 @@ function check(name, model, bug) {
   if (only.length > 0 && !only.includes(name)) return
   const command = `run ${model} --exhaustive ${BOUNDS}`
   const result = petrel(`${command} --bug ${bug}`)
-  if (result?.verdict !== 'violated') return process.stdout.write(`${name}: missed (${result?.verdict ?? 'out of time'})\n`)
+  if (result?.verdict !== 'violated')
+    return process.stdout.write(`${name}: missed (${result?.verdict ?? 'out of time'})\n`)
   // A protocol that relies on clocks fails a model check even without its flaw.
   const control = petrel(`${command} --depth ${result.depth}`)?.verdict ?? 'out of time'
-  process.stdout.write(`${name}: found at depth ${result.depth} in ${result.states} states; without the bug: ${control}\n`)
+  process.stdout.write(
+    `${name}: found at depth ${result.depth} in ${result.states} states; without the bug: ${control}\n`,
+  )
 }
 
 const { scenarios } = petrel('list')

@@ -57,6 +57,7 @@ import { restore } from './storage/snapshot.ts'
 import { answerStatus } from './status.ts'
 import { emptyState, type Leadership, type RaftContext, type RaftState, type RaftTimer } from './state/state.ts'
 import type { StateMachine } from './messages/state-machine.ts'
+import { onUnsafeChange } from './state/safety.ts'
 
 const correctRules: Rules = {
   ...withoutBugs,
@@ -83,6 +84,7 @@ const correctRules: Rules = {
   replaceFiles,
   isWholeRecord,
   withoutJournal,
+  onUnsafeChange,
 }
 
 export interface RaftServerConfiguration<Data extends object> extends Partial<RaftOptions> {

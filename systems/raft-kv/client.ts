@@ -1,6 +1,6 @@
 import type { Tagged } from '../../sim/machine/machine.ts'
 import { dictionary, type DictionaryCommand } from '../../nodes/dictionary/dictionary.ts'
-import { raftAgent } from '../../nodes/raft/clients/agent.ts'
+import { raftSessionPool } from '../../nodes/raft/clients/session-pool.ts'
 import type { Answered, Ask, AskedOutcome, ServerStatus } from '../../nodes/raft/messages/asking.ts'
 import { type ClusterChange, isClusterChange } from '../../nodes/raft/messages/cluster-change.ts'
 import { nearest } from '../../runner/terminal/suggest.ts'
@@ -66,7 +66,7 @@ const USAGES: Readonly<Record<string, Usage>> = {
 /** The replicated dictionary's client: parses commands and formats their results. */
 export const raftKvClient: SystemClient<RaftParameters> = {
   machine: ({ servers, parameters: { SERVER_TIMEOUT, TIME_TO_RETRY }, timeoutMs }) =>
-    raftAgent({
+    raftSessionPool({
       servers,
       stateMachine: dictionary,
       serverTimeoutMs: Math.min(SERVER_TIMEOUT, timeoutMs ?? Infinity),

@@ -27,5 +27,7 @@ export function raftServerWithBug<Data extends object>({
   bug,
   ...configuration
 }: RaftServerConfiguration<Data> & BugOption): ReturnType<typeof raftServer> {
-  return raftServer(configuration, findBug([...raftBugs, ...raftControls], bug)?.rules)
+  if (bug === undefined) return raftServer(configuration)
+  // A server with a bug does not stop itself, so that the bug has the symptoms that it would have in other systems.
+  return raftServer(configuration, { onUnsafeChange: () => {}, ...findBug([...raftBugs, ...raftControls], bug)?.rules })
 }

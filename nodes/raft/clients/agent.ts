@@ -52,7 +52,7 @@ export interface AgentState {
 
 type Ctx = Context<RaftMessage, AgentTimer>
 
-const MAX_WAITING = 256
+export const MAX_WAITING = 256
 
 /**
  * A Raft client that runs requests on behalf of the CLI, a script or a web page. Like `raftClient`, it has its own

@@ -6,6 +6,7 @@ import type { RequestVote, RequestVoteReply } from '../messages/messages.ts'
 import { persistThenSend, recordTerm } from '../storage/persistence.ts'
 import type { Raft } from '../state/raft.ts'
 import { armElection, becomeCandidate, becomeFollower, hasLiveLeader, deferElection } from '../state/roles.ts'
+import { castVote } from '../state/safety.ts'
 
 /** Starts an election in a new term (section 5.2). `isSuccessor` is set during a leadership transfer. */
 export function startElection(raft: Raft, isSuccessor: boolean): void {
@@ -82,8 +83,7 @@ function outranks({ state, ctx }: Raft, rival: NodeId, { lastLogTerm, lastLogInd
 
 /** Persists the vote before replying. A server that forgot its vote in a crash could vote twice in one term. */
 export function answerVote(raft: Raft, to: NodeId, reply: RequestVoteReply): void {
-  const { state } = raft
-  state.votedFor = to
+  castVote(raft, to)
   persistThenSend(raft, to, reply)
 }
 

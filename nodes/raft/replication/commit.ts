@@ -2,13 +2,14 @@ import { type Log, termAt } from '../state/log.ts'
 import { heldIndex } from '../state/quorum.ts'
 import type { Raft } from '../state/raft.ts'
 import type { Leadership } from '../state/state.ts'
+import { setCommitIndex } from '../state/safety.ts'
 
 /** Commits the entries that are durable on a majority, subject to `committedUpTo`. Returns whether any were. */
 export function advanceCommitIndex(raft: Raft, leadership: Leadership): boolean {
   const { state } = raft
   const committed = raft.rules.committedUpTo(state.log, state.term, state.commitIndex, heldIndex(raft, leadership))
   if (committed <= state.commitIndex) return false
-  state.commitIndex = committed
+  setCommitIndex(raft, committed)
   return true
 }
 

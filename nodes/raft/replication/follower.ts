@@ -7,6 +7,7 @@ import { recordEntries, recordTruncation } from '../storage/persistence.ts'
 import type { Raft } from '../state/raft.ts'
 import { becomeFollower, recordLeaderContact } from '../state/roles.ts'
 import type { RaftState } from '../state/state.ts'
+import { setCommitIndex } from '../state/safety.ts'
 
 /** Handles AppendEntries. The step numbers are those of the receiver implementation in figure 2. */
 export function onAppendEntries(raft: Raft, from: NodeId, message: AppendEntries): void {
@@ -27,7 +28,7 @@ export function onAppendEntries(raft: Raft, from: NodeId, message: AppendEntries
   appendNew(raft, message)
   // 5. Commit no further than this message reaches. Later entries in this log may be from another leader.
   const matchIndex = message.prevLogIndex + message.entries.length
-  state.commitIndex = Math.max(state.commitIndex, Math.min(message.leaderCommit, matchIndex))
+  setCommitIndex(raft, Math.max(state.commitIndex, Math.min(message.leaderCommit, matchIndex)))
   applyCommitted(raft)
   raft.rules.acknowledge(raft, from, reply(state, message, true, raft.rules.acknowledgedIndex(state.log, matchIndex)))
 }

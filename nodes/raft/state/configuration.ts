@@ -1,10 +1,11 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { withAddresses } from '../messages/addresses.ts'
 import { introduceAdded } from './introductions.ts'
-import { appendEntry, entryAt, lastIndex, type Log, truncateFrom } from './log.ts'
+import { appendEntry, entryAt, lastIndex, type Log } from './log.ts'
 import type { Entry } from '../messages/messages.ts'
 import type { Raft } from './raft.ts'
 import type { Configuration, Leadership, Progress, RaftState } from './state.ts'
+import { truncateUncommitted } from './safety.ts'
 
 /**
  * Returns the configuration in effect at index `last`. A configuration entry takes effect as soon as it is appended,
@@ -43,7 +44,7 @@ export function appendAndAdopt(raft: Raft, entry: Entry): void {
 /** Removes the entry at the index and all that follow, and goes back to the configuration before them. */
 export function truncateAndRollBack(raft: Raft, index: number): void {
   const { state, ctx } = raft
-  truncateFrom(state.log, index)
+  truncateUncommitted(raft, index)
   if (state.configuration.index < index) return
   adopt(raft, configurationAt(raft, state.log, state.snapshot?.configuration ?? null, index - 1))
   ctx.note('configuration rolled back', { index: state.configuration.index, servers: state.configuration.servers })

@@ -6,6 +6,7 @@ import { entryAt, lastIndex as lastIndexOf, termAt } from '../state/log.ts'
 import type { Raft } from '../state/raft.ts'
 import { sortByLastUse } from '../clients/sessions.ts'
 import type { Configuration, Session, Snapshot, SnapshotInProgress } from '../state/state.ts'
+import { setCommitIndex } from '../state/safety.ts'
 
 export const SNAPSHOT_PATH = 'raft/snapshot'
 
@@ -57,7 +58,7 @@ export function restore(raft: Raft, snapshot: Snapshot, { sessions, data }: Snap
   // Sessions that never expire stay in order of creation. Sorting them would make this server's snapshots differ.
   state.sessions = unopenedSessions && sessionTtlMs < Infinity ? sortByLastUse(sessions) : sessions
   state.data = raft.rules.restoredData(state.data, data)
-  state.commitIndex = lastIndex
+  setCommitIndex(raft, lastIndex)
   state.lastApplied = lastIndex
   state.configuration = configurationAt(raft, state.log, snapshot.configuration, lastIndexOf(state.log))
   state.restoredIndex = lastIndex

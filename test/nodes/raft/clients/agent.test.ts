@@ -2,6 +2,7 @@ import { describe, expect, test, vi } from 'vitest'
 import { dictionary } from '../../../../nodes/dictionary/dictionary.ts'
 import { dictionaryAnswerSchema, dictionaryCommandSchema } from '../../../../nodes/dictionary/schemas.ts'
 import { type AgentState, raftAgent } from '../../../../nodes/raft/clients/agent.ts'
+import type { SessionPoolState } from '../../../../nodes/raft/clients/session-pool.ts'
 import type { AskedOutcome } from '../../../../nodes/raft/messages/asking.ts'
 import type { RaftMessage } from '../../../../nodes/raft/messages/messages.ts'
 import { formatServer } from '../../../../nodes/raft/storage/persistence.ts'
@@ -68,12 +69,13 @@ describe('raftAgent', () => {
 
   test('in `petrel client`, spreads reads over all servers using a single random stream', () => {
     const parameters = { SERVER_TIMEOUT: 150, TIME_TO_RETRY: 2_000 }
-    const one = new HandDriven<AgentState>(raftKvClient.machine({ servers: SERVERS, parameters } as never), 'c1')
+    const one = new HandDriven<SessionPoolState>(raftKvClient.machine({ servers: SERVERS, parameters } as never), 'c1')
     const named = vi.spyOn(one.ctx.random, 'named')
     const asked = new Set<string>()
     for (let id = 0; id < 50; id++) {
       asked.add(one.receive('person', { type: 'Ask', id, command: get })[0]!.to)
-      replyTo(one, { session: one.state.client.name, status: 'ok', answer: null })
+      const { server, name, serial } = one.state.agents[0]!.client
+      one.receive(server!, { type: 'ClientReply', session: name, serial, status: 'ok', answer: null })
     }
     expect(asked).toEqual(new Set(SERVERS))
     expect(new Set(named.mock.calls.flat()).size).toBe(1)
