@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { ROOT } from '../support/compiler.ts'
 import { temporaryFolder } from '../support/temp-folder.ts'
 import { petrelInProcess } from './support/in-process.ts'
 import { endedBy, petrel } from './support/petrel.ts'
@@ -147,3 +148,12 @@ test.runIf(EXTENDED)('two-phase commit gets a verdict with the default settings'
   const { stdout } = await petrelInProcess(temporaryFolder(), ['chaos', 'two-phase-commit', '--json'])
   expect(JSON.parse(stdout)).toMatchObject({ verdict: 'ok' })
 })
+
+test("Raft's pool of sessions stays linearizable on real processes", () => {
+  const config = join(ROOT, 'test/nodes/support/session-pool.config.ts')
+  const size = ['--clients', '12', '--operations', '600', '--duration', '15s', '--nemesis', 'kill', '--seed', '1']
+  const { stdout, stderr } = petrel(temporaryFolder(), ['chaos', 'pooled-raft', '--config', config, ...size, '--json'])
+  const { failures, operations } = JSON.parse(stdout || stderr)
+  expect(failures).toEqual([])
+  expect(operations.ok).toBeGreaterThan(0)
+}, 120_000)
