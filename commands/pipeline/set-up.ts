@@ -9,8 +9,9 @@ import {
   writeDeployment,
 } from '../../systems/pipeline/deployment.ts'
 import { brokerAt } from '../../systems/pipeline/node.ts'
-import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
+import type { PipelineEntry, PipelineSystem } from '../../systems/pipeline/pipeline-system.ts'
 import { hasFixedAddresses, onHosts, onLoopback } from '../../systems/pipeline/placement.ts'
+import { formatScale, type Scale, stagesOf, WORKER_KINDS, type WorkerCounts } from '../../systems/pipeline/scale.ts'
 import { plural } from '../../reports/text/words.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { print, printJson } from '../../runner/terminal/output.ts'
@@ -25,6 +26,7 @@ import { chooseClusterId } from '../../systems/cluster/setup/cluster-id.ts'
 export interface DeploymentFlags extends BrokerFlags {
   readonly directory?: string
   readonly workers?: number
+  readonly scale?: Scale
   readonly monitors?: number
   readonly basePort?: number
   readonly tls?: boolean
@@ -103,6 +105,11 @@ export async function deploymentFor(
   const monitors = flags.restart ? (flags.monitors ?? (isFixed ? before.monitors : DEFAULT_MONITORS)) : 0
   const deployment = await withFlags(entry, before, { ...flags, monitors }, usesRabbitMq)
   const advice = `To change that, run petrel setup ${entry.name} --force with the new options.`
+  if (before !== undefined && formatScale(deployment.scale) !== formatScale(before.scale))
+    throw new UsageError(
+      'other-workers',
+      `${layout.directory} is set up with --scale ${formatScale(before.scale)}. ${advice}`,
+    )
   if (before !== undefined && deployment.workers !== before.workers)
     throw new UsageError(
       'other-workers',
@@ -140,10 +147,9 @@ async function withFlags(
   }
   const settings = { ...before?.settings, ...settingsIn(entry, flags) }
   // Rejects invalid settings before they are stored.
-  await entry.load(settings)
-  const { workers, monitors, tls, maxClients, maxFailedChecks, checkInterval, leaderTimeout } = flags
+  const system = await entry.load(settings)
+  const { monitors, tls, maxClients, maxFailedChecks, checkInterval, leaderTimeout } = flags
   const changes = {
-    workers,
     monitors,
     tls,
     maxClients,
@@ -154,9 +160,30 @@ async function withFlags(
   const queues = `${entry.name.replaceAll('-', '_')}_${randomBytes(4).toString('hex')}`
   return {
     ...base,
+    ...countWorkers(system, base, flags),
     ...Object.fromEntries(Object.entries(changes).filter(([, value]) => value !== undefined)),
     ...(Object.keys(settings).length > 0 ? { settings } : {}),
     gateway: { host: base.gateway.host, port: flags.basePort ?? base.gateway.port },
     broker: usesRabbitMq && !isRabbitMq(base.broker) ? { queues } : base.broker,
   }
+}
+
+function countWorkers(system: PipelineSystem, before: WorkerCounts, flags: DeploymentFlags): WorkerCounts {
+  const pipeline = system.pipeline(1)
+  const scale = flags.scale ?? before.scale ?? {}
+  const kinds = WORKER_KINDS.filter((kind) => kind in scale)
+  const idle = kinds.find((kind) => stagesOf(pipeline, scale, kind).length === 0)
+  if (idle !== undefined)
+    throw new UsageError(
+      'bad-option',
+      `${system.name} runs each ${idle} inside another stage. Remove ${idle} from --scale.`,
+    )
+  const hasOtherStages = stagesOf(pipeline, scale, 'worker').length > 0
+  if (!hasOtherStages && flags.workers !== undefined)
+    throw new UsageError(
+      'bad-option',
+      `--scale ${formatScale(scale)} leaves no stage for other workers. Remove --workers.`,
+    )
+  const workers = hasOtherStages ? (flags.workers ?? (before.workers || DEFAULT_WORKERS)) : 0
+  return { workers, scale: kinds.length === 0 ? undefined : scale }
 }

@@ -12,6 +12,7 @@ import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
 import { schemaWords } from '../../runtime/schema-words.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import type { ClusterOptions } from '../../runtime/host/cluster-identity.ts'
+import { formatScale, MAX_WORKERS, WORKER_KINDS, workersOf } from './scale.ts'
 
 export const GATEWAY = 'gateway'
 export const BROKER = 'broker'
@@ -50,6 +51,8 @@ const optional = z
     fixedAddresses: z.boolean(),
     tls: z.boolean(),
     settings: z.record(z.string(), z.string()),
+    /** The number of dedicated workers for each kind of stage. `workers` share the other stages. */
+    scale: z.partialRecord(z.enum(WORKER_KINDS), z.int().min(1).max(MAX_WORKERS)),
     maxClients: z.int().min(1),
     checkIntervalMs: z.number().positive(),
     leaderTimeoutMs: z.number().positive(),
@@ -58,7 +61,7 @@ const optional = z
   .partial()
 
 const schema = optional.extend({
-  workers: z.int().min(1).max(64),
+  workers: z.int().min(0).max(MAX_WORKERS),
   gateway: address,
   broker: z.union([z.strictObject({ queues: z.string().regex(/^[a-z]\w{0,39}$/) }), address]),
   monitors: z.int().min(0).max(MAX_MONITORS).default(0),
@@ -100,12 +103,12 @@ export function writeDeployment(
   })
 }
 
-type Counts = Pick<PipelineDeployment, 'workers' | 'monitors' | 'broker'>
+type Counts = Pick<PipelineDeployment, 'workers' | 'scale' | 'monitors' | 'broker'>
 
 /** All nodes, in the order in which they start. */
 export function pipelineNodes(deployment: Counts): readonly NodeId[] {
-  const { workers, broker } = deployment
-  return [...(isRabbitMq(broker) ? [] : [BROKER]), GATEWAY, ...numbered('worker', workers), ...monitorsOf(deployment)]
+  const workers = workersOf(deployment).map(({ id }) => id)
+  return [...(isRabbitMq(deployment.broker) ? [] : [BROKER]), GATEWAY, ...workers, ...monitorsOf(deployment)]
 }
 
 /** The monitors' ids, from the lowest rank to the highest. */
@@ -147,12 +150,15 @@ export function tlsOf({ keyFile }: Layout, deployment: PipelineDeployment | unde
 }
 
 /** The query settings are the pipeline's version, so nodes can compare them and clients can read them. */
-export function versionOf({ settings = {} }: PipelineDeployment): string {
-  return new URLSearchParams(Object.entries(settings).sort()).toString()
+export function versionOf({ settings = {}, scale }: PipelineDeployment): string {
+  // Moving a stage to other workers leaves its rows behind, so it must restart the sessions as a new version does.
+  const placement = scale === undefined ? {} : { scale: formatScale(scale) }
+  return new URLSearchParams(Object.entries({ ...settings, ...placement }).sort()).toString()
 }
 
 export function settingsOf(version: string): Readonly<Record<string, string>> {
-  return Object.fromEntries(new URLSearchParams(version))
+  const { scale: _scale, ...settings } = Object.fromEntries(new URLSearchParams(version))
+  return settings
 }
 
 /** The `cluster` option of a node. Monitors and supervisors come and go, so they do not count as members. */

@@ -13,6 +13,7 @@ import { dataDirectoryOf, type Layout } from '../cluster/layout.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import type { PeerService } from '../../runtime/host/services.ts'
 import type { PipelineSystem } from './pipeline-system.ts'
+import { scaledPipeline, stagesOf, workersOf } from './scale.ts'
 import { crashGuard } from './crash-guard.ts'
 import { pipelineHealth } from './health.ts'
 import { heapLimitBytes } from './heap.ts'
@@ -131,11 +132,11 @@ function monitorTimings(deployment: PipelineDeployment): typeof defaultMonitorOp
 }
 
 function machineOf(system: PipelineSystem, self: NodeId, deployment: PipelineDeployment, guard: WorkGuard): AnyMachine {
-  const { workers, broker, maxClients = DEFAULT_MAX_CLIENTS } = deployment
-  const own = system.pipeline(workers)
+  const { broker, maxClients = DEFAULT_MAX_CLIENTS } = deployment
+  const own = scaledPipeline(system, deployment)
   const pipeline = { ...own, name: isRabbitMq(broker) ? broker.queues : own.name, version: versionOf(deployment) }
   const options = { broker: BROKER, guard, maxStageBytes: heapLimitBytes() / (maxClients * HEAP_SHARES_PER_CLIENT) }
   if (self === GATEWAY) return pipelineGateway(pipeline, { ...options, mostSessions: maxClients })
-  const nodes = pipelineNodes(deployment)
-  return pipelineWorker(pipeline, { ...options, instance: nodes.indexOf(self) - nodes.indexOf('worker-1') })
+  const { kind, instance } = workersOf(deployment).find(({ id }) => id === self)!
+  return pipelineWorker(pipeline, { ...options, instance, stages: stagesOf(own, deployment.scale, kind) })
 }

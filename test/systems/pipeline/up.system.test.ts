@@ -68,6 +68,29 @@ test('a client gets the same results as petrel compute when a worker and the cli
   expect(other).toMatchObject({ status: 64, stderr: expect.stringContaining('is set up with 2 workers, not 3') })
 }, 60_000)
 
+test('dedicated workers give the same results as petrel compute when one of them is killed', async () => {
+  const folder = temporaryFolder()
+  await petrelInProcess(folder, ['data', 'coffee-shop', '--transactions', '3000', '--out', 'sales'])
+  await petrelInProcess(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain'])
+  const [port] = await reservePorts(1)
+  const scale = ['--scale', 'filter=2,join=2', '--workers', '1']
+  const shop = running(['up', 'coffee-shop', '--base-port', String(port), '--monitors', '0', ...scale], folder)
+  await until(
+    () => processesIn(shop.text()).size === 7,
+    () => shop.text(),
+    60_000,
+  )
+  const client = running(['client', 'coffee-shop', '--data', 'sales', '--results', 'answers'], folder)
+  await until(
+    () => sessionsIn(join(folder, 'answers')).length > 0,
+    () => client.text(),
+    60_000,
+  )
+  process.kill(processesIn(shop.text()).get('join-2')!, 'SIGKILL')
+  expect(await client.closed).toBe(0)
+  expect(answersIn(sessionsIn(join(folder, 'answers'))[0]!)).toEqual(answersIn(join(folder, 'plain')))
+}, 120_000)
+
 test.runIf(EXTENDED)(
   'a second copy of a worker permanently replaces the first, and the client gets its results',
   async () => {
