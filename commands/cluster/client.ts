@@ -24,6 +24,7 @@ export interface ClientOptions {
   readonly directory?: string
   readonly name: string
   readonly timeout?: number
+  readonly key?: string
   readonly json?: boolean
   /** The address of the server being added. */
   readonly address?: string
@@ -46,6 +47,7 @@ export async function clientCommand(name: string, words: readonly string[], opti
     return ringClient(system, words, {
       layout,
       hasDirectory,
+      keyFile: options.key,
       timeout: options.timeout,
       json: options.json === true,
       address,

@@ -355,6 +355,7 @@ function addClient(program: Command): void {
       `HOST:PORT of the new server (add, replace), the node to contact (distrisearch, dht-kv backup) or the gateway (${PIPELINES})`,
     )
     .option('--data <folder>', `${PIPELINES}: folder with the input CSV files`)
+    .option('--key <file>', "distrisearch: act as the operator of the node at --address, with its cluster's access.key")
     .option('--results <folder>', `${PIPELINES}: output folder; results go in a session_ID subfolder`)
     .option(
       '--top <count>',
@@ -374,6 +375,8 @@ function addClient(program: Command): void {
         const name = command.getOptionValueSource('name') === 'cli' ? options.name : undefined
         return end((await import('./scenario/client.ts')).scenarioClientCommand(system, words, { ...options, name }))
       }
+      if (options.key !== undefined && (system !== 'distrisearch' || options.address === undefined))
+        throw new UsageError('other-option', '--key applies only to distrisearch, together with --address.')
       const pipeline = pipelineFor(system, command, {
         shared: ['directory', 'address', 'json', 'timeout'],
         own: ['data', 'results', 'top', 'decimals', 'dates', ...FLAGS.map(({ attribute }) => attribute)],

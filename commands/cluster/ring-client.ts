@@ -21,9 +21,6 @@ import { findSilentNodes, operatorFetch } from '../../systems/cluster/ring/ring-
 /** A leaving node first hands over its data, which can take a long time. */
 const DEFAULT_TIMEOUT_MS = 120_000
 
-const KEYS =
-  ' Read and write keys over HTTP: curl -d \'{"type":"GET","key":"bird"}\' http://127.0.0.1:7101. Back them up with backup FILE.'
-
 interface RingClientOptions {
   readonly layout: Layout
   /** Whether the user named the directory. */
@@ -31,14 +28,18 @@ interface RingClientOptions {
   readonly timeout?: number | undefined
   readonly json: boolean
   readonly address?: Address | undefined
+  /** The key for the node at `address`. No other key is used there, because it may belong to any cluster. */
+  readonly keyFile?: string | undefined
 }
 
 /** Sends one administrative request to a ring. Keys are read and written over HTTP instead. */
 export async function ringClient(
   system: OpenSystem,
   words: readonly string[],
-  { layout, hasDirectory, timeout, json, address }: RingClientOptions,
+  { layout, hasDirectory, timeout, json, address, keyFile: givenKeyFile }: RingClientOptions,
 ): Promise<number> {
+  if (givenKeyFile !== undefined && readKey(givenKeyFile) === undefined)
+    throw new UsageError('no-key', `--key ${givenKeyFile}: there is no such file.`)
   const known = isOffline(words) ? undefined : knownClusterOf(layout)
   // An address without a directory may be that of any cluster, whatever is in the default directory.
   const cluster = address === undefined || hasDirectory ? known : undefined
@@ -77,9 +78,9 @@ export async function ringClient(
   const own = wantsCertificate
     ? () => clientCertificate(layout)
     : system.client?.workOf(words, (result) => show(withForeign(result, known), words, json))
-  if (own === undefined) return finish((deadline) => workOf(system, words, createOperator(deadline), address))
+  if (own === undefined) return finish((deadline) => workOf(system, layout, words, createOperator(deadline), address))
   if (address !== undefined)
-    return finish((deadline) => own([nodeUrl(address, system.scheme)], undefined, cluster, deadline))
+    return finish((deadline) => own([nodeUrl(address, system.scheme)], givenKeyFile, cluster, deadline))
   return finish((deadline) => own(...nodesToAsk(layout, system), cluster, deadline))
 }
 
@@ -110,7 +111,8 @@ function nodesToAsk(layout: Layout, system: OpenSystem): [urls: readonly string[
 }
 
 function workOf(
-  { name: system, client }: OpenSystem,
+  system: OpenSystem,
+  layout: Layout,
   words: readonly string[],
   operator: RingOperator,
   address?: Address,
@@ -122,8 +124,11 @@ function workOf(
     if (action === 'remove' && name !== undefined) return operator.remove(name)
     if (action === 'replace' && name !== undefined) return operator.replace(name, address)
   }
+  const { client } = system
+  const [[url]] = nodesToAsk(layout, system)
+  const keys = ` Read and write keys over HTTP: curl -d '{"type":"GET","key":"bird"}' ${url}. Back them up with backup FILE.`
   throw new UsageError(
     'bad-request',
-    `Usage: petrel client ${system} ${client === undefined ? '' : `${client.help}; or `}status, add [NODE], remove NODE or replace NODE.${client === undefined ? KEYS : ''}`,
+    `Usage: petrel client ${system.name} ${client === undefined ? '' : `${client.help}; or `}status, add [NODE], remove NODE or replace NODE.${client === undefined ? keys : ''}`,
   )
 }

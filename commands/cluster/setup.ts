@@ -1,4 +1,6 @@
 import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
+import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
+import type { Address } from '../../sim/machine/machine.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { exitingOnSignals } from '../../runner/terminal/interruption.ts'
 import { print, printJson } from '../../runner/terminal/output.ts'
@@ -68,9 +70,16 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
         `  clients: ${clients.join(', ') || 'none'}; parameters: ${layout.parametersFile}`,
         ...withoutDisk.map((id) => `  ${id} has no disk here, and will not start without one`),
         ...(restoredKeys === undefined ? [] : [`  restored ${plural(restoredKeys, 'key')} from ${options.restore}`]),
-        `Next: petrel up ${name} --directory ${quoted(layout.directory)}`,
+        describeNextStep(name, layout.directory, Object.values(addresses)),
       ].join('\n'),
     )
   }
   return ExitCode.pass
+}
+
+/** `petrel up` starts every server, so it works only if they are all on one host. */
+function describeNextStep(system: string, directory: string, addresses: readonly Address[]): string {
+  const isOneHost = addresses.every(isLoopback) || addresses.every(({ host }) => host === addresses[0]!.host)
+  if (isOneHost) return `Next: petrel up ${system} --directory ${quoted(directory)}`
+  return `Next: copy this directory to each host, and run petrel node ${system} NAME --directory DIRECTORY there for each of its servers.`
 }

@@ -15,12 +15,21 @@ export async function rabbitMq(url: string, options: RabbitMqOptions = {}): Prom
   try {
     const { Connection } = await import('rabbitmq-client')
     const { AmqpBroker } = await import('./amqp-broker.ts')
-    return new AmqpBroker(Connection, url, options)
+    return new AmqpBroker(Connection, withDefaultUser(url), options)
   } catch (cause) {
     if ((cause as { readonly code?: string }).code !== 'ERR_MODULE_NOT_FOUND') throw cause
     const message = 'RabbitMQ support needs an optional dependency. Run npm install rabbitmq-client'
     throw new Error(message, { cause })
   }
+}
+
+/** Other AMQP clients log in as `guest` if a URL names no user. `rabbitmq-client` would send an empty name. */
+export function withDefaultUser(text: string): string {
+  const url = new URL(text)
+  if (url.username !== '' || url.password !== '') return text
+  url.username = 'guest'
+  url.password = 'guest'
+  return url.href
 }
 
 function isValidUrl(url: string): boolean {

@@ -29,7 +29,9 @@ export function accountWork([action, ...rest]: readonly string[]): Work | undefi
 /** Prints a single-use login link. Requires the cluster key. */
 const linkToLogIn: Work = async (client) => {
   if (client.keyFile === undefined)
-    throw new NotDone('a login link requires the cluster key; log in with an account name instead')
+    throw new NotDone(
+      'a login link requires the cluster key; pass it with --key, or log in with an account name instead',
+    )
   const link = await searchAccess.loginLink(client.keyFile, await client.find())
   return { outcome: 'yes', text: link, document: { link } }
 }

@@ -221,9 +221,13 @@ export class SearchView {
     this.tools.show('nothing', !hasHits)
     this.tools.show('clear', isFiltered)
     if (hasHits) return
+    const isGuest = this.tools.page.body.className === 'guest'
+    const withoutFiles = isGuest
+      ? ['No public files', 'Log in to see private files, or to upload some.']
+      : ['No files yet', 'Drop some here, or start a node with --folder to share a folder.']
     const [headline, advice] =
       parameters.size === 0
-        ? ['No files yet', 'Drop some here, or start a node with --folder to share a folder.']
+        ? withoutFiles
         : isFiltered
           ? ['Nothing found', 'Try clearing the filters.']
           : ['Nothing found', 'A file must contain every word. Try fewer words, or only the start of a word.']

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import type { BrokerReply } from '../../../nodes/broker/messages.ts'
-import { rabbitMq } from '../../../runtime/broker/rabbitmq.ts'
+import { rabbitMq, withDefaultUser } from '../../../runtime/broker/rabbitmq.ts'
 import { reservePorts } from '../../support/ports.ts'
 import { queueParameters } from '../../../runtime/broker/amqp-topology.ts'
 
@@ -10,6 +10,11 @@ test.each(['', 'localhost', 'amqp://shop:50%off@127.0.0.1', 'amqp://shop:50#off@
     await expect(rabbitMq(url)).rejects.toThrow('Invalid RabbitMQ URL')
   },
 )
+
+test('only a URL without a user logs in as guest', () => {
+  expect(withDefaultUser('amqp://127.0.0.1:5672/shop')).toBe('amqp://guest:guest@127.0.0.1:5672/shop')
+  expect(withDefaultUser('amqp://shop@127.0.0.1')).toBe('amqp://shop@127.0.0.1')
+})
 
 test('a machine receives the reason for a failed RabbitMQ connection and can retry', async () => {
   const [port] = await reservePorts(1)

@@ -180,3 +180,11 @@ describe('addresses', () => {
     expect(() => readAddresses(join(folder, 'none'))).toThrow(/can't be read/)
   })
 })
+
+test('the next steps name the hosts and ports that were set up', async () => {
+  const folder = temporaryFolder({ hosts: 'n1 a.example:7000\nn2 b.example:7000\n', ring: 'n1 127.0.0.1:7555\n' })
+  const spread = await petrelInProcess(folder, ['setup', 'raft-kv', '--addresses', 'hosts'])
+  expect(spread.stdout).toContain('Next: copy this directory to each host, and run petrel node raft-kv')
+  await petrelInProcess(folder, ['setup', 'dht-kv', '--addresses', 'ring'])
+  expect((await petrelInProcess(folder, ['client', 'dht-kv', 'read'])).stderr).toContain('http://127.0.0.1:7555')
+})

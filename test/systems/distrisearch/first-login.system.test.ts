@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest'
+import { petrel } from '../../cli/support/petrel.ts'
+import { temporaryFolder } from '../../support/temp-folder.ts'
+import { searchProcess } from '../support/search-process.ts'
+
+test('the operator of a standalone node gets a login link with its key', { timeout: 120_000 }, async () => {
+  const folder = temporaryFolder()
+  const { url, keyFile } = await searchProcess(folder)
+  const login = ['client', 'distrisearch', 'login', '--address', new URL(url).host]
+  expect(petrel(folder, login).stderr).toContain('--key')
+  expect(petrel(folder, [...login, '--key', keyFile])).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining(`${url}/#login=`),
+  })
+})
