@@ -1,10 +1,10 @@
 // Model-checks the gallery's flaws and Raft's numbered bugs, for one CPU minute each. This takes over half an hour.
 //
-//     node .ci/model-check-bugs.mjs BUILD [NAME...]
+//     [CPU_SECONDS=60] node .ci/model-check-bugs.mjs BUILD [NAME...]
 import { spawnSync } from 'node:child_process'
 import { join, resolve } from 'node:path'
 
-const CPU_SECONDS = 60
+const CPU_SECONDS = Number(process.env.CPU_SECONDS ?? 60)
 const BOUNDS = '--operations 2 --timeouts 2 --power-losses 1 --depth 100 --max-states 100000000'
 const [root, ...only] = process.argv.slice(2)
 const cli = resolve(root, 'dist/cli.js')

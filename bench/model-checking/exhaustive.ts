@@ -14,7 +14,7 @@ export function exhaustive(): readonly Figure[] {
   return [
     ...measureScenario('exhaustive', raftKv, 10),
     ...measureScenario('exhaustive-dht-kv', dhtKv, 9),
-    ...measureScenario('exhaustive-monitor', monitor, 6),
+    ...measureScenario('exhaustive-monitor', monitor, 5),
     ...measure('exhaustive-two-phase-7', twoPhaseCommit(7), { network: 'duplicating' }),
     ...measure('exhaustive-two-phase-8', twoPhaseCommit(8), { network: 'duplicating' }),
   ]

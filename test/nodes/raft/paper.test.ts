@@ -55,7 +55,8 @@ describe('figure 2, all servers (sections 5.1 and 5.3)', () => {
       test(`a ${role} that sees a higher term in ${article(message)} adopts it, clears its vote and follows`, () => {
         const server = make()
         // Give the server a newer log than the candidate, or it would immediately vote in the new term.
-        if (message.type === 'RequestVote') server.receive('n5', appendEntries(8, 0, 0, [entry(8, 1)]))
+        if (message.type === 'RequestVote')
+          server.receive('n5', appendEntries(8, 0, 0, [...server.state.log.entries, entry(8, 1)]))
         server.receive('n4', message)
         expect(server.state).toMatchObject({ role: 'follower', term: 9, votedFor: null, leadership: null })
       })

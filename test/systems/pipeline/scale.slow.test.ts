@@ -21,7 +21,7 @@ test.each([
     )
     expect(
       runners.map(({ instance }) => instance),
-      stage,
+      `stage ${stage}`,
     ).toEqual([...Array(instances).keys()])
   }
 })
