@@ -165,7 +165,7 @@ class Search {
     this.violation = violation ?? (sleepSets && world.watch.observeEveryNode(row))
     if (this.violation !== undefined) return true
     this.undecided ??= unknown
-    const print = world.fingerprint(row)
+    const print = world.hasher.of(row)
     let number = visited.find(print[0]!, print[1]!)
     if (number < 0) {
       number = visited.add(print[0]!, print[1]!)

@@ -5,6 +5,7 @@ import type { HistoryPart } from './parts/histories.ts'
 import type { NodePart } from './parts/nodes.ts'
 import { createParts, type Parts, type Row } from './parts/parts.ts'
 import { Watch } from './properties/watch.ts'
+import { RowHasher } from './row-hasher.ts'
 import type { Envelope } from './state/network.ts'
 import { type Spent, unstartedCell } from './state/state.ts'
 import type { Action } from './steps/action.ts'
@@ -34,6 +35,7 @@ export class SmallWorld {
   readonly actions: Actions
   readonly stepper: NodeStepper
   readonly transitions: Transitions
+  readonly hasher: RowHasher
   /** The length of a row. */
   readonly width: number
   /** The result of the last `perform`. It is reused, so that a step allocates nothing. */
@@ -41,7 +43,6 @@ export class SmallWorld {
   private readonly system: SmallSystem
   private readonly keepsDelivered: boolean
   private readonly includesAllDisks: boolean
-  private readonly keyHandles: Int32Array
 
   constructor(system: SmallSystem, bounds: Bounds, includesAllDisks: boolean) {
     this.system = system
@@ -54,7 +55,7 @@ export class SmallWorld {
     this.transitions = new Transitions(this.stepper, this.parts.keys)
     this.width = this.parts.columns.memories + this.watch.stateful.length
     this.outcome = { row: new Int32Array(this.width), violation: undefined, unknown: undefined }
-    this.keyHandles = new Int32Array(this.width)
+    this.hasher = new RowHasher(this.parts, this.watch.stateful, includesAllDisks)
   }
 
   /** Whether a handler has read a disk that fingerprints leave out, so that distinct states may have been merged. */
@@ -84,7 +85,10 @@ export class SmallWorld {
   perform(from: Row, action: Action, branch: Branch): boolean {
     const { outcome } = this
     const { row } = outcome
-    for (let column = 0; column < row.length; column++) row[column] = from[column]!
+    const canBeIgnored = action.envelope !== undefined && !action.envelope.queued
+    // Ignored datagrams stay in flight, so they are most of the actions of some models.
+    if (canBeIgnored && branch?.isIdle === true && this.watch.acceptsIdleStep(from, action.node)) return false
+    row.set(from)
     outcome.violation = undefined
     outcome.unknown = undefined
     this.consume(row, action)
@@ -101,7 +105,6 @@ export class SmallWorld {
       outcome.violation = violation
       outcome.unknown = unknown
     }
-    const canBeIgnored = action.envelope !== undefined && !action.envelope.queued
     return !canBeIgnored || !branch.keepsNode || hasSent || this.hasChangedMemory(from, 'any')
   }
 
@@ -110,29 +113,6 @@ export class SmallWorld {
     if (branch === undefined) return false
     if (branch.history !== undefined || branch.mutated !== undefined || !branch.node.cell.up) return true
     return this.hasChangedMemory(from, 'shared')
-  }
-
-  /** Returns the two words of a state's fingerprint, which are valid until the next call. */
-  fingerprint(row: Row): Int32Array {
-    const { keyHandles } = this
-    const { columns, inboxes, budgets, keys, names } = this.parts
-    const { stateful } = this.watch
-    const budget = budgets.all[row[columns.budget]!]!
-    // Unless handlers read it, a disk matters only for a restart: the node is down, or can still crash.
-    const includesDisks = this.includesAllDisks || budget.allowsCrash
-    for (let place = 0; place < names.length; place++) {
-      const node = this.nodeAt(row, place)
-      keyHandles[place] = includesDisks || !node.cell.up ? node.key : node.keyWithoutDisk
-      keyHandles[columns.inboxes + place] = inboxes.all[row[columns.inboxes + place]!]!.key
-    }
-    keyHandles[columns.history] = this.historyOf(row).key
-    keyHandles[columns.budget] = budget.key
-    for (let index = 0; index < stateful.length; index++) {
-      const column = columns.memories + index
-      keyHandles[column] = stateful[index]!.memories[row[column]!]!.key
-    }
-    keys.sum(keyHandles)
-    return keys.total
   }
 
   historyOf(row: Row): HistoryPart {

@@ -5,15 +5,15 @@ import type { Fingerprint } from '../fingerprints/fingerprint.ts'
  * keys of its parts (Zobrist hashing), under the renaming that makes it smallest.
  */
 export class PartKeys {
-  /** The result of the last `sum`, which returns no object because it runs for every step. */
-  readonly total = new Int32Array(2)
   private readonly wordsPerKey: number
   private words: Int32Array
-  private length = 0
+  private length: number
 
   constructor(renamings: number) {
     this.wordsPerKey = 2 * renamings
     this.words = new Int32Array(this.wordsPerKey)
+    // The handle 0 is the key of no part, which is all zeros.
+    this.length = this.wordsPerKey
   }
 
   /** Stores one fingerprint for each renaming, and returns a handle for them. */
@@ -36,20 +36,10 @@ export class PartKeys {
     return this.words[left] === this.words[right] && this.words[left + 1] === this.words[right + 1]
   }
 
-  sum(handles: Int32Array): void {
-    const { words, total } = this
-    for (let offset = 0; offset < this.wordsPerKey; offset += 2) {
-      let a = 0
-      let b = 0
-      for (let index = 0; index < handles.length; index++) {
-        const at = handles[index]! + offset
-        a = (a + words[at]!) | 0
-        b = (b + words[at + 1]!) | 0
-      }
-      if (offset === 0 || a < total[0]! || (a === total[0] && b < total[1]!)) {
-        total[0] = a
-        total[1] = b
-      }
-    }
+  /** Replaces one key in a sum of keys, which has two words for each renaming. */
+  replace(sum: Int32Array, removed: number, added: number): void {
+    const { words } = this
+    for (let word = 0; word < sum.length; word++)
+      sum[word] = (sum[word]! - words[removed + word]! + words[added + word]!) | 0
   }
 }

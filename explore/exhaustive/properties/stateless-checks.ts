@@ -20,12 +20,16 @@ export class StatelessChecks {
   readonly unseen: SometimesProperty[]
   private readonly invariants: readonly AlwaysProperty[]
   private readonly passed = new Int32Array(2 * CACHE_SLOTS)
+  /** The sum of the identities of the nodes in `summedNodes`. */
+  private readonly sum = new Int32Array(2)
+  private readonly summedNodes: Int32Array
   private readonly parts: Parts
   private readonly views: Views
 
   constructor(invariants: readonly AlwaysProperty[], goals: readonly SometimesProperty[], parts: Parts, views: Views) {
     this.invariants = invariants
     this.unseen = [...goals]
+    this.summedNodes = new Int32Array(parts.names.length).fill(-1)
     this.parts = parts
     this.views = views
   }
@@ -33,14 +37,10 @@ export class StatelessChecks {
   /** Checks a state after a step of the node at `changed`. */
   check(row: Row, changed: number): BrokenInvariant | undefined {
     if (this.invariants.length === 0 && this.unseen.length === 0) return undefined
-    const { nodes, names } = this.parts
-    let a = changed
-    let b = 0
-    for (let place = 0; place < names.length; place++) {
-      const { identity } = nodes.all[row[place]!]!.visible
-      a = (a + identity.a) | 0
-      b = (b + identity.b) | 0
-    }
+    const { nodes } = this.parts
+    this.updateSum(row)
+    const a = (this.sum[0]! + changed) | 0
+    const b = this.sum[1]!
     const offset = 2 * (a & (CACHE_SLOTS - 1))
     if (this.passed[offset] === a && this.passed[offset + 1] === b) return undefined
     const broken = this.evaluateAll(this.views.show(row), nodes.all[row[changed]!]!.visible.view)
@@ -48,6 +48,20 @@ export class StatelessChecks {
     this.passed[offset] = a
     this.passed[offset + 1] = b
     return undefined
+  }
+
+  private updateSum(row: Row): void {
+    const { sum, summedNodes } = this
+    const { all } = this.parts.nodes
+    for (let place = 0; place < summedNodes.length; place++) {
+      const before = summedNodes[place]!
+      if (before === row[place]) continue
+      const removed = before < 0 ? { a: 0, b: 0 } : all[before]!.visible.identity
+      const added = all[row[place]!]!.visible.identity
+      sum[0] = (sum[0]! - removed.a + added.a) | 0
+      sum[1] = (sum[1]! - removed.b + added.b) | 0
+      summedNodes[place] = row[place]!
+    }
   }
 
   private evaluateAll(view: ClusterView, changed: NodeView): BrokenInvariant | undefined {

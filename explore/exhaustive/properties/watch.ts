@@ -53,6 +53,11 @@ export class Watch {
     return this.describe(isStatelessFirst ? stateless : stateful, place)
   }
 
+  /** Whether a step that changes nothing is known to violate no invariant, and to change no memory. */
+  acceptsIdleStep(row: Row, place: number): boolean {
+    return this.stateful.length === 0 && this.stateless.check(row, place) === undefined
+  }
+
   /**
    * Evaluates the stateless properties for every node, because partial-order reduction may skip the ordering in which
    * another node takes the last step.

@@ -33,6 +33,8 @@ export interface Transition {
   readonly successors: ReadonlyMap<object, object> | undefined
   /** Whether the node, its disk and the history count as unchanged. */
   readonly keepsNode: boolean
+  /** Whether the handler has had no effect at all. */
+  readonly isIdle: boolean
 }
 
 /** A transition, and what else was observed while computing it. */
@@ -90,16 +92,20 @@ export class NodeStepper {
     const node = nodes.intern(cell)
     const keepsHistory = turn.operations === history
     const keepsDisk = cell.disk === before.cell.disk
+    const keepsNode = keepsHistory && keepsDisk && keys.areEqual(node.keyWithoutDisk, before.keyWithoutDisk)
+    const violation = this.checkMessages(action, mutated) ?? (thrown && violationOfError(thrown.error, cell))
     const transition: Transition = {
       id: this.executions++,
       node,
       sent: executor.sent,
       history: keepsHistory ? undefined : histories.intern(turn.operations),
       returned: turn.returned,
-      violation: this.checkMessages(action, mutated) ?? (thrown && violationOfError(thrown.error, cell)),
+      violation,
       mutated,
       successors: this.needsSuccessors ? working.findSuccessors() : undefined,
-      keepsNode: keepsHistory && keepsDisk && keys.areEqual(node.keyWithoutDisk, before.keyWithoutDisk),
+      keepsNode,
+      isIdle:
+        keepsNode && node === before && executor.sent.length === 0 && violation === undefined && mutated === undefined,
     }
     return { transition, usedHistory: turn.usedHistory, notes: turn.notes }
   }
