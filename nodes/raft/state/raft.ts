@@ -102,7 +102,7 @@ export function optionsOf(given: Partial<RaftOptions>): RaftOptions {
  */
 export interface Rules extends BugHooks {
   /** Called before a change that would break Raft's guarantees. */
-  readonly onUnsafeChange: (description: string) => void
+  readonly onUnsafeChange?: (description: string) => void
   readonly majority: (servers: number) => number
   /** Counts a candidate's votes. `votes` has one item per granting reply, including duplicates. */
   readonly tally: (votes: readonly NodeId[], servers: readonly NodeId[]) => number

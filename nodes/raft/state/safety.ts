@@ -9,17 +9,17 @@ export function onUnsafeChange(description: string): void {
 
 export function setCommitIndex({ state, rules }: Raft, index: number): void {
   if (index < state.commitIndex)
-    rules.onUnsafeChange(`the commit index would fall from ${state.commitIndex} to ${index}`)
+    rules.onUnsafeChange?.(`the commit index would fall from ${state.commitIndex} to ${index}`)
   state.commitIndex = index
 }
 
 export function truncateUncommitted({ state, rules }: Raft, index: number): void {
-  if (index <= state.commitIndex) rules.onUnsafeChange(`the committed entry ${index} would be removed`)
+  if (index <= state.commitIndex) rules.onUnsafeChange?.(`the committed entry ${index} would be removed`)
   truncateFrom(state.log, index)
 }
 
 export function castVote({ state, rules }: Raft, candidate: NodeId): void {
   if (state.votedFor !== null && state.votedFor !== candidate)
-    rules.onUnsafeChange(`the vote of term ${state.term} would go to both ${state.votedFor} and ${candidate}`)
+    rules.onUnsafeChange?.(`the vote of term ${state.term} would go to both ${state.votedFor} and ${candidate}`)
   state.votedFor = candidate
 }
