@@ -211,6 +211,7 @@ export class FaultDriver {
       case 'one-way-partition':
         if (on) this.cut(fault)
         else this.healPartition(fault)
+        if (fault.kind === 'partition' && fault.rejects === true) this.rejectConnections(fault, on)
         this.host.streams.linksChanged()
         break
       case 'stream-reset':
@@ -316,6 +317,14 @@ export class FaultDriver {
       return fault
     }
     return undefined
+  }
+
+  private rejectConnections(fault: Of<'partition'>, on: boolean): void {
+    const { nodes, network, kernels } = this.host
+    for (const { from, to } of linksCutBy(fault, nodes)) {
+      network.rejecting.close(from.index, to.index, on ? 1 : -1)
+      if (on) kernels.connections.reset(from, to)
+    }
   }
 
   private dropIdle(fault: Of<'idle-drop'>): void {

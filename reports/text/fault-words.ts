@@ -25,7 +25,8 @@ const DESCRIPTIONS: { readonly [Kind in FaultKind]: (fault: Of<Kind>, arrow: str
     `${percent(fault.probability)} of ${selected(fault, `delayed by ${delayWords(fault.delay)}`, arrow)}`,
   reordering: (fault, arrow) =>
     `${percent(fault.probability)} of messages reordered within ${duration(fault.withinMs)}${links(fault, arrow)}`,
-  partition: (fault) => `partition ${fault.groups.map(set).join(' | ')}${bridges(fault.groups)}`,
+  partition: (fault) =>
+    `partition ${fault.groups.map(set).join(' | ')}${bridges(fault.groups)}${fault.rejects === true ? ', which resets and refuses connections' : ''}`,
   'one-way-partition': (fault, arrow) =>
     `one-way partition, nothing passes ${set(fault.from)} ${arrow} ${set(fault.to)}`,
   clog: (fault, arrow) => `messages held${links(fault, arrow)}`,

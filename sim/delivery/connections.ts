@@ -23,6 +23,7 @@ import { draw, mix } from '../random/mix.ts'
 import type { Ending } from './streams.ts'
 import type { ConnectionLoss, HalfOpenConnection } from '../events/trace.ts'
 import { findHalfOpen } from './half-open.ts'
+import { ANY_PORT } from '../machine/kernel.ts'
 
 type Host = ConnectionHost & { readonly director?: Director | undefined }
 
@@ -44,6 +45,8 @@ const NO_BYTES = new Uint8Array(0)
  * process dies, its kernel closes its connections. After a power loss, peers notice only when they send something.
  */
 export class Connections {
+  /** The time by which all data sent so far has arrived, or has been retransmitted after a stall. */
+  lastDueUs = 0
   private readonly host: Host
   private readonly network: Network
   private readonly tables = new Map<number, Table>()
@@ -77,6 +80,12 @@ export class Connections {
 
   portsOf(node: Endpoint): readonly number[] {
     return [...this.tableOf(node).ports.keys()]
+  }
+
+  /** The nodes whose connections this node has accepted and not closed. */
+  clientsOf(node: Endpoint): readonly string[] {
+    const accepted = [...this.tableOf(node).sockets.values()].filter(({ id }) => id < 0)
+    return [...new Set(accepted.map(({ flows }) => flows!.out.to.node.id))]
   }
 
   /** Whether a node listens on this port, or on any. */
@@ -149,6 +158,10 @@ export class Connections {
   private handshake(attempt: Attempt, cause: number): void {
     const { socket, to, by, key, beganUs } = attempt
     if (!socket.isOpen) return
+    if (this.network.rejecting.has(socket.node.index, to.index)) {
+      this.fail(socket, to, 'ECONNREFUSED', 0, cause)
+      return
+    }
     if (this.isCut(socket.node, to) || this.network.isBlocked(to, socket.node)) {
       const nextUs = beganUs + ((1 << ++attempt.tries) - 1) * SECOND_US
       if (attempt.tries < HANDSHAKE_TRIES) this.sendSyn(attempt, nextUs, cause)
@@ -157,7 +170,8 @@ export class Connections {
     }
     const backUs = this.latencyUs(to, socket.node, mix(key, -1), 0)
     const table = this.tableOf(to)
-    if (!table.ports.has(socket.port) || (table.ports.get(socket.port) ?? by) !== by) {
+    const isListening = table.ports.has(socket.port) || table.ports.has(ANY_PORT)
+    if (!isListening || (table.ports.get(socket.port) ?? by) !== by) {
       this.fail(socket, to, 'ECONNREFUSED', backUs, cause)
       return
     }
@@ -191,6 +205,7 @@ export class Connections {
 
   private wake(flow: Flow, atUs: number, cause: number): void {
     flow.awaited = ++this.wakes
+    this.lastDueUs = Math.max(this.lastDueUs, atUs)
     this.push(atUs, flow.from.node, flow.to.node, { task: 'arrive', flow }, cause, flow.awaited)
   }
 

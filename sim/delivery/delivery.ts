@@ -27,7 +27,7 @@ export class Delivery implements StreamHost {
   readonly streams: Streams
   readonly refusals: Refusals
   /** Observes each message that a node sends. */
-  onSend: ((from: SimulatedNode, type: string) => void) | undefined
+  onSend: ((from: SimulatedNode, type: string, to: SimulatedNode) => void) | undefined
   readonly rules = new Rules()
   private readonly host: DeliveryHost
   private readonly protocol: Protocol
@@ -74,7 +74,7 @@ export class Delivery implements StreamHost {
       return
     }
     this.refusals.check(node, target, type, message)
-    this.onSend?.(node, type.name)
+    this.onSend?.(node, type.name, target)
     if (type.transport === 'datagram' && !this.datagrams.holds(node, type, message)) {
       this.refuse(node, target, type, message, number, cause)
       return

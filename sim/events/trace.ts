@@ -124,6 +124,27 @@ export interface Trace {
   readonly secrets?: ReadonlyMap<string, string> | undefined
   /** The same run without its faults, if it was made and passed. */
   readonly baseline?: Trace | undefined
+  readonly asyncNodes?: AsyncNodesTrace | undefined
+}
+
+/** What a run of async nodes adds to its trace. */
+export interface AsyncNodesTrace {
+  /** Each change of a replica's value, in order. */
+  readonly values: readonly ReplicaValue[]
+  /** Each action as a call with the values that it drew, by operation id. */
+  readonly actions: ReadonlyMap<number, string>
+  /** The results of the scenario's `decode`, by the bytes of a payload joined with commas. */
+  readonly decoded: ReadonlyMap<string, string>
+  /** The result of `draw.unique()` that the violation is about. */
+  readonly subject?: string | undefined
+}
+
+export interface ReplicaValue {
+  readonly node: NodeId
+  /** The number of the last event before the value was read. */
+  readonly event: number
+  /** The result of `read`, as JSON. */
+  readonly text: string
 }
 
 export interface ProcessAtEnd {
@@ -155,4 +176,8 @@ export interface HalfOpenConnection extends ConnectionLoss {
 export function isOfProgram({ io, kind, label, node }: TraceEvent): boolean {
   const isDatagram = label === 'udp' && (kind === 'deliver' || kind === 'drop')
   return io !== undefined || isDatagram || (kind === 'timer' && node === 'test' && label === 'script')
+}
+
+export function isTcp({ kind, label }: TraceEvent): boolean {
+  return (kind === 'deliver' || kind === 'drop') && label.startsWith('tcp ')
 }

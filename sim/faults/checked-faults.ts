@@ -43,7 +43,7 @@ const SHAPES: { readonly [Kind in FaultKind]: Shape } = {
   duplication: { required: { probability: aProbability }, optional: selective },
   delay: { required: { probability: aProbability, delay: aRecord }, optional: selective },
   reordering: { required: { probability: aProbability, withinMs: aTime }, optional: link },
-  partition: { required: { groups: sides }, optional: { forMs: aTime } },
+  partition: { required: { groups: sides }, optional: { forMs: aTime, rejects: aFlag } },
   'one-way-partition': { required: { from: names, to: names }, optional: { forMs: aTime } },
   clog: { optional: link },
   'slow-link': { required: { factor: aFactor }, optional: link },

@@ -53,7 +53,12 @@ export type LinkFault =
   /** Delays each message by a random time, so that later ones can overtake it. */
   | ({ readonly kind: 'reordering'; readonly probability: number; readonly withinMs: Millis } & Links & Lasting)
   /** Blocks traffic between groups. A node in no group reaches all nodes, and a node in two groups is a bridge. */
-  | ({ readonly kind: 'partition'; readonly groups: readonly (readonly NodeId[])[] } & Lasting)
+  | ({
+      readonly kind: 'partition'
+      readonly groups: readonly (readonly NodeId[])[]
+      /** TCP connections between the groups are reset, and new ones are refused. By default they hang. */
+      readonly rejects?: boolean
+    } & Lasting)
   /** Nothing passes from `from` to `to`; the other way is open. */
   | ({ readonly kind: 'one-way-partition'; readonly from: readonly NodeId[]; readonly to: readonly NodeId[] } & Lasting)
   /** Holds messages and releases them in order when the fault ends. */

@@ -102,6 +102,8 @@ export interface CodeSite {
 export interface Crash {
   readonly place: string | undefined
   readonly because: readonly string[]
+  /** True if the failure is not worth shrinking. */
+  readonly wholeRun?: boolean
 }
 
 /** When a connection with keep-alive gives up. Default: Node's settings, 10 probes at intervals of a second. */
@@ -127,6 +129,9 @@ export interface SourceLine {
   /** The calls that led here, innermost first, including those in packages. */
   readonly stack?: readonly CodeSite[]
 }
+
+/** A process that listens on this port accepts connections on every port that has no listener of its own. */
+export const ANY_PORT = 0
 
 /** A network interface. Only the host itself can reach `loopback`. */
 export type Interface = 'loopback' | 'network'

@@ -43,6 +43,8 @@ export class Network {
   private readonly occurrences = new Occurrences()
   private readonly types = new Map<string, TypeInfo>()
   private lastType: TypeInfo | undefined
+  /** The closed links on which an attempt to connect fails at once. */
+  readonly rejecting = new ClosedLinks()
   private readonly undeclared: MessageType<any>
   private readonly active: ActiveLinkFault[] = []
   /** The numbers of active clog and bandwidth faults. */

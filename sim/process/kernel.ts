@@ -50,6 +50,12 @@ export interface KernelHost {
   ): number
 }
 
+/** Sees the system calls of all programs as they take effect, and the events of their sockets. */
+export interface KernelObserver {
+  called(node: SimulatedNode, call: KernelCall): void
+  heard(node: SimulatedNode, peer: SimulatedNode, event: KernelEvent): void
+}
+
 interface SyncTask {
   readonly request: number
   /** The sync's sequence number within the incarnation, which keys its randomness. */
@@ -60,6 +66,7 @@ interface SyncTask {
 /** The kernels of all nodes. They execute the system calls of Node.js programs and deliver the results. */
 export class Kernels {
   readonly connections: Connections
+  observer: KernelObserver | undefined
   private readonly host: KernelHost
 
   constructor(host: KernelHost) {
@@ -70,6 +77,7 @@ export class Kernels {
   /** Executes a system call when its turn in the handler's output comes. */
   perform(node: SimulatedNode, call: KernelCall, cause: number): void {
     const { connections, director } = this
+    this.observer?.called(node, call)
     switch (call.call) {
       case 'sync-file':
         this.beginSync(node, call.request, cause)
@@ -200,6 +208,7 @@ export class Kernels {
     this.host.record(Kind.deliver, node, peer, TRACE_LABELS[place]![1], 4000 + place, number, cause, event)
     if (this.host.hash.contents !== undefined) this.host.hash.addContent(hashPlain(event, 0))
     if (event.kind === 'data') this.host.scheduler.happened(node, `TCP data from ${peer.id}`)
+    this.observer?.heard(node, peer, event)
     this.notify(node, event)
   }
 

@@ -125,6 +125,8 @@ export class ProcessKernel implements Kernel {
       host.count('dns-failure')
       return 'failing'
     }
+    const isOffline = host.nodes.every((other) => other === node || host.network.rejecting.has(node.index, other.index))
+    if (isOffline && host.nodes.length > 1) return 'failing'
     const isIsolated = host.nodes.every((other) => other === node || host.network.isClosed(node.index, other.index))
     return isIsolated && host.nodes.length > 1 ? 'unreachable' : 'up'
   }

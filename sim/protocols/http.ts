@@ -89,7 +89,8 @@ function* readFrame(input: Input, fragments: Fragments): Parsing<HttpMessage | u
   const size = second & 0x7f
   const length = size < 126 ? size : integerOf(yield* input.bytes(size === 126 ? 2 : 8))
   const mask = yield* input.bytes(second & 0x80 ? 4 : 0)
-  const body = (yield* input.bytes(length)).map((byte, index) => byte ^ (mask[index % 4] ?? 0))
+  const masked = yield* input.bytes(length)
+  const body = integerOf(mask) === 0 ? masked : masked.map((byte, index) => byte ^ mask[index % 4]!)
   const head: WebSocketHead = { type: 'websocket', opcode: first & 0x0f, isCompressed: (first & 0x40) !== 0 }
   // A control frame may arrive between the fragments of a message.
   if (head.opcode >= 8) return { ...head, body }

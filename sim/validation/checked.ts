@@ -68,6 +68,21 @@ export function listOf(check: Check): Check {
   }
 }
 
+const aDictionary = fits('an object', (value) => aRecord(value) === undefined && !Array.isArray(value))
+
+/** An object with any keys, whose values all pass `check`. */
+export function valuesOf(check: Check): Check {
+  return (value) => {
+    const wrong = aDictionary(value)
+    if (wrong !== undefined) return wrong
+    for (const [name, item] of Object.entries(value as object)) {
+      const mistake = check(item)
+      if (mistake !== undefined) return inside(name, mistake)
+    }
+    return undefined
+  }
+}
+
 function inside(field: string, { at, words }: Mistake): Mistake {
   return { at: at === '' || at.startsWith('[') ? field + at : `${field}.${at}`, words }
 }
