@@ -88,6 +88,8 @@ export interface RunResult {
   readonly programExits?: readonly ProgramExit[] | undefined
   /** Names of the history properties that found no operation to check. */
   readonly unchecked?: readonly string[] | undefined
+  /** What a run of async nodes did not exercise. */
+  readonly gaps?: readonly string[] | undefined
   readonly virtualMs: number
   /** The virtual time up to which the recovery phase was extended, if a liveness property did not hold at the end. */
   readonly extendedToMs?: number | undefined

@@ -1,5 +1,5 @@
 import type { Millis, NodeId } from '../../sim/machine/machine.ts'
-import type { TraceEvent } from '../../sim/events/trace.ts'
+import { isTcp, type TraceEvent } from '../../sim/events/trace.ts'
 
 /** What the nodes of a scenario were seen to send, and how long they wait. */
 export interface Traffic {
@@ -46,6 +46,7 @@ function typesOf(samples: readonly TrafficSample[]): readonly TrafficType[] {
     for (const event of events) {
       const { kind, label: name, cause, node = '', peer = '' } = event
       if ((kind !== 'deliver' && kind !== 'drop') || !nodes.has(node) || !nodes.has(peer)) continue
+      if (isTcp(event)) continue
       const type = types.get(name) ?? { name, isBetweenServers: false, isBroadcast: false, isSentToSelf: false }
       types.set(name, type)
       if (!servers.has(node)) continue

@@ -13,6 +13,8 @@ import type { StrategyName } from '../strategies/names.ts'
 import { planOperations, subjectOf } from '../scenario/topology.ts'
 import { aimedAtMessages } from './message-plan.ts'
 import { planAftermath } from './aftermath-plan.ts'
+import { sampleTraffic } from './sample-traffic.ts'
+import { aimAtActions, aimAtSteps } from './step-plan.ts'
 
 export { planOperations, subjectOf, topologyOf } from '../scenario/topology.ts'
 
@@ -25,6 +27,12 @@ const SYNC_MS = [
   [5, 30],
   [20, 80],
 ] as const
+
+/** Each aimed move needs a run of the fault phase to find its step, so there are few. */
+const MOVES_AT_MESSAGES = [1, 1, 2] as const
+const MOVES_IN_AFTERMATH = 3
+/** Protocols over datagrams mostly fail by the order of their messages, and less often at a single step. */
+const CHANCE_OF_SELECTING_TYPES = 0.8
 
 /** Options for choosing the faults of a run. */
 export interface PlanChoice {
@@ -47,11 +55,15 @@ export function planRun(scenario: Scenario, seed: number, settings: Settings, ch
     const recipe = choice.recipes?.[seed] ?? { ...freshRecipe(scenario, seed, settings, {}), script: { random: true } }
     return planOf(scenario, recipe, settings)
   }
-  if (choice.strategy === 'aftermath') {
+  const moves = countAimedMoves(scenario, seed, settings, choice.strategy)
+  if (moves > 0) {
+    const quiet = expanded(scenario, freshRecipe(scenario, seed, settings, { nemesis: [] }), settings)
+    const aimed = aimAtSteps(scenario, quiet, moves, choice.nemesis)
+    if (aimed !== undefined) return adjusted(scenario, aimed)
+  } else if (choice.strategy === 'aftermath') {
     const { nemesis } = choice
     return planAftermath(scenario, seed, (one) => planRun(scenario, one, settings, { nemesis }), nemesis)
-  }
-  if (choice.strategy === 'messages') {
+  } else if (choice.strategy === 'messages') {
     const quiet = expanded(scenario, freshRecipe(scenario, seed, settings, { nemesis: [] }), settings)
     const aimed = aimedAtMessages(scenario, quiet, choice.nemesis)
     if (aimed !== undefined) return adjusted(scenario, aimed)
@@ -60,7 +72,19 @@ export function planRun(scenario: Scenario, seed: number, settings: Settings, ch
   const guided = guidedRecipe(seed, corpus, recoveryStart(scenario, settings))
   const plan = planOf(scenario, guided ?? freshRecipe(scenario, seed, settings, choice), settings)
   const isDefault = (choice.strategy ?? 'default') === 'default'
-  return isDefault ? withFewerRestarts(plan, programsOf(scenario, seed, settings)) : plan
+  if (!isDefault && moves === 0) return plan
+  const general = withFewerRestarts(plan, programsOf(scenario, seed, settings))
+  const { asyncNodes } = scenario
+  return asyncNodes === undefined ? general : aimAtActions(scenario, asyncNodes, general, choice.nemesis)
+}
+
+/** How many moves a strategy aims at steps. Bytes on TCP have no message types, which it would otherwise select. */
+function countAimedMoves(scenario: Scenario, seed: number, settings: Settings, strategy?: StrategyName): number {
+  if (strategy === 'aftermath') return scenario.asyncNodes === undefined ? 0 : MOVES_IN_AFTERMATH
+  if (strategy !== 'messages' || programsOf(scenario, seed, settings).length === 0) return 0
+  const random = independentStream(seed, 'aimed moves')
+  const hasTypes = sampleTraffic(scenario, settings).types.length > 0
+  return hasTypes && random.chance(CHANCE_OF_SELECTING_TYPES) ? 0 : random.pick(MOVES_AT_MESSAGES)
 }
 
 /** Expands a recipe into a full plan. */

@@ -2,7 +2,7 @@ import type { WorldOptions } from '../../sim/world.ts'
 import type { RunPlan } from '../result.ts'
 import type { Scenario, Topology } from '../scenario/scenario.ts'
 
-const SUPERVISE_MS = [30, 150] as const
+export const SUPERVISE_MS = [30, 150] as const
 
 /** The options that decide what happens in the world of a plan, without those that only observe it. */
 export function createWorldOptions(scenario: Scenario, plan: RunPlan, topology: Topology): WorldOptions {

@@ -12,7 +12,7 @@ import { Features } from '../guided/features.ts'
 import { absentNode, knownNames } from './node-names.ts'
 import { topologyOf } from '../plan/plan-run.ts'
 import type { RunPlan, RunResult } from '../result.ts'
-import type { Scenario, Topology } from '../scenario/scenario.ts'
+import type { Scenario, Supervisor, Topology } from '../scenario/scenario.ts'
 import { messageFaults } from './message-faults.ts'
 import type { RunObserver, RunMode } from './mode.ts'
 import { Savepoint } from './savepoint.ts'
@@ -72,6 +72,9 @@ export function executeRun(scenario: Scenario, plan: RunPlan, mode: RunMode = {}
 /** The maximum number of events between yields. The slowest handlers take a few milliseconds. */
 const EVENTS_PER_TURN = 200
 
+/** How often async nodes are checked after the planned end. They can take minutes, and are mostly idle by then. */
+const SETTLED_EVERY_MS = 500
+
 /** Like `executeRun`, but yields periodically so that other work can share the thread. */
 export function* runInTurns(scenario: Scenario, plan: RunPlan, mode: RunMode = {}): Generator<void, RunResult> {
   const run = new Run(scenario, plan, mode, EVENTS_PER_TURN)
@@ -114,6 +117,7 @@ class Run {
   private readonly properties: readonly Property[]
   private readonly world: World
   private readonly limitExceeded: Topology['limitExceeded']
+  private readonly supervisor: Supervisor | undefined
   private readonly view: ClusterView
   private readonly watch: Watch
   private readonly features: Features | undefined
@@ -148,6 +152,7 @@ class Run {
     })
     this.world = world
     this.limitExceeded = topology.limitExceeded
+    this.supervisor = topology.supervise?.(world)
     this.view = new WorldView(this.world, absentNode(scenario, plan, this.world.nodes))
     this.watch = new Watch(this.properties, this.view)
     observer?.begins(this.world)
@@ -240,7 +245,22 @@ class Run {
   private *calm(stopped: () => boolean): Generator<void, readonly Open[] | undefined> {
     const { plan } = this
     const open = yield* this.lookAgainAndAgain(stopped)
-    return stopped() || plan.endMs < plan.settings.durationMs ? undefined : open
+    if (stopped() || plan.endMs < plan.settings.durationMs) return undefined
+    return this.supervisor === undefined ? open : yield* this.settle(this.supervisor, stopped)
+  }
+
+  /** Continues a run of async nodes past its planned end. Returns no property, or undefined if it was cut short. */
+  private *settle(supervisor: Supervisor, stopped: () => boolean): Generator<void, readonly Open[] | undefined> {
+    const { world } = this
+    const awaited = this.awaited!
+    const hasRecovered = (): boolean => supervisor.hasSettled() && awaited.open.length === 0
+    while (!hasRecovered() && world.nowMs < supervisor.deadlineMs) {
+      yield* this.advance(Math.min(supervisor.deadlineMs, world.nowMs + SETTLED_EVERY_MS), stopped)
+      if (stopped()) return undefined
+      for (const thrown of awaited.look(this.view, this.history, true)) this.violate(thrown, [])
+    }
+    for (const still of awaited.open) this.neverCame(still, still.missing)
+    return []
   }
 
   /** Runs the recovery phase and returns the liveness properties that remain unsatisfied. */
@@ -316,7 +336,7 @@ class Run {
       this.unknown ??= `"${property.name}" was undecided at the limit for recovery (maxRecoveryMs): ${missingAtDeadline}`
       return
     }
-    const deadlineMs = recoveryDeadlineMs(this.scenario, this.plan)
+    const deadlineMs = this.supervisor?.deadlineMs ?? recoveryDeadlineMs(this.scenario, this.plan)
     const violation: Violation = {
       property: property.name,
       shape: 'never in the calm',
@@ -387,6 +407,7 @@ class Run {
 
   private observe(node: SimulatedNode): void {
     this.observer?.handled(node)
+    this.supervisor?.handled(node.id)
     if (this.violations.length > 0) return
     const failed = this.watch.look(node)
     if (failed !== undefined) this.violate(failed, [node.id])
@@ -417,6 +438,7 @@ class Run {
   private resultWith(violations: readonly Violation[]): RunResult {
     const { world, plan } = this
     const masked = (violation: Violation): Violation => maskedViolation(this.scenario.name, violation, world.secrets)
+    const trace = world.trace && (this.supervisor?.annotate(world.trace) ?? world.trace)
     const report = world.director?.report?.()
     const operations = { ok: 0, fail: 0, info: 0 }
     for (const { id, outcome } of this.history) if (id >= 0) operations[outcome]++
@@ -447,6 +469,7 @@ class Run {
             !this.history.some(({ input }) => concerns(input)),
         )
         .map(({ name }) => name),
+      gaps: this.supervisor?.listGaps(),
       virtualMs: world.nowMs,
       extendedToMs: this.extendedToMs,
       operations,
@@ -454,7 +477,7 @@ class Run {
       sometimes: this.watch.seen,
       metrics: this.metrics,
       history: this.history,
-      trace: world.trace && (this.scenario.explainTrace?.(world.trace, violations[0]) ?? world.trace),
+      trace: trace && (this.scenario.explainTrace?.(trace, violations[0]) ?? trace),
       recovery: this.recovery,
       nodesAtEnd:
         this.mode.nodesAtEnd === true ? world.nodes.map(({ id, up, state }) => ({ id, up, state })) : undefined,

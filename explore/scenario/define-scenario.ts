@@ -104,7 +104,7 @@ export interface ServersOnlyDefinition extends Omit<ScenarioDefinition, 'client'
 }
 
 const DEFAULTS: Settings = { nodes: 3, clients: 2, operations: 60, durationMs: 5000 }
-const NETWORK: NetworkOptions = { latencyMs: [1, 10], loss: 0.01, duplication: 0.01 }
+export const NETWORK: NetworkOptions = { latencyMs: [1, 10], loss: 0.01, duplication: 0.01 }
 /** The last operation starts at this fraction of the run: in the recovery phase, with time left to complete. */
 const LAST_OPERATION_AT = 0.8
 

@@ -26,6 +26,8 @@ export interface Settings {
   readonly durationMs: Millis
   /** The id of the planted bug to enable. */
   readonly bug?: string
+  /** The async nodes that shrinking has removed. The others keep their names. */
+  readonly removedNodes?: readonly NodeId[]
 }
 
 /** One operation of the workload. Its id does not change when shrinking removes others. */
@@ -51,12 +53,37 @@ export interface Topology {
   readonly changeMembers?: (change: MembersFault) => readonly NodeSpec[]
   /** Takes control of the world of a script test, before its first event. */
   readonly direct?: (world: World, script?: ScriptPlan) => Director
+  /** Starts to follow a run of async nodes, before its first event. */
+  readonly supervise?: (world: World) => Supervisor
   /** Overrides the scenario's fault model for this run. */
   readonly faults?: Partial<FaultMenu>
   /** Operations from before the run, which are included in its history. */
   readonly history?: () => readonly PastOperation[]
   /** Called after each event. Returning a reason ends the run with the verdict `unknown`, without its final checks. */
   readonly limitExceeded?: (nowMs: number) => string | undefined
+}
+
+/** Decides when a run of async nodes has recovered. Such a run continues past its planned end until then. */
+export interface Supervisor {
+  /** The whole millisecond at which the run ends even if it has not settled. */
+  readonly deadlineMs: Millis
+  /** Called after each event that a node has handled. */
+  handled(node: NodeId): void
+  /** Called repeatedly from the planned end on. */
+  hasSettled(): boolean
+  /** Describes each thing that the run has not exercised. A sweep whose runs all have the same gap is UNKNOWN. */
+  listGaps(): readonly string[]
+  annotate(trace: Trace): Trace
+}
+
+/** What planning and shrinking need to know about a scenario of async nodes. */
+export interface AsyncNodes {
+  /** The length of an outage that outlasts the timers of the nodes. Undefined if such outages are turned off. */
+  longOutageMs(): Millis | undefined
+  /** Returns a function that names the node which performs an operation. The newcomer's arrival has none. */
+  assign(settings: Settings): (operation: PlannedOperation) => NodeId | undefined
+  /** The nodes that a smaller run may do without. */
+  listRemovable(settings: Settings): readonly NodeId[]
 }
 
 /** Limits on faults that the system relies on, such as bounded clock drift for leases. */
@@ -274,6 +301,8 @@ export interface Scenario {
   readonly prepare?: () => unknown
   /** Absolute paths of entry files that the code hash must cover, in addition to those that the config imports. */
   readonly sourceFiles?: readonly string[]
+  /** Set by `defineAsyncScenario`. */
+  readonly asyncNodes?: AsyncNodes
   /** True for a script test. It has no planned faults or operations, and ends its own runs. */
   readonly scripted?: boolean
   /** Plans the runs of a script test. */

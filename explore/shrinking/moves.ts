@@ -148,7 +148,7 @@ export const fewerServers: Move = (plan, { scenario, random }) => {
 
 /** Removes idle clients or, if there are none, gives one client's operations to another. */
 const fewerClients: Move = (plan, { scenario, random }) => {
-  if (plan.settings.clients <= 1) return undefined
+  if (plan.settings.clients <= 1 || scenario.asyncNodes !== undefined) return undefined
   const used = [...new Set(plan.operations.map(({ client }) => client))].sort((a, b) => a - b)
   if (used.length >= plan.settings.clients) used.splice(random.integer(0, used.length - 1), 1)
   if (used.length === 0) used.push(0)

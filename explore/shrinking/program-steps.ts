@@ -64,7 +64,9 @@ export function tradeFaults(smallest: Smallest, original: RunPlan, reseed: (plan
       const { plan, result } = smallest
       if (plan.faults.length < 2 || !plan.faults.includes(fault)) continue
       const faults = plan.faults.filter((other) => other !== fault)
-      const operations = [...plan.operations, { ...operation, atMs: Math.ceil(result.violations[0]!.atMs) }]
+      // A run of async nodes can fail long after its planned end.
+      const atMs = Math.ceil(Math.min(result.violations[0]!.atMs, plan.settings.durationMs))
+      const operations = [...plan.operations, { ...operation, atMs }]
       if (smallest.accept(reseed({ ...plan, faults, operations, endMs: plan.settings.durationMs }))) break
     }
 }

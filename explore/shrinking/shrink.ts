@@ -18,6 +18,7 @@ import { toMicros } from './retime.ts'
 import { simplerFaults } from './simpler.ts'
 import { Smallest, withoutRest } from './smallest.ts'
 import { coarseWeight, isChance, planWeight } from './weight.ts'
+import { removeIdleNodesAndTime } from './async-steps.ts'
 
 export interface ShrinkOptions {
   /** The maximum number of replays, most of which are short. Default: 6,000, and more while many faults remain. */
@@ -157,6 +158,10 @@ class Shrinker {
       this.restart(storms)
       storms.widen()
     }
+    const { asyncNodes } = this.scenario
+    if (asyncNodes === undefined) return
+    this.allowMore(MAX_COST / 4)
+    removeIdleNodesAndTime(this.scenario, asyncNodes, smallest, (plan) => this.reseeded(plan))
   }
 
   /** Whether the smallest run has programs that draw scheduling choices. */

@@ -5,6 +5,7 @@ import type { Scenario } from '../scenario/scenario.ts'
 import { subjectOf } from '../scenario/topology.ts'
 import type { LaterStrategy } from '../strategies/names.ts'
 import type { SweepRequest, SweepTotals } from './sweep.ts'
+import { STEP_FAULT_KINDS } from '../faults/step-faults.ts'
 
 /**
  * A sweep that names no strategy and finds nothing runs its seeds again with other strategies. Each is a pass of its own,
@@ -53,11 +54,14 @@ export function chooseLaterPasses(scenario: Scenario, request: SweepRequest, fir
   const { settings, nemesis } = request
   if (scenario.scripted === true || scenario.search !== undefined) return []
   if (endsSweep(first) || first.messages === 0) return []
-  // Programs exchange bytes, which have no message types.
-  if (programsOf(scenario, 1, settings).length > 0) return []
   const kinds = SAMPLED_SEEDS.flatMap((seed) =>
     offeredKinds({ menu: subjectOf(scenario, seed, settings).menu, nemesis }),
   )
+  if (programsOf(scenario, 1, settings).length > 0) {
+    if (!kinds.some((kind) => STEP_FAULT_KINDS.includes(kind))) return []
+    // The third pass repeats each run three times to plan it, which is too slow for whole programs.
+    return LATER_PASSES.filter(({ strategy }) => strategy === 'messages' || scenario.asyncNodes !== undefined)
+  }
   return LATER_PASSES.filter(({ needs }) => kinds.some((kind) => needs.includes(kind)))
 }
 

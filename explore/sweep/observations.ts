@@ -15,6 +15,7 @@ export const OBSERVATION_KINDS = [
   'unchecked',
   'undecided',
   'refused on sockets',
+  'gap',
 ] as const
 
 export type ObservationKind = (typeof OBSERVATION_KINDS)[number]
@@ -84,6 +85,7 @@ export function observationsOf(result: RunResult, plan: RunPlan, seed: number): 
   for (const refusal of result.refusals ?? [])
     observe('refused on sockets', `${refusal.reason} ${refusal.type}`, describeRefusal(refusal))
   for (const name of result.unchecked ?? []) observe('unchecked', name)
+  for (const gap of result.gaps ?? []) observe('gap', gap)
   if (result.verdict === 'unknown') observe('undecided', '')
   return tally.all().map((one) => Object.assign(one, { runs: 1 }))
 }

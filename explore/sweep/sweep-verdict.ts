@@ -42,7 +42,7 @@ export function verdictWithoutViolations(
   const gap =
     scenario.evidence === 0
       ? undefined
-      : (tooFewSuccesses(scenario, settings, evidence) ?? untested(settings, evidence))
+      : (commonGap(evidence) ?? tooFewSuccesses(scenario, settings, evidence) ?? untested(settings, evidence))
   if (gap !== undefined)
     return { verdict: 'unknown', reason: [`no evidence: ${gap}`, ...likelyCauses(evidence)].join(' ') }
   const warnings = [
@@ -54,6 +54,10 @@ export function verdictWithoutViolations(
     ...listed(evidence, 'error without faults', (one) => `Although no fault was injected, ${describeError(one)}`),
   ]
   return warnings.length === 0 ? { verdict: 'ok' } : { verdict: 'ok', warnings }
+}
+
+function commonGap(evidence: Evidence): string | undefined {
+  return ofKind(evidence, 'gap').find(({ runs }) => runs === evidence.runs)?.key
 }
 
 function tooFewSuccesses(scenario: Scenario, settings: Settings, evidence: Evidence): string | undefined {

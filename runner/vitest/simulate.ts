@@ -36,6 +36,7 @@ import {
   MIN_RUNS_FOR_LATER_PASSES,
 } from '../../explore/sweep/later-passes.ts'
 import { isLaterStrategy } from '../../explore/strategies/names.ts'
+import { ISOLATION_ADVICE } from '../../explore/scenario/async-nodes.ts'
 
 /** Yield to the event loop this often, so that vitest's timeout, reporter and other tests can run. */
 const TURN_MS = 50
@@ -141,7 +142,7 @@ async function refuseDivergence(
   turns: Turns,
   earlier?: RunResult,
 ): Promise<void> {
-  const plan = planRun(scenario, seed, request.settings, request)
+  const plan = await turns.take(() => planRun(scenario, seed, request.settings, request))
   const print = async (result?: RunResult): Promise<RunPrint & Pick<RunResult, 'verdict'>> => {
     const { traceHash, contents, verdict } = result ?? (await turns.run(scenario, plan, { verify: true }))
     return { seed, traceHash, contents: contents!, verdict }
@@ -161,7 +162,9 @@ async function refuseDivergence(
   const advice =
     scenario.scripted === true
       ? 'The body runs many times: create its counters, arrays, clients and connection pools inside the body.'
-      : 'Look there for a random number, a clock, or a variable outside the state.'
+      : scenario.asyncNodes !== undefined
+        ? ISOLATION_ADVICE
+        : 'Look there for a random number, a clock, or a variable outside the state.'
   throw new Error(
     `${scenario.name} is not deterministic: seed 0x${seed.toString(16)} ran twice and differed first at event #${event}, ` +
       `${handler}. ${advice}`,
@@ -181,7 +184,7 @@ async function sweepUntilFailure(
   const fingerprints = new Set<string>()
   let checkFirstRun: (() => Promise<void>) | undefined
   const run = async (planned: SweepRequest, seed: number): Promise<SweepPart> => {
-    const plan = planRun(scenario, seed, request.settings, planned)
+    const plan = await turns.take(() => planRun(scenario, seed, request.settings, planned))
     const verify = scenario.search !== undefined && checkFirstRun === undefined
     const result = await turns.run(scenario, plan, { ...modeOf(request), verify })
     if (verify) checkFirstRun = () => refuseDivergence(scenario, planned, seed, turns, result)
