@@ -8,6 +8,7 @@ import type { Services } from './services.ts'
 import { effectOf, type Step } from './step.ts'
 import type { Message } from './traffic.ts'
 import type { FaultGroup } from './types.ts'
+import { TEST_NODE } from './test-node.ts'
 
 /** A fault that could happen at a step. */
 export interface Candidate {
@@ -40,6 +41,8 @@ interface NodeFault extends Pick<Candidate, 'id' | 'weight'> {
 
 /** Delays that exceed common timeouts of up to 30 s. */
 export const STALLS_MS = [20, 100, 400, 1500, 1500, 5000, 10_000, 30_000]
+/** Longer than the first reconnect of most clients. */
+const SLOW_WRITES_MS = [400, 2000]
 const DOWNTIMES_MS = [20, 100, 400, 2000]
 /** The steps that a server may send without a request. */
 const UNPROMPTED = /^(?:data$|NOTIFY$|WebSocket |[ps]?message )/
@@ -141,10 +144,24 @@ export class Candidates {
     if (message !== undefined) return this.atMessage(message, kind === 'request' && effectOf(step) === 'commit')
     if (kind === 'sleep') return this.onNode(node, 'process', 'while the test sleeps', this.beginLater)
     // A crash here keeps only some of the writes of the running handler.
-    return this.onNode(node, 'process', 'while writing a file', (fault) => {
+    const onWriter = this.onNode(node, 'process', 'while writing a file', (fault) => {
       if (fault.kind !== 'kill' && fault.kind !== 'power-loss') this.beginLater(fault)
       else this.begin({ ...fault, kind: 'crash-in-output', power: fault.kind === 'power-loss' })
     })
+    return [...this.resetInSlowWrite(node), ...onWriter]
+  }
+
+  /** Lets another service reconnect and repeat its request while the first one is still being stored. */
+  private resetInSlowWrite(node: SimulatedNode): readonly Candidate[] {
+    const clients = this.world.kernels.connections.clientsOf(node).filter((id) => id !== node.id && id !== TEST_NODE)
+    if (!this.groups.has('network') || clients.length === 0 || this.services.planOf(node)?.isSpared !== false) return []
+    const inject = (ms: number): void => {
+      this.beginLater({ kind: 'slow-sync', node: node.id, byMs: ms, forMs: ms })
+      this.beginLater({ kind: 'stream-reset', from: [node.id], to: clients })
+    }
+    const description = `${node.id} loses the connections of its clients during a slow write`
+    // Only the search plans it, so that the random runs of existing seeds keep their faults.
+    return [{ id: 'reset-in-write', description, weight: 0, scalesMs: SLOW_WRITES_MS, inject }]
   }
 
   private atMessage(message: Message, isCommitRequest: boolean): readonly Candidate[] {

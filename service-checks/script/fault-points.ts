@@ -50,7 +50,7 @@ const WEIGHTS: Readonly<Record<Step['kind'], Weights>> = {
     'kill:receiver': 0.75, 'power-loss:receiver': 0.3, 'pause:receiver over': 0.2,
     ...environment('receiver'),
   },
-  file: { 'kill:process': 1, 'power-loss:process': 1, 'deploy:process': 0.3, 'pause:process long': 0.2, ...environment('process') },
+  file: { 'reset-in-write': 1, 'kill:process': 1, 'power-loss:process': 1, 'deploy:process': 0.3, 'pause:process long': 0.2, ...environment('process') },
   sleep: { 'kill:process': 1, 'power-loss:process': 0.9, 'deploy:process': 0.9, 'pause:process long': 0.7, ...environment('process') },
 }
 /** Faults during the handling of a request. They apply to programs, since a database answers within one event. */

@@ -74,7 +74,7 @@ export class FaultWindow {
     let listed: readonly Candidate[] | undefined
     const candidates = (): readonly Candidate[] =>
       (listed ??= this.candidates.at(step).filter(({ id }) => !DOUBLE_FAULTS.has(id) || this.faultsLeft > 1))
-    if (!this.targets.has(step.kind) && candidates().length > 0) this.targets.add(step.kind)
+    if (!this.targets.has(step.kind) && candidates().some(isDrawn)) this.targets.add(step.kind)
     if (this.faultsLeft > 0) points?.add(step, occurrence, this.number, candidates)
     const loss =
       world.scheduler.made && isWrite({ effect: effectOf(step) }) && candidates().find(({ id }) => id === 'lose')
@@ -101,8 +101,9 @@ export class FaultWindow {
     const { weightSoFar } = this
     if (script === undefined) {
       const weight = given ?? step.message?.legacy?.weight ?? 1
-      if (candidates().length > 0) this.weightSoFar += weight
-      return chooseAsInVersion3(world.scheduler.choicesOf(step.node), step, candidates(), weight, weightSoFar)
+      const drawn = candidates().filter(isDrawn)
+      if (drawn.length > 0) this.weightSoFar += weight
+      return chooseAsInVersion3(world.scheduler.choicesOf(step.node), step, drawn, weight, weightSoFar)
     }
     const fault = planned.size === 0 ? undefined : planned.get(`${occurrence} ${step.id}`)
     const wanted = fault && candidates().find(({ id }) => fault.step!.startsWith(`${id} `))
@@ -114,8 +115,13 @@ export class FaultWindow {
     let draws = 0
     const random = (): number => draw(key, draws++) * UNIT
     const probability = faultProbability(weight, weightSoFar, draw(mixText(world.seed, 'fault'), 0) * UNIT)
-    if (random() >= probability || candidates().length === 0) return undefined
+    if (random() >= probability || !candidates().some(isDrawn)) return undefined
     const candidate = pickWeighted(candidates(), random())
     return [candidate, drawDurationMs(candidate.scalesMs, random)]
   }
+}
+
+/** A candidate without weight occurs only in planned runs. */
+function isDrawn({ weight }: Candidate): boolean {
+  return weight > 0
 }
