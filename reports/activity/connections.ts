@@ -1,5 +1,5 @@
 import type { IoRecord } from '../../sim/events/io.ts'
-import type { TraceEvent, TraceNote } from '../../sim/events/trace.ts'
+import type { TraceNote } from '../../sim/events/trace.ts'
 import type { KernelEvent, SourceLine } from '../../sim/machine/kernel.ts'
 import type { Side } from '../../sim/protocols/decoder.ts'
 import type { Position } from './step.ts'
@@ -50,10 +50,6 @@ interface DatabaseNote {
   readonly blockedBy?: readonly number[]
   readonly lock?: string
   readonly bytes?: Uint8Array
-}
-
-export function isTcp({ kind, label }: TraceEvent): boolean {
-  return (kind === 'deliver' || kind === 'drop') && label.startsWith('tcp ')
 }
 
 /** The first entry that covers the stream up to `offset`. */

@@ -11,7 +11,14 @@ const CONTROL_FRAMES: Readonly<Record<number, string>> = { 8: ' close', 9: ' pin
 const DEFLATE_TAIL = Uint8Array.of(0, 0, 255, 255, 3, 0)
 const DEFLATE_WINDOW_BYTES = 32_768
 
-export function httpExchanges(messages: readonly Decoded<HttpMessage>[], secrets: Secrets): readonly Exchange[] {
+/** The user's own descriptions of binary payloads, by their bytes joined with commas. */
+export type PayloadTexts = ReadonlyMap<string, string>
+
+export function httpExchanges(
+  messages: readonly Decoded<HttpMessage>[],
+  secrets: Secrets,
+  texts?: PayloadTexts,
+): readonly Exchange[] {
   const exchanges: Exchange[] = []
   const pending: Exchange[] = []
   const inflate = { client: frameInflater(), server: frameInflater() }
@@ -20,19 +27,24 @@ export function httpExchanges(messages: readonly Decoded<HttpMessage>[], secrets
       const { opcode } = message
       const body = message.isCompressed ? inflate[message.from](message.body) : message.body
       const hasCode = opcode === 8 && body.length >= 2
-      const preview = hasCode ? `${integerOf(body.subarray(0, 2))} ${payloadText(body.subarray(2))}` : payloadText(body)
+      const described = opcode === 2 ? texts?.get(body.join()) : undefined
+      const preview = hasCode
+        ? `${integerOf(body.subarray(0, 2))} ${payloadText(body.subarray(2))}`
+        : (described ?? payloadText(body))
       const title = `WebSocket${CONTROL_FRAMES[opcode] ?? ''}`
       const request: Part = {
         ...spanOf(message),
         title,
-        ...(opcode === 2 ? payloadOf(body, 'Message') : { preview, details: [['Message', preview]] }),
+        ...(opcode === 2 && described === undefined
+          ? payloadOf(body, 'Message')
+          : { preview, details: [['Message', preview]] }),
       }
       exchanges.push({ kind: 'message', request, isRoutine: opcode > 8 })
       continue
     }
     const isRequest = message.type === 'request'
     const name = isRequest ? 'Request' : 'Response'
-    const preview = bodyText(message.body, message.headers)
+    const preview = texts?.get(message.body.join()) ?? bodyText(message.body, message.headers)
     const part: Part = {
       ...spanOf(message),
       title: isRequest ? `${message.method} ${message.path}` : `${message.status} ${message.statusText}`.trim(),

@@ -6,6 +6,7 @@ import type { Exchange, Part } from './exchange.ts'
 import { exchangesOf } from './protocols.ts'
 import type { Secrets } from './secrets.ts'
 import { hasProblem, IN_FLIGHT, type Position, type Step } from './step.ts'
+import type { PayloadTexts } from './http.ts'
 
 const PEER = { client: 'server', server: 'client' } as const
 /** A message that takes longer is marked, because its row may be far from the point where it was sent. */
@@ -21,8 +22,12 @@ interface Transfer {
 }
 
 /** The requests, responses, statements and errors of all connections, unordered. */
-export function networkSteps(connections: readonly Connection[], secrets: Secrets): readonly Step[] {
-  const decoded = new Map(connections.map((connection) => [connection, exchangesOf(connection, secrets)]))
+export function networkSteps(
+  connections: readonly Connection[],
+  secrets: Secrets,
+  texts?: PayloadTexts,
+): readonly Step[] {
+  const decoded = new Map(connections.map((connection) => [connection, exchangesOf(connection, secrets, texts)]))
   const lanes = new Map<Connection, string>()
   const counts = new Map<string, number>()
   for (const [connection, exchanges] of decoded) {

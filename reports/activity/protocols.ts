@@ -10,7 +10,7 @@ import { smtpDecoder } from '../../sim/protocols/smtp.ts'
 import { amqpExchanges } from './amqp.ts'
 import { type Chunk, type Connection, reaching } from './connections.ts'
 import { type Exchange, type Part, payloadOf } from './exchange.ts'
-import { httpExchanges } from './http.ts'
+import { httpExchanges, type PayloadTexts } from './http.ts'
 import { http2Exchanges } from './http2.ts'
 import { mongodbExchanges } from './mongodb.ts'
 import { mysqlExchanges } from './mysql.ts'
@@ -20,7 +20,12 @@ import type { Secrets } from './secrets.ts'
 import { smtpExchanges } from './smtp.ts'
 
 /** Returns undefined if the connection speaks another protocol. */
-type Protocol = (connection: Connection, chunks: readonly Chunk[], secrets: Secrets) => readonly Exchange[] | undefined
+type Protocol = (
+  connection: Connection,
+  chunks: readonly Chunk[],
+  secrets: Secrets,
+  texts?: PayloadTexts,
+) => readonly Exchange[] | undefined
 
 /** Tried in order. A protocol is recognized by its bytes, because any port may be used. */
 const PROTOCOLS: readonly Protocol[] = [
@@ -35,10 +40,10 @@ const PROTOCOLS: readonly Protocol[] = [
 ]
 
 /** The requests and responses of a connection. What no decoder accepts is shown as it is. */
-export function exchangesOf(connection: Connection, secrets: Secrets): readonly Exchange[] {
+export function exchangesOf(connection: Connection, secrets: Secrets, texts?: PayloadTexts): readonly Exchange[] {
   const chunks = [...connection.client.sent, ...connection.server.sent].sort((a, b) => a.at.order - b.at.order)
   for (const decode of PROTOCOLS) {
-    const exchanges = decode(connection, chunks, secrets)
+    const exchanges = decode(connection, chunks, secrets, texts)
     if (exchanges !== undefined) return exchanges
   }
   return chunks.flatMap(rawExchange)
@@ -47,10 +52,10 @@ export function exchangesOf(connection: Connection, secrets: Secrets): readonly 
 /** `opener` is the side that sends the first message. */
 function protocol<Message extends object>(
   createDecoder: () => Decoder<Message>,
-  describe: (messages: readonly Decoded<Message>[], secrets: Secrets) => readonly Exchange[],
+  describe: (messages: readonly Decoded<Message>[], secrets: Secrets, texts?: PayloadTexts) => readonly Exchange[],
   opener: Side | 'either' = 'client',
 ): Protocol {
-  return (connection, chunks, secrets) => {
+  return (connection, chunks, secrets, texts) => {
     const decoder = createDecoder()
     const messages = chunks.flatMap(({ from, bytes }) => decoder.push(from, bytes))
     for (const partial of [decoder.partial('client'), decoder.partial('server')])
@@ -62,7 +67,7 @@ function protocol<Message extends object>(
     const ends: Record<Side, number> = { client: 0, server: 0 }
     for (const { from, end } of messages) ends[from] = Math.max(ends[from], end)
     const rest = decoder.isBroken ? chunks.filter(({ from, end }) => end > ends[from]) : []
-    return [...describe(messages, secrets), ...rest.flatMap(rawExchange)]
+    return [...describe(messages, secrets, texts), ...rest.flatMap(rawExchange)]
   }
 }
 

@@ -1,5 +1,4 @@
-import { isOfProgram, type Trace, type TraceEvent } from '../../sim/events/trace.ts'
-import { isTcp } from './connections.ts'
+import { type AsyncNodesTrace, isTcp, isOfProgram, type Trace, type TraceEvent } from '../../sim/events/trace.ts'
 import { Secrets } from './secrets.ts'
 import { type Step, stepText } from './step.ts'
 import { stepsOf } from './steps.ts'
@@ -28,7 +27,7 @@ const activities = new WeakMap<Trace, Activity | undefined>()
 export function activityOf(trace: Trace | undefined): Activity | undefined {
   if (trace === undefined) return undefined
   if (!activities.has(trace)) {
-    const activity = trace.events.some(isOfProgram) ? decode(trace) : undefined
+    const activity = trace.asyncNodes !== undefined || trace.events.some(isOfProgram) ? decode(trace) : undefined
     activities.set(trace, activity).set(activity?.trace ?? trace, activity)
   }
   return activities.get(trace)
@@ -75,7 +74,22 @@ function decode(trace: Trace): Activity {
     secrets,
     changes,
     baselineEndUs: trace.baseline?.events.at(-1)?.atUs ?? 0,
-    trace: { ...trace, events, secrets: undefined, baseline: undefined },
+    trace: {
+      ...trace,
+      events,
+      secrets: undefined,
+      baseline: undefined,
+      asyncNodes: trace.asyncNodes && redactedAsyncNodes(trace.asyncNodes, secrets),
+    },
+  }
+}
+
+function redactedAsyncNodes({ values, actions, subject }: AsyncNodesTrace, secrets: Secrets): AsyncNodesTrace {
+  return {
+    values: values.map((value) => ({ ...value, text: secrets.redact(value.text) })),
+    actions: new Map([...actions].map(([id, text]) => [id, secrets.redact(text)])),
+    decoded: new Map(),
+    subject,
   }
 }
 

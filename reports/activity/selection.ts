@@ -11,6 +11,8 @@ export interface Row extends Step {
   mark?: string | undefined
   /** True if it came before the trial of a finding. */
   isSetup?: boolean
+  /** True if its preview must not be cut. */
+  isWhole?: boolean
 }
 
 /** A shorter run fits on a screen, so nothing in it is folded. */

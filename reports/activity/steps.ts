@@ -1,11 +1,11 @@
 import type { FileChange, IoRecord } from '../../sim/events/io.ts'
-import type { Trace, TraceEvent } from '../../sim/events/trace.ts'
+import { isTcp, type Trace, type TraceEvent } from '../../sim/events/trace.ts'
 import type { Fault } from '../../sim/faults/faults.ts'
 import type { KernelEvent } from '../../sim/machine/kernel.ts'
 import { answerWords, dataWords, detailWords, inputWords } from '../text/data.ts'
 import { faultWords, kindWords } from '../text/fault-words.ts'
 import { plural } from '../text/words.ts'
-import { ConnectionTable, isTcp } from './connections.ts'
+import { ConnectionTable } from './connections.ts'
 import { payloadOf, payloadText } from './exchange.ts'
 import { networkSteps } from './network-steps.ts'
 import type { Secrets } from './secrets.ts'
@@ -14,7 +14,7 @@ import { type Position, type Step, withoutColours } from './step.ts'
 type Unplaced = Omit<Step, keyof Position>
 
 /** Translates a trace into what the programs did, in order. The texts still have to be redacted. */
-export function stepsOf({ events }: Trace, secrets: Secrets): readonly Step[] {
+export function stepsOf({ events, asyncNodes }: Trace, secrets: Secrets): readonly Step[] {
   const connections = new ConnectionTable()
   const inputs = new Map<number | undefined, unknown>()
   const started = new Map<string, ReadonlySet<string>>()
@@ -63,7 +63,7 @@ export function stepsOf({ events }: Trace, secrets: Secrets): readonly Step[] {
     for (const step of discarded) add(step)
     discarded = []
   }
-  return [...steps, ...networkSteps(connections.all, secrets)].sort((a, b) => a.order - b.order)
+  return [...steps, ...networkSteps(connections.all, secrets, asyncNodes?.decoded)].sort((a, b) => a.order - b.order)
 }
 
 /** JSON loggers put the message last, where it is cut off. The line is not serialized again, which would round large IDs. */

@@ -17,7 +17,11 @@ const INDENT = '    '
 
 /** The TRACE section for Node.js programs: a row for each step, and a lane for each database connection. */
 export function activityLines(steps: readonly Step[], violation: Violation, style: Style): readonly string[] {
-  const rows = rankedRows(steps, violation)
+  return rowLines(rankedRows(steps, violation), style)
+}
+
+/** The TRACE section with the best-ranked of these rows. */
+export function rowLines(rows: readonly Row[], style: Style): readonly string[] {
   const shown = keyRows(rows, MAX_ROWS)
   if (shown.size === 0) return []
   const colour = colours(style)
@@ -78,9 +82,8 @@ function textLines(row: Row, width: number, style: Style): readonly string[] {
   // A message has no title of its own, so its payload is all that tells it from the others.
   const isDecoded = row.kind === 'message' && row.binary === undefined
   const preview = row.preview ?? ''
-  const previewLines = isDecoded
-    ? wrap(fit(preview, MESSAGE_LINES * previewWidth), previewWidth)
-    : [fit(preview, previewWidth)]
+  const maxLines = row.isWhole === true ? Infinity : isDecoded ? MESSAGE_LINES : 1
+  const previewLines = wrap(fit(preview, maxLines * previewWidth), previewWidth)
   const parts: (readonly [text: string, paint: (text: string) => string])[] = [
     ...wrap(fit(title, 2 * width - 20), width - 2).map((text) => [text, paint] as const),
     ...previewLines.map((text) => [text, paint] as const),

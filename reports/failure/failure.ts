@@ -10,11 +10,13 @@ import type { Style } from '../text/style.ts'
 import { leftAndRight, safe, wrap } from '../text/text.ts'
 import { count, duration, moment, plural, seedText } from '../text/words.ts'
 import { propertyLabel } from '../text/violation-words.ts'
-import { activityOf } from '../activity/readable.ts'
-import { activityLines, outputLines, sectionLines } from '../activity/terminal.ts'
+import { type Activity, activityOf } from '../activity/readable.ts'
+import { activityLines, outputLines, rowLines, sectionLines } from '../activity/terminal.ts'
 import { readableStory } from './readable-story.ts'
 import { explanationOf } from '../activity/explanation.ts'
 import { quoted } from '../text/quoted.ts'
+import { actionLines } from './async-actions.ts'
+import { asyncRows, describeCarriers } from './async-messages.ts'
 
 const MAX_VALUE_LINES = 10
 
@@ -27,7 +29,25 @@ export function failureReport(original: Story, style: Style): string {
   const story = readableStory(original)
   const activity = activityOf(story.result?.trace)
   const explanation = activity === undefined ? [] : explanationOf(activity, story.violation)
+  const asyncNodes = activity?.trace.asyncNodes
+  const main = asyncNodes === undefined ? mainSections(story, style) : asyncSections(story, activity!, style)
   const sections = [
+    ...main,
+    ...explanation.map((section) => sectionLines(section, style)),
+    story.showsOutput === true ? outputLines(story.result?.trace, style) : [],
+    asyncNodes === undefined ? [] : [...replayLines(story, style), ...reportLines(story)],
+    [...(story.bakedIn === undefined ? [] : bakedInLines(story.bakedIn, style)), ...nextLines(original, style)],
+  ]
+  return sections
+    .filter((lines) => lines.length > 0)
+    .map((lines) => `${lines.join('\n')}\n`)
+    .join('\n')
+}
+
+type Sections = readonly (readonly string[])[]
+
+function mainSections(story: Story, style: Style): Sections {
+  return [
     [...headLines(story, style), ...replayLines(story, style), ...reportLines(story)],
     [
       ...violatedLines(story, style),
@@ -37,14 +57,26 @@ export function failureReport(original: Story, style: Style): string {
     ],
     [...faultSection(story, style), ...causeLines(story, style)],
     traceLines(story, style),
-    ...explanation.map((section) => sectionLines(section, style)),
-    story.showsOutput === true ? outputLines(story.result?.trace, style) : [],
-    [...(story.bakedIn === undefined ? [] : bakedInLines(story.bakedIn, style)), ...nextLines(original, style)],
   ]
-  return sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => `${lines.join('\n')}\n`)
-    .join('\n')
+}
+
+/** The first screen is kept for the actions and the messages, so the faults and the long replay command follow them. */
+function asyncSections(story: Story, activity: Activity, style: Style): Sections {
+  const { steps } = activity
+  const trace = activity.trace.asyncNodes!
+  const because = [...story.violation.because, ...describeCarriers(steps, trace)]
+  const explained = { ...story, violation: { ...story.violation, because, nodes: undefined } }
+  return [
+    [
+      ...headLines(story, style),
+      ...violatedLines(story, style),
+      ...comparisonLines(story, style),
+      ...conflictLines(explained, style),
+    ],
+    actionLines(steps, trace, style),
+    rowLines(asyncRows(activity, story.violation), style),
+    [...faultSection(story, style), ...causeLines(story, style)],
+  ]
 }
 
 function headLines(story: Story, style: Style): readonly string[] {

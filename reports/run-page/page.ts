@@ -7,8 +7,8 @@ import { type Insight, type PageExport, runPageData } from './data.ts'
 import { runPageDocument } from './document.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import type { Story } from '../failure/story.ts'
-import { isTcp } from '../activity/connections.ts'
 import { activityOf } from '../activity/readable.ts'
+import { isTcp } from '../../sim/events/trace.ts'
 
 /** Above these sizes, the page offers the export command instead of embedding the file. */
 const MAX_EVENTS = 5000

@@ -1,7 +1,6 @@
 import type { Playback, Frame } from '../../explore/playback/playback.ts'
 import type { CapturedMessage, NodeFrame } from '../../explore/playback/segment.ts'
-import type { TraceEvent } from '../../sim/events/trace.ts'
-import { isTcp } from '../activity/connections.ts'
+import { isTcp, type TraceEvent } from '../../sim/events/trace.ts'
 import { readableEvent, redactorOf } from '../activity/readable.ts'
 import { detailWords, timerWords } from '../text/data.ts'
 import { clip, safe, wrap } from '../text/text.ts'
