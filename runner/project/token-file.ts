@@ -63,7 +63,8 @@ function recordedIn(path: string, text: string): Recorded {
 }
 
 /** Matches a token, which is quoted if its scenario's name requires that in a shell. */
-const TOKEN_IN_TEXT = /(?<=^|\s)(?:'(v\d+\.[^\n]+?\.[0-9a-f]+\.[\w-]+)'|v\d+\.[^\s']+\.[0-9a-f]+\.[\w-]+)/gm
+const TOKEN_IN_TEXT =
+  /(?<=^|\s|PETREL_REPLAY=)(?:'(v\d+\.[^\n]+?\.[0-9a-f]+\.[\w-]+)'|v\d+\.[^\s']+\.[0-9a-f]+\.[\w-]+)/gm
 
 /** Matches the file name that a report prints instead of a long token. */
 const TOKEN_FILE_IN_TEXT = /(?<=(?:petrel replay |PETREL_REPLAY=)'?)[\w./\\-]+\.token\b/g

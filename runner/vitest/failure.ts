@@ -66,25 +66,29 @@ export function failureMessage(
 /** Builds a failure report. Without a config file, which `petrel replay` needs, its command reruns the test instead. */
 export function storyOfTest(failure: Failure, summary: SweepSummary, codeHash: string, site: CallSite): Story {
   const isConfigured = findConfig(site.file === undefined ? process.cwd() : dirname(site.file)) !== undefined
-  const commands = isConfigured ? {} : { replay: seedCommand(failure, site), next: [] }
+  const commands = isConfigured ? {} : { replay: replayCommand(failure.token, site), next: [] }
   return storyOf(
     { ...failure, token: quoted(failure.token) },
     { ...failingPass(summary), codeHash, version: petrelVersion(), ...commands },
   )
 }
 
-function seedCommand({ seed, strategy }: Pick<Story, 'seed' | 'strategy'>, { file }: CallSite): string {
+/** The command that replays a token in its own test file, without searching or shrinking again. */
+export function replayCommand(token: string, site: CallSite): string {
+  return testCommand({ PETREL_REPLAY: token }, site)
+}
+
+function seedCommand({ seed, strategy }: Pick<Story, 'seed' | 'strategy'>, site: CallSite): string {
+  return testCommand({ ...(strategy && { PETREL_STRATEGY: strategy }), PETREL_SEED: seedText(seed) }, site)
+}
+
+function testCommand(variables: Readonly<Record<string, string>>, { file }: CallSite): string {
   const files = file === undefined ? [] : [relative(process.cwd(), file)]
-  const variables = { ...(strategy && { PETREL_STRATEGY: strategy }), PETREL_SEED: seedText(seed) }
   return shellCommand(['npx', 'vitest', 'run', ...files], variables)
 }
 
 function violationMessage(story: Story, site: CallSite): string {
-  const { scenario, violation, token, replay } = story
+  const { scenario, violation } = story
   const report = failureReport(story, { colour: 0, unicode: styleFor({}).unicode })
-  const other =
-    replay === undefined
-      ? `  here     ${seedCommand(story, site)}`
-      : `  token    (to use \`petrel replay\`, list the scenario in petrel.config.ts)\n${token}`
-  return `${scenario}: ${violation.property} does not hold: ${violation.summary}\n\n${report}${other}\n`
+  return `${scenario}: ${violation.property} does not hold: ${violation.summary}\n\n${report}  here     ${seedCommand(story, site)}\n`
 }

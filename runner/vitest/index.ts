@@ -21,6 +21,8 @@ import { warn } from '../terminal/output.ts'
 import { safe } from '../../reports/text/text.ts'
 import { styleFor } from '../terminal/style-for.ts'
 import { watchProjectFiles } from './watch-mode.ts'
+import { replayIfRequested } from './replay-test.ts'
+import { programsOf } from '../../explore/plan/programs.ts'
 
 export { faultPlans } from '../../explore/plan/arbitraries.ts'
 export type { FaultPlanConstraints } from '../../explore/plan/arbitraries.ts'
@@ -41,7 +43,8 @@ type DefineTest = (name: string, scenario: Scenario, options?: SimulationTestOpt
  * counterexample and a replay command. It also fails if the verdict is unknown or a `sometimes` property is never
  * reached.
  *
- * The environment variables `PETREL_SEED` and `PETREL_RUNS` override the options. `.only` and `.skip` work as in
+ * The environment variables `PETREL_SEED` and `PETREL_RUNS` override the options, and `PETREL_REPLAY` replays
+ * one token instead. `.only` and `.skip` work as in
  * vitest.
  */
 export const simulationTest: DefineTest & { readonly only: DefineTest; readonly skip: DefineTest } = Object.assign(
@@ -63,7 +66,8 @@ function testDefiner(define: typeof test | typeof test.only | typeof test.skip):
     const site = callSite(defineSimulation)
     checkTestOptions(options)
     checkScenario(scenario)
-    const timeout = options.timeoutMs ?? timeoutMsFor(seedRange(searchOptions(options)))
+    const hasPrograms = programsOf(scenario, 1, scenario.defaults).length > 0
+    const timeout = options.timeoutMs ?? timeoutMsFor(seedRange(searchOptions(options)), hasPrograms)
     // Before vitest 3.2, the context has no abort signal.
     define(name, { timeout }, (context: { readonly signal?: AbortSignal }) =>
       judge(scenario, options, site, context.signal),
@@ -78,6 +82,7 @@ async function judge(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const code = await scenarioCode(scenario, site.file)
+  if (await replayIfRequested(scenario, code, site, options.expectFail === true)) return
   const summary = await run(scenario, searchOptions(options), code, signal)
   const { runs, single } = seedRange(options)
   const [failure] = summary.failures

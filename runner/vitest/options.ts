@@ -63,6 +63,8 @@ const DEFAULT_RUNS = 100
 const MAX_RUNS = 10_000_000
 /** A run takes from a few to a few hundred milliseconds. Shrinking takes thousands of mostly short runs. */
 export const TIMEOUT_MS = 60_000
+/** Each run of programs and async nodes loads their modules, and some runs last for virtual minutes. */
+const TIMEOUT_MS_PER_PROGRAM_RUN = 5000
 /** Allows for both passes. */
 const TIMEOUT_MS_PER_RUN = 400
 
@@ -121,9 +123,10 @@ export function chosenStrategy(options: Pick<SimulationOptions, 'strategy'>): Si
 }
 
 /** The test timeout for this number of runs. */
-export function timeoutMsFor({ runs }: SeedRange): number {
+export function timeoutMsFor({ runs }: SeedRange, hasPrograms = false): number {
+  const perRunMs = hasPrograms ? TIMEOUT_MS_PER_PROGRAM_RUN : TIMEOUT_MS_PER_RUN
   // A longer delay overflows Node's timers and fires at once.
-  return Math.min(TIMEOUT_MS + runs * TIMEOUT_MS_PER_RUN, 0x7fffffff)
+  return Math.min(TIMEOUT_MS + runs * perRunMs, 0x7fffffff)
 }
 
 /** A change to the scenario or to Petrel can move the first failing seed without making the bug harder to find. */

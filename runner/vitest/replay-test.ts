@@ -1,18 +1,25 @@
 import { dirname, resolve } from 'node:path'
 import { test } from 'vitest'
 import { executeRun } from '../../explore/run/run.ts'
-import { changedDatabases } from '../../explore/run/token.ts'
+import { changedDatabases, readToken, scenarioOfToken } from '../../explore/run/token.ts'
 import { failureReport } from '../../reports/failure/failure.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { findConfig } from '../project/find-config.ts'
-import { openToken, storyOfToken } from '../project/token-run.ts'
+import { openToken, storyOfToken, type TokenRun } from '../project/token-run.ts'
 import { styleFor } from '../terminal/style-for.ts'
-import { type CallSite, callSite, SimulationFailure } from './failure.ts'
+import { type CallSite, callSite, replayCommand, SimulationFailure } from './failure.ts'
 import { checkReplayOptions, type ReplayTestOptions, TIMEOUT_MS } from './options.ts'
 import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { VANISHED, VANISHED_ADVICE } from '../../reports/divergence.ts'
 import { hasVanished } from '../../explore/run/corpus.ts'
 import { warn } from '../terminal/output.ts'
+import type { Violation } from '../../checks/verdict.ts'
+import type { RunResult } from '../../explore/result.ts'
+import type { Scenario } from '../../explore/scenario/scenario.ts'
+import type { Story } from '../../reports/failure/story.ts'
+import { recordedFrom } from '../project/token-file.ts'
+
+type StoryOf = (result: RunResult, violation: Violation) => Story
 
 type DefineReplay = (name: string, token: string, options?: ReplayTestOptions) => void
 
@@ -37,6 +44,40 @@ function replayDefiner(define: typeof test | typeof test.only | typeof test.skip
 async function replay(token: string, { config, expectFail }: ReplayTestOptions, site: CallSite): Promise<void> {
   const folder = site.file === undefined ? process.cwd() : dirname(site.file)
   const run = await openToken(token, config === undefined ? findConfig(folder) : resolve(folder, config))
+  const storyOf: StoryOf = (result, violation) => storyOfToken(run, result, violation, quoted(token))
+  await judgeReplay(run, storyOf, site, expectFail === true)
+}
+
+/** Replays the token in `PETREL_REPLAY` if it is one of this scenario. Returns false otherwise. */
+export async function replayIfRequested(
+  scenario: Scenario,
+  codeHash: string,
+  site: CallSite,
+  expectFail: boolean,
+): Promise<boolean> {
+  const requested = process.env['PETREL_REPLAY']
+  if (!requested) return false
+  const { token } = recordedFrom(requested)
+  if (scenarioOfToken(token) !== scenario.name) {
+    warn(`PETREL_REPLAY belongs to another test, so ${scenario.name} runs as usual.`)
+    return false
+  }
+  await scenario.prepare?.()
+  const content = readToken(scenario, token)
+  const { plan, seed } = content
+  const story = { scenario: scenario.name, bug: plan.settings.bug, seed, plan, token, codeHash, next: [] }
+  const command = replayCommand(token, site)
+  const storyOf: StoryOf = (result, violation) => ({ ...story, result, violation, replay: command, showsOutput: true })
+  await judgeReplay({ scenario, content, otherCode: content.code !== codeHash }, storyOf, site, expectFail)
+  return true
+}
+
+async function judgeReplay(
+  run: Pick<TokenRun, 'scenario' | 'content' | 'otherCode'>,
+  storyOf: StoryOf,
+  site: CallSite,
+  expectFail: boolean,
+): Promise<void> {
   const { scenario, content } = run
   const otherDatabases = changedDatabases(scenario, content)
   if (otherDatabases !== undefined) warn(`${scenario.name}: ${otherDatabases}`)
@@ -46,12 +87,12 @@ async function replay(token: string, { config, expectFail }: ReplayTestOptions, 
   // Only a warning: the code hash does not cover packages, and upgrading one is a valid way to make this test pass.
   if (!run.otherCode && hasVanished(content, result))
     warn(`${scenario.name} may not be deterministic: ${VANISHED}. ${VANISHED_ADVICE}`)
-  if (expectFail === true) {
+  if (expectFail) {
     if (violation !== undefined) return
     throw new SimulationFailure(`${scenario.name}: expected this run to fail, but it violated no property`, site)
   }
   if (violation !== undefined) {
-    const report = failureReport(storyOfToken(run, result, violation, quoted(token)), {
+    const report = failureReport(storyOf(result, violation), {
       colour: 0,
       unicode: styleFor({}).unicode,
     })

@@ -111,14 +111,13 @@ describe('the message of a failed simulation test', () => {
     const message = failureMessage(summary, false, 'abc1234', site)!
     expect(message).toContain('echo: no server was restarted does not hold: a restarted server answered')
     expect(message).toMatch(/kill of n\d/)
-    expect(message).toContain(`petrel.config.ts)\n${summary.failures[0]!.token}`)
+    expect(message).toContain(`PETREL_REPLAY=${summary.failures[0]!.token} npx vitest run`)
     expect(message).toMatch(/PETREL_SEED=0x[0-9a-f]+ npx vitest run .*vitest\.slow\.test\.ts/)
-    expect(message).toContain('petrel.config.ts')
     expect(
       Math.max(
         ...message
           .split('\n')
-          .filter((line) => !line.startsWith('v2.'))
+          .filter((line) => !line.includes('PETREL_REPLAY=v2.'))
           .map((line) => line.length),
       ),
     ).toBeLessThanOrEqual(110)
