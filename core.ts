@@ -100,6 +100,21 @@ export { maelstromScenario } from './nodejs/maelstrom/maelstrom-scenario.ts'
 export type { MaelstromOptions } from './nodejs/maelstrom/maelstrom-scenario.ts'
 export { outsidePromises } from './nodejs/host/microtasks.ts'
 
+// Ordinary async objects as nodes.
+export { defineAsyncScenario } from './nodejs/async/scenario.ts'
+export { role } from './nodejs/async/definition.ts'
+export type {
+  AsyncNode,
+  AsyncScenarioDefinition,
+  AsyncService,
+  Draw,
+  NodeNote,
+  NodeSocket,
+  NodeStorage,
+  Role,
+  RoleObjects,
+} from './nodejs/async/types.ts'
+
 // Scenarios and properties.
 export { defineScenario } from './explore/scenario/define-scenario.ts'
 export type {

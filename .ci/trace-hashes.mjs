@@ -16,3 +16,19 @@ for (const { name, load } of shippedScenarios) {
     if (verdict === 'violated') process.exitCode = 1
   }
 }
+
+// The clone of an older release has no async nodes.
+if (process.argv[2] === undefined) {
+  const { outsidePromises } = await built('index.js')
+  const { loadUserCode } = await built('runner/project/load-user-code.js')
+  for (const path of ['examples/yjs/petrel.config.ts', 'test/nodejs/async/systems/petrel.config.mjs']) {
+    const [scenario] = (await loadUserCode(path)).config.scenarios
+    await scenario.prepare()
+    for (let seed = 1; seed <= 20; seed++) {
+      const strategy = seed % 2 === 0 ? 'messages' : 'default'
+      const run = () => executeRun(scenario, planRun(scenario, seed, scenario.defaults, { strategy }))
+      const { traceHash, verdict } = await outsidePromises(run)
+      process.stdout.write(`${scenario.name} ${seed} ${traceHash} ${verdict}\n`)
+    }
+  }
+}

@@ -14,7 +14,7 @@ import { adopt } from './host/realm/adopt.ts'
 import type { Clockwork, Realm } from './host/realm/realm.ts'
 import { Sandbox } from './host/sandbox.ts'
 import type { ProgramTimer, ProgramTimers } from './host/timers.ts'
-import { Loader } from './modules/loader.ts'
+import { Loader, type LoaderHost } from './modules/loader.ts'
 import type { SimulatedDisk } from '../sim/node/disk.ts'
 import { notSimulated } from './host/errors.ts'
 import { saveCodeCache } from './modules/code-cache.ts'
@@ -32,8 +32,17 @@ export interface ProgramState {
 /** The entry point of a process. `load` runs the main module and returns its exports. */
 export type Main = (load: () => Promise<unknown>, program: Program) => unknown
 
+/** The scope in which an async node runs, in place of a realm. */
+export interface InlineScope extends Pick<LoaderHost, 'evaluate'> {
+  /** Runs one turn of the node. */
+  enter(work: () => void): void
+}
+
+/** Creates the scope of a process. It may change `globals`. */
+export type CreateScope = (program: Program, globals: Record<string, unknown>) => InlineScope
+
 /** Wraps a Node.js program as a simulated machine. Each start gets a clean realm and reloads all modules. */
-export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): AnyMachine {
+export function machineOf(spec: ProgramSpec, main: Main = (load) => load(), createScope?: CreateScope): AnyMachine {
   let family: Family<Program> | undefined
   const machine: AnyMachine = {
     mount: spec.mount ?? { profile: {} },
@@ -46,8 +55,10 @@ export function machineOf(spec: ProgramSpec, main: Main = (load) => load()): Any
       mustBeOutsidePromises()
       family = new Family<Program>((own, index) =>
         index === 0
-          ? memberOf(own, ctx, family!, main)
-          : memberOf(own, childContext(ctx, index), family!, (load) => load()),
+          ? memberOf(own, ctx, family!, main, createScope)
+          : memberOf({ ...own, exports: undefined, isAsyncNode: false }, childContext(ctx, index), family!, (load) =>
+              load(),
+            ),
       )
       const { program, timers, run } = family.add(spec)
       processes.set(machine, { program, timers: timers as ProgramTimers })
@@ -104,7 +115,13 @@ function childContext(ctx: ProgramContext, index: number): ProgramContext {
   return new Proxy(ctx, { get: (target, key) => (key === 'random' ? random : (Reflect.get(target, key) as unknown)) })
 }
 
-function memberOf(spec: ProgramSpec, ctx: ProgramContext, family: Family<Program>, main: Main): Member {
+function memberOf(
+  spec: ProgramSpec,
+  ctx: ProgramContext,
+  family: Family<Program>,
+  main: Main,
+  createScope?: CreateScope,
+): Member {
   const program = new Program(spec, ctx, family)
   const { place } = program
   const sandbox = Sandbox.for(spec.file)
@@ -118,9 +135,11 @@ function memberOf(spec: ProgramSpec, ctx: ProgramContext, family: Family<Program
   const clockwork = clockworkOf(program, (specifier) => loader.importFrom(`${program.cwd}/`, String(specifier)))
   let realm: Realm | undefined
   const ownRealm = (): Realm => (realm ??= sandbox.realmOf(clockwork, builtins.globals))
+  let scope: InlineScope | undefined
   const loader: Loader = new Loader({
     place,
-    evaluate: (script) => ownRealm().evaluate(script),
+    evaluate: (script, compiled) =>
+      scope === undefined ? ownRealm().evaluate(script) : scope.evaluate(script, compiled),
     builtin: (name) => builtins.get(name),
     substitutes: spec.modules,
     searchPath: () => program.process.env['NODE_PATH'] ?? '',
@@ -136,12 +155,15 @@ function memberOf(spec: ProgramSpec, ctx: ProgramContext, family: Family<Program
   program.isLoadingPackage = () => loader.isLoadingPackage
   if (spec.exports === undefined) program.prototypeOf = (name) => ownRealm().prototypeOf(name)
   else {
-    const withGlobals = amongOurs(inlineGlobalsOf(builtins, clockwork), clockwork.random, spec.testScope)
+    const globals = inlineGlobalsOf(builtins, clockwork)
+    scope = createScope?.(program, globals)
+    const kind = scope !== undefined ? 'async node' : spec.testScope !== undefined ? 'script' : 'client'
+    const withGlobals = amongOurs(globals, clockwork.random, spec.testScope)
     program.within = (work) =>
       isolateInlineClient(
         (name) => builtins.get(name),
-        () => withGlobals(work),
-        spec.testScope !== undefined,
+        () => withGlobals(scope === undefined ? work : () => scope!.enter(work)),
+        kind,
       )
   }
   const load = async (): Promise<unknown> => {
@@ -177,8 +199,10 @@ function writtenFile({ ctx, spec }: Program, path: string): Uint8Array | null | 
 }
 
 /** The globals to install for an inline program. `process` is not replaced, because Node's library uses it. */
-function inlineGlobalsOf({ globals }: Builtins, { wallClock, queueMicrotask }: Clockwork): object {
+function inlineGlobalsOf({ globals }: Builtins, { wallClock, queueMicrotask }: Clockwork): Record<string, unknown> {
   const { process: _process, ...others } = Object.getOwnPropertyDescriptors(globals)
+  // The setter of a lazy global changes `globals`, so its copy must read from there.
+  for (const [name, property] of Object.entries(others)) if (property.set) property.get = () => globals[name]
   return Object.defineProperties({ Date: dateBy(wallClock), queueMicrotask }, others)
 }
 

@@ -20,6 +20,7 @@ import { endWithoutDirectory } from '../lost-directory.ts'
 import { chooseScenarios, rangeOf } from '../run/run-request.ts'
 import { scenarioServers } from './scenario-servers.ts'
 import type { ChaosTarget } from './chaos-target.ts'
+import { refuseAsyncNodes } from '../../explore/scenario/async-nodes.ts'
 
 /** Runs the plan of each seed against real processes and reports the results. Returns the exit code. */
 export async function chaosCommand(name: string | undefined, options: ChaosOptions): Promise<number> {
@@ -28,6 +29,7 @@ export async function chaosCommand(name: string | undefined, options: ChaosOptio
   const [scenario] = chooseScenarios(catalogue, names, options.bug)
   if (scenario === undefined)
     throw new UsageError('no-scenario', 'No scenario is configured. Pass a scenario name, such as raft-kv.')
+  refuseAsyncNodes(scenario, 'sockets')
   sendConsoleToStderr()
   const target =
     options.https === true

@@ -11,6 +11,7 @@ import type { ExhaustiveOptions } from './exhaustive-options.ts'
 import { reportProgress } from './exhaustive-progress.ts'
 import type { RunOptions } from './run-options.ts'
 import { chooseScenarios } from './run-request.ts'
+import { refuseAsyncNodes } from '../../explore/scenario/async-nodes.ts'
 
 /** Model checks a bounded version of each scenario and reports the results. Returns the exit code. */
 export async function exhaustiveCommand(
@@ -19,6 +20,7 @@ export async function exhaustiveCommand(
 ): Promise<number> {
   const catalogue = await loadCatalogue(options.config, names)
   const scenarios = chooseScenarios(catalogue, names, options.bug)
+  for (const scenario of scenarios) refuseAsyncNodes(scenario, 'model checking')
   sendConsoleToStderr()
   const reports = scenarios.map((scenario) => search(scenario, options, configOf(catalogue, scenario) !== undefined))
   if (options.json === true) printJson(exhaustiveDocument(reports))

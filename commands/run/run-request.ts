@@ -89,6 +89,11 @@ export function requestOf(scenario: Scenario, options: Omit<RunOptions, 'shard' 
       'bad-option',
       `--${unusable} does not apply to the script test ${scenario.name}. Change its services or its body instead.`,
     )
+  if (scenario.asyncNodes !== undefined && nodes !== undefined)
+    throw new UsageError(
+      'bad-option',
+      `--nodes does not apply to ${scenario.name}. Use --clients, or the count of a role.`,
+    )
   if (options.runs === Infinity && scenario.search === undefined)
     throw new UsageError(
       'bad-option',

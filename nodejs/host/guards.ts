@@ -6,18 +6,30 @@ import { setImmediate, setTimeout } from 'node:timers'
 import { running } from './current.ts'
 import { refusal } from './errors.ts'
 import { intercept } from './intercept.ts'
+import { fileURLToPath } from 'node:url'
 
 /** Marks an instance of one of Node's socket classes whose handle is simulated. */
 export const SIMULATED = Symbol('simulated')
 
-/** Whether the code that is running is the body of a script test. */
-export const inline = { isScript: false }
+/** The kinds of code that run in the test file's own realm. */
+export type InlineKind = 'client' | 'script' | 'async node'
+
+/** The kind of inline code that is running. */
+export const inline: { kind: InlineKind } = { kind: 'client' }
+
+const ADVICE: Readonly<Record<InlineKind, string>> = {
+  client: "Put the client into a file of its own: nodeClient('./client.ts').",
+  script: 'Run servers as services, create clients inside the body, and read fixtures before it or with readFileSync.',
+  'async node': "Load this code inside start, with await node.import('…'), which gives it simulated files and sockets.",
+}
 
 function advice(): string {
-  return inline.isScript
-    ? 'Run servers as services, create clients inside the body, and read fixtures before it or with readFileSync.'
-    : "Put the client into a file of its own: nodeClient('./client.ts')."
+  return ADVICE[inline.kind]
 }
+
+/** The code that reads a project's files for `node.import` and the simulated disk: Petrel's own, and its libraries. */
+const NODEJS_FOLDER = new URL('..', import.meta.url)
+const LOADER_LIBRARIES = /[\\/]node_modules[\\/](?:get-tsconfig|@ts-morph)[\\/]/
 
 /** Keeps running programs away from real sockets, including those that were opened before the run. */
 export function guardSockets(): void {
@@ -43,7 +55,7 @@ export function guardSystemCalls(isGuarded: () => boolean): void {
     for (const name of names)
       intercept(owner, name, (real, self, items) => {
         // Test runners read source maps and snapshots during an assertion. Synchronous calls cannot outlive the run.
-        const isAllowed = inline.isScript && owner === files && !items.some(isAsyncRequest)
+        const isAllowed = inline.kind === 'script' && owner === files && !items.some(isAsyncRequest)
         if (isGuarded() && !isAllowed && !isOutput(items[0]) && !isReadingSource()) throw refusal(what, advice())
         return Reflect.apply(real, self, items)
       })
@@ -74,9 +86,14 @@ function isOutput(descriptor: unknown): boolean {
 
 /** Module loaders read source files, and so does `assert` to quote the expression that failed. */
 function isReadingSource(): boolean {
-  return /^node:(?:assert|internal\/(?:assert|modules|source_map))|\/node_modules\/jiti\//.test(
-    callerOf(/^node:(?:internal\/)?fs/),
-  )
+  const caller = callerOf(/^node:(?:internal\/)?fs/)
+  if (inline.kind === 'async node' && isLoader(caller)) return true
+  return /^node:(?:assert|internal\/(?:assert|modules|source_map))|\/node_modules\/jiti\//.test(caller)
+}
+
+function isLoader(file: string): boolean {
+  const isOwn = file.startsWith(NODEJS_FOLDER.href) || file.startsWith(fileURLToPath(NODEJS_FOLDER))
+  return isOwn || LOADER_LIBRARIES.test(file)
 }
 
 /** A real timer would resume the client after its run. Node's timer classes assign `_destroyed` when constructed. */
@@ -91,10 +108,11 @@ export function guardTimers(isGuarded: () => boolean, simulate: (timer: object) 
         // Simulate the timers of packages, except those of test runners, whose polling helpers also read the real
         // clock.
         if (/.*[\\/]node_modules[\\/](?!@?vitest|@?jest|\.pnpm)/.test(caller)) simulate(this)
+        else if (inline.kind === 'async node' && !/^node:|[\\/]node_modules[\\/]/.test(caller)) simulate(this)
         else if (!caller.startsWith('node:'))
           throw refusal(
             'a timer function that was saved before the run',
-            inline.isScript
+            inline.kind === 'script'
               ? 'Use sim.eventually() instead of vi.waitFor or expect.poll, and sim.sleep() to wait.'
               : 'Call setTimeout or node:timers/promises inside the client.',
           )

@@ -9,7 +9,7 @@ import timers from 'node:timers'
 import timerPromises from 'node:timers/promises'
 import zlib from 'node:zlib'
 import { refusal } from './errors.ts'
-import { guardSystemCalls, guardTimers, inline } from './guards.ts'
+import { guardSystemCalls, guardTimers, inline, type InlineKind } from './guards.ts'
 import { type AnyFunction, intercept } from './intercept.ts'
 import { simulateBackgroundWork } from './realm/background-work.ts'
 import { simulateTimer } from './saved-timers.ts'
@@ -44,7 +44,12 @@ const FORWARDED_IN_SCRIPTS: typeof FORWARDED = [
 const DISPATCHERS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`))
 const NO_NETWORK = {
   dispatch(): never {
-    throw refusal('a fetch that was saved before the run', 'Call the global fetch inside the client or test body.')
+    throw refusal(
+      'a fetch that was saved before the run',
+      inline.kind === 'async node'
+        ? "Load this code with await node.import('…')."
+        : 'Call the global fetch inside the client or test body.',
+    )
   },
 }
 
@@ -54,18 +59,18 @@ let isForwarding = false
 let isInstalled = false
 
 /** Runs one turn of a client that is a function in the scenario's file, and so has imported Node's real modules. */
-export function isolateInlineClient(builtin: Builtin, work: () => void, isScript = false): void {
+export function isolateInlineClient(builtin: Builtin, work: () => void, kind: InlineKind = 'client'): void {
   install()
   const scope = globalThis as Record<symbol, unknown>
   const dispatchers = DISPATCHERS.filter((key) => key in scope).map((key) => [key, scope[key]] as const)
   for (const [key] of dispatchers) scope[key] = NO_NETWORK
   active = builtin
-  inline.isScript = isScript
+  inline.kind = kind
   try {
     work()
   } finally {
     active = undefined
-    inline.isScript = false
+    inline.kind = 'client'
     for (const [key, dispatcher] of dispatchers) scope[key] = dispatcher
   }
 }
@@ -100,7 +105,7 @@ function install(): void {
       intercept(module, key, (real, self, items) => {
         // Simulated functions call the real ones to validate their arguments.
         if (active === undefined || isForwarding) return Reflect.apply(real, self, items)
-        if (!inline.isScript && FORWARDED_IN_SCRIPTS.some(([other]) => other === name))
+        if (inline.kind !== 'script' && FORWARDED_IN_SCRIPTS.some(([other]) => other === name))
           return Reflect.apply(real, self, items)
         isForwarding = true
         try {

@@ -39,11 +39,11 @@ function share(scope: object, name: string): void {
   // Check the getter itself, because other code may have redefined the global since.
   if (original.get !== undefined && shared.has(original.get)) return
   const get = (): unknown => {
-    if (programGlobals !== undefined) return programGlobals[name]
+    if (programGlobals !== undefined && name in programGlobals) return programGlobals[name]
     return original.get === undefined ? (original.value as unknown) : (original.get.call(scope) as unknown)
   }
   const set = (value: unknown): void => {
-    if (programGlobals !== undefined) programGlobals[name] = value
+    if (programGlobals !== undefined && name in programGlobals) programGlobals[name] = value
     else if (original.set === undefined) original = { value }
     else original.set.call(scope, value)
   }

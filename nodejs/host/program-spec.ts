@@ -19,6 +19,8 @@ export interface ProgramSpec {
   readonly nodeOptions: { readonly value: string; readonly envFile: string | undefined } | undefined
   /** For an inline function, the exports that stand in for a main module. */
   readonly exports?: unknown
+  /** True for an async node: an inline program that can also load modules of its own. */
+  readonly isAsyncNode?: boolean
   /** Set for the body of a script test: the global scope of its file. */
   readonly testScope?: typeof globalThis
   /** Modules to import before the main module. */

@@ -18,6 +18,7 @@ import { rememberSource, resumeSource, SourceLines } from './source-lines.ts'
 import { type Ending, type Family, type MemberOf, subjectOf } from './family.ts'
 import { parseStack } from '../../sim/process/stack.ts'
 import { crashOf, examine, stackLines, verbatim } from './thrown.ts'
+import { ANY_PORT } from '../../sim/machine/kernel.ts'
 
 /** A machine's context, extended with the simulated kernel. */
 export type ProgramContext = ClientContext<Tagged, TimerName> & { readonly kernel: Kernel }
@@ -123,7 +124,7 @@ export class Program implements Running {
     this.isLegacy = context.kernel.choices.isLegacy
     this.place = spec.place
     this.cwd = spec.cwd
-    this.stackOf = stacksOf(this.place)
+    this.stackOf = stacksOf(this.place, spec.isAsyncNode)
     this.context = recorded(context, this.place)
     const isInline = spec.exports !== undefined
     const clock = context.kernel.describe(spec.environment, {
@@ -137,7 +138,7 @@ export class Program implements Running {
           spec.environment,
         ) as Record<string, string>,
     })
-    this.sources = clock && new SourceLines(this.place, this.stackOf, isInline, clock)
+    this.sources = clock && new SourceLines(this.place, this.stackOf, isInline && spec.isAsyncNode !== true, clock)
   }
 
   /** The program's interface to the simulator. Throws once the program has ended. */
@@ -323,7 +324,8 @@ export class Program implements Running {
 
   heard(event: KernelEvent): void {
     if (event.kind === 'accepted') this.sources?.renew()
-    const listener = this.listeners.get(subjectOf(event))
+    const fallback = event.kind === 'accepted' ? this.listeners.get(`port ${ANY_PORT}`) : undefined
+    const listener = this.listeners.get(subjectOf(event)) ?? fallback
     if (listener !== undefined) listener(event)
     else if (event.kind === 'accepted') this.ctx.kernel.close(event.socket, true)
   }
@@ -353,6 +355,12 @@ export class Program implements Running {
   fail(error: Error): void {
     this.hasFailed ||= this.ending === undefined
     this.ending ??= { error }
+  }
+
+  /** Ends the program as an uncaught error does, but without asking its listeners. */
+  crash(error: unknown): void {
+    const uncaught = { thrown: examine(error, this.place), isRejection: false, origin: undefined }
+    this.ending ??= { error, uncaught }
   }
 
   /**
@@ -443,7 +451,9 @@ export class Program implements Running {
       const crash = ending.uncaught
         ? crashOf(ending.uncaught, this.place, this.spec.file)
         : { place: undefined, because: verbatim(stackLines(parseStack(error.stack), this.place)) }
-      this.context.kernel.fail({ error, crash })
+      // Each replay of an endless loop takes seconds, and its line says all there is to know.
+      const isEndless = this.spec.isAsyncNode === true && this.steps > MAX_STEPS
+      this.context.kernel.fail({ error, crash: isEndless ? { ...crash, wholeRun: true } : crash })
     }
   }
 

@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url'
 import type { Place } from '../helpers/place.ts'
 import { originalPosition } from '../modules/source-maps.ts'
 import { frameText, parseFrame } from '../../sim/process/stack.ts'
+import { hostPosition } from './host-source-maps.ts'
 
 const PETREL = fileURLToPath(new URL('../..', import.meta.url))
 const OWN = /^(?:sim|explore|nodejs|service-checks|stores|runner)[\\/]/
@@ -16,7 +17,7 @@ export type StackOf = (error: unknown, frames: readonly NodeJS.CallSite[]) => st
  * Formats stacks with only the program's own frames, under simulated paths. Frames of Node and Petrel vary between
  * versions and hosts, and would make a program's output nondeterministic.
  */
-export function stacksOf(place: Place): StackOf {
+export function stacksOf(place: Place, isAsyncNode = false): StackOf {
   return (error, frames) => {
     const below = frames.findIndex((frame) => frame.getFunctionName() === 'runAs')
     const lines = frames.slice(0, below < 0 ? undefined : below).flatMap((frame) => {
@@ -25,7 +26,9 @@ export function stacksOf(place: Place): StackOf {
       const isOwn = file.startsWith(PETREL) && OWN.test(file.slice(PETREL.length))
       if (isOwn || /^(?:node|petrel):/.test(file)) return []
       const [line, column] = [frame.getLineNumber() ?? 0, frame.getColumnNumber() ?? 0]
-      const mapped = originalPosition(file, line, column)
+      // The modules that an async node imports are named by URL. The test runner has compiled the rest of its code.
+      const isOfRunner = isAsyncNode && name === file
+      const mapped = isOfRunner ? hostPosition(file, line, column) : originalPosition(file, line, column)
       const isBuiltHelper =
         mapped.line === 0 && DECORATOR_HELPER.test(frame.getFunctionName() ?? '') && /\.[cm]?js$/.test(file)
       const source = isBuiltHelper ? { file, line: line - WRAPPER_LINES, column } : mapped

@@ -26,6 +26,7 @@ export interface Compiled {
   readonly script: Script
   /** The text of the script. */
   readonly text: string
+  readonly options: { readonly filename: string; readonly lineOffset: number }
   readonly isEsm: boolean
   /** Whether the module has a top-level `await`, or imports one that does. */
   readonly isAsync: boolean
@@ -86,7 +87,7 @@ function build(file: string, place: Place, source?: string): Compiled {
   try {
     const text = `(function (${PARAMETERS}) {${body}})${isInPackage(file) ? '' : coverageOptOut(file)}${comment}`
     const script = source === undefined ? cachedScript(place.root, text, options) : new Script(text, options)
-    return { script, text, isEsm, isAsync }
+    return { script, text, options, isEsm, isAsync }
   } catch (error) {
     throw fromEngine(error as Error, file, place)
   }

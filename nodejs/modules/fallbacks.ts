@@ -2,6 +2,7 @@ import { createRequire } from 'node:module'
 import type * as Acorn from 'acorn'
 import { compiledText } from './compile.ts'
 import { packageOf } from './resolve-file.ts'
+import { locateFrame } from './bound-modules.ts'
 
 /** A position in the compiled text of a module. */
 export interface Caller {
@@ -20,8 +21,7 @@ const guardedRanges = new Map<string, readonly Range[]>()
 export function callers(maxFrames: number = MAX_FRAMES): readonly Caller[] {
   const { prepareStackTrace, stackTraceLimit } = Error
   Error.stackTraceLimit = maxFrames
-  Error.prepareStackTrace = (_error, frames) =>
-    frames.map((frame) => ({ file: frame.getFileName() ?? '', position: frame.getPosition() }))
+  Error.prepareStackTrace = (_error, frames) => frames.map(locateFrame)
   const { stack } = new Error('callers')
   Object.assign(Error, { prepareStackTrace, stackTraceLimit })
   return Array.isArray(stack) ? (stack as Caller[]).filter(({ file }) => compiledText(file) !== undefined) : []

@@ -20,7 +20,8 @@ import { type Refusals, UnsupportedAddons } from './unsupported-addons.ts'
 /** What the loader needs of the program whose modules it loads. */
 export interface LoaderHost extends ModuleSources, Refusals {
   /** Runs code in the program's own realm, and returns its value. */
-  evaluate(script: Script): unknown
+  /** Evaluates the script of a module or, without `compiled`, of a JSON file. */
+  evaluate(script: Script, compiled?: Compiled): unknown
   /** One of Node's own modules, without `node:`. */
   builtin(name: string): unknown
   /** The exports of a native addon, or undefined if it has no adapter. */
@@ -408,9 +409,10 @@ export class Loader {
     throw error
   }
 
-  private run(path: string, module: Module, { script, isEsm, isAsync }: Compiled): void {
+  private run(path: string, module: Module, compiled: Compiled): void {
+    const { script, isEsm, isAsync } = compiled
     const { host } = this
-    const run = host.evaluate(script) as ModuleFunction
+    const run = host.evaluate(script, compiled) as ModuleFunction
     const namespace = isEsm ? this.namespaceOf(path, this.namespaces) : undefined
     module.exports = namespace?.object ?? host.adopt(module.exports)
     const ended = Reflect.apply(run, isEsm ? undefined : module.exports, [

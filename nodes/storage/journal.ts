@@ -15,7 +15,7 @@ import { slabCopy } from '../../sim/encoding/slab.ts'
  */
 
 /** Four big-endian uint32 fields: data length, record offset, preceding unsynced bytes and checksum. */
-const HEADER_BYTES = 16
+export const HEADER_BYTES = 16
 
 /** A reusable buffer for encoding small journals. */
 const scratch = new Uint8Array(16_384)

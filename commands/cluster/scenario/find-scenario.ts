@@ -6,6 +6,7 @@ import { loadCatalogue } from '../../../runner/project/catalogue.ts'
 import { sendConsoleToStderr } from '../../../runner/terminal/output.ts'
 import { unknownName } from '../../../runner/terminal/suggest.ts'
 import { SEED } from './cluster-file.ts'
+import { refuseAsyncNodes } from '../../../explore/scenario/async-nodes.ts'
 
 /** Loads one of the user's scenarios, to run its machines on sockets. */
 export async function findOwnScenario(name: string, config: string | undefined): Promise<Scenario> {
@@ -15,6 +16,7 @@ export async function findOwnScenario(name: string, config: string | undefined):
   const scenario =
     own.find((one) => one.name === name) ??
     unknownName('system', name, [...SYSTEM_NAMES, ...own.map((one) => one.name)])
+  refuseAsyncNodes(scenario, 'sockets')
   if (scenario.scripted === true || programsOf(scenario, SEED, scenario.defaults).length > 0)
     throw new UsageError('not-machines', `${name} runs Node.js programs, not state machines. Start those with node.`)
   return scenario

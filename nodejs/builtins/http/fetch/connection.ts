@@ -15,6 +15,9 @@ const MARGIN_MS = 1000
 /** Methods that send `content-length` even without a body. */
 const WITH_BODY = new Set(['PATCH', 'POST', 'PUT'])
 
+/** The timers of `fetch` itself, which say nothing about the program's own timeouts. */
+export const fetchTimers = new WeakSet<Timeout>()
+
 /** A keep-alive connection on which `fetch` sends one request at a time. */
 export class Connection {
   isIdle = false
@@ -177,6 +180,7 @@ export class Connection {
     this.timers.clear(this.timer)
     this.timerMs = this.deadlineMs
     this.timer = this.timers.setTimeout(() => this.checkDeadline(), ms).unref()
+    fetchTimers.add(this.timer)
   }
 
   private checkDeadline(): void {

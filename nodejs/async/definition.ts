@@ -1,0 +1,164 @@
+/** Validates the definition of a scenario of async nodes, and resolves its files. */
+import { faultMenu, someProperties } from '../../explore/scenario/checked-scenario.ts'
+import { UsageError } from '../../explore/usage-error.ts'
+import { aPartOfANetwork } from '../../sim/checked-options.ts'
+import type { AnyMachine } from '../../sim/machine/machine.ts'
+import {
+  aFactor,
+  aFlag,
+  aFunction,
+  aMoment,
+  anyText,
+  aProbability,
+  aRecord,
+  aText,
+  type Check,
+  fits,
+  mustPass,
+  record,
+  valuesOf,
+  wholeFrom,
+} from '../../sim/validation/checked.ts'
+import type { ProgramSpec } from '../host/program-spec.ts'
+import { machineOf } from '../machine.ts'
+import { specOf } from '../program-options.ts'
+import type { AsyncScenarioDefinition, AsyncService, Role } from './types.ts'
+
+export interface ResolvedRole extends Role {
+  readonly name: string
+  /** Its `file` is the one that defines `start`. */
+  readonly spec: ProgramSpec
+}
+
+export interface ResolvedService {
+  readonly name: string
+  readonly machine: () => AnyMachine
+  readonly crashes: boolean
+  readonly file?: string
+}
+
+export interface Definition extends Omit<AsyncScenarioDefinition, 'roles' | 'services'> {
+  readonly roles: readonly ResolvedRole[]
+  readonly services: readonly ResolvedService[]
+}
+
+/** The key of an error whose stack shows where a role was defined. A property survives `{ ...role, count: 5 }`. */
+const DEFINED_AT = Symbol('defined at')
+const HOST_NAME = /^[a-z][\w.-]*$/i
+
+const isFile = (value: unknown): boolean => aText(value) === undefined || value instanceof URL
+
+const aRole = record({
+  required: {
+    start: fits('a function or the path of a file', (value) => typeof value === 'function' || isFile(value)),
+  },
+  optional: {
+    count: wholeFrom(1),
+    crashes: aFlag,
+    actions: valuesOf(aFunction),
+    read: aFunction,
+    env: valuesOf(anyText),
+    modules: aRecord,
+  },
+})
+
+const aServiceKind = fits(
+  "a program, such as { run: './server.ts' }, or a database, such as postgres()",
+  (value) => 'run' in Object(value) || 'machine' in Object(value),
+)
+/** `specOf` validates the values of a program's options. */
+const PROGRAM_OPTIONS = [
+  'env',
+  'envFile',
+  'preload',
+  'cwd',
+  'modules',
+  'commands',
+  'arguments',
+  'projectFiles',
+  'files',
+  'host',
+  'disk',
+]
+const aProgram = record({
+  required: { run: fits('the path of a file', isFile) },
+  optional: { crashes: aFlag, ...Object.fromEntries(PROGRAM_OPTIONS.map((name) => [name, () => undefined])) },
+})
+const aService: Check = (value) => aServiceKind(value) ?? ('machine' in Object(value) ? aRecord : aProgram)(value)
+
+const aDefinition = record({
+  required: { name: aText, roles: valuesOf(aRole) },
+  optional: {
+    about: anyText,
+    services: valuesOf(aService),
+    actions: wholeFrom(0),
+    durationMs: aFactor,
+    timeoutMs: aFactor,
+    maxRecoveryMs: aMoment,
+    mayFail: aFunction,
+    always: valuesOf(aFunction),
+    exactlyOnce: aFunction,
+    properties: someProperties,
+    newcomer: aFlag,
+    longOutages: aFlag,
+    decode: aFunction,
+    faults: faultMenu,
+    network: aPartOfANetwork,
+    evidence: aProbability,
+  },
+})
+
+/**
+ * Defines a kind of node for {@link defineAsyncScenario}. The result of `start` gives `actions` and `read` their types.
+ * Throws a `UsageError` for an invalid definition.
+ */
+// oxlint-disable-next-line typescript/no-explicit-any -- A file as `start` has no type from which to infer one.
+export function role<Instance = any>(definition: Role<Instance>): Role<Instance> {
+  mustPass(aRole, definition, 'bad-scenario', 'role()')
+  return Object.assign({ [DEFINED_AT]: new Error('called') }, definition)
+}
+
+/** The stack of `call` identifies the file that defines the scenario. */
+export function resolveDefinition(given: AsyncScenarioDefinition, call: Error): Definition {
+  const owner = `defineAsyncScenario(${given?.name ?? ''})`
+  mustPass(aDefinition, given, 'bad-scenario', owner)
+  const mistake = findMistake(given)
+  if (mistake !== undefined) throw new UsageError('bad-scenario', `${owner}: ${mistake}`)
+  return {
+    ...given,
+    roles: Object.entries(given.roles).map(([name, one]) => resolveRole(name, one, call)),
+    services: Object.entries(given.services ?? {}).map(([name, one]) => resolveService(name, one, call)),
+  }
+}
+
+export function hasActions({ actions = {} }: Role): boolean {
+  return Object.keys(actions).length > 0
+}
+
+function findMistake(given: AsyncScenarioDefinition): string | undefined {
+  const roles = Object.values(given.roles)
+  if (roles.length === 0) return 'roles is empty. Define at least one role.'
+  const invalid = Object.keys({ ...given.roles, ...given.services }).find((name) => !HOST_NAME.test(name))
+  if (invalid !== undefined)
+    return `"${invalid}" cannot be a host name. Start with a letter, and use only letters, digits, "-", "_" and ".".`
+  const hasRead = roles.some(({ read }) => read !== undefined)
+  if (given.exactlyOnce !== undefined && !hasRead) return 'exactlyOnce needs a role with read.'
+  if (roles.some(hasActions)) return undefined
+  if ((given.actions ?? 0) > 0) return 'the option actions is set, but no role has actions.'
+  const hasCheck = hasRead || given.always !== undefined || given.properties !== undefined
+  return hasCheck || given.actions === 0
+    ? undefined
+    : 'no role has actions. Add some, or set actions: 0 to check only how the nodes start and reconnect.'
+}
+
+function resolveRole(name: string, given: Role, call: Error): ResolvedRole {
+  const definedAt = (Reflect.get(given, DEFINED_AT) as Error | undefined) ?? call
+  const file = typeof given.start === 'function' ? undefined : given.start
+  return { ...given, name, spec: { ...specOf(file, given, definedAt), exports: {}, isAsyncNode: true } }
+}
+
+function resolveService(name: string, service: AsyncService, call: Error): ResolvedService {
+  if ('machine' in service) return { name, machine: () => service.machine(name), crashes: false }
+  const spec = specOf(service.run, service, call)
+  return { name, machine: () => machineOf(spec), crashes: service.crashes === true, file: spec.file }
+}

@@ -1,0 +1,46 @@
+import type { FaultMenu } from '../../explore/scenario/scenario.ts'
+import { UsageError } from '../../explore/usage-error.ts'
+import type { FaultKind } from '../../sim/faults/faults.ts'
+import type { Definition } from './definition.ts'
+
+/** The faults that any distributed system must expect. */
+const COMMON_KINDS: readonly FaultKind[] = [
+  'loss',
+  'duplication',
+  'delay',
+  'reordering',
+  'partition',
+  'one-way-partition',
+  'clog',
+  'slow-link',
+  'stream-reset',
+  'idle-drop',
+  'pause',
+  'slow-process',
+  'slow-sync',
+  'clock-skew',
+]
+/** Each role opts into these, because an object that keeps its data in memory would always fail. */
+const CRASH_KINDS: readonly FaultKind[] = ['kill', 'power-loss', 'crash-in-output', 'crash-in-recovery']
+
+export function createFaultModel({ name, roles, services, faults = {} }: Definition): FaultMenu {
+  const crashing = [...roles, ...services].filter(({ crashes }) => crashes === true).map((one) => one.name)
+  const isUntargeted = (kind: FaultKind): boolean =>
+    CRASH_KINDS.includes(kind) && crashing.length === 0 && !(kind in (faults.roles ?? {}))
+  const untargeted = faults.kinds?.find(isUntargeted)
+  if (untargeted !== undefined)
+    throw new UsageError(
+      'bad-scenario',
+      `defineAsyncScenario(${name}): faults.kinds has "${untargeted}", but no role has crashes: true.`,
+    )
+  return {
+    kinds: [...COMMON_KINDS, ...CRASH_KINDS].filter((kind) => !isUntargeted(kind)),
+    quorumRole: roles[0]!.name,
+    lostForGood: 0,
+    cutsForGood: false,
+    ...faults,
+    roles: { ...Object.fromEntries([...CRASH_KINDS, 'deploy'].map((kind) => [kind, crashing])), ...faults.roles },
+    // Long outages take the place of the idle gaps that programs get.
+    bounds: { idleMs: 0, ...faults.bounds },
+  }
+}

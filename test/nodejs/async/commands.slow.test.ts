@@ -1,0 +1,67 @@
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { expect, test } from 'vitest'
+import { petrel, petrelJson } from '../../cli/support/petrel.ts'
+import { spawnSync } from '../../support/child-process.ts'
+import { ROOT } from '../../support/compiler.ts'
+import { sized } from '../../support/extended.ts'
+import { sharedFolder } from '../../support/temp-folder.ts'
+
+const folder = sharedFolder({
+  'package.json': '{ "type": "module" }',
+  'todo.test.mjs': `import { simulationTest } from 'petrel/vitest'
+import config from './petrel.config.mjs'
+simulationTest('lossy', config.scenarios[1])`,
+})
+cpSync(join(ROOT, 'test/nodejs/async/systems'), folder, { recursive: true })
+mkdirSync(join(folder, 'node_modules'))
+symlinkSync(ROOT, join(folder, 'node_modules/petrel'))
+symlinkSync(join(ROOT, 'node_modules/vitest'), join(folder, 'node_modules/vitest'))
+
+const hashOf = (output) => /trace hash (\w+)/.exec(output.stdout)[1]
+
+test('workers and shards give the same runs as one thread', () => {
+  const run = ['run', 'todo', '--runs', '8', '--strategy', 'messages']
+  const whole = hashOf(petrel(folder, [...run, '--jobs', '1']))
+  expect(hashOf(petrel(folder, [...run, '--jobs', '2', '--verify']))).toBe(whole)
+  for (const shard of [1, 2])
+    writeFileSync(join(folder, `${shard}.json`), JSON.stringify(petrelJson(folder, [...run, '--shard', `${shard}/2`])))
+  expect(hashOf(petrel(folder, ['merge', '1.json', '2.json']))).toBe(whole)
+})
+
+test('a shrunk failure replays in the command, the corpus and vitest', () => {
+  const [token] = /v3\.lossy\.\S+/.exec(petrel(folder, ['run', 'lossy', '--bail', '--jobs', '1']).stdout)
+  expect(petrel(folder, ['replay', token])).toMatchObject({ status: 1, stdout: expect.stringContaining('ACTIONS') })
+  expect(petrel(folder, ['corpus', 'add', token]).status).toBe(0)
+  expect(petrel(folder, ['corpus', 'run']).stdout).toContain('replicas converge')
+  const { VITEST: _inside, ...inherited } = process.env
+  const options = { cwd: folder, encoding: 'utf8', env: { ...inherited, NO_COLOR: '1', PETREL_REPLAY: token } }
+  const { status, stderr } = spawnSync(process.execPath, [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run'], options)
+  expect(stderr).toContain(`PETREL_REPLAY=${token}`)
+  expect(stderr).not.toContain('shrunk:')
+  expect(status).toBe(1)
+})
+
+test.each([
+  [['up', 'todo'], 'run only in simulation'],
+  [['chaos', 'todo'], 'run only in simulation'],
+  [['run', 'todo', '--exhaustive'], 'cannot be copied or compared'],
+  [['run', 'todo', '--nodes', '5'], 'Use --clients'],
+])('petrel %j is refused with the reason', (args, reason) => {
+  expect(petrel(folder, args)).toMatchObject({ status: 64, stderr: expect.stringContaining(reason) })
+})
+
+test('the Yjs example passes, and fails without its resync', () => {
+  const { stdout } = petrel(join(ROOT, 'examples/yjs'), ['run', '--runs', sized('10', '300'), '--bail', '--jobs', '1'])
+  expect(stdout).toMatch(/^PASS yjs [^]*^FAIL yjs-no-resync > replicas converge/m)
+})
+
+test('the watchdog ends a turn that never yields, and names the remedy', () => {
+  const module = pathToFileURL(join(ROOT, 'dist/nodejs/async/isolation/watchdog.js'))
+  const script = `import('${module}').then(({ watchdog }) => { watchdog.start(1); watchdog.progress(); for (;;); })`
+  expect(spawnSync(process.execPath, ['-e', script], { encoding: 'utf8' })).toMatchObject({
+    signal: 'SIGKILL',
+    stderr: expect.stringContaining('node.import'),
+  })
+})
