@@ -61,7 +61,7 @@ export const EDITS: readonly Edit[] = [
   // Its transaction manager is private.
   {
     file: /^[@.]prisma\/[^/]+\/runtime\/client\.m?js$/,
-    neededIf: /await \w+\.transaction\.commit\(\)[,;)}]/,
+    neededIf: /\), ?await \w+\.transaction\.commit\(\)/,
     feature: 'failed commits',
     changes: [
       [
