@@ -74,6 +74,7 @@ export type PackageFeature =
   | 'isolation'
   | 'mocks'
   | 'tests'
+  | 'file order'
   | 'timeouts'
   | 'failed commits'
   | 'jobs'

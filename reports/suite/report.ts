@@ -17,6 +17,7 @@ const LOST_FEATURES: Readonly<Record<PackageFeature, string>> = {
   isolation: 'a process that loads it gets no trials',
   mocks: 'a route that calls one of its mocks gets no trials',
   tests: 'it may check in the middle of a test, and may not be able to skip test files',
+  'file order': 'the order of test files, and with it the findings, may differ between runs',
   timeouts: 'a test may time out during a check, and then runs again',
   'failed commits': 'a failed COMMIT may cost its pool a connection',
   jobs: 'it cannot tell what its jobs repair',

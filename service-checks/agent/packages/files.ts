@@ -19,6 +19,8 @@ export const VITEST_RUNNER = /^(?:@vitest\/runner|vitest)\/dist\//
 export const WRAPPED_FILES = {
   vitestRunner: { file: VITEST_RUNNER, feature: 'tests', declares: 'startTests' },
   vitestProjects: { file: /^vitest\/dist\//, feature: 'tests', declares: 'Vitest' },
+  vitestSequencer: { file: /^vitest\/dist\//, feature: 'file order', declares: 'BaseSequencer' },
+  jestSequencer: { file: /^@jest\/test-sequencer\/build\/index\.js$/, feature: 'file order' },
   jestCircus: { file: /^jest-circus\/(?:build\/)?runner\.js$/, feature: 'tests' },
   jestRunner: { file: /^jest-runner\/build\/index\.js$/, feature: 'tests' },
   mocha: { file: /^mocha\/lib\/mocha\.c?js$/, feature: 'tests' },

@@ -1,6 +1,7 @@
 /** The wrappers that `petrel test` needs, and a recording does not. */
 import { watchHashing } from '../hashing/libraries.ts'
 import { wrapMethod, type Wrappers } from '../packages/wrapping.ts'
+import { orderJestFiles, orderVitestFiles } from '../runners/file-order.ts'
 import { watchJestCircus, watchJestRunner } from '../runners/jest.ts'
 import { watchMocha } from '../runners/mocha.ts'
 import { watchVitestProjects, watchVitestRunner } from '../runners/vitest.ts'
@@ -11,6 +12,8 @@ export const TRIAL_WRAPPERS: Wrappers = {
   ...SCHEDULER_WRAPPERS,
   vitestRunner: watchVitestRunner,
   vitestProjects: watchVitestProjects,
+  vitestSequencer: orderVitestFiles,
+  jestSequencer: orderJestFiles,
   jestCircus: watchJestCircus,
   jestRunner: watchJestRunner,
   mocha: watchMocha,

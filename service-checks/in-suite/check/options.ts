@@ -88,6 +88,7 @@ export function specFor(
     services,
     // A later request may turn a warning into an error, so the ledger applies the entries for warnings.
     known: (rules.known ?? []).filter((entry) => !isEntryForWarnings(entry)),
+    acceptsByTable: true,
     tableUses: 'later',
     operations: Object.fromEntries(operations),
     ...(second !== undefined && { scope: { alone: [], pairs: [[first!, second] as const] } }),

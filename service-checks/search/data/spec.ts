@@ -42,6 +42,8 @@ export interface Spec
   /** By the label that trials use. The first request of an operation has the operation's name as its label. */
   readonly operations: Readonly<Record<string, Operation>>
   readonly settleMs: number
+  /** True if an entry of `known` covers the whole tables that it names, because another state may show other columns. */
+  readonly acceptsByTable?: boolean
   /** What the application's other requests do. With `'later'`, the caller reviews each warning once it knows that. */
   readonly tableUses?: readonly RouteTableUse[] | 'later' | undefined
   /** Limits the plan, because other checks cover the rest: the labels to try on their own, and the pairs to race. */

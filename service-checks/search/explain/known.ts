@@ -72,7 +72,10 @@ function entriesFor(spec: KnownSpec, anomalies: readonly Anomaly[]): string[] {
 }
 
 /** The entry of `known` that accepts the anomaly. A regular expression is tested against its id. */
-export function acceptingEntry(spec: KnownSpec & Pick<Spec, 'known'>, anomaly: Anomaly): string | RegExp | undefined {
+export function acceptingEntry(
+  spec: KnownSpec & Pick<Spec, 'known' | 'acceptsByTable'>,
+  anomaly: Anomaly,
+): string | RegExp | undefined {
   const [id, head, paths] = [idOf(spec, anomaly), headOf(spec, anomaly), requiredPathsOf(spec, anomaly)]
   return spec.known.find((given) => {
     if (typeof given !== 'string') return id.search(given) >= 0
@@ -81,8 +84,14 @@ export function acceptingEntry(spec: KnownSpec & Pick<Spec, 'known'>, anomaly: A
     if (entry === id || (entry === head && paths.length === 0)) return true
     if (!entry.startsWith(head + BEFORE_PATHS)) return false
     const listed = entry.slice(head.length + BEFORE_PATHS.length).split(BETWEEN_PATHS)
-    return paths.every((path) => listed.some((one) => namesPath(one, path)))
+    const hasAllPaths = paths.every((path) => listed.some((one) => namesPath(one, path)))
+    return hasAllPaths || (spec.acceptsByTable === true && namesAllTables(spec, listed, anomaly))
   })
+}
+
+function namesAllTables(spec: KnownSpec, listed: readonly string[], { differences }: Anomaly): boolean {
+  const tables = omitQueueIndexes(differences).map(({ table }) => shortPath(spec, table))
+  return tables.every((table) => listed.some((one) => namesPath(one, table) || one.startsWith(`${table}.`)))
 }
 
 function namesPath(listed: string, path: string): boolean {

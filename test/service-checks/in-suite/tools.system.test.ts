@@ -1,5 +1,5 @@
 /** How the agent gets along with runners and packages. CI repeats this file with other versions of them. */
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { sharedServer, startPostgres } from '../../support/real-databases.ts'
@@ -31,6 +31,18 @@ describe.skipIf(PACKAGES === undefined)('petrel test', () => {
     const { code, outcome, record } = await check([...runner, 'tools/failing.spec.cjs'])
     expect(outcome).toMatchObject({ status: 'undecided', runs: 2, passesWithoutAgent: true, unsupportedPackages: [] })
     expect([code, record.problems[0]]).toEqual([2, expect.stringMatching(/passed without it.*is left alone/)])
+  })
+
+  test.each(['vitest', 'jest'] as const)('runs files in the order of their paths under %s', async (runner) => {
+    const shop = await project(server(), PACKAGES)
+    // Without saved durations, both runners would start with the larger file.
+    for (const name of ['a', 'b-is-larger']) {
+      const source = `it('logs', () => require('node:fs').appendFileSync(process.env.LOG_FILE, '${name} '))`
+      writeFileSync(join(shop.folder, `ordered-${name}.spec.cjs`), source)
+    }
+    const oneWorker = runner === 'jest' ? '--runInBand' : '--no-file-parallelism'
+    await shop.check('', [...RUNNERS[runner], 'ordered-', oneWorker])
+    expect(readFileSync(shop.variables.LOG_FILE, 'utf8')).toBe('a b-is-larger ')
   })
 
   test('shows the failure of a command that it may not repeat, and does not blame the tests', async () => {

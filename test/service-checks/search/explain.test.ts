@@ -149,6 +149,15 @@ describe('an entry of known', () => {
   const accepts = (known: (string | RegExp)[], anomaly = first) =>
     acceptingEntry(specWith({ known }), anomaly) !== undefined
 
+  test.each([
+    ['db/mail.subject', true, true],
+    ['db/mail.subject', false, false],
+    ['db/mailboxes.subject', true, false],
+  ])('for %s, with acceptsByTable %s, accepts a row of db/mail: %s', (path, acceptsByTable, isAccepted) => {
+    const spec = { ...specWith({ known: [`half done: a (loss at bank) in ${path}`] }), acceptsByTable }
+    expect(acceptingEntry(spec, first) !== undefined).toBe(isAccepted)
+  })
+
   test('that a report offers accepts its finding, and not another bug in the operation', () => {
     const entries = knownEntriesFor(specWith(), [first])
     expect(entries).toEqual(['half done: a (loss at bank) in db/mail'])
