@@ -29,7 +29,8 @@ describe.runIf(SERVERS === 'newest')('on the newest servers', () => {
   ] as const)('only the correct route passes on %s with %j', async (store, variables) => {
     const results = Object.entries(await check(store, variables))
     const unnoticed = results.filter(([, result]) => result !== FAILS && !result.includes(':'))
-    expect(unnoticed).toEqual([['control', 'passed']])
+    // The control cannot be raced with a route that may write anything and cannot be repeated.
+    expect(unnoticed).toEqual([['control', expect.stringMatching(/^(?:passed|partly checked)$/)]])
   })
 
   test('composite keys are no schema change, and a trigger that MySQL refuses gets advice', async () => {

@@ -1,11 +1,15 @@
 /** Runners, frameworks and drivers that Petrel does not depend on. `.ci/run` installs them. */
+import { existsSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { sharedServer, startPostgres } from '../../support/real-databases.ts'
 import { NODE_TEST, PASSWORD, project, RACE, VITEST } from './support.ts'
 
 const PACKAGES = process.env['PETREL_TEST_SUITE_PACKAGES']
+/** From version 5 on, Hono has only ES modules, which jest requires only with this flag. */
+const JEST_FLAGS = existsSync(`${PACKAGES}/hono/dist/cjs`) ? [] : ['--experimental-vm-modules']
 const jest = (file: string) => [
   'node',
+  ...JEST_FLAGS,
   'node_modules/jest/bin/jest.js',
   `--config={"testRegex":"${file}","transform":{}}`,
 ]
