@@ -25,7 +25,7 @@ export function scoutSteps(scenario: Scenario, plan: RunPlan, fromMs: Millis): r
   const world = new World(createWorldOptions(scenario, plan, topology))
   const recorder = new StepRecorder(world, fromMs)
   world.kernels.observer = recorder
-  world.delivery.onSend = (node, type, to) => recorder.add('send', node, to.id, type)
+  world.delivery.onSend = (node, type, to) => recorder.add('send', node, to!.id, type)
   // The checked run validates the names in the plan.
   world.faultDriver.rejectUnknownNodes(() => true)
   world.run(plan.calmAtMs, () => world.findings.length > 0 || topology.limitExceeded?.(world.nowMs) !== undefined)

@@ -27,7 +27,7 @@ export class Delivery implements StreamHost {
   readonly streams: Streams
   readonly refusals: Refusals
   /** Observes each message that a node sends. */
-  onSend: ((from: SimulatedNode, type: string, to: SimulatedNode) => void) | undefined
+  onSend: ((from: SimulatedNode, type: string, to?: SimulatedNode) => void) | undefined
   readonly rules = new Rules()
   private readonly host: DeliveryHost
   private readonly protocol: Protocol
