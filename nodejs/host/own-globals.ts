@@ -28,6 +28,22 @@ export function amongOurs(globals: object, random: () => number, scope = globalT
   }
 }
 
+const hostMathRandom = Math.random
+
+/** Runs `work` with the host's globals, in the turn of an inline program. */
+export function withHostGlobals<Result>(work: () => Result): Result {
+  const globals = programGlobals
+  const { random } = Math
+  programGlobals = undefined
+  Math.random = hostMathRandom
+  try {
+    return work()
+  } finally {
+    programGlobals = globals
+    Math.random = random
+  }
+}
+
 const shared = new WeakSet<() => unknown>()
 
 /**

@@ -20,6 +20,7 @@ import { hashOfFiles, transpile, type Transpiled, type TranspileRequest } from '
 import { cachedScript } from './code-cache.ts'
 import { Recent } from './recent.ts'
 import { coverageOptOut } from './coverage.ts'
+import { asOwnWork } from '../helpers/own-work.ts'
 
 /** A module's code, ready to run in any realm. */
 export interface Compiled {
@@ -51,9 +52,10 @@ const asyncModules = new Map<string, boolean>()
 
 /** Compiles a module, once for all programs and runs. `source` replaces the contents of the file. */
 export function compile(file: string, place: Place, source?: string): Compiled {
-  if (source !== undefined) return generated.get(`${file}\0${source}`, () => build(file, place, source))
+  if (source !== undefined)
+    return generated.get(`${file}\0${source}`, () => asOwnWork(() => build(file, place, source)))
   let code = compiled.get(file)
-  if (code === undefined) compiled.set(file, (code = build(file, place)))
+  if (code === undefined) compiled.set(file, (code = asOwnWork(() => build(file, place))))
   return code
 }
 

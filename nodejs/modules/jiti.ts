@@ -1,14 +1,15 @@
 import { createRequire } from 'node:module'
 import type { createJiti } from 'jiti'
+import { asOwnWork } from '../helpers/own-work.ts'
 
 type Jiti = ReturnType<typeof createJiti>
 let loaded: Jiti | undefined
 
 /** Loads jiti on first use, because runs without Node.js programs do not need it. */
 export function jiti(): Jiti {
-  if (loaded === undefined) {
+  loaded ??= asOwnWork(() => {
     const { createJiti: create } = createRequire(import.meta.url)('jiti') as { createJiti: typeof createJiti }
-    loaded = create(import.meta.url, { fsCache: false })
-  }
+    return create(import.meta.url, { fsCache: false })
+  })
   return loaded
 }

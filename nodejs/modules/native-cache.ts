@@ -5,6 +5,7 @@ import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { Place } from '../helpers/place.ts'
+import { asOwnWork } from '../helpers/own-work.ts'
 
 const COMPILER_OPTIONS = ['-std=gnu11', '-O1', '-U_FORTIFY_SOURCE', '-Wall', '-Wextra', '-Wno-unused-parameter']
 
@@ -48,7 +49,7 @@ function cacheDirectory(): string {
 export function cachedFile(name: string, key: unknown, create: (path: string) => void): string {
   const path = join(cacheDirectory(), `${name}-${digestOf([process.arch, key])}`)
   if (fs.existsSync(path)) return path
-  const partial = `${path}.${randomUUID()}`
+  const partial = `${path}.${asOwnWork(randomUUID)}`
   try {
     create(partial)
     fs.renameSync(partial, path)

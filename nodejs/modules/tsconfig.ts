@@ -4,6 +4,7 @@ import { dirname, join, resolve } from 'node:path'
 import type * as GetTsconfig from 'get-tsconfig'
 import { CompileError } from './compile-error.ts'
 import { isInPackage, resolveFile, TYPESCRIPT_OR_JSX } from './resolve-file.ts'
+import { asOwnWork } from '../helpers/own-work.ts'
 
 /** A `tsconfig.json` or `jsconfig.json`, merged with the files that it extends. */
 export interface Tsconfig {
@@ -61,7 +62,7 @@ function read(path: string): Tsconfig {
 }
 
 function parse(path: string): Tsconfig {
-  const library = createRequire(import.meta.url)('get-tsconfig') as typeof GetTsconfig
+  const library = asOwnWork(() => createRequire(import.meta.url)('get-tsconfig')) as typeof GetTsconfig
   try {
     if (readFileSync(path).includes(0)) throw new Error('The file is in UTF-16. Save it as UTF-8.')
     const config = library.parseTsconfig(path)

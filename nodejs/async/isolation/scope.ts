@@ -1,10 +1,12 @@
 import type { Script } from 'node:vm'
-import { dateBy } from '../../host/own-globals.ts'
+import { dateBy, withHostGlobals } from '../../host/own-globals.ts'
 import type { Program } from '../../host/program.ts'
 import type { InlineScope } from '../../machine.ts'
 import { type Bindings, bindModule } from '../../modules/bound-modules.ts'
 import type { Compiled } from '../../modules/compile.ts'
 import { watchdog } from './watchdog.ts'
+import { currentTurn } from '../../helpers/own-work.ts'
+import { asPetrel } from '../../host/inline-client.ts'
 
 /** Code that was imported plainly has no loop counters, so reads of the clock count: two million end a busy wait. */
 const STEPS_PER_CLOCK_READ = 25
@@ -78,17 +80,36 @@ export class NodeScope implements InlineScope {
   enter(work: () => void): void {
     const isLate = !this.isStarting
     const countBefore = this.added.size
-    for (const [key, property] of this.added) Reflect.defineProperty(globalThis, key, property)
-    this.keysBefore = this.checksEveryTurn ? Reflect.ownKeys(globalThis) : undefined
-    watchdog.progress()
+    this.resume(this.checksEveryTurn)
+    currentTurn.suspend = this.suspend
     try {
       work()
     } finally {
-      watchdog.rest()
-      for (const key of this.findNewKeys()) this.added.set(key, {})
-      for (const key of this.added.keys()) this.takeAway(key)
+      currentTurn.suspend = undefined
+      this.leave()
       this.hasLateGlobals ||= isLate && this.added.size > countBefore
     }
+  }
+
+  private readonly suspend = <Result>(work: () => Result): Result => {
+    this.leave()
+    try {
+      return asPetrel(() => withHostGlobals(work))
+    } finally {
+      this.resume(this.keysBefore !== undefined)
+    }
+  }
+
+  private resume(findsNewKeys: boolean): void {
+    for (const [key, property] of this.added) Reflect.defineProperty(globalThis, key, property)
+    this.keysBefore = findsNewKeys ? Reflect.ownKeys(globalThis) : undefined
+    watchdog.progress()
+  }
+
+  private leave(): void {
+    watchdog.rest()
+    for (const key of this.findNewKeys()) this.added.set(key, {})
+    for (const key of this.added.keys()) this.takeAway(key)
   }
 
   private findNewKeys(): readonly PropertyKey[] {

@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads'
 
-/** Far longer than any event takes, even one that compiles a large module on a busy host. */
+/** Far longer than any event takes, even on a busy host. */
 const MAX_TURN_SECONDS = 60
 const RESTING = 0
 const MAX_TURN_NUMBER = 2 ** 30

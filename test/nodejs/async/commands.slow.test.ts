@@ -6,7 +6,7 @@ import { petrel, petrelJson } from '../../cli/support/petrel.ts'
 import { spawnSync } from '../../support/child-process.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { sized } from '../../support/extended.ts'
-import { sharedFolder } from '../../support/temp-folder.ts'
+import { sharedFolder, temporaryFolder } from '../../support/temp-folder.ts'
 
 const folder = sharedFolder({
   'package.json': '{ "type": "module" }',
@@ -50,6 +50,17 @@ test.each([
   [['run', 'todo', '--nodes', '5'], 'Use --clients'],
 ])('petrel %j is refused with the reason', (args, reason) => {
   expect(petrel(folder, args)).toMatchObject({ status: 64, stderr: expect.stringContaining(reason) })
+})
+
+test('compiling a module for the first time does not change the run', () => {
+  const project = temporaryFolder({
+    'package.json': '{ "type": "module" }',
+    'tsconfig.json': '{}',
+    'start.ts': 'export default (node: any) => node.note(`${Math.random()} ${crypto.randomUUID()}`)',
+    'petrel.config.ts': `import { defineAsyncScenario } from 'petrel'
+export default defineAsyncScenario({ name: 'cold', roles: { only: { start: './start.ts' } }, actions: 0 })`,
+  })
+  expect(petrel(project, ['run', '--runs', '2', '--jobs', '1'])).toMatchObject({ status: 0 })
 })
 
 test('the Yjs example passes, and fails without its resync', () => {
