@@ -5,9 +5,9 @@ import { type PlanSubject, toMicros, type Unnumbered } from './draft.ts'
 import { hitsSparedDatabase } from './draw-database-faults.ts'
 import { applyFaultModel, fitsFaultModel, offeredKinds, withoutSpared } from './fault-menu.ts'
 
-/** A node sends data to `peer`, or starts to make a write durable after hearing from `peer`. */
+/** A node sends `peer` data or a request that changes something, or starts a sync after hearing from `peer`. */
 export interface Step {
-  readonly kind: 'send' | 'write'
+  readonly kind: 'send' | 'request' | 'write'
   readonly node: NodeId
   readonly peer: NodeId
   readonly atMs: Millis
@@ -107,6 +107,8 @@ const MOVES: Readonly<Record<Step['kind'], readonly Move[]>> = {
     leaveHalfOpen,
     crash('power-loss'),
   ],
+  // What a response grants, such as a lease, may have expired by the time that a paused client reads it.
+  request: [pause, pause, pause, pause, pause, atPeer(pause), reset, stall, cutOff, crash('kill')],
   write: [
     resetInSlowWrite,
     resetInSlowWrite,

@@ -13,6 +13,7 @@ import { crc32 } from '../../sim/encoding/checksum.ts'
 
 /** The start of a payload usually has its method, path or type, and the rest has its data. */
 const SIGNATURE_BYTES = 20
+const UNSAFE_METHOD = /^(?:POST|PUT|PATCH|DELETE)\b/
 
 /** A step with a checksum of its payload. */
 export interface ScoutedStep extends Step {
@@ -50,7 +51,9 @@ class StepRecorder implements KernelObserver {
     if (call.call === 'sync-file') this.add('write', node, this.lastHeard.get(node) ?? node.id, '')
     if (call.call !== 'write') return
     const peer = this.peers.get(node)?.get(call.socket)
-    if (peer !== undefined && peer !== node.id) this.add('send', node, peer, signatureOf(call.bytes), crc32(call.bytes))
+    if (peer === undefined || peer === node.id) return
+    const signature = signatureOf(call.bytes)
+    this.add(UNSAFE_METHOD.test(signature) ? 'request' : 'send', node, peer, signature, crc32(call.bytes))
   }
 
   heard(node: SimulatedNode, peer: SimulatedNode, event: KernelEvent): void {
