@@ -4,6 +4,7 @@ import type { JourneysResult } from '../checks/journey-results.ts'
 import { type OperationsResult, RACE_KINDS, type ReportedFinding } from '../checks/operation-results.ts'
 import type { DirectedSearch, Facts } from './scenario/directed-search.ts'
 import { type CallPhase, type UndeclaredCall, undeclaredCalls, undeclaredText } from './undeclared.ts'
+import { BODY_OBJECTS_ADVICE } from './scenario/async-nodes.ts'
 
 /** What the runs of a script test exercised. */
 export interface SimulationSummary {
@@ -185,7 +186,7 @@ export class Coverage {
     if (this.list('target', window).length === 0)
       return (
         `${this.nameOf(window)} had nothing to aim at: no request or file write reached a service that these faults can hit. ` +
-        'Check the host names and ports, and that its callback returns a promise for its requests.'
+        `Check the host names and ports, and that its callback returns a promise for its requests. ${BODY_OBJECTS_ADVICE}`
       )
     if (this.count('target', window, 'no file') > 0 && this.count('target', window, 'step') === 0)
       return `${this.nameOf(window)} had nothing to aim at: it has only disk faults, and no service wrote a file.`

@@ -17,3 +17,7 @@ export function refuseAsyncNodes({ name, asyncNodes }: Scenario, mode: keyof typ
   if (asyncNodes === undefined) return
   throw new UsageError('not-machines', `${name} has async nodes, ${REASONS[mode]} with: petrel run ${name}`)
 }
+
+/** The remedy for a `simulation()` whose replicas are objects in its body. */
+export const BODY_OBJECTS_ADVICE =
+  'Objects that the test body creates get no faults. Make them async nodes, with defineAsyncScenario.'

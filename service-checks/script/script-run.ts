@@ -21,6 +21,7 @@ import { fileStep, filterOf, matcherOf, messageStep, sleepStep, type Step, stepN
 import { TEST_NODE } from './test-node.ts'
 import { Traffic } from './traffic.ts'
 import type { StepSelector } from './types.ts'
+import { BODY_OBJECTS_ADVICE } from '../../explore/scenario/async-nodes.ts'
 
 /** The timer that resumes the body when something that it waits for has happened. */
 export const WAKE_TIMER = 'script'
@@ -217,6 +218,8 @@ export class ScriptRun implements Director {
     const points = this.points?.list()
     const hasMissed = this.world.scheduler.faultsMissed > 0
     this.outside.finish(this.traffic)
+    if (this.services.replicas.length === 0)
+      evidence.add('notice', `No fault was possible, because this test has no services. ${BODY_OBJECTS_ADVICE}`)
     evidence.finish([...this.traps].map(({ call }) => call))
     if (script?.role === 'single' && !hasMissed) evidence.add('tried')
     if (script?.role === 'baseline')

@@ -7,6 +7,8 @@ import { mustPass, oneOf } from '../../sim/validation/checked.ts'
 import type { World } from '../../sim/world.ts'
 import type { ServicePlan } from './service-plan.ts'
 import { lastOutput } from './failures.ts'
+import { BODY_OBJECTS_ADVICE } from '../../explore/scenario/async-nodes.ts'
+import { UsageError } from '../../explore/usage-error.ts'
 
 /** A program that runs for this long without listening is taken for a worker. */
 const PORTLESS_AFTER_US = 3_000_000
@@ -59,6 +61,11 @@ export class Services {
   /** The replicas of a service, or one replica. Throws if the name is neither. */
   named(name: string): readonly Replica[] {
     const names = new Set(this.replicas.flatMap(({ plan, node }) => [plan.name, node.id]))
+    if (names.size === 0)
+      throw new UsageError(
+        'bad-option',
+        `There is no service "${name}", because this test has no services. ${BODY_OBJECTS_ADVICE}`,
+      )
     mustPass(oneOf([...names]), name, 'bad-option', 'the name of the service')
     return this.replicas.filter(({ plan, node }) => plan.name === name || node.id === name)
   }

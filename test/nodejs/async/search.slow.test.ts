@@ -9,6 +9,9 @@ import { sized } from '../../support/extended.ts'
 import { define, sweep } from './support.ts'
 import { createGranter, work } from './systems/lease.mjs'
 import { todoScenario } from './systems/todo-roles.mjs'
+import { useTemporaryReports } from '../../service-checks/script/support.ts'
+
+useTemporaryReports()
 
 const { role } = petrel
 const reportOf = ({ failures }) => failureReport(storyOf(failures[0]), PLAIN)
@@ -112,4 +115,15 @@ test('simulation() resets a connection during a slow write', async () => {
   }
   await expect(check('checks before the lock')).rejects.toThrow('during a slow write')
   await check('')
+})
+
+test('a simulation() without services points to async nodes', async () => {
+  const summaries = []
+  const options = { runs: 2, onSummary: (summary) => summaries.push(summary) }
+  await simulation(options, (sim) => sim.sleep('1s'))
+  expect(summaries[0].notes).toEqual([expect.stringMatching(/No fault was possible.*defineAsyncScenario/)])
+  await expect(simulation(options, (sim) => sim.withFaults(() => sim.sleep('1s')))).rejects.toThrow(
+    'defineAsyncScenario',
+  )
+  await expect(simulation(options, (sim) => sim.partition('a', 'b'))).rejects.toThrow('defineAsyncScenario')
 })
