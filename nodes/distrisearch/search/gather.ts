@@ -99,6 +99,7 @@ function addResults({ options }: SearchNode, gathering: Gathering, part: Part, r
   const { isWhole } = reply
   const hits = reply.type === 'Seen' ? reply.hits : []
   if (gathering.round?.kind === 'counting') part.counts = reply.type === 'Counted' ? reply.counts : 'unsupported'
+  part.isLate &&= false
   part.outcome = isWhole ? 'answered' : 'silent'
   if (!isWhole && options.catchesUp) part.fallback = hits
   else merge(gathering, part, hits)
@@ -136,6 +137,8 @@ export function onSearchTimer(node: SearchNode, id: number): void {
   for (const part of gathering.parts.filter(({ outcome }) => outcome === 'awaited')) {
     if (asksAgain && !isDoubtful(node.dht, part.member)) sendLook(node, gathering, part)
     else giveUp(node, [part])
+    // Two rounds are more likely to meet a slow reply than one, so they wait for it if no other replica is left.
+    if (gathering.round !== undefined) part.isLate = true
   }
   if (isOver) conclude(node, gathering)
   else advance(node, gathering)
@@ -160,7 +163,9 @@ function giveUp(node: SearchNode, parts: readonly Part[]): void {
 
 /** Whether the ring is not yet covered and a reply is still pending. */
 function isAwaited(node: SearchNode, gathering: Gathering): boolean {
-  return gathering.parts.some(({ outcome }) => outcome === 'awaited') && !isCoveredByAnswers(node, gathering)
+  const mayReply = ({ outcome, isLate, member }: Part): boolean =>
+    outcome === 'awaited' || (isLate === true && !isDoubtful(node.dht, member))
+  return gathering.parts.some(mayReply) && !isCoveredByAnswers(node, gathering)
 }
 
 export function isCoveredByAnswers({ dht }: SearchNode, { parts, sections, search }: Gathering): boolean {
@@ -175,12 +180,15 @@ export function isCoveredByAnswers({ dht }: SearchNode, { parts, sections, searc
 /** Starts the second round, with the members that have replied in the first. */
 function beginScoring(node: SearchNode, counting: Gathering): void {
   const { state } = node
+  const hasAllCounts = isCoveredByAnswers(node, counting)
+  const silent = counting.parts.filter(({ outcome, counts }) => outcome === 'silent' && counts === undefined)
   const scoring: Gathering = {
     ...counting,
     // A new id keeps late replies of the first round out of this one.
     id: state.nextId++,
-    round: { kind: 'scoring', statistics: sumCounts(counting), hasAllCounts: isCoveredByAnswers(node, counting) },
-    parts: counting.parts.filter(({ outcome, counts }) => outcome === 'silent' && counts === undefined),
+    round: { kind: 'scoring', statistics: sumCounts(counting), hasAllCounts },
+    // A member that was only late may still stand in for another, unless the result is incomplete anyway.
+    parts: silent.filter(({ isLate }) => !hasAllCounts || isLate !== true).map((part) => ({ ...part, isLate: false })),
     found: new Map(),
   }
   state.searches.delete(counting.id)

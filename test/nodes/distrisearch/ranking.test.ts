@@ -20,10 +20,11 @@ interface Setup {
   readonly oldNodes?: readonly string[]
   /** The first member that is sent a message of this type never gets one. */
   readonly lostType?: string
+  readonly replyDelayMs?: number
 }
 
 /** Returns the complete answer of each node, as paths and scores. */
-function rank(query: Partial<Search>, { nodes, files = PUBLIC, oldNodes = [], lostType }: Setup) {
+function rank(query: Partial<Search>, { nodes, files = PUBLIC, oldNodes = [], lostType, replyDelayMs }: Setup) {
   const search: Search = { type: 'SEARCH', words: 'storm', limit: 5, ...query }
   const uploads = files.map((file) => [100, 'n1', file] as const)
   const searches = Array.from({ length: nodes }, (_, index) => [1_000, `n${index + 1}`, search] as const)
@@ -33,6 +34,7 @@ function rank(query: Partial<Search>, { nodes, files = PUBLIC, oldNodes = [], lo
   let silent: string | undefined
   cluster.world.rule(({ to, message: { type } }) => {
     if (oldNodes.includes(to) && (type === 'Rank' || type === 'Counted')) throw new Error(`${to} was sent ${type}`)
+    if (replyDelayMs !== undefined && (type === 'Counted' || type === 'Seen')) return { delayMs: replyDelayMs }
     return type === lostType && to === (silent ??= to) ? 'drop' : 'pass'
   })
   const answers = cluster.answers(2_000).slice(files.length)
@@ -56,6 +58,10 @@ test.each<Partial<Search>>([
 
 test.each(['Look', 'Rank'])('the ranking stays the same if a member never gets its %s', (lostType) => {
   expect(rank({}, { nodes: 7, lostType })).toEqual(rank({}, { nodes: 7 }))
+})
+
+test('a search waits for late replies once it has asked every replica', () => {
+  expect(rank({ isThorough: true }, { nodes: 7, replyDelayMs: 250 })).toEqual(rank({}, { nodes: 7 }))
 })
 
 test('scores do not depend on files that the user may not read', () => {
