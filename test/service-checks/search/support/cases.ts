@@ -92,8 +92,8 @@ export async function loadCase(name: string, isFixed: boolean, description = {})
     api: { run, replicas, env },
     ...(uses.includes('pg') && { db: postgres({ schema, binaries: POSTGRES_BINS[0], ...spec.db }) }),
     ...(uses.includes('mysql') && { db: mysql({ schema, binaries: MYSQL_BINS[0] }) }),
-    ...(uses.includes('mongo') && { db: mongodb({ schema, binaries: MONGODB_BIN }) }),
-    ...(uses.includes('redis') && { cache: redis({ binaries: REDIS_BIN }) }),
+    ...(uses.includes('mongo') && { db: mongodb({ schema, binaries: MONGODB_BIN || undefined }) }),
+    ...(uses.includes('redis') && { cache: redis({ binaries: REDIS_BIN || undefined }) }),
     ...(uses.includes('ext') && { ext: { run: pathOf('ext') } }),
     ...(spec.worker && { worker: { run, env: { ...env, ROLE: 'worker' }, ready: /ready/ } }),
   }

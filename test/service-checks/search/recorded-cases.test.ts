@@ -1,0 +1,29 @@
+/** Judges the recorded trials of all reference services. `cases.slow.test.ts` runs the same services live. */
+import { expect, test } from 'vitest'
+import { reportText } from '../../../reports/findings/text.ts'
+import { PLAIN } from '../../../reports/text/style.ts'
+import { offeredIn } from './support/cases.ts'
+import { judgeCase } from './support/recordings.ts'
+import { BUGS, CORRECT, ON_OTHER_STORES } from './support/reference-services.ts'
+
+test.for([...BUGS, ...ON_OTHER_STORES])(
+  '%s has the finding %s, and its fix does not',
+  async ([name, finding, remaining = []]) => {
+    const bug = await judgeCase(name, false)
+    expect(bug.report.verdict).toBe('violated')
+    expect(bug.ids).toContain(finding)
+    const worst = bug.report.failures[0]!.violation.finding!
+    expect(worst.damage === 'response' || worst.severity === 'error').toBe(true)
+    expect(worst.isPossiblyHarmless).toBe(false)
+    const fix = await judgeCase(name, true)
+    expect([fix.report.verdict, fix.ids]).toEqual([remaining.length === 0 ? 'ok' : 'violated', remaining])
+  },
+)
+
+test.for(CORRECT)('%s passes with the offered options %j', async ([name, offered, isFixed = true]) => {
+  const first = await judgeCase(name, isFixed)
+  const options = offeredIn(reportText(first.report, PLAIN, { isVerbose: true }))
+  expect(Object.keys(options)).toEqual(offered)
+  const { report } = offered.length === 0 ? first : await judgeCase(name, isFixed, options)
+  expect(report.verdict).toBe('ok')
+})
