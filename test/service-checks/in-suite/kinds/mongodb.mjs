@@ -40,6 +40,10 @@ const withOptions = (options) => (name) => ({
   ...appendTo(db.collection(name)),
   create: () => db.createCollection(name, options),
 })
+const withIndex = (keys) => (name) => ({
+  ...appendTo(db.collection(name)),
+  create: () => db.collection(name).createIndex(keys),
+})
 
 const OBJECTS = {
   capped: withOptions({ capped: true, size: 4096, max: 2 }),
@@ -48,6 +52,13 @@ const OBJECTS = {
   expiring: (name) => ({
     ...appendTo(db.collection(name)),
     create: () => db.collection(name).createIndex({ at: 1 }, { expireAfterSeconds: 3600 }),
+  }),
+  text_index: withIndex({ sensor: 'text' }),
+  hashed_index: withIndex({ n: 'hashed' }),
+  wildcard_index: withIndex({ '$**': 1 }),
+  geo_index: (name) => ({
+    ...withIndex({ v: '2dsphere' })(name),
+    ...asField((n) => ({ type: 'Point', coordinates: [n, 1] }))(name),
   }),
   view: (name) => ({
     ...withOptions({ viewOn: `${name}_base`, pipeline: [] })(name),
@@ -64,6 +75,11 @@ const OBJECTS = {
   time_series: withOptions({ timeseries: { timeField: 'at', metaField: 'sensor' }, expireAfterSeconds: 3600 }),
   stored_script: () => asField(Number)('system.js'),
   other_database: (name) => appendTo(client.db(`${db.databaseName}_other`).collection(name)),
+  validator: (name) => ({
+    create: () => db.createCollection(name),
+    read: async () => (await db.collection(name).options()).validator.n,
+    write: (n) => db.command({ collMod: name, validator: { n } }),
+  }),
   index: (name) => ({
     read: async () => (await db.collection(name).indexes()).length - 2,
     write: (n) => db.collection(name).createIndex({ [`field${n}`]: 1 }),

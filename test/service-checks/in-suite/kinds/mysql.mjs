@@ -7,6 +7,8 @@ const readValue = async (sql) => Object.values((await run(sql))[0][0])[0]
 
 const TYPES = {
   tinyint: ['tinyint', '#'],
+  smallint: ['smallint', '#'],
+  mediumint: ['mediumint', '#'],
   bigint: ['bigint unsigned', '1800719925474099300#'],
   decimal: ['decimal(30, 20)', '1.0000000000000000000#'],
   float: ['float', '100000#'],
@@ -18,8 +20,10 @@ const TYPES = {
   time: ['time', "'00:00:0#'"],
   year: ['year', '200#'],
   char: ['char(3) CHARACTER SET latin1', "'é#'"],
+  varchar: ['varchar(3)', "'#'"],
   text: ['text', "'#'"],
   binary: ['varbinary(3)', "x'8#'"],
+  fixed_binary: ['binary(2)', "x'8#00'"],
   blob: ['blob', "x'8#'"],
   enum: ["enum('a1', 'a2', 'a3')", "'a#'"],
   set: ["set('a1', 'a2', 'a3', 'b')", "'a#,b'"],
@@ -27,6 +31,8 @@ const TYPES = {
   json_bigint: ['json', 'JSON_ARRAY(900719925474099300#)'],
   point: ['point', 'POINT(#, 1)'],
   geometry: ['geometry', "ST_GeomFromText('LINESTRING(0 0, # 1)', 4326)"],
+  polygon: ['polygon', "ST_GeomFromText('POLYGON((0 0, # 1, 0 9, 0 0))')"],
+  multipoint: ['multipoint', 'MULTIPOINT(POINT(#, 1))'],
   collection: ['geometrycollection', 'GEOMETRYCOLLECTION(POINT(#, 1))'],
   vector: ['vector(2)', "STRING_TO_VECTOR('[#, 1]')"],
 }
@@ -42,7 +48,19 @@ const OBJECTS = {
   memory: [table('ENGINE MEMORY')],
   partitioned: [table('PARTITION BY HASH (n) PARTITIONS 2')],
   invisible: ['CREATE TABLE @ (id int, n int INVISIBLE); INSERT INTO @ VALUES (1)'],
+  generated: ['CREATE TABLE @ (n int, twice int AS (2 * n)); INSERT INTO @ (n) VALUES (0)'],
   view: [`${table('', '@_base')}; CREATE VIEW @ AS SELECT n FROM @_base`],
+  duality_view: [
+    `CREATE TABLE @_base (id int PRIMARY KEY, n int); INSERT INTO @_base VALUES (1, 0);
+    CREATE JSON DUALITY VIEW @ AS SELECT JSON_DUALITY_OBJECT('_id': id, 'n': n) FROM @_base`,
+    "SELECT data->>'$.n' FROM @",
+    'UPDATE @_base SET n = #',
+  ],
+  function: [
+    `${table()}; CREATE FUNCTION @_set(v int) RETURNS int DETERMINISTIC BEGIN UPDATE @ SET n = v; RETURN v; END`,
+    READ,
+    'SELECT @_set(#)',
+  ],
   procedure: [`${table()}; CREATE PROCEDURE @_set(v int) UPDATE @ SET n = v`, READ, 'CALL @_set(#)'],
   trigger: [
     `${table()}; ${table('', '@_in')}; CREATE TRIGGER @_copy AFTER UPDATE ON @_in FOR EACH ROW UPDATE @ SET n = NEW.n`,
