@@ -3,7 +3,6 @@ import { MOST_TOKENS } from '../../nodes/dht/messages/member.ts'
 import { parseCount, parseDuration, parseNames } from '../../runner/terminal/arguments.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
-import { parseScale } from '../../systems/pipeline/scale.ts'
 import { NODE_ROLES } from '../../systems/cluster/system/system.ts'
 import { SYSTEM_NAMES } from '../../systems/index.ts'
 import { findPipeline, pipelines } from '../../systems/pipelines.ts'
@@ -113,7 +112,7 @@ function addDeploymentOptions(command: Command): readonly string[] {
     new Option(
       '--scale <counts>',
       `${PIPELINES}: give kinds of stage their own workers, e.g. filter=3,join=1,aggregate=2, or none`,
-    ).argParser(parseScale),
+    ),
     count('--max-clients', 'maximum number of concurrent clients (default: 5)', 1, 100),
     count('--monitors', 'number of monitors, which restart unresponsive nodes (default: 3)', 0, 9),
     time('--check-interval', 'time between health checks of each node (default: 5s)'),

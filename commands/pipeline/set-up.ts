@@ -11,7 +11,7 @@ import {
 import { brokerAt } from '../../systems/pipeline/node.ts'
 import type { PipelineEntry, PipelineSystem } from '../../systems/pipeline/pipeline-system.ts'
 import { hasFixedAddresses, onHosts, onLoopback } from '../../systems/pipeline/placement.ts'
-import { formatScale, type Scale, stagesOf, WORKER_KINDS, type WorkerCounts } from '../../systems/pipeline/scale.ts'
+import { formatScale, parseScale, stagesOf, WORKER_KINDS, type WorkerCounts } from '../../systems/pipeline/scale.ts'
 import { plural } from '../../reports/text/words.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { print, printJson } from '../../runner/terminal/output.ts'
@@ -26,7 +26,7 @@ import { chooseClusterId } from '../../systems/cluster/setup/cluster-id.ts'
 export interface DeploymentFlags extends BrokerFlags {
   readonly directory?: string
   readonly workers?: number
-  readonly scale?: Scale
+  readonly scale?: string
   readonly monitors?: number
   readonly basePort?: number
   readonly tls?: boolean
@@ -170,7 +170,7 @@ async function withFlags(
 
 function countWorkers(system: PipelineSystem, before: WorkerCounts, flags: DeploymentFlags): WorkerCounts {
   const pipeline = system.pipeline(1)
-  const scale = flags.scale ?? before.scale ?? {}
+  const scale = flags.scale === undefined ? (before.scale ?? {}) : parseScale(flags.scale)
   const kinds = WORKER_KINDS.filter((kind) => kind in scale)
   const idle = kinds.find((kind) => stagesOf(pipeline, scale, kind).length === 0)
   if (idle !== undefined)
