@@ -29,7 +29,7 @@ type Decision = CheckResult | { readonly kind: 'read'; readonly id: number; read
 /** Evaluates an invariant once for each memory, changed node, and state of the other nodes that it reads. */
 export class StatefulInvariant {
   readonly property: AlwaysProperty
-  /** By id. The initial memory is first. */
+  /** The memories, by id. The initial one is first. */
   readonly memories: MemoryPart[] = []
   private readonly byValue = new Map<unknown, MemoryPart>()
   /** By the ids of a memory and a transition. */

@@ -36,7 +36,7 @@ export interface NodePlan extends Member {
   readonly members: readonly NodeId[]
   /** The node's actions, in order of time. */
   readonly operations: readonly PlannedOperation[]
-  /** For the newcomer: the operation at which it starts. */
+  /** The operation at which the newcomer starts. Other nodes have none. */
   readonly arrival?: PlannedOperation
 }
 
