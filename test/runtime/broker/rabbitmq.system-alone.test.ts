@@ -3,6 +3,8 @@ import type { BrokerReply } from '../../../nodes/broker/messages.ts'
 import { rabbitMq, withDefaultUser } from '../../../runtime/broker/rabbitmq.ts'
 import { reservePorts } from '../../support/ports.ts'
 import { queueParameters } from '../../../runtime/broker/amqp-topology.ts'
+import { checkLogin } from '../../../commands/pipeline/broker-url.ts'
+import { RABBITMQ_URL } from '../../conformance/broker/rabbitmq.ts'
 
 test.each(['', 'localhost', 'amqp://shop:50%off@127.0.0.1', 'amqp://shop:50#off@127.0.0.1', 'http://127.0.0.1:5672'])(
   'rejects %j as a RabbitMQ URL',
@@ -43,4 +45,9 @@ test('queues name their type, and request at-least-once dead-lettering unless th
     'x-overflow': 'reject-publish',
   })
   expect(queueParameters({ ...quorum, maxLength: 5 }).arguments).not.toHaveProperty('x-overflow')
+})
+
+test.runIf(RABBITMQ_URL.includes('//guest:guest@'))('a stock RabbitMQ accepts the URL form in the help', async () => {
+  await expect(checkLogin(RABBITMQ_URL.replace('guest:guest@', ''))).resolves.toBeUndefined()
+  await expect(checkLogin(RABBITMQ_URL.replace(':guest@', ':wrong@'))).rejects.toThrow('rejected the login')
 })

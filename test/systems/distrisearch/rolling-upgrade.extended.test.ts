@@ -3,11 +3,13 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { reservePorts } from '../../support/ports.ts'
 import { searchAccess } from '../../../systems/distrisearch/access/operator.ts'
-import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { running } from '../cluster/support/running.ts'
 import { otherCode } from '../support/other-code.ts'
+
+/** Set the variable to the folder of a built release, to upgrade from that instead. */
+const PREVIOUS_VERSION = process.env['PETREL_TEST_PREVIOUS_RELEASE'] ?? ROOT
 
 /** The next version sends its coordinator a message type that this version does not know. */
 const NEXT_VERSION = {
@@ -28,10 +30,8 @@ test(
     const urls = ports.map((port) => `https://127.0.0.1:${port}`)
     const addresses = ports.map((port, place) => `n${place + 1} 127.0.0.1:${port}`).join('\n')
     const folder = temporaryFolder({ addresses })
-    expect(
-      (await petrelInProcess(folder, ['setup', 'distrisearch', '--addresses', 'addresses', '--directory', 'ring']))
-        .status,
-    ).toBe(0)
+    const setup = ['setup', 'distrisearch', '--addresses', 'addresses', '--directory', 'ring']
+    expect(await running(setup, folder, {}, PREVIOUS_VERSION).closed).toBe(0)
     const asOperator = searchAccess.fetch(join(folder, 'ring/configuration/access.key'))
     const start = async (place: number, code: string) => {
       const node = running(['node', 'distrisearch', `n${place + 1}`, '--directory', 'ring'], folder, {}, code)
@@ -39,7 +39,7 @@ test(
       await expect.poll(isReady, { timeout: 60_000 }).toBe(200)
       return node
     }
-    const nodes = await Promise.all(urls.map((_, place) => start(place, ROOT)))
+    const nodes = await Promise.all(urls.map((_, place) => start(place, PREVIOUS_VERSION)))
 
     /** Fail over to the next node, as a real client would. */
     let turn = 0
