@@ -14,10 +14,10 @@ h1 { font-size: 1.2rem; margin: 0 } h2 { font-size: 1rem; margin: .8rem 0 .2rem 
 header { display: flex; flex-wrap: wrap; gap: .2rem 1.2rem; align-items: baseline }
 #state { margin: 0; flex: 1 1 16rem } .well { color: var(--well) } .silent { color: var(--silent) }
 .top { display: grid; grid-template: auto auto / 21rem minmax(0, 1fr); gap: 0 1.5rem }
-#ring { grid-row: 1 / 3; margin-top: .8rem }
+figure { grid-row: 1 / 3; margin: .8rem 0 0 } figcaption { color: var(--muted); font-size: .85em }
 svg { display: block; width: 100% } td svg { width: .8rem }
 .box { overflow: auto; max-height: 9.5rem } #held .box { max-height: max(18rem, calc(100vh - 31rem)) }
-@media (max-width: 52rem) { .top { grid-template: none / minmax(0, 1fr) } #ring { grid-row: auto; max-width: 17rem; margin: .5rem auto 0 } }
+@media (max-width: 52rem) { .top { grid-template: none / minmax(0, 1fr) } figure { grid-row: auto; max-width: 17rem; margin: .5rem auto 0 } }
 table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums }
 th, td { text-align: left; vertical-align: top; padding: .12rem .6rem .12rem 0; border-bottom: 1px solid var(--line);
   unicode-bidi: isolate; white-space: nowrap }
@@ -35,28 +35,28 @@ a { color: inherit } button, input { font: inherit; color: inherit; background: 
 
 const BODY = `
 <header><h1>Ring</h1><p id="state" role="status">…</p>
-<form id="search"><input id="key" aria-label="a key" placeholder="a key" autocomplete="off"><button>Find</button></form></header>
+<form id="search"><input id="key" aria-label="Key" placeholder="Key" autocomplete="off"><button>Find</button></form></header>
 <main>
 <section id="found" aria-live="polite" hidden><p id="place"></p>
-<div class="box"><table><thead><tr><th>name</th><th>where</th><th></th><th>has</th></tr></thead><tbody id="copies"></tbody></table></div>
+<div class="box"><table><thead><tr><th>name</th><th>address</th><th>role</th><th>values</th></tr></thead><tbody id="copies"></tbody></table></div>
 <button id="close" type="button">Close</button></section>
 <div class="top">
-<svg id="ring" viewBox="-92 -92 184 184" role="img"
- aria-label="The ring: an arc for each token, in the colour of its node; marks inside are longer where this node holds more"></svg>
+<figure><svg id="ring" viewBox="-92 -92 184 184" role="img" aria-label="The ring"></svg>
+<figcaption>Each arc is a range of keys in its node's colour, and ends at a token. The ticks inside show where this node stores items.</figcaption></figure>
 <section><h2>Nodes</h2>
-<div class="box" tabindex="0"><table><thead><tr><th></th><th>name</th><th>where</th><th>tokens</th><th>of the ring</th><th></th></tr></thead>
+<div class="box" tabindex="0"><table><thead><tr><th></th><th>name</th><th>address</th><th>tokens</th><th>share</th><th>status</th></tr></thead>
 <tbody id="members"></tbody></table></div></section>
-<section><h2>What has happened, the latest first</h2>
-<div class="box" tabindex="0"><table><thead><tr><th>when</th><th>what</th><th>name</th><th>where</th><th>tokens</th></tr></thead>
+<section><h2>Membership changes</h2>
+<div class="box" tabindex="0"><table><thead><tr><th>time</th><th>change</th><th>name</th><th>address</th><th>tokens</th></tr></thead>
 <tbody id="events"></tbody></table></div></section>
 </div>
-<section id="held"><h2 id="count">What this node holds</h2>
-<div class="box" tabindex="0"><table><thead><tr><th>key</th><th>values</th><th>place</th><th></th></tr></thead>
+<section id="held"><h2 id="count">Stored on this node</h2>
+<div class="box" tabindex="0"><table><thead><tr><th>key</th><th>values</th><th>position</th><th></th></tr></thead>
 <tbody id="items"></tbody></table></div>
-<p id="none">Nothing.</p>
+<p id="none">No items.</p>
 <button id="first" type="button" hidden>First page</button><button id="next" type="button" hidden>Next page</button></section>
 </main>
-<noscript>This page asks its node with a script that is part of it, and scripts are switched off.</noscript>
+<noscript>This page needs JavaScript.</noscript>
 `
 
 /** A node's live status page: the ring, the stored items and the membership history. */

@@ -35,9 +35,9 @@ export function sharesOf(members: readonly ShownMember[]): readonly number[] {
   return shares
 }
 
-/** Steps the hue by the golden angle, so that consecutive members get distinct colours. */
+/** Starts at the blue of the HTML report and steps the hue by the golden angle, so that consecutive members get distinct colours. */
 export function colourOf(member: number): string {
-  return `hsl(${(member * 137.5) % 360} 65% 50%)`
+  return `hsl(${(215 + member * 137.5) % 360} 42% 68%)`
 }
 
 export function pointAt(fraction: number, radius: number): readonly [x: number, y: number] {
@@ -72,10 +72,10 @@ export function drawRing(
     const style = { fill: 'none', stroke: colourOf(member), 'stroke-width': 12, opacity: isSuspected ? 0.35 : 1 }
     return make('path', { d: path, ...style }, name)
   })
-  const tokens = members.flatMap(({ name, tokens: own }, member) =>
+  const tokens = members.flatMap(({ name, tokens: own }) =>
     own.map((token) => {
       const [cx, cy] = pointAt(fractionOf(token), 80)
-      return make('circle', { cx, cy, r: 3, fill: colourOf(member), stroke: 'currentColor' }, `${name} ${token}`)
+      return make('circle', { cx, cy, r: 1, fill: 'currentColor' }, `${name} ${token}`)
     }),
   )
   const most = Math.log2(1 + Math.max(1, ...held))

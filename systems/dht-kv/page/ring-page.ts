@@ -104,7 +104,7 @@ export class RingPage {
       this.sought = position
       this.element('place').replaceChildren(
         this.make('code', key),
-        this.make('span', ' stands at '),
+        this.make('span', ' is at position '),
         this.make('code', position),
       )
       this.element('copies').replaceChildren(...copies.map((copy) => this.copyRow(copy)))
@@ -124,7 +124,7 @@ export class RingPage {
   copyRow({ name, uri, isReplica, values }: ShownCopy): PageElement {
     const has = values === null ? 'no answer' : values.length === 0 ? 'nothing' : ''
     const shown = (values ?? []).map((value) => this.make('div', value))
-    return this.row(name, this.link(uri), isReplica ? 'keeps it' : 'may stand in', this.make('div', has, ...shown))
+    return this.row(name, this.link(uri), isReplica ? 'replica' : 'fallback', this.make('div', has, ...shown))
   }
 
   // Rendering
@@ -132,14 +132,14 @@ export class RingPage {
   show({ members, held }: Ring, items: Items, events: readonly ShownEvent[]): void {
     const self = members.find(({ isSelf }) => isSelf)
     const silent = members.filter(({ isSuspected }) => isSuspected).length
-    const silence = silent === 0 ? '' : ` ${silent} of them ${silent === 1 ? 'is' : 'are'} silent.`
+    const silence = silent === 0 ? '' : ` ${silent} of them ${silent === 1 ? 'is' : 'are'} not responding.`
     if (self === undefined) this.tell('silent', `This node is not a member of a ring.${silence}`)
-    else this.tell(silent === 0 ? 'well' : 'silent', `${self.name}, one of ${members.length} at ${self.uri}.${silence}`)
+    else this.tell(silent === 0 ? 'well' : 'silent', `${self.name} at ${self.uri}. Nodes: ${members.length}.${silence}`)
     if (self !== undefined) this.page.title = `${self.name} · ring`
     this.draw('ring', [members, held, this.sought], () => this.drawing.drawRing(this.page, members, held, this.sought))
     const count = held.reduce((sum, one) => sum + one, 0)
     this.element('count').textContent =
-      `What this node holds: ${count.toLocaleString()} ${count === 1 ? 'item' : 'items'}`
+      `Stored on this node: ${count.toLocaleString()} ${count === 1 ? 'item' : 'items'}`
     this.draw('members', members, () => this.memberRows(members))
     this.draw('items', items, () => items.items.map((item) => this.itemRow(item)))
     this.draw('events', events, () => [...events].reverse().map((event) => this.eventRow(event)))
@@ -171,7 +171,7 @@ export class RingPage {
         circle.setAttribute(attribute, value)
       dot.append(circle)
       const share = `${(100 * shares[place]!).toFixed(1)} %`
-      const how = isSelf ? 'this node' : isSuspected ? 'silent' : 'heard of'
+      const how = isSelf ? 'this node' : isSuspected ? 'not responding' : 'up'
       return this.row(dot, name, this.link(uri), String(tokens.length), share, how)
     })
   }

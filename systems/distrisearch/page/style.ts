@@ -10,7 +10,7 @@ p, ul, ol, dl, dd { margin: 0; padding: 0; list-style: none } h1 { font-size: 1.
 h1 a, #state { display: inline-flex; align-items: center; min-height: 44px; color: inherit; text-decoration: none }
 header { display: flex; flex-wrap: wrap; justify-content: space-between; gap: 0 1.2rem }
 #session { display: flex; align-items: center; gap: .5rem } #login:not([hidden]) { display: flex; flex-wrap: wrap; align-items: end; gap: .5rem; margin-bottom: 1rem }
-.guest .for-users, .guest #hits .danger { display: none }
+.guest .for-users, .guest #state, .guest #hits .danger { display: none }
 a { color: var(--link) } .muted { color: var(--muted) } .well, #state.well { color: var(--well) } .failed, #state.failed { color: var(--silent) }
 main { display: grid; gap: 1rem 2.5rem; grid-template-columns: minmax(0, 1fr) }
 @media (min-width: 64rem) { main { grid-template: auto auto 1fr / minmax(0, 1fr) 23rem } #search { grid-column: 1 / -1 }

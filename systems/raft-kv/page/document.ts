@@ -30,26 +30,26 @@ const BODY = (title: string): string => `
 <header><h1>${title}</h1><p id="state" role="status">…</p></header>
 <main>
 <h2>Servers</h2>
-<table aria-label="How each server is"><thead><tr><th>server</th><th>role</th><th>term</th><th>log</th>
+<table aria-label="Server status"><thead><tr><th>server</th><th>role</th><th>term</th><th>log</th>
 <th>committed</th><th>applied</th></tr></thead><tbody id="servers"></tbody></table>
-<h2>Ask</h2>
+<h2>Request</h2>
 <div class="fields">
 <label>Key <input id="key" autocomplete="off" spellcheck="false"></label>
-<label>Value, to write <input id="value" autocomplete="off" spellcheck="false"></label>
-<label>Value it must have, to compare <input id="expected" autocomplete="off" spellcheck="false"></label>
+<label>Value <input id="value" autocomplete="off" spellcheck="false"></label>
+<label>Expected value <input id="expected" autocomplete="off" spellcheck="false"></label>
 </div>
-<div role="toolbar" aria-label="What to ask">
+<div role="toolbar" aria-label="Operations">
 <button id="get" type="button">Get</button><button id="set" type="button">Set</button><button
  id="add" type="button" title="Write if the key has no value">Add</button><button
  id="cas" type="button" title="Write if the key has the expected value">Compare and set</button><button
  id="delete" type="button">Delete</button>
 </div>
-<h2>Asked</h2>
-<p id="none" class="waiting">Nothing yet.</p>
+<h2>History</h2>
+<p id="none" class="waiting">No requests yet.</p>
 <p id="latest" class="unseen" role="status" aria-live="polite"></p>
 <ol id="asked"></ol>
 </main>
-<noscript>This page asks the servers with a script that is part of it, and scripts are switched off.</noscript>
+<noscript>This page needs JavaScript.</noscript>
 `
 
 /**

@@ -27,7 +27,7 @@ describe.skipIf(!hasBrowser)(`the web page of a node in ${browser}`, { timeout: 
     const [one, two] = await ring(2, { tokens: 3 })
     const page = await openPage(`${one!.url}/ui`)
     const { name } = one!.state().identity
-    await shows(page, '#state', new RegExp(`^${name}, one of 2 at ${one!.url}\\.$`))
+    await shows(page, '#state', new RegExp(`^${name} at ${one!.url}\\. Nodes: 2\\.$`))
     expect(await page.evaluate('document.title')).toBe(`${name} · ring`)
     expect([await count(page, '#ring path'), await count(page, '#ring circle')]).toEqual([6, 6])
     expect(await page.evaluate("document.querySelector('#ring path').getTotalLength() > 1")).toBe(true)
@@ -51,13 +51,13 @@ describe.skipIf(!hasBrowser)(`the web page of a node in ${browser}`, { timeout: 
 
     await page.evaluate("document.getElementById('key').value = 'bird'")
     await page.click('#search button')
-    await shows(page, '#place', /^bird stands at [0-9a-f]{40}$/)
-    await shows(page, '#copies', /keeps it.*gull/)
+    await shows(page, '#place', /^bird is at position [0-9a-f]{40}$/)
+    await shows(page, '#copies', /replica.*gull/)
     await has(page, '#ring line', 2)
     await page.click('#close')
 
     const three = await joined(one!, { tokens: 3 })
-    await shows(page, '#state', /one of 3 at/)
+    await shows(page, '#state', /Nodes: 3/)
     await has(page, '#members tr', 3)
     await shows(page, '#events tr:first-child', new RegExp(`ADD.*${three.state().identity.name}`))
     expect([await count(page, '#ring path'), await count(page, '#ring circle')]).toEqual([9, 9])
@@ -67,7 +67,7 @@ describe.skipIf(!hasBrowser)(`the web page of a node in ${browser}`, { timeout: 
     expect(await two!.post(undefined, '/shutdown')).toEqual([200, {}])
     await has(page, '#members tr', 1)
     await shows(page, '#events tr:first-child', /REMOVE/)
-    await shows(page, '#state', /one of 1 at/)
+    await shows(page, '#state', /Nodes: 1/)
     expect(page.problems).toEqual([])
     await one!.node.stop()
     await shows(page, '#state', /^This node does not answer\. The data below is from .+\.$/)
@@ -84,8 +84,8 @@ describe.skipIf(!hasBrowser)(`the web page of a node in ${browser}`, { timeout: 
     await page.click('#first')
     await has(page, '#items tr', 100)
     await two!.node.kill()
-    await shows(page, '#state', /1 of them is silent\.$/)
-    expect(await text(page, '#members')).toContain('silent')
+    await shows(page, '#state', /1 of them is not responding\.$/)
+    expect(await text(page, '#members')).toContain('not responding')
   })
 
   test('shows hostile keys, values and addresses as text and makes no external requests', async () => {

@@ -71,6 +71,8 @@ describe.skipIf(!hasBrowser)(`the DistriSearch web page in ${browser}`, { timeou
     expect((await send('/api/files?path=gull.txt', 'gull')).status).toBe(200)
     expect((await send('/api/accounts/ada', '{"password":"correct horse"}')).status).toBe(200)
     const page = await openPage(one!.url)
+    await expect.poll(() => page.evaluate('document.body.innerText'), { timeout: 60_000 }).toContain('No public files')
+    expect(await page.evaluate("document.querySelector('header').innerText")).not.toContain('…')
     await shows(page, '#who', /^Not logged in/)
     await shows(page, '#headline', /./)
     expect(await names(page)).toEqual([])
