@@ -5,6 +5,9 @@ import type { SystemAccess } from '../../cluster/system/system.ts'
 
 /** The purpose (JWT audience) of session tokens. */
 export const SESSION = 'session'
+/** The response header in which a node gives its own URL. Behind a published port, clients use another. */
+export const NODE_HEADER = 'petrel-node'
+
 export function loginPurpose(url: string): string {
   return `login at ${url}`
 }
@@ -26,6 +29,11 @@ async function headers(keyFile: string): Promise<Readonly<Record<string, string>
   return { authorization: `Bearer ${await signToken(key, SESSION, REQUEST_SECONDS, OPERATOR)}` }
 }
 
+/** A link to `url` that only the node with the URL `node` accepts. */
+export async function createLoginLink(keyFile: string, url: string, node = url): Promise<string> {
+  return `${url}/#login=${await signToken(keyIn(keyFile), loginPurpose(node), LINK_SECONDS, OPERATOR)}`
+}
+
 /** Operator access for the `petrel` command, based on the cluster key. */
 export const searchAccess: SystemAccess = {
   headers,
@@ -37,6 +45,5 @@ export const searchAccess: SystemAccess = {
         headers: { ...(options?.headers as Record<string, string> | undefined), ...(await headers(keyFile)) },
       })
   },
-  loginLink: async (keyFile, url) =>
-    `${url}/#login=${await signToken(keyIn(keyFile), loginPurpose(url), LINK_SECONDS, OPERATOR)}`,
+  loginLink: createLoginLink,
 }

@@ -51,7 +51,7 @@ export class Sessions implements PeerService {
   private readonly audit: Audit
   private readonly metrics: SearchMetrics
   private readonly keyFile: string
-  private readonly url: string
+  readonly url: string
   private readonly requests: RequestLimits
   private readonly usedLinks = new UsedTokens()
   private knownKey: Uint8Array | undefined

@@ -1,7 +1,7 @@
 import { UsageError } from '../../../explore/usage-error.ts'
 import type { Shown } from '../../cluster/system/system.ts'
 import { accountNameProblem } from '../access/accounts.ts'
-import { searchAccess } from '../access/operator.ts'
+import { createLoginLink } from '../access/operator.ts'
 import { ACCOUNT_ROLES } from '../access/policy.ts'
 import { pathProblem } from '../files/resource-id.ts'
 import { askNewPassword, askPassword } from './ask-password.ts'
@@ -32,7 +32,8 @@ const linkToLogIn: Work = async (client) => {
     throw new NotDone(
       'a login link requires the cluster key; pass it with --key, or log in with an account name instead',
     )
-  const link = await searchAccess.loginLink(client.keyFile, await client.find())
+  const url = await client.find()
+  const link = await createLoginLink(client.keyFile, url, client.nodeUrl)
   return { outcome: 'yes', text: link, document: { link } }
 }
 

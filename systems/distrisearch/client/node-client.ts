@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises'
 import { clusterFetch, type Fetch, isCertificateError } from '../../../runtime/tls/node-fetch.ts'
 import type { KnownCluster } from '../../../runtime/net/known-cluster.ts'
 import { checkedFetch } from '../../cluster/other-cluster.ts'
-import { searchAccess } from '../access/operator.ts'
+import { NODE_HEADER, searchAccess } from '../access/operator.ts'
 import { fetchUntil } from '../../cluster/deadline.ts'
 
 /** How long to wait for a node before trying the next. */
@@ -22,6 +22,8 @@ export class NodeClient {
   readonly deadline: AbortSignal | undefined
   /** Set once a write has succeeded or has an unknown outcome. */
   mayHaveWritten = false
+  /** The URL that the node from `find` has in its cluster. Nodes before 0.7 do not give it. */
+  nodeUrl: string | undefined
   private readonly urls: readonly string[]
   private readonly fetch: Fetch
   private url: string | undefined
@@ -85,7 +87,8 @@ export class NodeClient {
     let isAnySlow = false
     for (const url of this.urls) {
       try {
-        const { ok } = await this.fetch(`${url}/api/auth/session`, { signal: AbortSignal.timeout(connectMs) })
+        const { ok, headers } = await this.fetch(`${url}/api/auth/session`, { signal: AbortSignal.timeout(connectMs) })
+        this.nodeUrl = headers.get(NODE_HEADER) ?? undefined
         if (ok) return (this.url = url)
       } catch (error) {
         if (isCertificateError(error))

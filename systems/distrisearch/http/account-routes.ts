@@ -4,7 +4,7 @@ import { NO_SESSION_COOKIE, sessionCookie } from '../auth/session-cookie.ts'
 import type { HttpAnswer, HttpExchange, ServedRoute } from '../../../runtime/http/routes.ts'
 import { type Accounts, accountNameProblem } from '../access/accounts.ts'
 import { type Audit, auditAs } from '../access/audit.ts'
-import { OPERATOR } from '../access/operator.ts'
+import { NODE_HEADER, OPERATOR } from '../access/operator.ts'
 import { ACCOUNT_ROLES } from '../access/policy.ts'
 import type { PublicFolders } from '../access/public-folders.ts'
 
@@ -54,7 +54,10 @@ export function accountRoutes({ sessions, accounts, folders, audit }: AccountSer
       method: 'GET',
       path: '/api/auth/session',
       right: 'use:session',
-      serve: async (exchange) => describeSession(exchange),
+      serve: async (exchange) => {
+        exchange.response.setHeader(NODE_HEADER, sessions.url)
+        return describeSession(exchange)
+      },
     },
     {
       method: 'PUT',
