@@ -23,6 +23,20 @@ sqlite_suites() { # sqlite_suites NODE_VERSION: petrel test with the drivers of 
     tests "petrel test on SQLite with Node $1" test/service-checks/in-suite/{stores,unharmed}.system.test.ts -t 'on SQLite'
 }
 
+containers() { # the generated Compose projects, on a private engine
+  if ! unshare --net --mount --pid --fork true 2>/dev/null; then
+    skip 'the systems in containers (needs root, and the right to create namespaces)'
+    return 0
+  fi
+  local packages=(podman runc netavark aardvark-dns catatonit iptables iproute2) user=$work/containers
+  dpkg -s "${packages[@]}" &>/dev/null || from_debian "${packages[@]}" || return 0
+  pack && from_conda compose docker-compose docker-cli || return 0
+  step 'install the package for containers' 600 npm install --silent --prefer-offline --prefix "$user" "$tarball" rabbitmq-client@5 || return 0
+  step 'the systems in containers' 1800 env "PATH=$work/compose/bin:$PATH" "PETREL_TEST_PACKAGE=$user/node_modules/petrel" \
+    bash "$root/.ci/lib/container-engine.sh" "$work" \
+    node "$root/node_modules/vitest/vitest.mjs" run --root "$root" --reporter=verbose test/systems/compose/engine.extended.test.ts || true
+}
+
 aws_examples() {
   local PATH=$PATH
   project examples/aws 24 --ignore-scripts || return 0

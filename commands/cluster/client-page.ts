@@ -11,12 +11,16 @@ import { addressTaken } from './run-node.ts'
 import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
 
 /** Serves the web page and HTTP API of a system's client until interrupted. Returns the exit code. */
-export async function clientPage(options: SessionOptions, place: string): Promise<number> {
+export async function clientPage(
+  options: SessionOptions,
+  place: string,
+  allowedHosts?: readonly string[],
+): Promise<number> {
   const listen = parseListenAddress('--http')(place)
   const { client, name } = options.system
   if (client.web === undefined) throw new UsageError('no-page', `--http is not supported by the ${name} client.`)
   const interruption = listenForInterruption(['SIGINT', 'SIGTERM', 'SIGHUP'])
-  const edge = clientWeb(client, client.web, listen)
+  const edge = clientWeb(client, client.web, listen, allowedHosts)
   const session = await open({ ...options, services: { page: edge } }, listen)
   try {
     print(`${name} is at http://${formatAddress(edge.address!)}/ until Ctrl-C.`)

@@ -19,6 +19,7 @@ import { readClient } from '../../systems/cluster/configuration.ts'
 import { knownClusterOf, refusalOf, withForeign } from '../../systems/cluster/other-cluster.ts'
 import { backupWork, isOffline } from './backups.ts'
 import { describeSilent, runWithDeadline } from '../../systems/cluster/deadline.ts'
+import { refuseContainers } from '../../systems/compose/published.ts'
 
 export interface ClientOptions {
   readonly directory?: string
@@ -30,6 +31,7 @@ export interface ClientOptions {
   readonly address?: string
   /** Serves the web page on this port or address instead. */
   readonly http?: string
+  readonly allowedHosts?: readonly string[]
 }
 
 type Work = (session: ClientSession, deadline: AbortSignal) => Promise<Shown>
@@ -53,12 +55,13 @@ export async function clientCommand(name: string, words: readonly string[], opti
       address,
     })
   }
+  if (words[0] !== 'verify') refuseContainers(layout, ['exec', 'n1', 'petrel', 'client', name, ...words])
   const cluster = isOffline(words) ? undefined : knownClusterOf(layout)
   const place = { layout, system, client: options.name, timeoutMs: options.timeout, cluster }
   if (options.http !== undefined) {
     if (words.length > 0)
       throw new UsageError('bad-request', `--http cannot be combined with a request ("${words.join(' ')}").`)
-    return clientPage(place, options.http)
+    return clientPage(place, options.http, options.allowedHosts)
   }
   const address = options.address === undefined ? undefined : addressIn(options.address)
   const work = words.length === 0 ? undefined : workOf(place, words, address)

@@ -55,6 +55,11 @@ const brokerFileOption = () =>
     '--broker-file <file>',
     `${PIPELINES}: read the RabbitMQ URL from a file (or set PETREL_BROKER_URL)`,
   ).conflicts('broker')
+const allowedHostsOption = (scope: string) =>
+  new Option(
+    '--allowed-hosts <names>',
+    `${scope}: accept HTTP requests only for these host names and loopback`,
+  ).argParser(parseNames('--allowed-hosts'))
 const bugOption = () => new Option('--bug <id>', 'Enable a planted bug in the servers (see petrel list)')
 const recordOption = () =>
   new Option('--record <folder>', 'Record the inputs and outputs of each server for petrel replay <folder>')
@@ -147,7 +152,10 @@ function addSetup(program: Command): void {
   const setup = program
     .command('setup')
     .description('Create the configuration and data directories of a cluster')
-    .addHelpText('after', examples('setup raft-kv --nodes 3 --host 10.0.0.1,10.0.0.2,10.0.0.3'))
+    .addHelpText(
+      'after',
+      examples('setup raft-kv --nodes 3 --host 10.0.0.1,10.0.0.2,10.0.0.3', 'setup coffee-shop --compose'),
+    )
     .addArgument(systemArgument())
     .option(
       '--nodes, --servers <count>',
@@ -172,13 +180,24 @@ function addSetup(program: Command): void {
     .addOption(replicasOption())
     .addOption(tlsOption())
     .option('--restore <file>', 'raft-kv, dht-kv: create the cluster with the data of this backup')
+    .addOption(
+      new Option('--compose', 'Also write a Dockerfile and a Compose file, with one container per node').conflicts([
+        'host',
+        'addresses',
+      ]),
+    )
+    .option('--rabbitmq', `${PIPELINES}: with --compose, use a RabbitMQ container as the broker`)
+    .option(
+      '--revive-containers',
+      `${PIPELINES}: with --compose, let monitors restart containers through the engine's socket, which gives root on the host`,
+    )
     .option('--force', 'Overwrite the existing configuration and keep the data')
     .addOption(jsonOption())
 
-  const own = addDeploymentOptions(setup)
+  const own = ['rabbitmq', 'reviveContainers', ...addDeploymentOptions(setup)]
   setup.action(async (system, options, command) => {
     const pipeline = pipelineFor(system, command, {
-      shared: ['directory', 'host', 'basePort', 'tls', 'force', 'json'],
+      shared: ['directory', 'host', 'basePort', 'tls', 'force', 'json', 'compose'],
       own,
     })
     await end(
@@ -295,6 +314,8 @@ function addNode(program: Command): void {
       'Serve /metrics, /healthz and /readyz on a loopback port or on HOST:PORT',
       parseListenAddress('--metrics'),
     )
+    .addOption(allowedHostsOption('dht-kv, distrisearch'))
+    .option('--containers <project>', `${PIPELINES}: the Compose project whose containers the supervisor restarts`)
     .addOption(brokerOption())
     .addOption(brokerFileOption())
     .addOption(bugOption())
@@ -302,7 +323,10 @@ function addNode(program: Command): void {
     .action(async (system, id, options, command) => {
       if (isScenario(system, command, ['metrics']))
         return end((await import('./scenario/node.ts')).scenarioNodeCommand(system, id, options))
-      const pipeline = pipelineFor(system, command, { shared: ['directory', 'metrics'], own: ['broker', 'brokerFile'] })
+      const pipeline = pipelineFor(system, command, {
+        shared: ['directory', 'metrics'],
+        own: ['broker', 'brokerFile', 'containers'],
+      })
       await end(
         pipeline === undefined
           ? (await import('./node.ts')).nodeCommand(system, id, options)
@@ -316,8 +340,8 @@ Requests:
   raft-kv       get KEY, set KEY VALUE, add KEY VALUE, cas KEY OLD NEW,
                 delete KEY, leader, status, add|remove|replace|transfer SERVER,
                 backup FILE, verify FILE, recover SERVER FILE
-  dht-kv        status, add [NODE], remove NODE, replace NODE, backup FILE,
-                verify FILE
+  dht-kv        get KEY, set KEY VALUE, delete KEY, status, add [NODE],
+                remove NODE, replace NODE, backup FILE, verify FILE
   distrisearch  search WORDS, get NODE/PATH [FILE], put FILE [PATH],
                 delete NODE/PATH, login [USER], add-user USER [ROLE],
                 password USER, remove-user USER, publish|unpublish NODE/PATH,
@@ -369,11 +393,14 @@ function addClient(program: Command): void {
         'json',
       ),
     )
+    .addOption(allowedHostsOption('With --http'))
     .action(async (system, words, options, command) => {
       if (isScenario(system, command, ['name', 'timeout', 'json'])) {
         const name = command.getOptionValueSource('name') === 'cli' ? options.name : undefined
         return end((await import('./scenario/client.ts')).scenarioClientCommand(system, words, { ...options, name }))
       }
+      if (options.allowedHosts !== undefined && options.http === undefined)
+        throw new UsageError('other-option', '--allowed-hosts needs --http.')
       if (options.key !== undefined && (system !== 'distrisearch' || options.address === undefined))
         throw new UsageError('other-option', '--key applies only to distrisearch, together with --address.')
       const pipeline = pipelineFor(system, command, {

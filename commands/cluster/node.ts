@@ -20,6 +20,8 @@ import { findRing } from '../../systems/cluster/ring/find-ring.ts'
 import { nodesHere } from '../../systems/cluster/ring/node-files.ts'
 import { ownKeyFile } from '../../systems/cluster/open-node.ts'
 import { endWithSupervisor } from '../../runtime/supervisor/parent-watchdog.ts'
+import { refuseContainers } from '../../systems/compose/published.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 
 /** A joining node warns after this long without a response from its seeds. */
 const ALONE_MS = 5_000
@@ -32,6 +34,7 @@ export interface NodeOptions extends OwnWords, TlsOptions {
   /** The folder to watch and index. */
   readonly folder?: string
   readonly role?: NodeRole
+  readonly allowedHosts?: readonly string[]
   /** The folder for the recording. */
   readonly record?: string
 }
@@ -41,6 +44,9 @@ export async function nodeCommand(name: string, id: string | undefined, options:
   const bundled = await systemOf(name)
   const plain = options.bug === undefined ? bundled : await bundled.withBugs()
   const layout = layoutOf(options.directory ?? defaultDirectory(name))
+  if (id !== undefined) refuseContainers(layout, ['up', id])
+  if (options.allowedHosts !== undefined && plain.membership === 'fixed')
+    throw new UsageError('other-option', `--allowed-hosts does not apply to a server of ${name}. Remove it.`)
   const system = withTlsScheme(plain, id === undefined ? options.key !== undefined : usesTls(layout))
 
   let log = silentLog

@@ -17,6 +17,7 @@ import { exitingOnSignals } from '../../runner/terminal/interruption.ts'
 import { backupWork, isOffline } from './backups.ts'
 import { type DeadlineOptions, describeSilent, fetchUntil, runWithDeadline } from '../../systems/cluster/deadline.ts'
 import { findSilentNodes, operatorFetch } from '../../systems/cluster/ring/ring-nodes.ts'
+import { readPublished, refuseContainers } from '../../systems/compose/published.ts'
 
 /** A leaving node first hands over its data, which can take a long time. */
 const DEFAULT_TIMEOUT_MS = 120_000
@@ -32,7 +33,7 @@ interface RingClientOptions {
   readonly keyFile?: string | undefined
 }
 
-/** Sends one administrative request to a ring. Keys are read and written over HTTP instead. */
+/** Sends one request to a ring. */
 export async function ringClient(
   system: OpenSystem,
   words: readonly string[],
@@ -64,6 +65,8 @@ export async function ringClient(
   }
   const backup = backupWork({ layout, system, client: '', timeoutMs: timeout, address, cluster }, words)
   if (typeof backup === 'string') throw new UsageError('bad-request', backup)
+  const inContainer = ['exec', 'n1', 'petrel', 'client', system.name, ...words]
+  if (backup !== undefined && !isOffline(words) && address === undefined) refuseContainers(layout, inContainer)
   if (backup !== undefined) return finish(backup)
   const createOperator = (signal: AbortSignal): RingOperator =>
     new RingOperator({
@@ -78,6 +81,7 @@ export async function ringClient(
   const own = wantsCertificate
     ? () => clientCertificate(layout)
     : system.client?.workOf(words, (result) => show(withForeign(result, known), words, json))
+  if (own === undefined) refuseContainers(layout, inContainer)
   if (own === undefined) return finish((deadline) => workOf(system, layout, words, createOperator(deadline), address))
   if (address !== undefined)
     return finish((deadline) => own([nodeUrl(address, system.scheme)], givenKeyFile, cluster, deadline))
@@ -106,7 +110,8 @@ async function clientCertificate({ keyFile, directory }: Layout): Promise<Shown>
 
 /** The nodes of the local cluster, or else a standalone node. The key is never sent to any other node. */
 function nodesToAsk(layout: Layout, system: OpenSystem): [urls: readonly string[], keyFile: string] {
-  const urls = nodesHere(layout, system).map(({ url }) => url)
+  const published = readPublished(layout)?.map((address) => nodeUrl(address, system.scheme))
+  const urls = published ?? nodesHere(layout, system).map(({ url }) => url)
   return urls.length > 0 ? [urls, layout.keyFile] : [[ownUrl(system)], ownKeyFile(ownDirectory(system))]
 }
 
@@ -129,6 +134,6 @@ function workOf(
   const keys = ` Read and write keys over HTTP: curl -d '{"type":"GET","key":"bird"}' ${url}. Back them up with backup FILE.`
   throw new UsageError(
     'bad-request',
-    `Usage: petrel client ${system.name} ${client === undefined ? '' : `${client.help}; or `}status, add [NODE], remove NODE or replace NODE.${client === undefined ? keys : ''}`,
+    `Usage: petrel client ${system.name} ${client === undefined ? '' : `${client.help}; or `}status, add [NODE], remove NODE or replace NODE.${system.access === undefined ? keys : ''}`,
   )
 }

@@ -12,6 +12,12 @@ import { openSetUp } from '../../systems/cluster/setup/open-set-up.ts'
 import { systemOf } from '../../systems/index.ts'
 import { withBackup } from './backups.ts'
 import { plural } from '../../reports/text/words.ts'
+import { clusterPlan, containerAddresses } from '../../systems/compose/cluster-plan.ts'
+import { refuseOtherKind, writeProject } from '../../systems/compose/project.ts'
+import { readPublished } from '../../systems/compose/published.ts'
+import { usesTls, withTlsScheme } from '../../systems/cluster/tls.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
+import { describeClusterUse } from './next-steps.ts'
 
 export interface SetupOptions {
   readonly servers?: number
@@ -22,6 +28,7 @@ export interface SetupOptions {
   readonly addresses?: string
   readonly tokens?: number
   readonly replicas?: number
+  readonly compose?: boolean
   readonly force?: boolean
   readonly tls?: boolean
   readonly restore?: string
@@ -32,14 +39,19 @@ export interface SetupOptions {
 export async function setupCommand(name: string, options: SetupOptions): Promise<number> {
   const system = await systemOf(name)
   const layout = layoutOf(options.directory ?? defaultDirectory(name))
-  const addresses =
+  const { compose = false } = options
+  refuseOtherKind(layout, compose)
+  if (compose && system.membership === 'fixed' && options.clients === 0)
+    throw new UsageError('bad-option', '--compose needs a client for the HTTP API. Remove --clients 0.')
+  const onHost =
     options.addresses === undefined
       ? await planAddresses({
           servers: options.servers ?? system.defaults.servers,
           hosts: options.host ?? ['127.0.0.1'],
-          basePort: options.basePort,
+          basePort: options.basePort ?? readPublished(layout)?.[0]?.port,
         })
       : readAddresses(options.addresses)
+  const addresses = compose ? containerAddresses(onHost) : onHost
   const { restoredKeys, ...wanted } = await withBackup(layout, system, options.restore, {
     addresses,
     clients: options.clients ?? system.defaults.clients,
@@ -51,6 +63,7 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
     // A signal cannot interrupt this synchronous call, so the directory is never left half written.
     setUp(layout, system, wanted),
   )
+  if (compose) writeProject(layout, clusterPlan(system, onHost))
   if (options.json === true) {
     const places = Object.fromEntries(Object.entries(addresses).map(([id, at]) => [id, formatAddress(at)]))
     printJson({
@@ -61,6 +74,7 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
       clients,
       withoutDisk,
       restoredKeys,
+      published: readPublished(layout)?.map(formatAddress),
     })
   } else {
     print(
@@ -70,7 +84,9 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
         `  clients: ${clients.join(', ') || 'none'}; parameters: ${layout.parametersFile}`,
         ...withoutDisk.map((id) => `  ${id} has no disk here, and will not start without one`),
         ...(restoredKeys === undefined ? [] : [`  restored ${plural(restoredKeys, 'key')} from ${options.restore}`]),
-        describeNextStep(name, layout.directory, Object.values(addresses)),
+        compose
+          ? describeClusterUse(layout, withTlsScheme(system, usesTls(layout)))
+          : describeNextStep(name, layout.directory, Object.values(addresses)),
       ].join('\n'),
     )
   }

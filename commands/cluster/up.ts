@@ -30,6 +30,8 @@ import { refuseFolder } from './watched-folder.ts'
 import { changeWords, tell, tellLine, tellLog, type Words } from './server-lines.ts'
 import { usesTls, withTlsScheme } from '../../systems/cluster/tls.ts'
 import { serversWithData } from '../../systems/cluster/setup/founders.ts'
+import { refuseContainers } from '../../systems/compose/published.ts'
+import { describeClusterUse } from './next-steps.ts'
 
 export interface UpOptions extends Omit<TlsOptions, 'clientListen'> {
   readonly nodes?: number
@@ -53,6 +55,7 @@ export interface UpOptions extends Omit<TlsOptions, 'clientListen'> {
 export async function upCommand(name: string, options: UpOptions): Promise<number> {
   const bundled = await systemOf(name)
   const layout = layoutOf(options.directory ?? defaultDirectory(name))
+  refuseContainers(layout, ['up'])
   const system = systemAt(layout, options.bug === undefined ? bundled : await bundled.withBugs(), options)
   refuseFolder(
     system,
@@ -203,6 +206,7 @@ async function keepUp(
   })
   try {
     for (const [server, sentence] of lost) say(server, { colour: 'red', text: sentence })
+    print(describeClusterUse(layout, system))
     cluster.start()
     await Promise.race([aborted(signal), nothingLeft])
   } finally {

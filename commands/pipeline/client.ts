@@ -20,6 +20,7 @@ import { UnavailableError } from '../../runner/terminal/unavailable-error.ts'
 import type { PipelineStatus } from '../../nodes/pipeline/gateway/messages.ts'
 import { knownClusterOf } from '../../systems/cluster/other-cluster.ts'
 import { counted } from './counted.ts'
+import { readPublished } from '../../systems/compose/published.ts'
 
 export interface PipelineClientOptions {
   readonly data?: string
@@ -127,8 +128,9 @@ function gatewayFor(
 ): Pick<SessionRequest, 'gateway' | 'cluster' | 'tls'> {
   const layout = layoutOf(directory ?? defaultDirectory(system))
   const deployment = readDeployment(layout, system)
+  const configured = readPublished(layout)?.[0] ?? deployment?.gateway ?? DEFAULT_GATEWAY
   return {
-    gateway: address === undefined ? (deployment?.gateway ?? DEFAULT_GATEWAY) : addressIn(address),
+    gateway: address === undefined ? configured : addressIn(address),
     // An address without a directory may be that of any cluster, whatever is in the default directory.
     cluster: address === undefined || directory !== undefined ? knownClusterOf(layout) : undefined,
     ...tlsOf(layout, deployment),

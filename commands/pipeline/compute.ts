@@ -37,9 +37,10 @@ export function computeCommand(entry: PipelineEntry, options: ComputeOptions): P
       signal,
     })
     const found = withoutResults(tables, data, results)
-    const warnings = [...(await fileWarnings(found)), ...rowWarnings]
+    const inputWarnings = [...(await fileWarnings(found)), ...rowWarnings]
+    const { written, warnings: joinWarnings } = await writeAnswers(results, system, answers, signal)
+    const warnings = [...inputWarnings, ...joinWarnings]
     for (const warning of warnings) warn(warning)
-    const written = await writeAnswers(results, system, answers, signal)
     report('compute', { results, read, ...found, warnings, written }, json === true)
     return ExitCode.pass
   })

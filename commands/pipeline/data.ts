@@ -3,6 +3,7 @@ import { print, printJson } from '../../runner/terminal/output.ts'
 import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
 import { counted } from './counted.ts'
 import { untilInterrupted } from './until-interrupted.ts'
+import { quoted } from '../../reports/text/quoted.ts'
 
 export interface DataOptions {
   readonly seed: number
@@ -20,7 +21,10 @@ export function dataCommand(entry: PipelineEntry, options: DataOptions): Promise
     const size = options[entry.data.size.option] as number
     const written = await makeData({ folder: out, size, seed, signal })
     if (json === true) printJson({ schema: 1, command: 'data', folder: out, written: Object.fromEntries(written) })
-    else print([...written].map(([entity, rows]) => counted('wrote', rows, entity)).join('\n'))
+    else {
+      print([...written].map(([entity, rows]) => counted('wrote', rows, entity)).join('\n'))
+      print(`Next: petrel compute ${entry.name} --data ${quoted(out)} --results answers`)
+    }
     return ExitCode.pass
   })
 }

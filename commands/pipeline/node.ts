@@ -1,30 +1,61 @@
 import type { Address } from '../../sim/machine/machine.ts'
 import { endWithoutReaders } from '../../runner/terminal/output.ts'
 import { pipelineNode } from '../../systems/pipeline/node.ts'
-import { defaultDirectory, layoutOf } from '../../systems/cluster/layout.ts'
+import { defaultDirectory, type Layout, layoutOf } from '../../systems/cluster/layout.ts'
 import { jsonLog } from '../../runtime/log/json-log.ts'
 import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
 import { exitCodeAfter, runNode } from '../cluster/run-node.ts'
 import { type BrokerFlags, brokerUrl } from './broker-url.ts'
-import { readDeployment } from '../../systems/pipeline/deployment.ts'
+import {
+  type PipelineDeployment,
+  pipelineNodes,
+  readDeployment,
+  SUPERVISOR,
+} from '../../systems/pipeline/deployment.ts'
+import { refuseContainers } from '../../systems/compose/published.ts'
+import { supervisorOptions } from '../../systems/pipeline/supervisor.ts'
+import { ContainerPeer, type ContainerPeerOptions } from '../../runtime/supervisor/container-peer.ts'
+import type { HostOptions } from '../../runtime/host/host-machine.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 
 export interface PipelineNodeOptions extends BrokerFlags {
   readonly directory?: string
   readonly metrics?: Address
+  /** The Compose project whose containers the supervisor stops and starts. */
+  readonly containers?: string
 }
 
 /** Runs one node of a data pipeline in this process until it is stopped. */
 export async function pipelineNodeCommand(
   entry: PipelineEntry,
   id: string,
-  { directory, metrics, ...flags }: PipelineNodeOptions,
+  { directory, metrics, containers, ...flags }: PipelineNodeOptions,
 ): Promise<number> {
   const layout = layoutOf(directory ?? defaultDirectory(entry.name))
-  const system = await entry.load(readDeployment(layout, entry.name)?.settings)
-  const options = await pipelineNode(system, layout, id, brokerUrl(flags))
+  refuseContainers(layout, ['up'])
+  const deployment = readDeployment(layout, entry.name)
+  const system = await entry.load(deployment?.settings)
   const log = await jsonLog(id)
+  const options =
+    containers === undefined
+      ? await pipelineNode(system, layout, id, brokerUrl(flags))
+      : containerSupervisor(layout, deployment, id, { project: containers, log })
   const onNote: typeof options.onNote = (event, detail) => log.info({ note: event, detail }, event)
   const end = await runNode({ ...options, log, onNote }, metrics)
   endWithoutReaders()
   return exitCodeAfter(id, end)
+}
+
+function containerSupervisor(
+  layout: Layout,
+  deployment: PipelineDeployment | undefined,
+  id: string,
+  options: Omit<ContainerPeerOptions, 'nodes'>,
+): HostOptions {
+  if (id !== SUPERVISOR || deployment?.places[SUPERVISOR] === undefined)
+    throw new UsageError(
+      'other-option',
+      '--containers applies only to the node "supervisor" of a pipeline with monitors.',
+    )
+  return supervisorOptions(layout, deployment, id, new ContainerPeer({ ...options, nodes: pipelineNodes(deployment) }))
 }

@@ -21,6 +21,13 @@ import { UsageError } from '../../sim/validation/usage-error.ts'
 import { settingsIn } from '../pipeline-flags.ts'
 import { BROKER_VARIABLE, type BrokerFlags, brokerUrl } from './broker-url.ts'
 import { chooseClusterId } from '../../systems/cluster/setup/cluster-id.ts'
+import { inContainers } from '../../systems/compose/pipeline-plan.ts'
+import { refuseOtherKind } from '../../systems/compose/project.ts'
+import { readPublished } from '../../systems/compose/published.ts'
+import { checkContainerFlags, type ContainerFlags, writeContainers } from './set-up-containers.ts'
+import { describePipelineUse } from '../cluster/next-steps.ts'
+import { quoted } from '../../reports/text/quoted.ts'
+import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
 
 /** The flags that `petrel setup` and `petrel up` share. */
 export interface DeploymentFlags extends BrokerFlags {
@@ -36,7 +43,7 @@ export interface DeploymentFlags extends BrokerFlags {
   readonly maxFailedChecks?: number
 }
 
-interface SetupFlags extends DeploymentFlags {
+interface SetupFlags extends DeploymentFlags, ContainerFlags {
   readonly host?: readonly string[]
   readonly force?: boolean
   readonly json?: boolean
@@ -53,6 +60,8 @@ const DEFAULT_MONITORS = 3
 /** Writes the configuration of a pipeline on one or more hosts. */
 export async function pipelineSetupCommand(entry: PipelineEntry, flags: SetupFlags): Promise<number> {
   const layout = layoutOf(flags.directory ?? defaultDirectory(entry.name))
+  const { compose = false } = flags
+  refuseOtherKind(layout, compose)
   const before = readDeployment(layout, entry.name)
   if (before !== undefined && flags.force !== true)
     throw new UsageError(
@@ -61,24 +70,43 @@ export async function pipelineSetupCommand(entry: PipelineEntry, flags: SetupFla
     )
   const url = brokerUrl(flags)
   if (url !== undefined) await brokerAt(url)
-  const merged = await withFlags(entry, before, flags, url !== undefined)
+  await checkContainerFlags(layout, flags, url)
+  const containerMonitors = flags.reviveContainers === true ? before?.monitors || DEFAULT_MONITORS : 0
+  const wanted = compose ? { monitors: containerMonitors, ...flags } : flags
+  const merged = await withFlags(entry, before, wanted, url !== undefined || flags.rabbitmq === true)
   const hosts = flags.host ?? [merged.gateway, ...Object.values(merged.places)].map(({ host }) => host)
-  const deployment = onHosts(merged, [...new Set(hosts)])
+  const deployment = compose ? inContainers(merged) : onHosts(merged, [...new Set(hosts)])
   saveDeployment(layout, entry.name, deployment)
+  if (compose) writeContainers(layout, entry.name, deployment, flags, url)
   const servers = Object.entries(peersOf(deployment))
     .map(([id, address]) => [id, formatAddress(address)] as const)
     .sort()
   if (flags.json === true)
-    printJson({ schema: 1, command: 'setup', directory: layout.directory, servers: Object.fromEntries(servers) })
+    printJson({
+      schema: 1,
+      command: 'setup',
+      directory: layout.directory,
+      servers: Object.fromEntries(servers),
+      published: readPublished(layout)?.map(formatAddress),
+    })
   else
     print(
       [
         `${entry.name} is set up in ${layout.directory}`,
         ...servers.map(([id, address]) => `  ${id.padEnd(13)} ${address}`),
-        `Next: copy this directory to each host, and run petrel up ${entry.name} --directory DIRECTORY there.`,
+        compose ? describePipelineUse(layout, entry.name) : describeStart(layout, entry.name, deployment),
       ].join('\n'),
     )
   return ExitCode.pass
+}
+
+function describeStart({ directory }: Layout, system: string, deployment: PipelineDeployment): string {
+  const brokerHint = isRabbitMq(deployment.broker)
+    ? `\nThe broker's URL is not stored, so set ${BROKER_VARIABLE} first.`
+    : ''
+  if (Object.values(peersOf(deployment)).every(isLoopback))
+    return `Next: petrel up ${system} --directory ${quoted(directory)}${brokerHint}`
+  return `Next: copy this directory to each host, and run petrel up ${system} --directory DIRECTORY there.${brokerHint}`
 }
 
 export function saveDeployment(layout: Layout, system: string, deployment: PipelineDeployment): void {

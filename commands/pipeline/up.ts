@@ -17,6 +17,8 @@ import { isFree } from '../../systems/cluster/setup/plan-addresses.ts'
 import { UnavailableError } from '../../runner/terminal/unavailable-error.ts'
 import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
 import { addressTaken } from '../cluster/run-node.ts'
+import { refuseContainers } from '../../systems/compose/published.ts'
+import { describePipelineUse } from '../cluster/next-steps.ts'
 
 export interface PipelineUpOptions extends UpFlags {
   readonly verbose?: boolean
@@ -26,6 +28,7 @@ export interface PipelineUpOptions extends UpFlags {
 export async function pipelineUpCommand(entry: PipelineEntry, options: PipelineUpOptions): Promise<number> {
   const { name } = entry
   const layout = layoutOf(options.directory ?? defaultDirectory(name))
+  refuseContainers(layout, ['up'])
   const { signal } = listenForInterruption()
   const { unlock } = await lockUp(layout, `Use it with petrel client ${name}`)
   try {
@@ -95,6 +98,7 @@ async function keepUp(
           throw addressTaken(error, `Cannot start ${id}`)
         }),
       )
+    print(describePipelineUse(layout, system))
     cluster.start()
     await Promise.race([aborted(signal), nothingLeft])
   } finally {

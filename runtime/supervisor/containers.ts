@@ -31,9 +31,14 @@ export async function labelledContainers(label = 'role=node', docker = 'docker')
   return names.map((name) => ({ name, command: docker, args: ['start', name] }))
 }
 
+/** Resolves once the engine has confirmed the change. A container that does not stop in time is killed. */
+export async function changeContainer(action: 'start' | 'stop', name: string, docker = 'docker'): Promise<void> {
+  await run(docker, [action, name])
+}
+
 async function startAndWait(docker: string, name: string): Promise<string> {
   try {
-    await run(docker, ['start', name])
+    await changeContainer('start', name, docker)
   } catch (error) {
     return `it could not be started: ${(error as Error).message}`
   }

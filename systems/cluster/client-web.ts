@@ -2,13 +2,11 @@ import type { Address, Tagged } from '../../sim/machine/machine.ts'
 import { HttpEdge } from '../../runtime/http/http-edge.ts'
 import type { HttpAnswer, HttpQuestion } from '../../runtime/http/routes.ts'
 import type { ClientRequest, Shown, SystemClient, SystemWeb, WebRoute } from './system/system.ts'
-import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
+import { acceptedNames } from './host-names.ts'
 
 /** Far longer than the client's own timeout, which gives a more informative error. */
 const RESPONSE_TIMEOUT_MS = 120_000
 const MAX_BODY_BYTES = 256 * 1024
-/** The host names accepted on the loopback interface. Any other name suggests DNS rebinding. */
-const LOOPBACK_NAMES: readonly string[] = ['localhost', '127.0.0.1', '[::1]']
 
 interface PendingRequest {
   readonly request: ClientRequest
@@ -16,7 +14,12 @@ interface PendingRequest {
 }
 
 /** Serves a system's client over HTTP: a web page, and routes for its commands. */
-export function clientWeb(client: SystemClient<unknown>, web: SystemWeb, listen: Address): HttpEdge {
+export function clientWeb(
+  client: SystemClient<unknown>,
+  web: SystemWeb,
+  listen: Address,
+  allowedHosts?: readonly string[],
+): HttpEdge {
   const waiting = new Map<number, PendingRequest>()
   const ask = (route: WebRoute, question: HttpQuestion): Tagged | HttpAnswer => {
     const words = route.words(question)
@@ -27,7 +30,7 @@ export function clientWeb(client: SystemClient<unknown>, web: SystemWeb, listen:
   }
   return new HttpEdge({
     listen,
-    ...(isLoopback(listen) ? { names: LOOPBACK_NAMES } : {}),
+    ...acceptedNames([listen], allowedHosts),
     pages: { '/': web.page },
     limits: { answerMs: RESPONSE_TIMEOUT_MS, bodyBytes: MAX_BODY_BYTES },
     routes: web.routes.map((route) => ({ ...route, ask: (question: HttpQuestion) => ask(route, question) })),

@@ -13,7 +13,7 @@ import { nodeTransport } from '../../runtime/tls/node-transport.ts'
 import { clientPort } from './client-port.ts'
 import { type ServerWishes, tapFor } from './server-wishes.ts'
 import { checkBug } from './bug-guard.ts'
-import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
+import { acceptedNames } from './host-names.ts'
 import { rememberedSeeds } from './ring/find-ring.ts'
 
 export interface OpenNode {
@@ -84,9 +84,9 @@ function listenerOptions(
   node: OpenNode & { readonly keyFile: string },
   edge: Omit<HttpEdgeOptions, 'listen'>,
   services: PeerServices | undefined,
-  { certificate: forClients, clientListen, log = silentLog }: ServerWishes,
+  { certificate: forClients, clientListen, allowedHosts, log = silentLog }: ServerWishes,
 ): Pick<HostOptions, 'services' | 'streams'> {
-  const http = new HttpEdge({ ...edge, ...namesOf(node) })
+  const http = new HttpEdge({ ...edge, ...acceptedNames(node.listen, allowedHosts, [new URL(node.url).hostname]) })
   const accept = (socket: Socket): void => http.accept(socket)
   if (scheme === 'http') return { services: { http, ...services }, streams: sharedPort(accept) }
   // Without accounts, a certificate is the only thing that can authorize a client.
@@ -100,10 +100,4 @@ function listenerOptions(
 /** The default key file of a node. */
 export function ownKeyFile(dataDirectory: string): string {
   return join(dataDirectory, 'access.key')
-}
-
-/** Restricts the accepted host names if the node only listens on loopback. Otherwise its valid names are unknown. */
-function namesOf({ url, listen }: OpenNode): Pick<HttpEdgeOptions, 'names'> {
-  const isLoopbackOnly = listen.every(isLoopback)
-  return isLoopbackOnly ? { names: ['localhost', '127.0.0.1', '[::1]', new URL(url).hostname] } : {}
 }

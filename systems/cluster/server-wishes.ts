@@ -20,6 +20,8 @@ export interface ServerWishes {
   readonly certificate?: CertificateFiles | undefined
   /** An additional listen address, for clients only. */
   readonly clientListen?: Address | undefined
+  /** The host names that HTTP requests may use, besides loopback and the node's own. */
+  readonly allowedHosts?: readonly string[] | undefined
   /** The log for the services that run beside the machine. */
   readonly log?: Log | undefined
   /** Receives an error message if recording fails. */

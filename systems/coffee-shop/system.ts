@@ -10,6 +10,7 @@ export const coffeeShopSystem: PipelineSystem = {
   pipeline: (instances) => coffeeShopPipeline({ instances }),
   answers: ANSWER_COLUMNS,
   ranked: ['query_2_quantity', 'query_2_profit'],
+  joinedColumns: { item_name: 'menu_items', store_name: 'stores', birthdate: 'users' },
   compute: async (folder, { spelling, top, signal }) => {
     const { tally, ...found } = await compute(folder, spelling, signal)
     return { ...found, answers: tally.answers(top) }

@@ -49,6 +49,7 @@ export function dhtHttp({ MAX_BYTES, REQUEST_TIMEOUT }: DhtParameters): Omit<Htt
     limits: { answerMs: 2 * REQUEST_TIMEOUT + SLACK_MS, requestMs: 60_000 },
     routes: [
       route('POST', '/', ({ body }) => keyRequest(body, MAX_BYTES), keyBody),
+      route('GET', '/', () => ({ status: 302, body: { page: '/ui' }, headers: { location: '/ui' } })),
       route('GET', '/events', () => ({ type: 'EVENTS' })),
       route('POST', '/events', ({ body }) => changeOf(body), { body: anyJson, mostBodyBytes: ADMIN_BYTES }),
       route('POST', '/shutdown', () => ({ type: 'SHUTDOWN' })),

@@ -14,6 +14,7 @@ import { ringMembers } from '../cluster/ring/ring-members.ts'
 import { JOURNAL_PATH } from '../../nodes/dht/state/persistence.ts'
 import type { DhtState } from '../../nodes/dht/state/state.ts'
 import { dhtHealth } from './health.ts'
+import { dhtClient } from './client.ts'
 
 const MiB = 1024 * 1024
 
@@ -30,6 +31,7 @@ export const dhtKvSystem: OpenSystem<DhtParameters> = {
   server,
   membersIn: (state) => ringMembers(state as DhtState),
   journalPath: JOURNAL_PATH,
+  client: dhtClient,
   http: (parameters, { log }) => ({ ...dhtHttp(parameters), services: { health: dhtHealth(parameters, log) } }),
   // All concurrent values of a key travel in one message, so frames can be large.
   limits: { frameBytes: 96 * MiB, outboxBytes: 384 * MiB, frameMs: 30_000 },

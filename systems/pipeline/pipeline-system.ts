@@ -53,6 +53,8 @@ export interface PipelineSystem {
    * client keeps `--top` of each group.
    */
   readonly ranked?: readonly string[]
+  /** For each result column that a join fills, the table that it comes from. It is empty if there was no match. */
+  readonly joinedColumns?: Readonly<Record<string, string>>
   readonly inputCheck?: () => InputCheck
   /** Computes the results for a folder in a single process, without the pipeline. */
   readonly compute: (folder: string, request: ComputeRequest) => Promise<ComputedAnswers>

@@ -64,7 +64,7 @@ export function onHosts(deployment: PipelineDeployment, hosts: readonly string[]
   )
 }
 
-function placed(
+export function placed(
   deployment: PipelineDeployment,
   addresses: readonly (readonly [NodeId, Address])[],
 ): PipelineDeployment {

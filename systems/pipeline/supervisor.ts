@@ -1,7 +1,7 @@
 import { supervisorProtocol } from '../../nodes/supervisor/messages.ts'
 import { supervisorNode } from '../../nodes/supervisor/supervisor-node.ts'
 import { dataDirectoryOf, type Layout } from '../cluster/layout.ts'
-import { hostMachine, type HostedMachine } from '../../runtime/host/host-machine.ts'
+import { hostMachine, type HostedMachine, type HostOptions } from '../../runtime/host/host-machine.ts'
 import type { PeerService } from '../../runtime/host/services.ts'
 import { peersOf, type PipelineDeployment, tlsOf, clusterOf } from './deployment.ts'
 
@@ -15,7 +15,16 @@ export async function hostSupervisor(
   processes: PeerService,
 ): Promise<HostedMachine | undefined> {
   if (deployment.monitors === 0) return undefined
-  return hostMachine({
+  return hostMachine(supervisorOptions(layout, deployment, self, processes))
+}
+
+export function supervisorOptions(
+  layout: Layout,
+  deployment: PipelineDeployment,
+  self: string,
+  processes: PeerService,
+): HostOptions {
+  return {
     self,
     ...tlsOf(layout, deployment),
     machine: () => supervisorNode(PROCESSES),
@@ -24,5 +33,5 @@ export async function hostSupervisor(
     peers: peersOf(deployment),
     cluster: clusterOf(layout, deployment, self),
     dataDirectory: dataDirectoryOf(layout, self),
-  })
+  }
 }

@@ -2,22 +2,27 @@ import { join } from 'node:path'
 import { spreadsheetLines } from '../../nodes/tables/csv.ts'
 import type { AnswerRows, PipelineSystem } from './pipeline-system.ts'
 import { writeLines } from './tables/write-lines.ts'
+import { JoinGaps } from './join-gaps.ts'
 
 /**
  * Writes each result to a CSV file named after it.
  *
- * @returns the row count of each result
+ * @returns the row count of each result, and warnings about rows that a join could not complete
  */
 export async function writeAnswers(
   folder: string,
-  { answers: columns }: PipelineSystem,
+  system: PipelineSystem,
   answers: AnswerRows,
   signal?: AbortSignal,
-): Promise<ReadonlyMap<string, number>> {
+): Promise<{ readonly written: ReadonlyMap<string, number>; readonly warnings: readonly string[] }> {
   const written = new Map<string, number>()
-  for (const [name, header] of Object.entries(columns)) {
-    const lines = await writeLines(join(folder, `${name}.csv`), spreadsheetLines(header, answers[name] ?? []), signal)
+  const warnings: string[] = []
+  for (const [name, header] of Object.entries(system.answers)) {
+    const gaps = new JoinGaps(system, name)
+    const rows = gaps.observeAll(answers[name] ?? [])
+    const lines = await writeLines(join(folder, `${name}.csv`), spreadsheetLines(header, rows), signal)
     written.set(name, lines - 1)
+    warnings.push(...gaps.warnings())
   }
-  return written
+  return { written, warnings }
 }

@@ -150,6 +150,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'rtf-stream-parser',
       'undici',
       'unpdf',
+      'yaml',
       'zod',
     ],
     node: true,

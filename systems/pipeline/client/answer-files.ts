@@ -4,9 +4,11 @@ import { spreadsheetLine } from '../../../nodes/tables/csv.ts'
 import type { AnswerLines } from '../../../nodes/pipeline/gateway/messages.ts'
 import type { PipelineSystem } from '../pipeline-system.ts'
 import { makeFolder } from '../../../runtime/disk/make-folder.ts'
+import { JoinGaps } from '../join-gaps.ts'
 
 interface AnswerFile {
   readonly file: number
+  readonly gaps: JoinGaps
   rows: number
   /** The first cell of the previous row. `inGroup` counts the consecutive rows that share it. */
   group: string | undefined
@@ -15,13 +17,15 @@ interface AnswerFile {
 
 /** Writes query results to CSV files as their parts arrive. */
 export class AnswerFiles {
+  /** Warnings about the finished results. */
+  warnings: readonly string[] = []
   private readonly folder: string
-  private readonly system: Pick<PipelineSystem, 'answers' | 'ranked'>
+  private readonly system: Pick<PipelineSystem, 'answers' | 'ranked' | 'joinedColumns'>
   private readonly top: number
   private files = new Map<string, AnswerFile>()
 
   /** @param top the number of rows to write per group of a ranked result. The gateway sends all of them. */
-  constructor(folder: string, system: Pick<PipelineSystem, 'answers' | 'ranked'>, top: number) {
+  constructor(folder: string, system: Pick<PipelineSystem, 'answers' | 'ranked' | 'joinedColumns'>, top: number) {
     this.system = system
     this.folder = folder
     this.top = top
@@ -35,7 +39,7 @@ export class AnswerFiles {
     for (const [name, columns] of Object.entries(answers)) {
       const file = openSync(join(this.folder, `${name}.csv`), 'w')
       writeFileSync(file, spreadsheetLine(columns))
-      this.files.set(name, { file, rows: 0, group: undefined, inGroup: 0 })
+      this.files.set(name, { file, gaps: new JoinGaps(this.system, name), rows: 0, group: undefined, inGroup: 0 })
     }
   }
 
@@ -44,6 +48,7 @@ export class AnswerFiles {
       const rows = (part[name] ?? []).filter(
         (row) => !this.system.ranked?.includes(name) || this.isWithinTop(answer, row),
       )
+      for (const row of rows) answer.gaps.observe(row)
       answer.rows += rows.length
       if (rows.length > 0) writeFileSync(answer.file, rows.map(spreadsheetLine).join(''))
     }
@@ -53,6 +58,7 @@ export class AnswerFiles {
   finish(): ReadonlyMap<string, number> {
     for (const { file } of this.files.values()) fsyncSync(file)
     const rows = new Map([...this.files].map(([name, answer]) => [name, answer.rows]))
+    this.warnings = [...this.files.values()].flatMap(({ gaps }) => gaps.warnings())
     this.close()
     return rows
   }

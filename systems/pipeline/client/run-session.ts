@@ -64,18 +64,21 @@ export async function runSession(request: SessionRequest, attempt = 1): Promise<
   const unfinished = openUnfinished(results, data)
   const { session, folder, isResumed } = unfinished
   if (isResumed) request.say(`Resuming session ${session}.`)
+  const answers = new AnswerFiles(unfinished.answers, system, top)
   const source = new TableSource({
     ...request,
     session,
     tables: system.pipeline(1).sources,
     rowsPerBatch: unfinished.rowsPerBatch,
-    answers: new AnswerFiles(unfinished.answers, system, top),
+    answers,
     publish: () => publish(unfinished),
   })
   const ended = await runUploader(request, unfinished, source)
   if (ended === 'taken') return runSession(request)
-  if (source.written !== undefined)
-    return { session, folder, read: source.read, written: source.written, warnings: source.check?.warnings() ?? [] }
+  if (source.written !== undefined) {
+    const warnings = [...(source.check?.warnings() ?? []), ...answers.warnings]
+    return { session, folder, read: source.read, written: source.written, warnings }
+  }
   if (ended === undefined) return undefined
   const { other, ending } = ended
   if (ending!.kind === 'refused')

@@ -1,0 +1,66 @@
+/** The containers of raft-kv, dht-kv and distrisearch. */
+import { nodeUrl } from '../../runtime/net/addresses/node-url.ts'
+import type { Address, NodeId } from '../../sim/machine/machine.ts'
+import type { Addresses } from '../cluster/setup/plan-addresses.ts'
+import type { AnySystem, OpenSystem } from '../cluster/system/system.ts'
+import { type ComposePlan, containerPath, NODE_PORT, nodeService, type PetrelService } from './project.ts'
+
+const CLIENT_PORT = 8080
+
+/** Nodes find each other by the names of their services. */
+export function containerAddresses(onHost: Addresses): Addresses {
+  return Object.fromEntries(Object.keys(onHost).map((node) => [node, { host: node, port: NODE_PORT }]))
+}
+
+/** @param onHost a loopback address for each node. A system with a single entry point publishes only the first. */
+export function clusterPlan(system: AnySystem, onHost: Addresses): ComposePlan {
+  const nodes = Object.keys(onHost)
+  const entry = Object.values(onHost)[0]!
+  if (system.membership === 'fixed') return withHttpClient(system.name, nodes, entry)
+  if (system.hasRoles === true) return behindGateway(system, nodes, entry)
+  const services = Object.entries(onHost).map(([node, address]) => ({
+    ...nodeService(system.name, node, [node, '--allowed-hosts', node]),
+    published: { address, containerPort: NODE_PORT },
+  }))
+  return { system: system.name, services }
+}
+
+function withHttpClient(system: string, nodes: readonly NodeId[], address: Address): ComposePlan {
+  const http: PetrelService = {
+    name: 'http',
+    command: ['client', system, '--http', `0.0.0.0:${CLIENT_PORT}`, '--allowed-hosts', 'http'],
+    healthUrl: `http://127.0.0.1:${CLIENT_PORT}/api/leader`,
+    hasData: false,
+    published: { address, containerPort: CLIENT_PORT },
+  }
+  return { system, services: [...nodes.map((node) => nodeService(system, node, [node])), http] }
+}
+
+/** Only the gateway is on the clients' network, and its port for other nodes is not. */
+function behindGateway({ name: system, scheme }: OpenSystem, nodes: readonly NodeId[], address: Address): ComposePlan {
+  const urlOf = (host: string): string => nodeUrl({ host, port: NODE_PORT }, scheme)
+  const internalName = 'gateway-internal'
+  const flags = {
+    '--role': 'gateway',
+    '--host': urlOf(internalName),
+    '--seeds': nodes.map(urlOf).join(','),
+    '--client-listen': `0.0.0.0:${CLIENT_PORT}`,
+    '--key': containerPath(system, 'configuration', 'access.key'),
+    '--parameters': containerPath(system, 'configuration', 'params.json'),
+    '--data': containerPath(system, 'data', 'gateway'),
+  }
+  const gateway: PetrelService = {
+    ...nodeService(system, 'gateway', Object.entries(flags).flat()),
+    published: { address, containerPort: CLIENT_PORT },
+    attributes: { networks: { client_network: {}, internal_network: { aliases: [internalName] } } },
+  }
+  const members = nodes.map((node) => ({
+    ...nodeService(system, node, [node]),
+    attributes: { networks: ['internal_network'] },
+  }))
+  return {
+    system,
+    services: [...members, gateway],
+    networks: { client_network: {}, internal_network: { internal: true } },
+  }
+}
