@@ -176,6 +176,7 @@ export type { PetrelConfig } from './runner/project/config.ts'
 // Lessons for petrel learn.
 export type { Ask, Change, Choice, Lesson, LessonStep, Tell } from './explore/session/lesson.ts'
 export { raftCluster } from './scenarios/lessons/clusters/raft-cluster.ts'
+export { raftEventWords } from './scenarios/lessons/clusters/raft-words.ts'
 export type { RaftCluster } from './scenarios/lessons/clusters/raft-cluster.ts'
 export { monitorCluster } from './scenarios/lessons/clusters/monitor-cluster.ts'
 export type { MonitorCluster } from './scenarios/lessons/clusters/monitor-cluster.ts'
@@ -207,5 +208,14 @@ export { SweepMerge, sweepSeeds } from './explore/sweep/sweep.ts'
 export type { RawFailure, SweepOrder, SweepPart, SweepRequest, SweepTotals } from './explore/sweep/sweep.ts'
 export { readToken, TokenError } from './explore/run/token.ts'
 export type { TokenContent } from './explore/run/token.ts'
-export type { Failure, RunPlan, RunResult, Shrunk, SecondPass, SweepSummary, ThirdPass } from './explore/result.ts'
+export type {
+  Failure,
+  FourthPass,
+  RunPlan,
+  RunResult,
+  Shrunk,
+  SecondPass,
+  SweepSummary,
+  ThirdPass,
+} from './explore/result.ts'
 export { UsageError } from './explore/usage-error.ts'

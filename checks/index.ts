@@ -88,3 +88,5 @@ export type { Recorder, RecordedEnd, RecorderOptions } from './formats/record.ts
 export type { HistoryParser, RecordedCall, RecordedOperation, Recording } from './formats/recording.ts'
 export { subjects } from './formats/subjects/subjects.ts'
 export type { Subject, SubjectOptions } from './formats/subjects/subject.ts'
+export type { FollowUp } from './follow-up.ts'
+export type { Repair } from './verdict.ts'

@@ -47,6 +47,8 @@ export interface Model<State = any, Input = any, Output = any> {
    * in the state. Unobserved operations can be omitted from counterexamples.
    */
   readonly observes?: (observer: Call<Input, Output>, writer: Call<Input, Output>) => boolean
+  /** A sentence for reports on how to read the results of operations, if that is not obvious. */
+  readonly legend?: string | undefined
   /** Formats an operation for reports: `read x -> 0`, `write x=1`. */
   readonly describe: (input: Input, output: Output | undefined) => string
 }

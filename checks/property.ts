@@ -1,5 +1,6 @@
 import type { History } from './history.ts'
-import type { Verdict } from './verdict.ts'
+import type { Repair, Verdict, Violation } from './verdict.ts'
+import type { FollowUp } from './follow-up.ts'
 
 /** A read-only view of the cluster at one point in time. */
 export interface ClusterView {
@@ -144,6 +145,12 @@ export interface HistoryProperty {
   readonly clientVisible?: boolean
   /** Selects the operations that the check depends on. A sweep that has none of them is UNKNOWN. */
   readonly concerns?: ((input: unknown) => boolean) | undefined
+  /** A sentence for reports on how to read the results of operations. */
+  readonly legend?: string | undefined
+  /** Lists the single changes that would remove a violation, for reports. */
+  readonly findRepairs?: (history: History, violation: Violation) => readonly Repair[]
+  /** Lets the simulator add the final reads that the check needs. */
+  readonly followUp?: FollowUp | undefined
   readonly check: (history: History, view: ClusterView) => Verdict
 }
 

@@ -43,6 +43,16 @@ export interface Violation {
   readonly attempts?: readonly Attempt[] | undefined
 }
 
+/**
+ * A single change that makes a history linearizable: the operation took effect `twice`, was acknowledged and `lost`,
+ * `failed` and yet took effect, read `stale` data, or got the `misdirected` reply to `owner`.
+ */
+export interface Repair {
+  readonly kind: 'twice' | 'lost' | 'failed' | 'stale' | 'misdirected'
+  readonly operation: number
+  readonly owner?: number
+}
+
 /** A valid sequence of operations that could not be extended. */
 export interface Attempt {
   /** Ids of operations. */

@@ -1,7 +1,7 @@
 import { plantedIds, systemOf } from '../explore/scenario/planted.ts'
 import { listDocument } from '../reports/documents/json.ts'
 import { quoted } from '../reports/text/quoted.ts'
-import { COLUMNS, colours } from '../reports/text/style.ts'
+import { columnsOf, colours } from '../reports/text/style.ts'
 import { wrap } from '../reports/text/text.ts'
 import { plural } from '../reports/text/words.ts'
 import type { Scenario } from '../explore/scenario/scenario.ts'
@@ -23,12 +23,13 @@ function entry(scenario: Scenario, colour: ChalkInstance): string {
   const { nodes, clients, operations, durationMs } = defaults
   const size = `Defaults: ${plural(nodes, 'node')}, ${plural(clients, 'client')}, ${plural(operations, 'operation')}, ${durationMs / 1000} s of simulated time per run`
   const width = Math.max(5, ...plantedIds(scenario).map((id) => id.length))
-  const line = (id: string, words: string) => wrap(`    ${id.padEnd(width)} ${words}`, COLUMNS, width + 5)
+  const line = (id: string, words: string) =>
+    wrap(`    ${id.padEnd(width)} ${words}`, columnsOf(styleFor(process.stdout)), width + 5)
   const planted = bugs.flatMap(({ id, about: change, rarity }) => line(id, `${change} (${rarity})`))
   const harmless = controls.flatMap(({ id, about: change }) => line(id, change))
   return [
     colour.bold(name),
-    ...wrap(`  ${about}`, COLUMNS, 2),
+    ...wrap(`  ${about}`, columnsOf(styleFor(process.stdout)), 2),
     `  ${size}`,
     ...(planted.length === 0
       ? []

@@ -9,6 +9,7 @@ import type { NetworkOptions, PlannedOperation, Settings } from './scenario/scen
 import type { Scheduling } from '../sim/machine/choices.ts'
 import type { Facts, ScriptPlan } from './scenario/directed-search.ts'
 import type { SimulationSummary } from './coverage.ts'
+import type { HistoryExplanation } from './explain/explanation.ts'
 
 /** Everything that determines a run, as plain data. The same plan and code always produce the same run. */
 export interface RunPlan {
@@ -90,6 +91,8 @@ export interface RunResult {
   readonly unchecked?: readonly string[] | undefined
   /** What a run of async nodes did not exercise. */
   readonly gaps?: readonly string[] | undefined
+  /** The notes that the fault model names and that no node wrote. */
+  readonly missingNotes?: readonly string[] | undefined
   readonly virtualMs: number
   /** The virtual time up to which the recovery phase was extended, if a liveness property did not hold at the end. */
   readonly extendedToMs?: number | undefined
@@ -108,6 +111,8 @@ export interface RunResult {
   readonly history: History
   /** Present if requested in the `RunMode`. */
   readonly trace?: Trace | undefined
+  /** In a traced run whose first violation is one of linearizability: what may have happened. */
+  readonly explanation?: HistoryExplanation | undefined
   /** The triggered faults that fired, with their actual time and node. */
   readonly faultsOfMoments: readonly Fault[]
   /** Present if requested in the `RunMode`. */
@@ -157,6 +162,8 @@ export interface Shrunk {
   readonly result: RunResult
   /** The number of runs that shrinking used. */
   readonly replays: number
+  /** True if a time limit or an interruption ended the search for a smaller run. */
+  readonly isCutShort?: boolean | undefined
   /** The size of the run before shrinking. */
   readonly before: {
     readonly faults: number
@@ -179,7 +186,7 @@ export interface Failure {
   readonly seed: number
   readonly run: number
   /** The strategy under which the seed fails, if that is the strategy of a later pass and not the default one. */
-  readonly strategy?: 'messages' | 'aftermath' | undefined
+  readonly strategy?: 'messages' | 'aftermath' | 'failovers' | undefined
   /** The first failing seed, if it differs from `seed`. */
   readonly firstSeed?: number | undefined
   readonly violation: Violation
@@ -198,6 +205,8 @@ export interface Failure {
 /** The result of running a scenario over many seeds. */
 export interface SweepSummary {
   readonly scenario: string
+  /** The planted bug or control that was enabled. */
+  readonly bug?: string | undefined
   readonly verdict: VerdictName
   readonly reason?: string | undefined
   /** Problems in a passing sweep that violate no property, such as timeouts in runs without faults. */
@@ -234,6 +243,7 @@ export interface SweepSummary {
    */
   readonly secondPass?: SecondPass | undefined
   readonly thirdPass?: ThirdPass | undefined
+  readonly fourthPass?: FourthPass | undefined
 }
 
 /** The totals of running a sweep's seeds again, with faults aimed at messages. */
@@ -247,6 +257,11 @@ export interface SecondPass extends Pick<
 /** The totals of running a sweep's first seeds again, with a node interrupted at a rare event. */
 export interface ThirdPass extends Omit<SecondPass, 'strategy'> {
   readonly strategy: 'aftermath'
+}
+
+/** The totals of running a sweep's first seeds again, with repeated failovers. */
+export interface FourthPass extends Omit<SecondPass, 'strategy'> {
+  readonly strategy: 'failovers'
 }
 
 /** Latencies of successful operations in virtual milliseconds, rounded up to two significant digits. */

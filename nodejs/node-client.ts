@@ -4,13 +4,14 @@ import type { Program } from './host/program.ts'
 import { machineOf } from './machine.ts'
 import { type FileUrl, type NodeProgramOptions, specOf } from './program-options.ts'
 import { bugBehind, messageOf } from './client-errors.ts'
+import { recordedInput } from '../checks/follow-up.ts'
 
 /** The argument passed to a client function. */
 export interface NodeOperation<Input = unknown> {
   /** The operation's number in the workload, unique within the history. */
   readonly id: number
   readonly input: Input
-  /** The host names of the servers. */
+  /** The host names of the servers. In a property's final read, each entry is the one server to ask. */
   readonly servers: readonly NodeId[]
   /** Milliseconds since the client started. */
   readonly now: () => number
@@ -62,20 +63,21 @@ async function workThrough(
   program: Program,
   timeoutMs: number,
 ): Promise<void> {
-  const { operations, servers } = setup
   const { history } = program.ctx
   const now = (): number => program.ctx.now
   const refuse = (reason = 'refused'): never => {
     throw new Refused(reason)
   }
-  for (const { id, input, atMs, idleMs } of operations) {
+  for (const operation of setup.operations) {
+    const { id, input, atMs, idleMs, server } = operation
     if (history.begun(id)) continue
     // Prefer the run's elapsed time: the client's clock resets on a restart, which would repeat the whole wait.
     const waitMs = atMs - (history.elapsedMs?.() ?? now())
     if (waitMs > 0) await program.sleep(waitMs)
     const shiftMs = program.ctx.kernel.choices.beforeRequest(id, idleMs)
     if (shiftMs > 0) await program.sleep(shiftMs)
-    history.invoke(id, input)
+    history.invoke(id, recordedInput(operation))
+    const servers = server === undefined ? setup.servers : setup.servers.map(() => server)
     const response = perform(work, { id, input, servers, now, refuse }, program)
     await withinTime(program, timeoutMs, response).then(
       (output) => program.ctx.history.ok(id, (output ?? null) as PlainData),

@@ -1,11 +1,14 @@
 import { atOnce } from '../sim/machine/promise.ts'
 import type { ClientContext, ClientMachine, Millis, NodeId, PlainData, Random, Tagged } from '../sim/machine/machine.ts'
+import { recordedInput } from '../checks/follow-up.ts'
 
 /** An operation of the workload: `PlannedOperation` has these fields. */
 export interface ClientOperation {
   readonly id: number
   readonly atMs: Millis
   readonly input: PlainData
+  readonly isFinal?: boolean
+  readonly server?: NodeId
 }
 
 /** The outcome of an operation, read from a reply. */
@@ -57,15 +60,19 @@ export function workloadClient<Message extends Tagged, Input extends PlainData =
       ? random.pick(servers)
       : atOnce(options.choose(servers, random), 'choose of workloadClient', 'clients')
 
+  const elapsedMs = (ctx: ClientContext<Message, Timer>): Millis => ctx.history.elapsedMs?.() ?? 0
   const awaitNext = (state: State, ctx: ClientContext<Message, Timer>): void => {
     const next = operations[state.at]
-    if (next !== undefined) ctx.setTimer('next', Math.max(0, next.atMs - state.offsetMs - ctx.now))
+    if (next === undefined) return
+    const waitMs = next.isFinal === true ? next.atMs - elapsedMs(ctx) : next.atMs - state.offsetMs - ctx.now
+    ctx.setTimer('next', Math.max(0, waitMs))
   }
   const sendRequest = (state: State, ctx: ClientContext<Message, Timer>): void => {
-    const { id, input } = operations[state.at]!
+    const { id, input, server } = operations[state.at]!
     // Each operation has its own random stream, so removing one does not affect the others.
     const request = options.request({ id, input: input as Input })
-    ctx.send(choose(ctx.random.named(`operation ${id}`)), atOnce(request, 'request of workloadClient', 'clients'))
+    const receiver = server ?? choose(ctx.random.named(`operation ${id}`))
+    ctx.send(receiver, atOnce(request, 'request of workloadClient', 'clients'))
     ctx.setTimer('timeout', timeoutMs)
   }
   const finish = (state: State, ctx: ClientContext<Message, Timer>): void => {
@@ -93,10 +100,15 @@ export function workloadClient<Message extends Tagged, Input extends PlainData =
     onTimer: (state, ctx, timer) => {
       const operation = operations[state.at]!
       if (timer === 'next') {
-        if ((ctx.history.elapsedMs?.() ?? 0) > untilMs) return
+        if (operation.isFinal !== true && elapsedMs(ctx) > untilMs) {
+          const firstFinal = operations.findIndex(({ id, isFinal }) => isFinal === true && !ctx.history.begun(id))
+          if (firstFinal < 0) return
+          state.at = firstFinal
+          return awaitNext(state, ctx)
+        }
         state.waiting = true
         state.attempt = 1
-        ctx.history.invoke(operation.id, operation.input)
+        ctx.history.invoke(operation.id, recordedInput(operation))
         sendRequest(state, ctx)
       } else if (state.attempt < attempts) {
         state.attempt++

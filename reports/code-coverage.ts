@@ -1,4 +1,4 @@
-import { COLUMNS, glyphsOf, type Style } from './text/style.ts'
+import { columnsOf, glyphsOf, type Style } from './text/style.ts'
 import { clip, printable } from './text/text.ts'
 import { count } from './text/words.ts'
 
@@ -61,7 +61,7 @@ function fileSection({ file, branches, missed }: FileCoverage, style: Style): st
   const placeColumns = Math.max(...listed.map((branch) => placeOf(branch).length))
   const rows = listed.map((branch) => {
     const row = `  ${placeOf(branch).padEnd(placeColumns)}  ${LABELS[branch.kind].padEnd(LABEL_COLUMNS)}  ${branch.code}`
-    return clip(printable(row, style), COLUMNS, glyphsOf(style).ellipsis)
+    return clip(printable(row, style), columnsOf(style), glyphsOf(style).ellipsis)
   })
   return [`${printable(file, style)}: ${share(branches, 'branches')}`, ...rows, ''].join('\n')
 }

@@ -1,7 +1,7 @@
 import type { CorpusEntry, CorpusOutcome } from '../explore/run/corpus.ts'
 import type { RunResult } from '../explore/result.ts'
 import { quoted } from './text/quoted.ts'
-import { COLUMNS, colours } from './text/style.ts'
+import { columnsOf, colours } from './text/style.ts'
 import type { Style } from './text/style.ts'
 import { safe, wrap } from './text/text.ts'
 import { count, plural } from './text/words.ts'
@@ -17,7 +17,7 @@ export interface KeptRun {
 
 /** Formats an entry's expected result and the reason for keeping it. */
 export function entryLines({ scenario, why, expect }: CorpusEntry, style: Style): readonly string[] {
-  return wrap(safe(`  ${expect.padEnd(6)}  ${scenario}: ${why}`, style), COLUMNS, 10)
+  return wrap(safe(`  ${expect.padEnd(6)}  ${scenario}: ${why}`, style), columnsOf(style), 10)
 }
 
 /** Lists the entries with replay commands. These use `FILE:LINE`, because tokens can be long. */
@@ -48,7 +48,7 @@ const WORDS: { readonly [Outcome in CorpusOutcome]: string } = {
 export function corpusReport(path: string, runs: readonly KeptRun[], style: Style, exitCode: number): string {
   const asExpected = runs.filter(({ outcome }) => outcome === 'as expected').length
   const last = `  ${plural(runs.length, 'kept run')} of ${path}, ${count(asExpected)} as expected (exit ${exitCode})`
-  return `${[...runs.flatMap((run) => runLines(path, run, style)), ...wrap(safe(last, style), COLUMNS, 4)].join('\n')}\n`
+  return `${[...runs.flatMap((run) => runLines(path, run, style)), ...wrap(safe(last, style), columnsOf(style), 4)].join('\n')}\n`
 }
 
 function runLines(path: string, run: KeptRun, style: Style): readonly string[] {
@@ -59,10 +59,10 @@ function runLines(path: string, run: KeptRun, style: Style): readonly string[] {
   const note = outcome === 'as expected' && entry.expect === 'fails' ? ' (still fails, as expected)' : ''
   const [first = '', ...more] = wrap(
     safe(`${word}  line ${line}, ${entry.scenario}${note}: ${entry.why}`, style),
-    COLUMNS,
+    columnsOf(style),
     10,
   )
-  const description = wrap(safe(`          ${describeRun(run)}`, style), COLUMNS, 10)
+  const description = wrap(safe(`          ${describeRun(run)}`, style), columnsOf(style), 10)
   return [
     paint === undefined ? first : paint(word) + first.slice(word.length),
     ...more,

@@ -1,5 +1,5 @@
 import type { SimulationSummary } from '../explore/coverage.ts'
-import { COLUMNS, type Style } from './text/style.ts'
+import { columnsOf, type Style } from './text/style.ts'
 import { printable, wrap } from './text/text.ts'
 import { count, plural } from './text/words.ts'
 
@@ -40,7 +40,7 @@ function sectionLines(sections: Readonly<Record<string, readonly string[]>>, sty
   return Object.entries(sections).flatMap(([label, rows]) => {
     const isLong = rows.length > MAX_ROWS + 1 && label !== 'note'
     return (isLong ? [...rows.slice(0, MAX_ROWS), `and ${rows.length - MAX_ROWS} more`] : rows).flatMap((row, index) =>
-      wrap(printable(`  ${(index === 0 ? label : '').padEnd(12)}${row}`, style), COLUMNS, 16),
+      wrap(printable(`  ${(index === 0 ? label : '').padEnd(12)}${row}`, style), columnsOf(style), 16),
     )
   })
 }

@@ -6,7 +6,7 @@ import { dataWords, inputWords, outcomeWords } from './text/data.ts'
 import { faultWords } from './text/fault-words.ts'
 import { forkWords } from './text/fork-words.ts'
 import { fullTrace } from './trace/full-trace.ts'
-import { COLUMNS, glyphsOf, heading } from './text/style.ts'
+import { columnsOf, glyphsOf, heading } from './text/style.ts'
 import type { Style } from './text/style.ts'
 import { clip, safe } from './text/text.ts'
 import { moment, plural, seedText } from './text/words.ts'
@@ -47,7 +47,7 @@ export function differenceReport(difference: RunDifference, traces: Pair<Trace>,
     ),
     section(
       'STATES',
-      states.flatMap(stateLines),
+      states.flatMap((state) => stateLines(state, style)),
       `${states.length === 0 ? 'the same at the end' : 'at the end'}`,
       style,
     ),
@@ -86,7 +86,7 @@ function eventLine(event: TraceEvent | undefined, trace: Trace | undefined, styl
     { ...trace, events: readableTrace(trace).events.filter(({ number }) => number === event.number) },
     style,
   )
-  return clip(line, COLUMNS - 4, glyphsOf(style).ellipsis)
+  return clip(line, columnsOf(style) - 4, glyphsOf(style).ellipsis)
 }
 
 function section(name: string, lines: readonly string[], aside: string, style: Style): readonly string[] {
@@ -96,7 +96,9 @@ function section(name: string, lines: readonly string[], aside: string, style: S
       `  ${name.padEnd(8)} ${lines.length === 0 ? `no difference${aside === '' ? '' : `, ${aside}`}` : aside}`.trimEnd(),
       style,
     ),
-    ...lines.slice(0, MAX_ENTRIES).map((line) => clip(safe(`  ${line}`, style), COLUMNS, glyphsOf(style).ellipsis)),
+    ...lines
+      .slice(0, MAX_ENTRIES)
+      .map((line) => clip(safe(`  ${line}`, style), columnsOf(style), glyphsOf(style).ellipsis)),
     ...(rest > 0 ? [`    and ${plural(rest, 'more line')}`] : []),
   ]
 }
@@ -125,9 +127,9 @@ function operationWords(id: number, operation: Operation | undefined): string {
   return `${id} ${process} ${inputWords(input)} ${outcomeWords(operation)}  at ${moment(invokedAtMs)}`
 }
 
-function stateLines({ node, path, a, b }: RunDifference['states'][number]): readonly string[] {
+function stateLines({ node, path, a, b }: RunDifference['states'][number], style: Style): readonly string[] {
   const both = `  ${node} ${path}: ${stateWords(a)} | ${stateWords(b)}`
-  return both.length < COLUMNS - 2
+  return both.length < columnsOf(style) - 2
     ? [both]
     : [`- ${node} ${path}: ${stateWords(a)}`, `+ ${node} ${path}: ${stateWords(b)}`]
 }

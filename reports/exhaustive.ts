@@ -3,7 +3,7 @@ import type { ExhaustiveResult } from '../explore/exhaustive/result.ts'
 import type { Step } from '../explore/exhaustive/steps/step.ts'
 import type { PlannedOperation, Settings } from '../explore/scenario/scenario.ts'
 import { dataWords, detailWords } from './text/data.ts'
-import { COLUMNS, colours, glyphsOf, heading, type Style } from './text/style.ts'
+import { columnsOf, colours, glyphsOf, heading, type Style } from './text/style.ts'
 import { clip, safe, wrap } from './text/text.ts'
 import { count, duration, plural, significant } from './text/words.ts'
 
@@ -44,7 +44,7 @@ function headLines({ scenario, settings, result }: ExhaustiveReport, style: Styl
       ? describeCoverage(result, world)
       : `${result.violation.property}: ${result.violation.summary}`
   const separator = result.violation === undefined ? ' ' : ' > '
-  const lines = wrap(safe(`${word} ${scenario}${bug}${separator}${what}`, style), COLUMNS, 5)
+  const lines = wrap(safe(`${word} ${scenario}${bug}${separator}${what}`, style), columnsOf(style), 5)
   return lines.map((line, index) => (index === 0 ? paint(word) + line.slice(word.length) : line))
 }
 
@@ -67,9 +67,9 @@ function pathLines({ result }: ExhaustiveReport, style: Style): readonly string[
     ...path.map((step, index) => {
       const happened = `    ${String(index + 1).padStart(width)}  ${stepWords(step, style)}`
       const notes = step.notes.map(({ event, detail }) => `${event} ${detailWords(detail)}`.trim()).join(', ')
-      if (notes === '') return clip(safe(happened, style), COLUMNS, glyphsOf(style).ellipsis)
+      if (notes === '') return clip(safe(happened, style), columnsOf(style), glyphsOf(style).ellipsis)
       const left = clip(safe(happened, style), NOTES_AT - 1, glyphsOf(style).ellipsis).padEnd(NOTES_AT)
-      return left + colour.dim(clip(safe(notes, style), COLUMNS - NOTES_AT, glyphsOf(style).ellipsis))
+      return left + colour.dim(clip(safe(notes, style), columnsOf(style) - NOTES_AT, glyphsOf(style).ellipsis))
     }),
   ]
 }
@@ -135,7 +135,7 @@ function figureLines({ result, seed, operations, bounds, wallMs }: ExhaustiveRep
     ...(leftOut.length === 0 ? [] : [`  not judged  ${leftOut.join(', ')}`]),
     ...(neverSeen.length === 0 ? [] : [`  never seen  ${neverSeen.join(', ')}`]),
   ]
-  return lines.flatMap((line) => wrap(safe(line, style), COLUMNS, 14)).map((line) => heading(line, style))
+  return lines.flatMap((line) => wrap(safe(line, style), columnsOf(style), 14)).map((line) => heading(line, style))
 }
 
 function exploredWords({ explored, depth, completeDepth = 0, verdict }: ExhaustiveResult): string {

@@ -5,7 +5,7 @@ import type { Intervention } from '../sim/delivery/forks.ts'
 import type { TraceEvent } from '../sim/events/trace.ts'
 import { interventionWords } from './text/fork-words.ts'
 import { fullTrace } from './trace/full-trace.ts'
-import { COLUMNS, glyphsOf, heading } from './text/style.ts'
+import { columnsOf, glyphsOf, heading } from './text/style.ts'
 import type { Style } from './text/style.ts'
 import { clip, safe, wrap } from './text/text.ts'
 import { count, seedText } from './text/words.ts'
@@ -36,8 +36,8 @@ export function exploreReport(exploration: Exploration, style: Style): string {
   const [eventLine = ''] = fullTrace({ nodes: [], events: [event] }, style)
   const property = original === undefined ? '' : ` > ${original.property}`
   const head = [
-    ...wrap(safe(`EXPLORE ${scenario}${property}  seed ${seedText(seed)}`, style), COLUMNS, 8),
-    `  at       ${clip(eventLine.trimStart(), COLUMNS - 11, glyphsOf(style).ellipsis)}`,
+    ...wrap(safe(`EXPLORE ${scenario}${property}  seed ${seedText(seed)}`, style), columnsOf(style), 8),
+    `  at       ${clip(eventLine.trimStart(), columnsOf(style) - 11, glyphsOf(style).ellipsis)}`,
   ]
   const body =
     reroll !== undefined
@@ -75,8 +75,8 @@ function futureLines({ outcome, result, fingerprint, token }: ExploredFuture, le
 }
 
 function wrapUnlessToken(line: string, style: Style): readonly string[] {
-  if (!line.startsWith('           npx')) return wrap(safe(line, style), COLUMNS, 11)
-  return line.length <= COLUMNS
+  if (!line.startsWith('           npx')) return wrap(safe(line, style), columnsOf(style), 11)
+  return line.length <= columnsOf(style)
     ? [line]
     : ['           npx petrel replay \\', line.trim().slice('npx petrel replay '.length)]
 }

@@ -1,5 +1,5 @@
 import { FAULT_EFFECTS } from '../sim/faults/faults.ts'
-import { COLUMNS, colours, glyphsOf, heading } from './text/style.ts'
+import { columnsOf, colours, glyphsOf, heading } from './text/style.ts'
 import type { Style } from './text/style.ts'
 import { clip, safe, wrap } from './text/text.ts'
 import { count, plural, shortCount } from './text/words.ts'
@@ -14,17 +14,18 @@ export function faultTable(faults: { readonly [kind: string]: number }, style: S
   const total = Object.values(faults).reduce((sum, times) => sum + times, 0)
   const seen = Object.keys(faults).filter((kind) => faults[kind]! > 0)
   const listed = new Set([...EFFECTS, ...seen])
-  const columns = columnsOf(faults, style)
+  const columns = categoryColumns(faults, style)
   const height = Math.max(...columns.map((cells) => cells.length))
   const lines = Array.from({ length: height }, (_, row) =>
     columns.map((cells) => cells[row] ?? ' '.repeat(cells[0]?.length ?? 0)).join(GAP),
   )
   const head = `  faults      ${count(total)} took effect, of ${seen.length} of ${plural(listed.size, 'kind')}`
-  if (2 * seen.length < listed.size) {
+  const isTooWide = lines.some((line) => GAP.length + line.trimEnd().length > columnsOf(style))
+  if (2 * seen.length < listed.size || isTooWide) {
     const list = safe(seen.map((kind) => `${kind} ${shortCount(faults[kind]!)}`).join(', '), style)
     return [
       heading(head, style),
-      ...(list === '' ? [] : wrap(list, COLUMNS - INDENT.length).map((line) => INDENT + line)),
+      ...(list === '' ? [] : wrap(list, columnsOf(style) - INDENT.length).map((line) => INDENT + line)),
     ]
   }
   return [
@@ -35,7 +36,7 @@ export function faultTable(faults: { readonly [kind: string]: number }, style: S
 }
 
 /** One column of equally wide cells per category, starting with its heading. */
-function columnsOf(faults: { readonly [kind: string]: number }, style: Style): readonly (readonly string[])[] {
+function categoryColumns(faults: { readonly [kind: string]: number }, style: Style): readonly (readonly string[])[] {
   return Object.entries(FAULT_EFFECTS).map(([place, kinds]) => {
     const nameWidth = Math.max(...kinds.map((kind) => kind.length))
     const cells = kinds.map((kind) => {
@@ -55,5 +56,5 @@ function otherLines(faults: { readonly [kind: string]: number }, style: Style): 
   const others = Object.entries(faults).filter(([kind, times]) => !EFFECTS.includes(kind) && times > 0)
   if (others.length === 0) return []
   const words = others.map(([kind, times]) => `${kind} ${shortCount(times)}`).join(', ')
-  return [clip(safe(`  others: ${words}`, style), COLUMNS, glyphsOf(style).ellipsis)]
+  return [clip(safe(`  others: ${words}`, style), columnsOf(style), glyphsOf(style).ellipsis)]
 }

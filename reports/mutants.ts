@@ -2,7 +2,7 @@ import { isMissedThoughCommon } from '../explore/mutants/mutants-figures.ts'
 import type { ControlFigures, Measurement, MutantsFigures } from '../explore/mutants/mutants-figures.ts'
 import type { MedianOfBugs, OverallFigures } from '../explore/mutants/overall-figures.ts'
 import type { LevelFigures, TrialFigures } from '../explore/mutants/trial-figures.ts'
-import { COLUMNS, colours, glyphsOf, heading } from './text/style.ts'
+import { columnsOf, colours, glyphsOf, heading } from './text/style.ts'
 import type { Style } from './text/style.ts'
 import { clip, safe, wrap } from './text/text.ts'
 import { count, duration, plural, seedText, significant } from './text/words.ts'
@@ -22,7 +22,7 @@ export function mutantsSummary(measurement: Measurement, figures: MutantsFigures
     bugLines(measurement, figures, style),
     controlLines(figures.controls, style),
     partialLines(figures, style),
-    wrap(safe(exitLine(figures), style), COLUMNS, 2),
+    wrap(safe(exitLine(figures), style), columnsOf(style), 2),
   ]
     .filter((lines) => lines.length > 0)
     .map((lines) => `${lines.join('\n')}\n`)
@@ -58,11 +58,11 @@ function bugLines(measurement: Measurement, { bugs, overall }: MutantsFigures, s
   const rows = bugs.flatMap(({ mutant, bug, internal, client }) =>
     rowsOf([mutant.id, bug.clientRarity ?? bug.rarity, bug.rarity], count(mutant.budgetRuns), internal, client, style),
   )
-  const [first = '', ...lines] = fitted([head, ...rows, ...overallRows(overall, style)])
+  const [first = '', ...lines] = fitted([head, ...rows, ...overallRows(overall, style)], style)
   return [
     heading('  found       searches that found it, and runs to the first hit in the median search', style),
-    colours(style).dim(clip(safe(`  ${first}`, style), COLUMNS, glyphsOf(style).ellipsis)),
-    ...lines.map((line) => clip(safe(`  ${line}`, style), COLUMNS, glyphsOf(style).ellipsis)),
+    colours(style).dim(clip(safe(`  ${first}`, style), columnsOf(style), glyphsOf(style).ellipsis)),
+    ...lines.map((line) => clip(safe(`  ${line}`, style), columnsOf(style), glyphsOf(style).ellipsis)),
     ...bugByBugLines(overall.internal ?? overall.client, style),
   ]
 }
@@ -110,9 +110,9 @@ function trialCells({ done, found, medianRuns, isAtLeast }: TrialFigures | Media
 }
 
 /** Drops the rarity column if long names would push the more important last column out of view. */
-function fitted(rows: readonly Row[]): readonly string[] {
+function fitted(rows: readonly Row[], style: Style): readonly string[] {
   const lines = aligned(rows)
-  if (lines.every((line) => GAP.length + line.length <= COLUMNS)) return lines
+  if (lines.every((line) => GAP.length + line.length <= columnsOf(style))) return lines
   return aligned(rows.map(([bug = '', _rarity, ...rest]) => [bug, '', ...rest]))
 }
 
@@ -137,7 +137,7 @@ function controlLines(controls: readonly ControlFigures[], style: Style): readon
         ? 'nothing reported'
         : `REPORTED ${plural(reported.length, 'time')}, first ${first.property} with seed ${seedText(first.seed)}`,
     ]
-    const lines = wrap(safe(words.join(', '), style), COLUMNS, 14).map((line) => heading(line, style))
+    const lines = wrap(safe(words.join(', '), style), columnsOf(style), 14).map((line) => heading(line, style))
     return first === undefined ? lines : lines.map((line) => colours(style).red(line))
   })
 }
@@ -159,7 +159,7 @@ function partialLines({ bugs, controls }: MutantsFigures, style: Style): readonl
   ]
   if (parts.length === 0) return []
   const words = `  partial     completed searches: ${parts.join(', ')}. The results cover only these.`
-  return wrap(safe(words, style), COLUMNS, 14).map((line) => colours(style).yellow(line))
+  return wrap(safe(words, style), columnsOf(style), 14).map((line) => colours(style).yellow(line))
 }
 
 function exitLine({ verdict, bugs, controls }: MutantsFigures): string {
@@ -189,7 +189,7 @@ export interface MutantsProgress {
 }
 
 /** One line without a line break, never wider than `columns`. */
-export function mutantsProgress(progress: MutantsProgress, style: Style, columns = COLUMNS): string {
+export function mutantsProgress(progress: MutantsProgress, style: Style, columns = columnsOf(style)): string {
   const { trial, done, of, runs, elapsedMs } = progress
   const perSecond = elapsedMs > 0 ? runs / (elapsedMs / 1000) : 0
   const parts = [

@@ -1,7 +1,8 @@
 import { colours, glyphsOf } from './text/style.ts'
 import type { Style } from './text/style.ts'
 import { clip, safe } from './text/text.ts'
-import { count, duration, shortCount, significant } from './text/words.ts'
+import { count, duration, seedText, shortCount, significant } from './text/words.ts'
+import type { RawFailure, SweepRequest } from '../explore/sweep/sweep.ts'
 
 /** The progress of a sweep. */
 export interface Progress {
@@ -40,4 +41,12 @@ function timeLeftMs({ runs, plannedRuns, elapsedMs, timeLimitMs }: Progress): nu
     plannedRuns === undefined || runs === 0 ? undefined : Math.max(0, plannedRuns - runs) * (elapsedMs / runs)
   if (byTime === undefined || byRuns === undefined) return byTime ?? byRuns
   return Math.min(byTime, byRuns)
+}
+
+/** Names a failure and the options that repeat it, before it is shrunk. */
+export function announceFailure({ seed, recipes, violation }: RawFailure, { strategy }: SweepRequest): string {
+  const title = `"${violation.property}" failed`
+  if (strategy === 'guided') return `${title} in a guided run, which only its token repeats`
+  const strategyOption = (strategy ?? 'default') === 'default' ? '' : ` --strategy ${strategy}`
+  return `${title} with --seed ${seedText(recipes?.[0]?.seed ?? seed)}${strategyOption}`
 }

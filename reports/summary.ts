@@ -1,7 +1,7 @@
 import type { Failure, SweepSummary } from '../explore/result.ts'
 import { divergenceSentence, isDiverged } from './divergence.ts'
 import { faultTable } from './fault-table.ts'
-import { COLUMNS, colours, glyphsOf, heading } from './text/style.ts'
+import { columnsOf, colours, glyphsOf, heading } from './text/style.ts'
 import type { Style } from './text/style.ts'
 import { safe, wrap } from './text/text.ts'
 import { count, firstSeedText, duration, plural, seedText, significant } from './text/words.ts'
@@ -10,6 +10,7 @@ import { readableViolation } from './failure/readable-story.ts'
 import { coverageLines } from './coverage.ts'
 import { undeclaredLines } from './undeclared.ts'
 import { countPassRuns, LATER_PASSES, type LaterPass } from '../explore/sweep/later-passes.ts'
+import { failingPass } from './failure/story.ts'
 
 /**
  * The text summary of a sweep: its size, injected faults, coverage and verdict. At most 100 columns wide, except for a
@@ -17,22 +18,27 @@ import { countPassRuns, LATER_PASSES, type LaterPass } from '../explore/sweep/la
  *
  * @param exitCode the command's exit code, if the verdict does not determine it.
  */
-export function sweepSummary(summary: SweepSummary, style: Style, exitCode = EXIT_CODES[summary.verdict]): string {
+export function sweepSummary(
+  summary: SweepSummary,
+  style: Style,
+  exitCode = EXIT_CODES[summary.verdict],
+  recap: readonly string[] = [],
+): string {
   return [
     undeclaredLines(summary.coverage, style),
     verdictLines(summary, style),
     [...simulatedLines(summary), ...operationLines(summary)]
-      .flatMap((line) => wrap(line, COLUMNS, 14))
+      .flatMap((line) => wrap(line, columnsOf(style), 14))
       .map((line) => heading(line, style)),
     metricLines(summary, style),
     summary.coverage ? coverageLines(summary.coverage, style) : faultTable(summary.faults, style),
     sometimesLines(summary, style),
     LATER_PASSES.flatMap((pass) => laterPassLines(summary, pass, style)),
-    failureLines(summary, style),
+    failureLines(summary, style, recap.length > 0),
     (summary.warnings ?? [])
-      .flatMap((warning) => wrap(safe(`  warning     ${warning}`, style), COLUMNS, 14))
+      .flatMap((warning) => wrap(safe(`  warning     ${warning}`, style), columnsOf(style), 14))
       .map((line) => colours(style).yellow(line)),
-    wrap(safe(exitLine(summary, exitCode), style), COLUMNS, 4),
+    [...recap, ...wrap(safe(exitLine(summary, exitCode), style), columnsOf(style), 4)],
   ]
     .filter((lines) => lines.length > 0)
     .map((lines) => `${lines.join('\n')}\n`)
@@ -52,12 +58,15 @@ function verdictLines(summary: SweepSummary, style: Style): readonly string[] {
     summary.runs === 1
       ? `seed ${seedText(summary.firstSeed)}`
       : `seeds ${seedText(summary.firstSeed)} to ${seedText(summary.firstSeed + Math.max(0, summary.runs - 1))}`
+  const bug = summary.bug === undefined ? '' : ` --bug ${summary.bug}`
   const rate = summary.wallMs > 0 ? `, ${significant(summary.runs / (summary.wallMs / 1000))} runs/s` : ''
   const line = safe(
-    `${word} ${summary.scenario}  ${plural(summary.runs, 'run')}, ${seeds}, in ${duration(summary.wallMs)}${rate}`,
+    `${word} ${summary.scenario}${bug}  ${plural(summary.runs, 'run')}, ${seeds}, in ${duration(summary.wallMs)}${rate}`,
     style,
   )
-  return wrap(line, COLUMNS, 5).map((part, index) => (index === 0 ? paint(word) + part.slice(word.length) : part))
+  return wrap(line, columnsOf(style), 5).map((part, index) =>
+    index === 0 ? paint(word) + part.slice(word.length) : part,
+  )
 }
 
 function simulatedLines({ virtualMs, wallMs, events, messages, traceHash }: SweepSummary): readonly string[] {
@@ -100,10 +109,10 @@ function sometimesLines({ sometimes, neverSeen, runs }: SweepSummary, style: Sty
     .filter(([, times]) => times > 0)
     .map(([name, times]) => `${name} ${count(times)}`)
   const lines: string[] = []
-  if (seen.length > 0) lines.push(...wrap(safe(`  seen        ${seen.join(` ${dot} `)}`, style), COLUMNS, 14))
+  if (seen.length > 0) lines.push(...wrap(safe(`  seen        ${seen.join(` ${dot} `)}`, style), columnsOf(style), 14))
   if (neverSeen.length > 0) {
     const warning = `  never seen  ${neverSeen.join(` ${dot} `)}: no evidence from ${plural(runs, 'run')}`
-    lines.push(...wrap(safe(warning, style), COLUMNS, 14).map((line) => colours(style).yellow(line)))
+    lines.push(...wrap(safe(warning, style), columnsOf(style), 14).map((line) => colours(style).yellow(line)))
   }
   return lines.map((line) => heading(line, style))
 }
@@ -120,20 +129,24 @@ function laterPassLines(summary: SweepSummary, pass: LaterPass, style: Style): r
     )
   if (missingRuns > 0 && summary.failures.length === 0)
     parts.push(`no time was left for ${plural(missingRuns, 'seed')}: run them with --strategy ${strategy}`)
-  return wrap(`  ${pass.title.padEnd(12)}${parts.join('; ')}`, COLUMNS, 14).map((line) => heading(line, style))
+  return wrap(`  ${pass.title.padEnd(12)}${parts.join('; ')}`, columnsOf(style), 14).map((line) => heading(line, style))
 }
 
 const MAX_FAILURES = 20
 
-function failureLines(summary: SweepSummary, style: Style): readonly string[] {
-  const { failures, secondPass, thirdPass } = summary
-  const { runs } = thirdPass ?? secondPass ?? summary
-  const unknown = summary.unknown + (secondPass?.unknown ?? 0) + (thirdPass?.unknown ?? 0)
+/** A recap has the replay command of the first failure. */
+function failureLines(summary: SweepSummary, style: Style, hasRecap: boolean): readonly string[] {
+  const { failures } = summary
+  const { runs } = failingPass(summary)
+  const unknown = LATER_PASSES.reduce((sum, { field }) => sum + (summary[field]?.unknown ?? 0), summary.unknown)
   const failing = failures.reduce((sum, failure) => sum + failure.count, 0)
   const lines: string[] = []
   if (failures.length > 0) {
     lines.push(`  failures    ${plural(failures.length, 'kind')} in ${count(failing)} of ${plural(runs, 'run')}`)
-    for (const failure of failures.slice(0, MAX_FAILURES)) lines.push(...failureEntry(failure, style))
+    for (const failure of failures.slice(0, MAX_FAILURES)) {
+      lines.push(...failureEntry(failure, style))
+      if (!hasRecap || failure !== failures[0]) lines.push(...replayLines(failure.token, style))
+    }
     if (failures.length > MAX_FAILURES) lines.push(`    and ${plural(failures.length - MAX_FAILURES, 'more kind')}`)
   }
   if (unknown > 0) lines.push(`  unknown     ${plural(unknown, 'run')} ended without a verdict`)
@@ -141,15 +154,18 @@ function failureLines(summary: SweepSummary, style: Style): readonly string[] {
 }
 
 function failureEntry(failure: Failure, style: Style): readonly string[] {
-  const title = safe(violationTitle(readableViolation(failure)), style)
+  const violation = readableViolation(failure)
+  // A shape such as "lost update" is read from the history alone, and may contradict the cause that the trace shows.
+  const hasCause = failure.shrunk?.result.explanation?.supported.length === 1
+  const title = safe(hasCause ? `${violation.property}: ${violation.summary}` : violationTitle(violation), style)
   const times = `${count(failure.count)}${glyphsOf(style).times}`.padStart(6)
   const entry = `    ${times} ${title}  (${failure.fingerprint}, ${firstSeedText(failure)})`
-  return [...wrap(entry, COLUMNS, 11), ...replayLines(failure.token)]
+  return wrap(entry, columnsOf(style), 11)
 }
 
-function replayLines(token: string): readonly string[] {
+function replayLines(token: string, style: Style): readonly string[] {
   const line = `           npx petrel replay ${token}`
-  return line.length <= COLUMNS ? [line] : ['           npx petrel replay \\', token]
+  return line.length <= columnsOf(style) ? [line] : ['           npx petrel replay \\', token]
 }
 
 function exitLine(summary: SweepSummary, exitCode: number): string {

@@ -1,6 +1,6 @@
 /** The declarations that would answer the calls to undeclared hosts, ready to paste. */
 import { type UndeclaredCall, undeclaredName, undeclaredText } from '../explore/undeclared.ts'
-import { COLUMNS, type Style } from './text/style.ts'
+import { columnsOf, type Style } from './text/style.ts'
 import { safe, wrap } from './text/text.ts'
 
 interface WithCalls {
@@ -52,7 +52,7 @@ export function undeclaredLines(summary: WithCalls | undefined, style: Style): r
   )
   const entries = [...new Set(calls.map(undeclaredName))].map(literal)
   return [
-    ...wrap(safe(undeclaredText(calls), style), COLUMNS, 2),
+    ...wrap(safe(undeclaredText(calls), style), columnsOf(style), 2),
     ...[
       ...section(`  Import { ${factories} } from 'petrel/testing', and add to "services":`, hosts.map(declarationOf)),
       ...routeLines,

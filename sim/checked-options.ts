@@ -60,6 +60,7 @@ const worldFields: { readonly [Option in keyof WorldOptions]-?: Check } = {
   spawn: aFunction,
   changeMembers: aFunction,
   superviseMs: aRange,
+  downLimit: record({ required: { nodes: listOf(aText), maxDown: aNumber }, optional: { recovered: aText } }),
   trace: aFlag,
   verify: aFlag,
   recordFates: aFlag,

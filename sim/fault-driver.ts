@@ -5,12 +5,13 @@ import type { Millis, NodeId } from './machine/machine.ts'
 import type { EventQueue } from './events/event-queue.ts'
 import { draw, mix } from './random/mix.ts'
 import { type Cut, type Link, linksCutBy, linksOf, partitionName } from './node/links.ts'
-import { cameAbout, Moments } from './faults/moments.ts'
+import { cameAbout, Moments, sendOf } from './faults/moments.ts'
 import type { Network } from './network/network.ts'
 import { onHostOf, type RestartPolicy, type SimulatedNode, type NodeSpec } from './node/node.ts'
 import type { StartRequest } from './process/processes.ts'
 import { rejectUnknownNodes } from './faults/unknown-nodes.ts'
 import { Kind } from './events/trace.ts'
+import { type DownLimit, DownLimiter, type ProcessStatus } from './faults/down-limit.ts'
 
 /** The parts of the world that the fault driver uses. */
 export interface FaultHost {
@@ -22,8 +23,10 @@ export interface FaultHost {
   readonly network: Network
   readonly streams: { reset(from: SimulatedNode, to: SimulatedNode): boolean; linksChanged(): void }
   readonly kernels: { readonly connections: Pick<Connections, 'reset' | 'dropIdle'> }
-  readonly delivery: { unclogged(): void }
+  readonly delivery: { unclogged(): void; onSend: ((from: SimulatedNode, type: string) => void) | undefined }
   readonly options: {
+    readonly protocol: object
+    readonly downLimit?: DownLimit | undefined
     readonly spawn?: (index: number) => NodeSpec
     readonly changeMembers?: (fault: Of<'members'>) => readonly NodeSpec[]
   }
@@ -67,6 +70,7 @@ export class FaultDriver {
   /** The database faults that have yet to strike, and how many statements each still lets pass. */
   private readonly waiting = new Map<Of<DatabaseFaultKind>, number>()
   private readonly moments: Moments
+  private readonly limiter: DownLimiter | undefined
   /** The triggered faults that have fired, with their actual times and nodes. */
   readonly cameAbout: Fault[] = []
   private nextInjected = 1_000_000
@@ -79,6 +83,21 @@ export class FaultDriver {
     this.calmAtMs = calmAtMs ?? Infinity
     this.moments = new Moments(plan)
     for (const fault of plan) if ('message' in fault) host.network.target(fault)
+    const { protocol, downLimit } = host.options
+    this.limiter = downLimit && new DownLimiter(downLimit, this.statusOf.bind(this))
+    // Sends are far more frequent than notes, so they are followed only if the plan waits for one.
+    const awaitsSends = Object.keys(protocol).some((type) => this.moments.awaits(sendOf(type)))
+    if (awaitsSends) host.delivery.onSend = this.sent.bind(this)
+  }
+
+  private sent(node: SimulatedNode, type: string): void {
+    this.noted(node, sendOf(type))
+  }
+
+  private statusOf(id: NodeId): ProcessStatus {
+    const { up, incarnation, armedCrash, deploy, diskErrorRate, diskFull } = this.host.find(id)!
+    const mayStop = armedCrash !== undefined || deploy !== undefined || diskErrorRate > 0 || diskFull
+    return { staysUp: up && !mayStop, starts: incarnation }
   }
 
   /** Throws if the plan names a node that exists neither in this run nor in other runs of the scenario. */
@@ -111,6 +130,7 @@ export class FaultDriver {
    * finished, so that replacing the trigger with that fixed time reproduces the run.
    */
   noted(node: SimulatedNode, note: string): void {
+    this.limiter?.noted(node.id, note)
     for (const fault of this.moments.noted(node.id, note)) {
       const atUs = this.host.nowUs + Math.max(1, Math.round(fault.atMs * 1000))
       if (atUs >= this.calmAtMs * 1000) continue
@@ -131,6 +151,7 @@ export class FaultDriver {
     this.validateNodes(fault)
     const node = 'node' in fault ? this.host.find(fault.node) : undefined
     if ('node' in fault && node === undefined) return
+    if (this.limiter?.admits(fault) === false) return
     this.host.record(Kind.fault, node, undefined, fault.kind, 0, fault.id, 0, fault, { fault: fault.id })
     if ('forMs' in fault) {
       this.active.add(fault)

@@ -8,6 +8,7 @@ import type { SimulatedNode, NodeSpec } from './node/node.ts'
 import type { PastOperation } from './events/past.ts'
 import type { Protocol } from './machine/protocol.ts'
 import type { Crash } from './machine/kernel.ts'
+import type { DownLimit } from './faults/down-limit.ts'
 
 export interface WorldOptions {
   /** An integer from 0 to 2^53 − 1. */
@@ -33,6 +34,8 @@ export interface WorldOptions {
   readonly changeMembers?: (fault: Extract<Fault, { readonly kind: 'members' }>) => readonly NodeSpec[]
   /** The restart delay for a process stopped by a failed sync or an uncaught disk error. Default: no restart. */
   readonly superviseMs?: readonly [min: Millis, max: Millis]
+  /** Skips each fault that would leave too many nodes down or recovering. */
+  readonly downLimit?: DownLimit | undefined
   /** Keep the whole trace. */
   readonly trace?: boolean
   /** Hash contents, and find messages that were changed after they were sent. */

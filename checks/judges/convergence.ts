@@ -11,6 +11,7 @@ import type { Judgement, JudgeOptions } from './judge.ts'
 import { returnTime, seconds } from '../linearizability/evidence/sentences.ts'
 import { inWords, samePlain } from '../plain.ts'
 import type { HistoryProperty } from '../property.ts'
+import type { FollowUp } from '../follow-up.ts'
 
 /** A read that returns the full contents of a replica. Every other action counts as an update. */
 export interface ConvergenceInput {
@@ -20,10 +21,15 @@ export interface ConvergenceInput {
 }
 
 export interface ConvergenceOptions extends JudgeOptions {
-  /** The time by which the replicas must have converged. Default: when the last update returned. */
+  /**
+   * The time by which the replicas must have converged, for a workload with its own final reads. Without it, the property
+   * reads the replicas itself, and `judgeConvergence` uses the return of the last update.
+   */
   readonly calmAtMs?: number
   /** Requires each final read to be a collection that contains every acknowledged `add`. */
   readonly keepsAdded?: boolean
+  /** The servers that the property reads. Default: all that have not failed permanently. */
+  readonly replicas?: readonly string[]
 }
 
 const NAME = 'convergence'
@@ -60,9 +66,22 @@ export function judgeConvergence(history: History<any, any>, options: Convergenc
   return { verdict: 'unknown', steps: history.length, reason, figures }
 }
 
-/** Creates a property that checks that all replicas converge in the recovery phase. */
+/** Creates a property that heals the network after the run, and reads every replica until all are equal. */
 export function convergence(options: ConvergenceOptions = {}): HistoryProperty {
-  return asProperty(NAME, judgeConvergence, options, false, ['read'])
+  const property = asProperty(NAME, judgeConvergence, options, false, ['read'])
+  if (options.calmAtMs !== undefined) return property
+  const followUp: FollowUp = {
+    action: 'read',
+    kind: 'snapshot',
+    isAlwaysNeeded: true,
+    servers: options.replicas,
+    isPremature: () => true,
+    check: (workload, rounds) => {
+      const updates = workload.filter((operation) => actionOf(operation) !== 'read')
+      return judgeConvergence([...updates, ...rounds.at(-1)!], options)
+    },
+  }
+  return { ...property, followUp }
 }
 
 function replicaOf({ input, process }: Operation<ConvergenceInput>): unknown {
@@ -96,7 +115,7 @@ function diverged(
     const description = differences(left.output, right.output, [name(left), name(right)])
     return {
       shape: 'replicas differ',
-      summary: `${apart.length} of ${counted(count, 'replica')} hold something else than ${inWords(replicaOf(first))} in the calm`,
+      summary: `${apart.length} of ${counted(count, 'replica')} still ${apart.length === 1 ? 'differs' : 'differ'} from ${inWords(replicaOf(first))}`,
       because: [left, right]
         .map((read) => `${name(read)} is the last read of ${inWords(replicaOf(read))}, at ${returnTime(read)}`)
         .concat(`However ${description.join(', ')}: a contradiction`),
@@ -115,7 +134,7 @@ function incomplete(
     if (add === undefined) continue
     return finding([add, read], (name) => ({
       shape: 'lost value',
-      summary: `${counted(missing.length, 'value')} missing in the calm: ${listed(missing.map(({ input }) => input.value))}`,
+      summary: `${counted(missing.length, 'value')} missing from a final read: ${listed(missing.map(({ input }) => input.value))}`,
       because: [
         `${name(add)} added ${inWords(add.input.value)}, and returned at ${returnTime(add)}`,
         `However ${name(read)}, the last read of ${inWords(replicaOf(read))}, does not have it: a contradiction`,

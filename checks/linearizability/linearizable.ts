@@ -7,7 +7,8 @@ import { asObserved } from '../observed.ts'
 import type { HistoryProperty } from '../property.ts'
 import { refuseAsync, assertModel } from '../model-error.ts'
 import { KeyCheck } from './trial.ts'
-import type { Order, Verdict, Violation } from '../verdict.ts'
+import type { Order, Repair, Verdict, Violation } from '../verdict.ts'
+import { findRepairs } from './repairs.ts'
 
 export interface CheckOptions {
   /** The property name shown in violations. Default: `linearizable`. */
@@ -112,7 +113,18 @@ export function linearizable(model: Model, options: CheckOptions = {}): HistoryP
     clientVisible: true,
     concerns: options.concerns,
     check: (history) => check(history, model, { orders: false, ...options }),
+    legend: model.legend,
+    findRepairs: (history, violation) => {
+      const concerned = history.filter(({ input }) => options.concerns?.(input) ?? true)
+      return findLinearizingRepairs(concerned, model, violation)
+    },
   }
+}
+
+export function findLinearizingRepairs(history: History, model: Model, violation: Violation): readonly Repair[] {
+  return findRepairs(history, model, violation, (some, budgetSteps) =>
+    check(some, model, { budgetSteps, orders: false }),
+  )
 }
 
 /** Groups operations by key. If any has no key, the whole history is one group. */

@@ -17,6 +17,7 @@ type Input = FoundDictionaryInput
  */
 export const foundDictionary: Model<Value, FoundDictionaryInput, unknown> = {
   name: 'found-dictionary',
+  legend: 'A write returns the value that it replaced.',
   init: () => null,
   step: (value, input, output) => {
     if (output !== undefined && output !== value) return undefined

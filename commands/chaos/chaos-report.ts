@@ -4,7 +4,7 @@ import type { FaultKind } from '../../sim/faults/faults.ts'
 import type { StrategyName } from '../../explore/strategies/names.ts'
 import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
 import { quoted } from '../../reports/text/quoted.ts'
-import { colours, COLUMNS, type Style } from '../../reports/text/style.ts'
+import { colours, columnsOf, type Style } from '../../reports/text/style.ts'
 import { safe, wrap } from '../../reports/text/text.ts'
 import { count, duration, plural, seedText } from '../../reports/text/words.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
@@ -14,6 +14,7 @@ import { evidenceOf, isVisible } from '../../runtime/chaos/judge.ts'
 import { isSeenLast } from '../../runtime/chaos/last-look.ts'
 import { INSTEAD } from '../../runtime/chaos/real.ts'
 import type { ChaosRun } from '../../runtime/chaos/run.ts'
+import { describeMissingFaults, describeMissingNote } from '../../explore/sweep/fault-evidence.ts'
 
 export interface ChaosReport {
   readonly settings: Settings
@@ -39,6 +40,7 @@ interface Failure {
 interface Outcome {
   readonly verdict: VerdictName
   readonly reason: string | undefined
+  readonly warnings: readonly string[]
   readonly failures: readonly Failure[]
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number; readonly medianOk: number }
   readonly made: { readonly [kind: string]: number }
@@ -71,17 +73,31 @@ function outcomeOf(scenario: Scenario, runs: readonly ChaosRun[], how: ChaosRepo
     runs.find(({ verdict }) => verdict === 'unknown')?.reason ??
     (medianOk < wanted
       ? `no evidence: only ${medianOk} operations succeeded in the median run, but ${scenario.name} requires ${wanted}; ${how.interrupted ? 'the run was interrupted' : adviceFor(runs)}`
-      : undefined)
+      : missingFaultsReason(scenario, runs, how))
   const sum = (kind: 'ok' | 'fail' | 'info') => runs.reduce((total, { operations }) => total + operations[kind], 0)
   return {
     verdict: failures.length > 0 ? 'violated' : reason === undefined ? 'ok' : 'unknown',
     reason,
+    warnings: how.nemesis?.length === 0 ? [] : listMissingNotes(runs).map(describeMissingNote),
     failures,
     operations: { ok: sum('ok'), fail: sum('fail'), info: sum('info'), medianOk },
     made: summed(runs.map(({ made }) => made)),
     madeInstead: summed(runs.map(({ madeInstead }) => madeInstead)),
     notMade: summed(runs.map(({ notMade }) => notMade)),
   }
+}
+
+/** Real runs are few, and their plans are full of faults, so even one run without any is not put down to chance. */
+function missingFaultsReason(scenario: Scenario, runs: readonly ChaosRun[], how: ChaosReport): string | undefined {
+  if (scenario.evidence === 0) return undefined
+  const effects = runs.flatMap(({ made, madeInstead }) => [...made.keys(), ...madeInstead.keys()])
+  const gap = describeMissingFaults({ menu: scenario.faults, nemesis: how.nemesis, runs: runs.length, effects })
+  return gap && `no evidence: ${gap}`
+}
+
+function listMissingNotes(runs: readonly ChaosRun[]): readonly string[] {
+  const candidates = runs[0]?.missingNotes ?? []
+  return candidates.filter((note) => runs.every(({ missingNotes }) => missingNotes?.includes(note)))
 }
 
 /** A system that answers most operations with a refusal is not short of time. */
@@ -145,6 +161,7 @@ function documentOf(scenario: Scenario, runs: readonly ChaosRun[], outcome: Outc
     scenario: scenario.name,
     verdict,
     ...(reason === undefined ? {} : { reason }),
+    ...(outcome.warnings.length > 0 && { warnings: outcome.warnings }),
     firstSeed: seedText(runs[0]?.seed ?? 0),
     runs: runs.length,
     events: runs.reduce((sum, { events }) => sum + events, 0),
@@ -208,11 +225,12 @@ function textOf(
         .join(', ') || 'none'
     }`,
     ...notForReal(outcome),
+    ...outcome.warnings.map((warning) => `  warning     ${warning}`),
     '',
     ...outcome.failures.flatMap((failure) => failureLines(failure)),
     lastLine(outcome, exitCode),
   ]
-  return lines.flatMap((line) => wrap(safe(line, style), COLUMNS, 14)).join('\n')
+  return lines.flatMap((line) => wrap(safe(line, style), columnsOf(style), 14)).join('\n')
 }
 
 function notForReal({ madeInstead, notMade }: Outcome): readonly string[] {

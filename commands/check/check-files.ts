@@ -17,10 +17,13 @@ import { unknownName } from '../../runner/terminal/suggest.ts'
 import { compactJson } from './compact-json.ts'
 import { NOTHING_TO_JUDGE, readHistoryFile } from './history-file.ts'
 import { actionOf, hasAnswer } from '../../checks/history.ts'
+import { findIgnoredResults } from './ignored-results.ts'
 
 /** The options of `petrel check`. */
 export interface CheckOptions {
   readonly model?: string
+  readonly scenario?: string
+  readonly config?: string
   readonly format?: HistoryFormat
   readonly budget?: number
   readonly consistency?: string
@@ -46,7 +49,7 @@ export interface CheckOutcome {
  * client operations, such as a nemesis log, is skipped with a warning.
  */
 export async function checkFiles(paths: readonly string[], options: CheckOptions, style: Style): Promise<CheckOutcome> {
-  const subject = subjectOf(options.model)
+  const subject = await chooseSubject(options)
   checkOutputFile(options.html, '--html')
   checkOutputFile(options.outputFile)
   const checked: CheckedFile[] = []
@@ -85,6 +88,12 @@ function uncheckedActions({ name, history, verdict }: CheckedFile): readonly str
 function rendered(reporter: 'terminal' | 'json' | 'junit', checked: readonly CheckedFile[], style: Style): string {
   if (reporter === 'junit') return checkJunitDocument(checked)
   return reporter === 'json' ? compactJson(plainJson(checkDocument(checked))) : checkReport(checked, style)
+}
+
+async function chooseSubject({ model, scenario, config }: CheckOptions): Promise<Subject> {
+  if (scenario === undefined) return subjectOf(model)
+  const { loadScenarioSubject } = await import('./scenario-subject.ts')
+  return loadScenarioSubject(scenario, config)
 }
 
 function subjectOf(name: string | undefined): Subject {
@@ -131,7 +140,13 @@ async function checkFile(path: string, subject: Subject, options: CheckOptions):
     subject.judge(history, { budgetSteps: options.budget, consistency, initial }),
   )
   const wallMs = Math.round(performance.now() - startedMs)
-  return { name: shortest(name), subject, format, timed, history, verdict, wallMs }
+  const file = { name: shortest(name), subject, format, timed, history, verdict, wallMs }
+  if (verdict.verdict === 'violated')
+    return { ...file, repairs: subject.findRepairs?.(history, verdict.violations[0]!, { consistency, initial }) }
+  const ignoredResults = findIgnoredResults(recording, history)
+  if (verdict.verdict === 'unknown' || ignoredResults?.foreignValue === undefined) return { ...file, ignoredResults }
+  const reason = `a write returned ${ignoredResults.foreignValue}, a value of another key. If writes return the previous value, use --model found-dictionary`
+  return { ...file, ignoredResults, verdict: { verdict: 'unknown', steps: 0, reason } }
 }
 
 /** Runs `work` and adds the file name and line to errors about invalid input. */

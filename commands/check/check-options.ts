@@ -14,6 +14,15 @@ export function addCheck(program: Command): Command {
     .argument('<file...>', 'History files, optionally gzipped; use - for standard input')
     .option('--model <name>', 'Data type that the operations act on, e.g. register, cas-register, kv or queue')
     .addOption(
+      new Option('--scenario <name>', "Use a scenario's properties of the history instead of a model").conflicts([
+        'model',
+        'consistency',
+        'initial',
+        'budget',
+      ]),
+    )
+    .option('--config <file>', 'Config file for --scenario (default: the nearest petrel.config.ts)')
+    .addOption(
       new Option('--format <name>', 'Input format; detected from the content by default').choices([
         'jsonl',
         'edn',

@@ -2,7 +2,6 @@ import { understood } from '../../explore/causes/understand.ts'
 import { fingerprintOf } from '../../explore/run/fingerprint.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import type { Failure, Shrunk } from '../../explore/result.ts'
-import { shrinkFailure } from '../../explore/shrinking/shrink.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { failureReport } from '../../reports/failure/failure.ts'
 import { shrinkDocument } from '../../reports/documents/json.ts'
@@ -17,6 +16,11 @@ import { openToken, shownToken, type TokenRun } from '../../runner/project/token
 import { petrelVersion } from '../../runner/project/version.ts'
 import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { VANISHED, VANISHED_ADVICE } from '../../reports/divergence.ts'
+import type { Violation } from '../../checks/verdict.ts'
+import { failureRecap } from '../../reports/failure/recap.ts'
+import { controlShrinking } from '../../runner/sweep/shrink-control.ts'
+import { WorkerPool } from '../../runner/sweep/worker-pool.ts'
+import { listenForInterruption } from '../../runner/terminal/interruption.ts'
 
 export interface ShrinkOptions {
   readonly config?: string
@@ -47,27 +51,44 @@ export async function shrinkCommand(given: string, options: ShrinkOptions): Prom
   }
   const fingerprint = fingerprintOf(run.scenario.name, violation)
   const startedMs = performance.now()
-  const progress = new ProgressLine()
-  const shrunk = await outsidePromises(() => {
-    const smaller = shrinkFailure(run.scenario, run.content.plan, fingerprint, {
-      onProgress: (replays) => progress.draw(() => `shrinking: ${replays} replays`),
-    })
-    return understood(run.scenario, smaller, fingerprint, true)
-  })
-  progress.clear()
+  const { signal } = listenForInterruption()
+  const smaller = await shrinkInWorker(run, violation, fingerprint, signal)
+  const shrunk = await outsidePromises(() => understood(run.scenario, smaller, fingerprint, true))
   const failure = failureOf(run, shrunk, fingerprint)
   const wallMs = Math.round(performance.now() - startedMs)
   if (options.json === true) printJson(shrinkDocument(failure, shrunk, wallMs))
   else {
     const context = { wallMs, codeHash: codeOf(run.catalogue, run.scenario), version: petrelVersion() }
-    print(
-      failureReport(
-        storyOf({ ...failure, token: shownToken({ ...run, token: failure.token }) }, context),
-        styleFor(process.stdout),
-      ),
-    )
+    const story = storyOf({ ...failure, token: shownToken({ ...run, token: failure.token }) }, context)
+    const style = styleFor(process.stdout)
+    print([failureReport(story, style), ...failureRecap(story, style)].join('\n'))
   }
-  return ExitCode.violated
+  return signal.aborted ? ExitCode.interrupted : ExitCode.violated
+}
+
+/** A worker leaves this thread free to notice Ctrl+C. */
+async function shrinkInWorker(
+  run: TokenRun,
+  violation: Violation,
+  fingerprint: string,
+  signal: AbortSignal,
+): Promise<Shrunk> {
+  const { plan, seed } = run.content
+  const failure = { seed, seeds: [seed], fingerprint, violation, count: 1 }
+  const task = { kind: 'shrink', scenario: run.scenario.name, order: { settings: plan.settings } } as const
+  const pool = new WorkerPool(run.catalogue, 1)
+  const progress = new ProgressLine()
+  try {
+    const shrunk = await controlShrinking(
+      signal,
+      (replays) => progress.report(`shrinking: ${replays} replays (Ctrl+C shows the smallest so far)`),
+      ({ memory }) => pool.run({ ...task, input: { failure, plan, control: memory } }),
+    )
+    return shrunk!
+  } finally {
+    progress.clear()
+    await pool.close()
+  }
 }
 
 function failureOf({ catalogue, scenario, content }: TokenRun, shrunk: Shrunk, fingerprint: string): Failure {

@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import { UsageError } from '../../explore/usage-error.ts'
 import { spreadsheetLines } from '../../nodes/tables/csv.ts'
-import { colours, COLUMNS, type Style } from '../../reports/text/style.ts'
+import { colours, columnsOf, type Style } from '../../reports/text/style.ts'
 import { safe, wrap } from '../../reports/text/text.ts'
 import { plural } from '../../reports/text/words.ts'
 import { Grader, type StageGrade } from '../../runner/labs/grader.ts'
@@ -148,7 +148,7 @@ function sum(name: string, stages: readonly StageGrade[]): SubmissionGrade {
 function formatStage({ name, status, points, maxPoints, message, seed }: StageGrade, style: Style): string {
   const label = { passed: 'PASS', failed: 'FAIL', timeout: 'TIMEOUT', error: 'ERROR' }[status].padEnd(8)
   const score = `${points}/${maxPoints}`.padStart(6) + (seed === undefined ? '' : `  (--seed ${seed})`)
-  const details = message === undefined ? [] : wrap(safe(message, style), COLUMNS - label.length)
+  const details = message === undefined ? [] : wrap(safe(message, style), columnsOf(style) - label.length)
   const heading = colours(style)[status === 'passed' ? 'green' : 'red'](label) + name.padEnd(16) + score
   return [heading, ...details].join(`\n${' '.repeat(label.length)}`)
 }

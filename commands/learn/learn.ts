@@ -1,6 +1,6 @@
 import type { Lesson } from '../../explore/session/lesson.ts'
 import { UsageError } from '../../explore/usage-error.ts'
-import { colours, COLUMNS, type Style } from '../../reports/text/style.ts'
+import { colours, columnsOf, type Style } from '../../reports/text/style.ts'
 import { wrap } from '../../reports/text/text.ts'
 import { findLesson, lessons } from '../../runner/project/lessons.ts'
 import { outsidePromises } from '../../nodejs/host/microtasks.ts'
@@ -27,7 +27,7 @@ export async function learnCommand(given: string | undefined, options: { readonl
     if (options.auto !== true)
       throw new UsageError('no-terminal', 'A lesson needs a terminal. Use --auto to print it instead.')
     for (const paragraph of await outsidePromises(() => [...toldBy(viewer, lesson)]))
-      print(wrap(paragraph, COLUMNS).join('\n'))
+      print(wrap(paragraph, columnsOf(styleFor(process.stdout))).join('\n'))
     return ExitCode.pass
   }
   const style = styleFor(stdout)

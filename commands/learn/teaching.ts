@@ -10,6 +10,7 @@ import {
   propertyLabel,
   type Tell,
 } from '../../explore/session/lesson.ts'
+import { lessons } from '../../runner/project/lessons.ts'
 
 /** Tracks a learner's progress through a lesson. It takes keys and returns text, independently of the terminal. */
 export class Teaching {
@@ -59,7 +60,12 @@ export class Teaching {
     if (step === undefined) {
       const { summary, reference } = this.lesson
       const reading = reference === undefined ? [] : [`Read: ${reference}.`]
-      return [summary, ...reading, 'Lesson complete. Press ? to see how to experiment with this run.']
+      return [
+        summary,
+        ...reading,
+        'Lesson complete. Press ? to see how to experiment with this run.',
+        ...nameNextLesson(this.lesson),
+      ]
     }
     if ('tell' in step) return [this.reply === '' ? step.tell : this.reply]
     const choices = optionsOf(step).map(({ text }, index) => `${index + 1}  ${text}`)
@@ -249,4 +255,15 @@ function describeViolation({ operations, shape, summary }: Violation): string {
 
 function optionsOf(step: Ask | Change): Ask['answers'] | Change['choices'] {
   return 'ask' in step ? step.answers : step.choices
+}
+
+function nameNextLesson(lesson: Lesson): readonly string[] {
+  const [number] = [...lessons].find(([, { title }]) => title === lesson.title) ?? []
+  if (number === undefined) return []
+  const next = lessons.get(number + 1)
+  return [
+    next === undefined
+      ? 'Next: build a system yourself, with npx petrel lab'
+      : `Next: ${next.title}, with npx petrel learn ${number + 1}`,
+  ]
 }

@@ -86,7 +86,7 @@ async function outcomeOf(
     ...options,
     runs: options.runs ?? (options.seed === undefined ? DEFAULT_RUNS : 1),
   })
-  const merge = new SweepMerge(scenario, settings)
+  const merge = new SweepMerge(scenario, settings, options.nemesis)
   const progress = new ProgressLine()
   for (let run = 0; run < runs && !signal.aborted; run++) {
     merge.add(sweepSeeds(scenario, request, firstSeed + run, 1))

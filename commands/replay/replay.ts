@@ -26,6 +26,7 @@ import { VANISHED, VANISHED_ADVICE } from '../../reports/divergence.ts'
 import { withBaseline } from '../../explore/causes/baseline.ts'
 import { savedPageInstead } from '../../runner/project/saved-page.ts'
 import { outputLines } from '../../reports/activity/terminal.ts'
+import { failureRecap } from '../../reports/failure/recap.ts'
 
 export interface ReplayOptions extends Partial<BranchOptions> {
   readonly full?: boolean
@@ -161,12 +162,17 @@ function jsonDocument(run: TokenRun, result: RunResult, { outcome, within, handl
   }
 }
 
+/** Of a terminal's 24 rows, the conclusion and the prompt take up to four. */
+const RECAP_ROWS = 20
+
 function* terminalReport(run: TokenRun, result: RunResult, replay: Replay, full: boolean): Generator<string> {
   const style = styleFor(process.stdout)
   const { violation } = replay
   if (violation !== undefined) yield failureReport(storyOfToken(run, result, violation), style)
   yield* outputLines(result.trace, style)
   if (full) yield* fullTrace(result.trace!, style, violation)
+  else if (violation !== undefined)
+    yield* ['', ...failureRecap(storyOfToken(run, result, violation), style, RECAP_ROWS)]
 }
 
 const SEED_VERDICTS = {

@@ -64,7 +64,7 @@ function mergeScenario(catalogue: Catalogue, files: readonly ShardFile[], index:
     warn(
       `the shards ran ${name} with code ${code}, but the current code is ${here}. Failures are counted but not shrunk. Merge with the original code to get tokens that reproduce them.`,
     )
-  const merge = new SweepMerge(scenario, request.settings)
+  const merge = new SweepMerge(scenario, request.settings, request.nemesis)
   for (const file of files) {
     const entry = file.shard.scenarios[index]!
     const bailed = request.bail === true && entry.part.failures.length > 0

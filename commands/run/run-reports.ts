@@ -30,6 +30,7 @@ import { sarifDocument } from '../../reports/documents/sarif.ts'
 import { saveRecord, sourceOfScenario } from '../../runner/project/check-records.ts'
 import { operationsReportOf, outcomeOnPage, recordOfOutcome, storiesOf, withFindings } from './operations-report.ts'
 import { isLaterStrategy } from '../../explore/strategies/names.ts'
+import { failureRecap } from '../../reports/failure/recap.ts'
 
 /** The number of distinct failures per scenario that get a full report. The summary lists the rest. */
 const MAX_REPORTS = 3
@@ -191,19 +192,24 @@ function terminalReport(
     version: petrelVersion(),
   }
   const shown = (one: string): string => shownToken({ token: one, catalogue, scenario })
-  const reports = failures
+  const stories = failures
     .slice(0, MAX_REPORTS)
     .map(({ failure, plan, result }) =>
-      failureReport(storyOf({ ...failure, token: shown(failure.token) }, { ...context, plan, result }), style),
+      storyOf({ ...failure, token: shown(failure.token) }, { ...context, plan, result }),
     )
+  const reports = stories.map((story) => failureReport(story, style))
+  const recap = stories[0] === undefined || isDiverged(summary) ? [] : failureRecap(stories[0], style)
   const short = {
     ...summary,
     failures: summary.failures.map((failure) => ({ ...failure, token: shown(failure.token) })),
   }
   const replay = token === undefined ? [] : [`  replay      npx petrel replay ${shown(token)}\n`]
-  return [...divergenceLines(catalogue, outcome), ...reports, sweepSummary(short, style, exitCode), ...replay].join(
-    '\n',
-  )
+  return [
+    ...divergenceLines(catalogue, outcome),
+    ...reports,
+    sweepSummary(short, style, exitCode, recap),
+    ...replay,
+  ].join('\n')
 }
 
 const MAX_DIVERGED = 10
@@ -214,7 +220,7 @@ function divergenceLines(
 ): readonly string[] {
   if (diverged.length === 0) return []
   const config = configOption(catalogue, scenario)
-  const lastPass = summary.thirdPass ?? summary.secondPass ?? request
+  const lastPass = summary.fourthPass ?? summary.thirdPass ?? summary.secondPass ?? request
   const strategy = isLaterStrategy(lastPass.strategy) ? ` --strategy ${lastPass.strategy}` : ''
   const lines = diverged
     .slice(0, MAX_DIVERGED)

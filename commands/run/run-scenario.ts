@@ -4,7 +4,7 @@ import type { SweepRequest, SweepPart, SweepTotals } from '../../explore/sweep/s
 import { writeToken } from '../../explore/run/token.ts'
 import { progressLine } from '../../reports/progress.ts'
 import { type Catalogue, codeOf } from '../../runner/project/catalogue.ts'
-import { describeFailures } from '../../runner/sweep/failures.ts'
+import { describeFailures, type FailureJob } from '../../runner/sweep/failures.ts'
 import { safe } from '../../reports/text/text.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
@@ -69,6 +69,7 @@ export async function runScenarios(
 
 /** Runs the seeds of a scenario, and shrinks what fails, with the progress on standard error. */
 async function runScenario(job: ScenarioJob): Promise<ScenarioOutcome> {
+  const beganAtMs = Date.now()
   let startedMs = performance.now()
   let label = ''
   let { range } = job
@@ -91,14 +92,23 @@ async function runScenario(job: ScenarioJob): Promise<ScenarioOutcome> {
           text ?? label + lineOf(soFar(), range, performance.now() - startedMs, style, columns - label.length),
       ),
   })
-  const outcome = await outcomeOf(job, passes, progress, job.range.runs === 1 && job.range.wholeFirstSeed === undefined)
+  const isSingleSeed = job.range.runs === 1 && job.range.wholeFirstSeed === undefined
+  const deadlineMs = shrinkingDeadlineMs(job.range, beganAtMs)
+  const outcome = await outcomeOf({ ...job, deadlineMs }, passes, progress, isSingleSeed)
   progress.clear()
   return outcome
 }
 
+/** A sweep without `--bail` uses all its time, and an unshrunk failure is hard to read. So shrinking gets this much. */
+const MIN_SHRINKING_MS = 5000
+
+function shrinkingDeadlineMs({ timeLimitMs }: SweepRange, beganAtMs: number): number | undefined {
+  return timeLimitMs === undefined ? undefined : Math.max(beganAtMs + timeLimitMs, Date.now() + MIN_SHRINKING_MS)
+}
+
 /** Shrinks the failures of a merged sweep and creates their tokens. */
 export async function outcomeOf(
-  job: Omit<ScenarioJob, 'range'>,
+  job: Omit<ScenarioJob, 'range'> & Pick<FailureJob, 'deadlineMs'>,
   { merge, wallMs, later }: SweepPasses,
   progress: ProgressLine,
   isSingleSeed = false,
@@ -115,7 +125,8 @@ export async function outcomeOf(
       // Only the last pass can have failures.
       request: { ...request, strategy: later.at(-1)?.pass.strategy ?? request.strategy },
       firstSeed: totals.firstSeed,
-      onProgress: (shrunk, of) => progress.draw(() => `shrinking: ${shrunk} of ${of} done`),
+      onProgress: (shrunk, of, replays) =>
+        progress.report(`shrinking: ${shrunk} of ${of} done, ${replays} replays (Ctrl+C shows the smallest so far)`),
     },
     totals.failures,
   )

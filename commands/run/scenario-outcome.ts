@@ -10,7 +10,7 @@ export interface ScenarioOutcome {
   readonly request: SweepRequest
   /** All runs as one part, for merging with other shards. */
   readonly part: SweepPart
-  readonly laterPasses?: Pick<ScenarioShard, 'secondPass' | 'thirdPass'>
+  readonly laterPasses?: Pick<ScenarioShard, 'secondPass' | 'thirdPass' | 'fourthPass'>
   readonly summary: SweepSummary
   readonly failures: readonly TracedFailure[]
   /** Can be set without `--verify`, because every sweep runs one seed twice. */

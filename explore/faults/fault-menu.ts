@@ -1,7 +1,8 @@
-import { FAULT_KINDS, type Fault, type FaultKind, type Links, NOTED } from '../../sim/faults/faults.ts'
+import { FAULT_KINDS, type Fault, type FaultKind, FILE_RENAMED, type Links, NOTED } from '../../sim/faults/faults.ts'
 import { namedIn } from '../../sim/faults/unknown-nodes.ts'
 import { samePlain } from '../../checks/plain.ts'
 import type { PlanSubject, Unnumbered } from './draft.ts'
+import type { DownLimit } from '../../sim/faults/down-limit.ts'
 
 /** The fault kinds that may be generated: those in `nemesis`, or else those that the fault model allows. */
 export function offeredKinds({
@@ -80,4 +81,19 @@ function bounded(entry: Unnumbered, bounds: NonNullable<PlanSubject['menu']['bou
   if ('restartAfterMs' in result && result.restartAfterMs !== undefined)
     result = { ...result, restartAfterMs: Math.min(result.restartAfterMs, outageMs) }
   return result
+}
+
+/** Resolves the fault model's `maxDown` for the nodes of a run. */
+export function resolveDownLimit({ nodes, menu }: Pick<PlanSubject, 'nodes' | 'menu'>): DownLimit | undefined {
+  const { maxDown, recovered, quorumRole = nodes[0]?.role } = menu
+  if (maxDown === undefined) return undefined
+  const servers = nodes.filter(({ role }) => role === quorumRole).map(({ id }) => id)
+  const minority = Math.floor((servers.length - 1) / 2)
+  return { nodes: servers, maxDown: maxDown === 'minority' ? minority : maxDown, recovered }
+}
+
+/** The trace notes that the fault model expects the nodes to write. */
+export function listAwaitedNotes({ leads, recovered, moments = [] }: PlanSubject['menu']): readonly string[] {
+  const notes = [leads, recovered, ...moments].filter((note) => note !== undefined)
+  return [...new Set(notes)].filter((note) => note !== FILE_RENAMED)
 }

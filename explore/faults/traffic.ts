@@ -17,6 +17,8 @@ export interface TrafficType {
   readonly isBroadcast: boolean
   /** A node that broadcasts only to the others usually counts itself towards the majority. */
   readonly isSentToSelf: boolean
+  /** Whether it is frequent without faults, once the system has started. */
+  readonly isRoutine: boolean
 }
 
 /** The events of a sample run, with its nodes that faults may affect. */
@@ -29,17 +31,29 @@ export interface TrafficSample {
 /** Three round trips on the default network, for a scenario without operations. */
 const FALLBACK_OPERATION_MS = 30
 
+/** A type that is rarer than this, beside the most frequent one, repairs something even in a run without faults. */
+const ROUTINE_SHARE = 0.1
+
 /** Summarises a run without faults and some with faults, in which timeouts fire and recovery messages are sent. */
 export function trafficOf(quiet: TrafficSample, faulty: readonly TrafficSample[]): Traffic {
   const samples = [quiet, ...faulty]
   return {
-    types: typesOf(samples),
+    types: typesOf(samples, listRoutineTypes(quiet)),
     operationMs: median(operationDurationsMs(quiet.events)) ?? FALLBACK_OPERATION_MS,
     timeoutsMs: timeoutsOf(samples),
   }
 }
 
-function typesOf(samples: readonly TrafficSample[]): readonly TrafficType[] {
+/** The first half of the run is left out, because it has the first election. */
+function listRoutineTypes({ events }: TrafficSample): ReadonlySet<string> {
+  const deliveries = events.slice(events.length / 2).filter(({ kind }) => kind === 'deliver')
+  const counts = new Map<string, number>()
+  for (const { label } of deliveries) counts.set(label, (counts.get(label) ?? 0) + 1)
+  const minCount = ROUTINE_SHARE * Math.max(...counts.values())
+  return new Set([...counts].filter(([, count]) => count >= minCount).map(([label]) => label))
+}
+
+function typesOf(samples: readonly TrafficSample[], routine: ReadonlySet<string>): readonly TrafficType[] {
   const types = new Map<string, { -readonly [Field in keyof TrafficType]: TrafficType[Field] }>()
   for (const { events, servers, nodes } of samples) {
     const sentBy = new Map<number, TraceEvent[]>()
@@ -47,7 +61,13 @@ function typesOf(samples: readonly TrafficSample[]): readonly TrafficType[] {
       const { kind, label: name, cause, node = '', peer = '' } = event
       if ((kind !== 'deliver' && kind !== 'drop') || !nodes.has(node) || !nodes.has(peer)) continue
       if (isTcp(event)) continue
-      const type = types.get(name) ?? { name, isBetweenServers: false, isBroadcast: false, isSentToSelf: false }
+      const type = types.get(name) ?? {
+        name,
+        isBetweenServers: false,
+        isBroadcast: false,
+        isSentToSelf: false,
+        isRoutine: routine.has(name),
+      }
       types.set(name, type)
       if (!servers.has(node)) continue
       const siblings = sentBy.get(cause) ?? []

@@ -96,7 +96,8 @@ function pickRareEvent({ events }: ScoutedRun, counts: EventCounts, random: Rand
   return undefined
 }
 
-function estimateTimeoutMs(scenario: Scenario, { settings, calmAtMs }: RunPlan): Millis {
+/** About how long the servers take to give up on one of them. */
+export function estimateTimeoutMs(scenario: Scenario, { settings, calmAtMs }: RunPlan): Millis {
   const { timeoutsMs } = sampleTraffic(scenario, settings)
   const fittingMs = timeoutsMs.filter((ms) => ms <= calmAtMs / TIMEOUTS_PER_AFTERMATH)
   return Math.round(Math.max(MIN_TIMEOUT_MS, ...fittingMs))

@@ -15,6 +15,7 @@ import { aimedAtMessages } from './message-plan.ts'
 import { planAftermath } from './aftermath-plan.ts'
 import { sampleTraffic } from './sample-traffic.ts'
 import { aimAtActions, aimAtSteps } from './step-plan.ts'
+import { aimAtFailovers, hasFailovers } from './failover-plan.ts'
 
 export { planOperations, subjectOf, topologyOf } from '../scenario/topology.ts'
 
@@ -57,16 +58,18 @@ export function planRun(scenario: Scenario, seed: number, settings: Settings, ch
   }
   const moves = countAimedMoves(scenario, seed, settings, choice.strategy)
   if (moves > 0) {
-    const quiet = expanded(scenario, freshRecipe(scenario, seed, settings, { nemesis: [] }), settings)
+    const quiet = planQuietRun(scenario, seed, settings)
     const aimed = aimAtSteps(scenario, quiet, moves, choice.nemesis)
     if (aimed !== undefined) return adjusted(scenario, aimed)
   } else if (choice.strategy === 'aftermath') {
     const { nemesis } = choice
     return planAftermath(scenario, seed, (one) => planRun(scenario, one, settings, { nemesis }), nemesis)
   } else if (choice.strategy === 'messages') {
-    const quiet = expanded(scenario, freshRecipe(scenario, seed, settings, { nemesis: [] }), settings)
+    const quiet = planQuietRun(scenario, seed, settings)
     const aimed = aimedAtMessages(scenario, quiet, choice.nemesis)
     if (aimed !== undefined) return adjusted(scenario, aimed)
+  } else if (choice.strategy === 'failovers' && hasFailovers(scenario, settings)) {
+    return adjusted(scenario, aimAtFailovers(scenario, planQuietRun(scenario, seed, settings), choice.nemesis))
   }
   const corpus = choice.strategy === 'guided' ? (choice.corpus ?? []) : []
   const guided = guidedRecipe(seed, corpus, recoveryStart(scenario, settings))
@@ -76,6 +79,10 @@ export function planRun(scenario: Scenario, seed: number, settings: Settings, ch
   const general = withFewerRestarts(plan, programsOf(scenario, seed, settings))
   const { asyncNodes } = scenario
   return asyncNodes === undefined ? general : aimAtActions(scenario, asyncNodes, general, choice.nemesis)
+}
+
+function planQuietRun(scenario: Scenario, seed: number, settings: Settings): RunPlan {
+  return expanded(scenario, freshRecipe(scenario, seed, settings, { nemesis: [] }), settings)
 }
 
 /** How many moves a strategy aims at steps. Bytes on TCP have no message types, which it would otherwise select. */

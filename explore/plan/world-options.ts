@@ -1,6 +1,7 @@
 import type { WorldOptions } from '../../sim/world.ts'
 import type { RunPlan } from '../result.ts'
 import type { Scenario, Topology } from '../scenario/scenario.ts'
+import { resolveDownLimit } from '../faults/fault-menu.ts'
 
 export const SUPERVISE_MS = [30, 150] as const
 
@@ -18,6 +19,7 @@ export function createWorldOptions(scenario: Scenario, plan: RunPlan, topology: 
     scheduling: plan.scheduling,
     ...(scenario.scripted === true ? {} : { calmAtMs: plan.calmAtMs }),
     superviseMs: SUPERVISE_MS,
+    downLimit: resolveDownLimit({ nodes: topology.nodes, menu: { ...scenario.faults, ...topology.faults } }),
     ...(topology.spawn === undefined ? {} : { spawn: topology.spawn }),
     ...(topology.changeMembers === undefined ? {} : { changeMembers: topology.changeMembers }),
     relatedStreams: plan.relatedStreams === true,

@@ -49,3 +49,8 @@ export function atEndOfTrace(violation: Violation, history: History, atMs: numbe
 export function seconds(atMs: number): string {
   return `${(atMs / 1000).toFixed(3)} s`
 }
+
+export function describeEndOfFaults({ faults, calmAtMs }: RunPlan): string {
+  if (!faults.some(({ forGood }) => forGood === true)) return `The faults ended at ${seconds(calmAtMs)}.`
+  return `The temporary faults ended at ${seconds(calmAtMs)}, and the permanent ones stayed ("lostForGood: 0" in the fault model rules those out).`
+}

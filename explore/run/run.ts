@@ -1,16 +1,14 @@
 import type { NodeId } from '../../sim/machine/machine.ts'
 import type { SimulatedNode } from '../../sim/node/node.ts'
-import { World, type WorldOptions } from '../../sim/world.ts'
+import type { World } from '../../sim/world.ts'
 import type { History } from '../../checks/history.ts'
 import type { ClusterView, EventuallyProperty, HistoryProperty, Property } from '../../checks/property.ts'
 import type { Verdict, Violation } from '../../checks/verdict.ts'
 import { thrownBy, verdictFrom, withPlace, type Wrong } from './asked.ts'
 import { Awaited, type Open } from './awaited.ts'
-import { checkScenario } from '../scenario/checked-scenario.ts'
 import { withoutNames } from './fingerprint.ts'
 import { Features } from '../guided/features.ts'
 import { absentNode, knownNames } from './node-names.ts'
-import { topologyOf } from '../plan/plan-run.ts'
 import type { RunPlan, RunResult } from '../result.ts'
 import type { Scenario, Supervisor, Topology } from '../scenario/scenario.ts'
 import { messageFaults } from './message-faults.ts'
@@ -19,47 +17,24 @@ import { Savepoint } from './savepoint.ts'
 import { Watch } from './watch.ts'
 import { WorldView } from './world-view.ts'
 import { ProgramExits } from './program-exits.ts'
-import { atEndOfTrace, EVENTUALLY_EVERY_MS, findOperatorHelp, recoveryDeadlineMs, seconds } from './recovery.ts'
+import {
+  atEndOfTrace,
+  describeEndOfFaults,
+  EVENTUALLY_EVERY_MS,
+  findOperatorHelp,
+  recoveryDeadlineMs,
+  seconds,
+} from './recovery.ts'
 import { maskedViolation } from './masked.ts'
-import { createWorldOptions } from '../plan/world-options.ts'
 import { dropOperatorCommands } from '../plan/operator-commands.ts'
+import { FinalRounds, needsFinalRounds } from './final-rounds.ts'
+import { listAwaitedNotes } from '../faults/fault-menu.ts'
+import { buildWorld } from './build-world.ts'
+import { explainHistory } from '../explain/explain-history.ts'
 
 export type { RunObserver, RunMode } from './mode.ts'
 
-/** Builds the world for a plan without running it, so that you can step through it. */
-export function worldOf(
-  scenario: Scenario,
-  plan: RunPlan,
-  mode: RunMode = {},
-  watch: Pick<WorldOptions, 'observe' | 'noted'> = {},
-): World {
-  return buildWorld(scenario, plan, mode, watch).world
-}
-
-function buildWorld(
-  scenario: Scenario,
-  plan: RunPlan,
-  mode: RunMode,
-  watch: Pick<WorldOptions, 'observe' | 'noted'>,
-): { readonly world: World; readonly topology: Topology } {
-  checkScenario(scenario)
-  const topology = topologyOf(scenario, plan.seed, plan.settings, plan.operations)
-  const world = new World({
-    ...createWorldOptions(scenario, plan, topology),
-    ...watch,
-    // A run that confirms a finding needs its source lines, by which findings are grouped.
-    trace: mode.trace === true || plan.script?.role === 'locate' || plan.script?.cached !== undefined,
-    verify: mode.verify === true,
-    recordFates: mode.recordFates === true,
-    wire: mode.wire === true,
-  })
-  world.faultDriver.rejectUnknownNodes(knownNames(scenario, plan.seed, plan.settings))
-  const { refusals } = world.delivery
-  refusals.clientsArePeers = scenario.real?.clientsArePeers === true
-  refusals.checksContents = mode.checkContentsEvery !== undefined && (plan.seed - 1) % mode.checkContentsEvery === 0
-  world.director = topology.direct?.(world, plan.script)
-  return { world, topology }
-}
+export { worldOf } from './build-world.ts'
 
 /** Runs a plan and checks its properties. The run stops at the first invariant violation. */
 export function executeRun(scenario: Scenario, plan: RunPlan, mode: RunMode = {}): RunResult {
@@ -127,6 +102,10 @@ class Run {
   private lastPolledMs: number | undefined
   /** The times at which some liveness property did not hold. */
   private readonly failedChecksMs: number[] = []
+  /** The properties that have made their own final reads. */
+  private readonly followedUp = new Set<string>()
+  private readonly brokenProperties = new Map<Violation, HistoryProperty>()
+  private readonly missingNotes: Set<string>
   private clientVisible: Violation | undefined
   private unknown: string | undefined
   private readonly exits = new ProgramExits()
@@ -147,10 +126,12 @@ class Run {
       observe: (node) => this.observe(node),
       noted: (node, note) => {
         this.exits.printed(node, note)
+        this.missingNotes.delete(note)
         features?.noted(this.view, node, note)
       },
     })
     this.world = world
+    this.missingNotes = new Set(listAwaitedNotes({ ...scenario.faults, ...topology.faults }))
     this.limitExceeded = topology.limitExceeded
     this.supervisor = topology.supervise?.(world)
     this.view = new WorldView(this.world, absentNode(scenario, plan, this.world.nodes))
@@ -201,7 +182,7 @@ class Run {
     // Skip the final checks, which would report unfinished work as a violation.
     if (this.isOverLimit()) return
     // A liveness violation leaves the history complete, and a wrong response in it matters more.
-    if (this.violations.length === 0 || keepsGoing || open !== undefined) this.checkHistory(recovered)
+    if (this.violations.length === 0 || keepsGoing || open !== undefined) yield* this.checkHistory(recovered)
     if (open !== undefined && this.violations.length === 0) yield* this.recoverWithoutOperator()
   }
 
@@ -286,8 +267,7 @@ class Run {
     const { plan } = this
     const { longer, stuck } = yield* this.repeatUntilRecovered(plan.endMs)
     this.extendedToMs = longer.world.nowMs
-    for (const violation of longer.violations)
-      if (violation.atMs > plan.endMs) this.violations.push(this.takenFrom(longer, violation))
+    this.takeLateViolations(longer)
     this.unknown = longer.unknown
     if (longer.isOverLimit()) return undefined
     for (const { property, missing, isUndecided } of open) {
@@ -315,8 +295,7 @@ class Run {
     const { scenario } = this
     const plan = dropOperatorCommands(scenario, this.plan, this.history, operatorLeavesAtMs)
     const endMs = recoveryDeadlineMs(scenario, plan)
-    const mode = { wire: this.mode.wire === true, trace: this.mode.trace === true && this.observer === undefined }
-    const longer = new Run(scenario, { ...plan, endMs }, mode, this.eventsPerTurn)
+    const longer = this.repeatWith({ ...plan, endMs })
     const hasEnded = (): boolean => longer.isOverLimit() || longer.awaited?.open.length === 0
     yield* longer.advance(plan.calmAtMs, hasEnded)
     const stuck = yield* longer.lookAgainAndAgain(hasEnded)
@@ -343,7 +322,7 @@ class Run {
       summary: missing,
       because: [
         ...context,
-        `The faults ended at ${seconds(this.plan.calmAtMs)}. At ${seconds(deadlineMs)}, the limit for recovery (maxRecoveryMs), the property still did not hold${missingAtDeadline === missing ? '.' : `: ${missingAtDeadline}`}`,
+        `${describeEndOfFaults(this.plan)} At ${seconds(deadlineMs)}, the limit for recovery (maxRecoveryMs), the property still did not hold${missingAtDeadline === missing ? '.' : `: ${missingAtDeadline}`}`,
       ],
       operations: [],
       atMs: this.world.nowMs,
@@ -353,18 +332,49 @@ class Run {
     if (property.clientVisible === true) this.clientVisible ??= violation
   }
 
-  private checkHistory(recovered: Run | undefined): void {
+  private *checkHistory(recovered: Run | undefined): Generator<void, void> {
     this.metrics = this.scenario.metrics?.((recovered ?? this).history, (recovered ?? this).view, this.plan.settings)
     for (const [index, property] of this.ofKind('history').entries()) {
-      const verdict = recovered === undefined ? this.verdictOf(property) : this.verdictAfterRecovery(recovered, index)
+      const first = recovered === undefined ? this.verdictOf(property) : this.verdictAfterRecovery(recovered, index)
+      const verdict = yield* this.followUp(property, first)
       if (verdict.verdict === 'violated') {
         const placed = verdict.violations.map((violation) => this.placed(violation))
         this.clientVisible ??= placed[0]
+        for (const violation of placed) this.brokenProperties.set(violation, property)
         this.violations.push(...placed)
       }
       if (verdict.verdict === 'unknown') this.unknown = verdict.reason
     }
     this.violations.sort((a, b) => a.atMs - b.atMs)
+  }
+
+  /** Repeats the run with a property's final reads. As in `extendRecovery`, this world keeps the trace of its plan. */
+  private *followUp({ name, followUp }: HistoryProperty, first: Verdict): Generator<void, Verdict> {
+    if (followUp === undefined || !needsFinalRounds(this.scenario, followUp, first)) return first
+    const rounds = new FinalRounds(this.scenario, this.plan, followUp, this.world.nodes)
+    if (rounds.isEmpty) return first
+    const longer = this.repeatWith(rounds.plan)
+    const { world } = longer
+    const hasEnded = (): boolean => longer.isOverLimit() || world.nowMs >= rounds.plan.endMs
+    yield* longer.advance(rounds.startMs, hasEnded)
+    world.faultDriver.mendLinks()
+    while (!hasEnded() && !rounds.look(longer.history, world.nodes))
+      yield* longer.advance(world.nowMs + EVENTUALLY_EVERY_MS, hasEnded)
+    world.kernels.dispose()
+    longer.takeFindings()
+    this.takeLateViolations(longer)
+    this.followedUp.add(name)
+    return rounds.conclude(name, first, (violation) => this.takenFrom(longer, violation))
+  }
+
+  private repeatWith(plan: RunPlan): Run {
+    const mode = { wire: this.mode.wire === true, trace: this.mode.trace === true && this.observer === undefined }
+    return new Run(this.scenario, plan, mode, this.eventsPerTurn)
+  }
+
+  private takeLateViolations(longer: Run): void {
+    for (const violation of longer.violations)
+      if (violation.atMs > this.plan.endMs) this.violations.push(this.takenFrom(longer, violation))
   }
 
   /**
@@ -439,6 +449,7 @@ class Run {
     const { world, plan } = this
     const masked = (violation: Violation): Violation => maskedViolation(this.scenario.name, violation, world.secrets)
     const trace = world.trace && (this.supervisor?.annotate(world.trace) ?? world.trace)
+    const broken = violations[0] && this.brokenProperties.get(violations[0])
     const report = world.director?.report?.()
     const operations = { ok: 0, fail: 0, info: 0 }
     for (const { id, outcome } of this.history) if (id >= 0) operations[outcome]++
@@ -463,13 +474,15 @@ class Run {
       programExits: this.exits.of(world, plan.calmAtMs),
       unchecked: this.ofKind('history')
         .filter(
-          ({ concerns }) =>
+          ({ name, concerns }) =>
             concerns !== undefined &&
+            !this.followedUp.has(name) &&
             this.violations.length === 0 &&
             !this.history.some(({ input }) => concerns(input)),
         )
         .map(({ name }) => name),
       gaps: this.supervisor?.listGaps(),
+      missingNotes: [...this.missingNotes],
       virtualMs: world.nowMs,
       extendedToMs: this.extendedToMs,
       operations,
@@ -478,6 +491,7 @@ class Run {
       metrics: this.metrics,
       history: this.history,
       trace: trace && (this.scenario.explainTrace?.(trace, violations[0]) ?? trace),
+      explanation: trace && broken && explainHistory(broken, violations[0]!, this.history, trace),
       recovery: this.recovery,
       nodesAtEnd:
         this.mode.nodesAtEnd === true ? world.nodes.map(({ id, up, state }) => ({ id, up, state })) : undefined,

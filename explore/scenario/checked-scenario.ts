@@ -71,10 +71,16 @@ const faultModelFields: { readonly [Field in keyof FaultMenu]-?: Check } = {
   emptyDiskRoles: names,
   moments: names,
   leads: aText,
+  maxDown: (value) => (typeof value === 'string' ? oneOf(['minority'])(value) : aCount(value)),
+  recovered: aText,
   memberChanges: listOf(oneOf(['add', 'remove', 'replace', 'transfer'])),
 }
 export const faultMenu = record({ optional: faultModelFields })
 
+const aClient: Check = (value) =>
+  value === undefined
+    ? { at: '', words: 'is missing; it must be a function. For servers alone, set "defaults: { clients: 0 }"' }
+    : aFunction(value)
 const aVariant = record({ required: { id: aText }, open: true })
 const PROPERTIES: ReadonlySet<unknown> = new Set(['always', 'eventually', 'sometimes', 'history'])
 const aProperty = fits(
@@ -103,7 +109,7 @@ export const scenarioDefinition = record({
   required: {
     name: aText,
     server: aFunction,
-    client: aFunction,
+    client: aClient,
     operation: aFunction,
     properties: (value) => (typeof value === 'function' ? undefined : someProperties(value)),
   },

@@ -40,6 +40,10 @@ export interface PlannedOperation {
   /** The workload is idle for this long after `atMs`: the client may wait for a timer that fires meanwhile. */
   readonly idleMs?: Millis
   readonly input: PlainData
+  /** True for a final read that a property has added. Its time is simulated time, whatever the client's clock says. */
+  readonly isFinal?: boolean
+  /** The server that a final read should ask. A client that obeys records it as `replica` in the input. */
+  readonly server?: NodeId
 }
 
 export type MembersFault = Pick<Extract<Fault, { readonly kind: 'members' }>, 'index' | 'change' | 'node'>
@@ -116,6 +120,10 @@ export interface FaultMenu {
   readonly quorumRole?: string
   /** Overrides how many of those nodes may fail permanently. Use 0 if data is not replicated. */
   readonly lostForGood?: number
+  /** How many of those nodes may be down or recovering at once. A crash beyond that is skipped. Default: all. */
+  readonly maxDown?: number | 'minority'
+  /** For `maxDown`: the trace note that a restarted node writes when it has recovered. Default: it has once it is up. */
+  readonly recovered?: string
   /** Set to false to rule out permanent partitions. Nodes can still fail permanently in other ways. */
   readonly cutsForGood?: boolean
   /**

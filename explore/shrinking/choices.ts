@@ -29,8 +29,8 @@ export function listChoices(scenario: Scenario, smallest: Smallest, isScripted: 
     }))
   const lastReplay = smallest.replays + MAX_REPLAYS
   const fails = (choices: readonly Fault[]): boolean => {
-    if (smallest.replays >= lastReplay) return false
-    smallest.replays++
+    if (smallest.replays >= lastReplay || smallest.isStopped()) return false
+    smallest.countReplay()
     return smallest.shows(executeRun(scenario, planWith(choices)))
   }
   const needed = neededChoices(choicesOf(plan), fails)

@@ -26,6 +26,8 @@ export interface ShrinkOptions {
   /** The fault kinds that the sweep used instead of the scenario's. */
   readonly nemesis?: readonly FaultKind[] | undefined
   readonly onProgress?: (replays: number) => void
+  /** Asked before each replay. Once it returns true, the smallest failure so far is the result. */
+  readonly shouldStop?: () => boolean
 }
 
 const MAX_REPLAYS = 6000
@@ -83,6 +85,7 @@ export function shrinkAmong(
   options: ShrinkOptions = {},
 ): Shrunk | undefined {
   const failing = [...plans].flatMap((plan) => {
+    if (options.shouldStop?.() === true) return []
     const { violations, events } = executeRun(scenario, plan)
     const first = violations[0]
     if (first?.wholeRun === true) return []
@@ -92,7 +95,7 @@ export function shrinkAmong(
   for (const { plan } of failing.sort((a, b) => a.events - b.events).slice(0, MAX_SEEDS)) {
     const shrunk = shrinkFailure(scenario, plan, fingerprint, options)
     if (smallest === undefined || sizeOf(shrunk) < sizeOf(smallest)) smallest = shrunk
-    if (isSmall(smallest)) break
+    if (isSmall(smallest) || shrunk.isCutShort === true) break
   }
   return smallest
 }
@@ -126,6 +129,7 @@ class Shrinker {
     this.random = independentStream(plan.seed, 'shrink')
     const budget = { maxReplays: options.maxReplays ?? MAX_REPLAYS, maxCost: 2 * MAX_COST }
     this.smallest = new Smallest(scenario, plan, fingerprint, budget, options.nemesis, options.onProgress)
+    if (options.shouldStop !== undefined) this.smallest.isStopped = options.shouldStop
     this.maxReplays = options.maxReplays ?? Infinity
     this.drawn = { plan, result: this.smallest.result }
     this.original = plainPlan(plan, this.smallest.result)
@@ -142,10 +146,17 @@ class Shrinker {
     // The faults of a script are scheduling choices, so its plan has nothing else to remove.
     const isScripted = this.scenario.scripted === true
     if (!isScripted) this.reducePlan()
-    if (this.isSeeded) listChoices(this.scenario, smallest, isScripted)
+    if (this.isSeeded && !smallest.isStopped()) listChoices(this.scenario, smallest, isScripted)
     const result = executeRun(this.scenario, smallest.plan, { trace: true })
     const required = isScripted ? [] : this.required()
-    return { plan: smallest.plan, result, replays: smallest.replays, before, required }
+    return {
+      plan: smallest.plan,
+      result,
+      replays: smallest.replays,
+      before,
+      required,
+      ...(smallest.isStopped() && { isCutShort: true }),
+    }
   }
 
   private reducePlan(): void {
@@ -154,7 +165,7 @@ class Shrinker {
     this.reduce()
     const storms = new Storms(this.drawn.plan, this.contextOf(this.drawn.result))
     for (const maxFaults of RESTARTS_ABOVE_FAULTS) {
-      if (smallest.plan.faults.length <= maxFaults) break
+      if (smallest.plan.faults.length <= maxFaults || smallest.isStopped()) break
       this.restart(storms)
       storms.widen()
     }
@@ -379,7 +390,7 @@ class Shrinker {
       }
     }
     this.simplerValues()
-    this.pinMessageFaults()
+    if (!smallest.isStopped()) this.pinMessageFaults()
   }
 
   /** Rounder numbers and shorter faults. */
@@ -413,7 +424,8 @@ class Shrinker {
     const recorded = executeRun(scenario, plan, { recordFates: true }).messageFaults ?? []
     const staged = plan.faults.filter((fault) => !isChance(fault))
     const planWith = (left: readonly Fault[]): RunPlan => ({ ...plan, network, faults: [...staged, ...left] })
-    const shows = (left: readonly Fault[]): boolean => smallest.shows(executeRun(scenario, planWith(left)))
+    const shows = (left: readonly Fault[]): boolean =>
+      !smallest.isStopped() && smallest.shows(executeRun(scenario, planWith(left)))
     return shows(recorded) && smallest.acceptSimpler(planWith(minimize(recorded, shows)))
   }
 
@@ -425,10 +437,11 @@ class Shrinker {
   private required(): Shrunk['required'] {
     const { plan } = this.smallest
     const runs = this.isQuick ? QUICK_OTHER_SEEDS : OTHER_SEEDS
-    return plan.faults.map((fault) => {
+    return plan.faults.flatMap((fault) => {
       const without = { ...plan, faults: plan.faults.filter((other) => other !== fault) }
       let pass = 0
       for (let index = 0; index < runs; index++) {
+        if (this.smallest.isStopped()) return []
         const luck = index === 0 ? plan.luck : this.luck()
         if (!this.smallest.shows(executeRun(this.scenario, { ...without, luck }))) pass++
       }

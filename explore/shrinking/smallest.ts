@@ -31,6 +31,8 @@ export class Smallest {
   private readonly scenario: Scenario
   private readonly fingerprint: string
   budget: ShrinkBudget
+  /** Whether the caller has run out of time. No further replay starts then. */
+  isStopped: () => boolean = () => false
   private readonly onReplay: ((replays: number) => void) | undefined
   /** Whether candidates must be survivable. False if the original plan is not. */
   private readonly guarded: boolean
@@ -66,7 +68,7 @@ export class Smallest {
   }
 
   get spent(): boolean {
-    return this.replays >= this.budget.maxReplays || this.cost >= this.budget.maxCost
+    return this.replays >= this.budget.maxReplays || this.cost >= this.budget.maxCost || this.isStopped()
   }
 
   /** Runs a plan and adopts it if it has the same failure and a lower weight. */
@@ -97,6 +99,7 @@ export class Smallest {
   }
 
   private showing(plan: RunPlan): RunResult | undefined {
+    if (this.isStopped()) return undefined
     if (!this.offer.admits(plan) || (this.guarded && !isSurvivable(this.scenario, plan))) return undefined
     if (this.hasPrograms && samePlain(plan, this.plan)) return this.result
     if (this.misses.some((miss) => miss.luck === plan.luck && samePlain(miss, plan))) return undefined
@@ -140,9 +143,13 @@ export class Smallest {
     if (this.spent) return undefined
     const result = executeRun(this.scenario, plan)
     this.cost += result.events + COST_OF_A_WORLD + COST_OF_A_PROGRAM * (result.programStarts ?? 0)
+    this.countReplay()
+    return result
+  }
+
+  countReplay(): void {
     this.replays++
     this.onReplay?.(this.replays)
-    return result
   }
 }
 

@@ -14,12 +14,13 @@ export const STRATEGY_NAMES = [
   'guided',
   'messages',
   'aftermath',
+  'failovers',
 ] as const
 
 export type StrategyName = (typeof STRATEGY_NAMES)[number]
 
 /** The strategies of a sweep's later passes, in order. They plan from what they observe in simulated runs. */
-export const LATER_STRATEGIES = ['messages', 'aftermath'] as const
+export const LATER_STRATEGIES = ['messages', 'aftermath', 'failovers'] as const
 
 export type LaterStrategy = (typeof LATER_STRATEGIES)[number]
 

@@ -6,6 +6,7 @@ import { subjectOf } from '../scenario/topology.ts'
 import type { LaterStrategy } from '../strategies/names.ts'
 import type { SweepRequest, SweepTotals } from './sweep.ts'
 import { STEP_FAULT_KINDS } from '../faults/step-faults.ts'
+import { hasFailovers } from '../plan/failover-plan.ts'
 
 /**
  * A sweep that names no strategy and finds nothing runs its seeds again with other strategies. Each is a pass of its own,
@@ -15,7 +16,7 @@ export interface LaterPass {
   readonly strategy: LaterStrategy
   readonly title: string
   /** Where summaries and shard files keep the totals of the pass. */
-  readonly field: 'secondPass' | 'thirdPass'
+  readonly field: 'secondPass' | 'thirdPass' | 'fourthPass'
   /** The fault model must allow one of these kinds. */
   readonly needs: readonly FaultKind[]
   /** The fraction of the sweep's seeds that the pass repeats, counted from the first. */
@@ -26,6 +27,8 @@ export const LATER_PASSES: readonly LaterPass[] = [
   { strategy: 'messages', title: 'second pass', field: 'secondPass', needs: ['loss', 'delay'], share: 1 },
   // This share adds about a quarter to the time of the other two passes.
   { strategy: 'aftermath', title: 'third pass', field: 'thirdPass', needs: ['pause', 'partition'], share: 0.25 },
+  // This share adds less than a fifth to the time of the other three passes.
+  { strategy: 'failovers', title: 'fourth pass', field: 'fourthPass', needs: ['loss'], share: 0.3 },
 ]
 
 /**
@@ -54,15 +57,20 @@ export function chooseLaterPasses(scenario: Scenario, request: SweepRequest, fir
   const { settings, nemesis } = request
   if (scenario.scripted === true || scenario.search !== undefined) return []
   if (endsSweep(first) || first.messages === 0) return []
+  // Harsher faults show nothing more about a system that never answers.
+  if (first.verdict === 'unknown' && settings.operations > 0 && first.operations.ok === 0) return []
   const kinds = SAMPLED_SEEDS.flatMap((seed) =>
     offeredKinds({ menu: subjectOf(scenario, seed, settings).menu, nemesis }),
   )
   if (programsOf(scenario, 1, settings).length > 0) {
     if (!kinds.some((kind) => STEP_FAULT_KINDS.includes(kind))) return []
     // The third pass repeats each run three times to plan it, which is too slow for whole programs.
-    return LATER_PASSES.filter(({ strategy }) => strategy === 'messages' || scenario.asyncNodes !== undefined)
+    return LATER_PASSES.filter(
+      ({ strategy }) => strategy === 'messages' || (strategy === 'aftermath' && scenario.asyncNodes !== undefined),
+    )
   }
-  return LATER_PASSES.filter(({ needs }) => kinds.some((kind) => needs.includes(kind)))
+  const allowed = LATER_PASSES.filter(({ needs }) => kinds.some((kind) => needs.includes(kind)))
+  return allowed.filter(({ strategy }) => strategy !== 'failovers' || hasFailovers(scenario, settings))
 }
 
 /**

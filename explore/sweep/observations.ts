@@ -16,6 +16,7 @@ export const OBSERVATION_KINDS = [
   'undecided',
   'refused on sockets',
   'gap',
+  'missing note',
 ] as const
 
 export type ObservationKind = (typeof OBSERVATION_KINDS)[number]
@@ -86,6 +87,7 @@ export function observationsOf(result: RunResult, plan: RunPlan, seed: number): 
     observe('refused on sockets', `${refusal.reason} ${refusal.type}`, describeRefusal(refusal))
   for (const name of result.unchecked ?? []) observe('unchecked', name)
   for (const gap of result.gaps ?? []) observe('gap', gap)
+  for (const note of result.missingNotes ?? []) observe('missing note', note)
   if (result.verdict === 'unknown') observe('undecided', '')
   return tally.all().map((one) => Object.assign(one, { runs: 1 }))
 }

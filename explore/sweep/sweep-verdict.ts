@@ -4,9 +4,13 @@ import type { SweepSummary } from '../result.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'
 import { MAX_KEYS, type Observation, type ObservationKind } from './observations.ts'
 import type { Coverage } from '../coverage.ts'
+import type { FaultKind } from '../../sim/faults/faults.ts'
+import { subjectOf } from '../scenario/topology.ts'
+import { describeMissingFaults, describeMissingNote, MIN_CONCLUSIVE_RUNS } from './fault-evidence.ts'
 
 /** The totals that decide the verdict of a sweep without violations. */
-export interface Evidence extends Pick<SweepSummary, 'firstSeed' | 'runs' | 'unknown' | 'unknownNodes'> {
+export interface Evidence extends Pick<SweepSummary, 'firstSeed' | 'runs' | 'unknown' | 'unknownNodes' | 'faults'> {
+  readonly nemesis?: readonly FaultKind[] | undefined
   readonly unknownReason: string | undefined
   readonly medianOk: number
   readonly observations: readonly Observation[]
@@ -42,18 +46,56 @@ export function verdictWithoutViolations(
   const gap =
     scenario.evidence === 0
       ? undefined
-      : (commonGap(evidence) ?? tooFewSuccesses(scenario, settings, evidence) ?? untested(settings, evidence))
+      : (commonGap(evidence) ??
+        tooFewSuccesses(scenario, settings, evidence) ??
+        untested(settings, evidence) ??
+        missingFaults(scenario, settings, evidence))
   if (gap !== undefined)
     return { verdict: 'unknown', reason: [`no evidence: ${gap}`, ...likelyCauses(evidence)].join(' ') }
   const warnings = [
     // The coverage of a script test has these limits among its notes.
     ...(coverage?.summary().warnings ?? databaseLimits(scenario)),
     ...onlyEver(evidence, 'unsuccessful', 'succeeded').slice(0, MAX_LISTED).map(neverSucceeded),
+    ...missingNotes(evidence),
     ...crashLoops(evidence),
     ...refusals(evidence),
     ...listed(evidence, 'error without faults', (one) => `Although no fault was injected, ${describeError(one)}`),
   ]
   return warnings.length === 0 ? { verdict: 'ok' } : { verdict: 'ok', warnings }
+}
+
+/** Something without which a sweep cannot pass, and which none of its first runs has had. */
+export interface EarlyGap {
+  readonly lacks: 'successes' | 'faults'
+  readonly text: string
+}
+
+type FaultTotals = Pick<Evidence, 'firstSeed' | 'runs' | 'faults' | 'nemesis'>
+
+export function findEarlyGap(
+  scenario: Scenario,
+  settings: Settings,
+  totals: FaultTotals & { readonly operations: { readonly ok: number }; readonly failures: readonly unknown[] },
+): EarlyGap | undefined {
+  if (scenario.evidence === 0 || totals.failures.length > 0) return undefined
+  if (settings.operations > 0 && totals.operations.ok === 0)
+    return { lacks: 'successes', text: `no operation succeeded in ${counted(totals.runs, 'run')}.` }
+  const text = missingFaults(scenario, settings, totals)
+  return text === undefined ? undefined : { lacks: 'faults', text }
+}
+
+/** A script test asks for faults with `withFaults`, which its coverage checks. */
+function missingFaults(scenario: Scenario, settings: Settings, totals: FaultTotals): string | undefined {
+  const { runs, firstSeed, nemesis, faults } = totals
+  if (runs < MIN_CONCLUSIVE_RUNS || scenario.scripted === true) return undefined
+  const { menu } = subjectOf(scenario, firstSeed, settings)
+  return describeMissingFaults({ menu, nemesis, runs, effects: Object.keys(faults) })
+}
+
+function missingNotes(evidence: Evidence): readonly string[] {
+  if (evidence.runs < MIN_CONCLUSIVE_RUNS || evidence.nemesis?.length === 0) return []
+  const neverWritten = ofKind(evidence, 'missing note').filter(({ runs }) => runs === evidence.runs)
+  return neverWritten.map(({ key }) => describeMissingNote(key))
 }
 
 function commonGap(evidence: Evidence): string | undefined {
@@ -116,6 +158,7 @@ function likelyCauses(evidence: Evidence): readonly string[] {
   const names = Object.keys(evidence.unknownNodes ?? {}).map((name) => `"${name}"`)
   return [
     ...(names.length === 0 ? [] : [`Messages were sent to nodes that do not exist: ${names.join(', ')}.`]),
+    ...missingNotes(evidence),
     ...crashLoops(evidence),
     ...listed(evidence, 'exit', (one) => `${one.key} exited in ${exitDetails(one)}`),
     ...listed(evidence, 'client error', describeError),

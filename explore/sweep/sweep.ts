@@ -12,7 +12,7 @@ import type { DivergedSeed, RunPlan, RunResult, SweepSummary } from '../result.t
 import type { Scenario, Settings } from '../scenario/scenario.ts'
 import { type Checkpoints, thinCheckpoints } from '../run/token.ts'
 import { type Observation, observationsOf, ObservationTally } from './observations.ts'
-import { verdictWithoutViolations } from './sweep-verdict.ts'
+import { type EarlyGap, findEarlyGap, verdictWithoutViolations } from './sweep-verdict.ts'
 import type { Facts } from '../scenario/directed-search.ts'
 import { Coverage } from '../coverage.ts'
 
@@ -256,10 +256,12 @@ export interface SweepTotals extends Omit<SweepSummary, 'failures' | 'wallMs' | 
 export class SweepMerge {
   private readonly scenario: Scenario
   private readonly settings: Settings
+  private readonly nemesis: SweepRequest['nemesis']
   private readonly tally = new Tally()
   private firstSeed: number | undefined
 
-  constructor(scenario: Scenario, settings: Settings) {
+  constructor(scenario: Scenario, settings: Settings, nemesis?: SweepRequest['nemesis']) {
+    this.nemesis = nemesis
     this.scenario = scenario
     this.settings = settings
   }
@@ -284,6 +286,11 @@ export class SweepMerge {
     return this.tally.part(this.firstSeed ?? 0)
   }
 
+  /** What the runs so far lack entirely, so that a long sweep can say so at its start. */
+  findEarlyGap(): EarlyGap | undefined {
+    return findEarlyGap(this.scenario, this.settings, { ...this.part(), nemesis: this.nemesis })
+  }
+
   /** Returns the totals and the verdict so far. */
   totals(): SweepTotals {
     const {
@@ -306,10 +313,12 @@ export class SweepMerge {
     const latencyMs = latenciesOf(latencyCounts)
     return {
       scenario: this.scenario.name,
+      ...(this.settings.bug !== undefined && { bug: this.settings.bug }),
       ...(part.failures.some(({ violation }) => failsCheck(violation.finding))
         ? { verdict: 'violated' }
         : verdictWithoutViolations(this.scenario, this.settings, {
             ...part,
+            nemesis: this.nemesis,
             unknownReason,
             medianOk,
             observations,

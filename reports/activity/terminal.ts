@@ -1,6 +1,6 @@
 import type { Violation } from '../../checks/verdict.ts'
 import { packageOfFrame } from '../../sim/process/stack.ts'
-import { colours, COLUMNS, glyphsOf, heading, type Style } from '../text/style.ts'
+import { colours, columnsOf, glyphsOf, heading, type Style } from '../text/style.ts'
 import { clip, printable, safe, wrap } from '../text/text.ts'
 import { count, moment, plural } from '../text/words.ts'
 import { keyRows, rankedRows, type Row } from './selection.ts'
@@ -44,7 +44,7 @@ export function rowLines(rows: readonly Row[], style: Style): readonly string[] 
     skipped = []
     const time = INDENT + moment(row.atUs / 1000).padStart(timeWidth)
     const route = `  ${routeOf(row, style).padEnd(routeWidth)}  `
-    const [first, ...rest] = textLines(row, COLUMNS - time.length - route.length - marks.length, style)
+    const [first, ...rest] = textLines(row, columnsOf(style) - time.length - route.length - marks.length, style)
     const blank = ' '.repeat(time.length + route.length) + lanes.advance(undefined)
     lines.push(colour.dim(time) + route + marks + first, ...rest.map((line) => blank + line))
   }

@@ -2,7 +2,7 @@ import type { HistoryFormat } from '../../checks/formats/parse.ts'
 import type { Subject } from '../../checks/formats/subjects/subject.ts'
 import type { History } from '../../checks/history.ts'
 import type { TransactionVerdict } from '../../checks/transactions/check-transactions.ts'
-import type { Verdict, VerdictName } from '../../checks/verdict.ts'
+import type { Repair, Verdict, VerdictName } from '../../checks/verdict.ts'
 
 /** A history file and its verdict. */
 export interface CheckedFile {
@@ -15,6 +15,18 @@ export interface CheckedFile {
   readonly verdict: Verdict
   /** The time spent checking, excluding parsing. */
   readonly wallMs: number
+  /** The single changes that would remove the first violation. */
+  readonly repairs?: readonly Repair[] | undefined
+  readonly ignoredResults?: IgnoredResults | undefined
+}
+
+/** The results in a file that its model does not check. */
+export interface IgnoredResults {
+  readonly count: number
+  readonly actions: readonly string[]
+  readonly firstLine: number
+  /** One of them that was written only under another key. */
+  readonly foreignValue?: string | undefined
 }
 
 /** The JSON output of `petrel check`: totals, followed by each file with its evidence. */
@@ -41,7 +53,7 @@ export function worst(checked: readonly CheckedFile[]): VerdictName {
   return found.has('violated') ? 'violated' : found.has('unknown') ? 'unknown' : 'ok'
 }
 
-function fileEntry({ name, format, history, verdict, wallMs, subject }: CheckedFile) {
+function fileEntry({ name, format, history, verdict, wallMs, subject, repairs, ignoredResults }: CheckedFile) {
   const { verdict: word, ...evidence } = verdict
   const first = verdict.verdict === 'violated' ? verdict.violations[0] : undefined
   const byId = new Map(history.map((operation) => [operation.id, operation]))
@@ -52,6 +64,8 @@ function fileEntry({ name, format, history, verdict, wallMs, subject }: CheckedF
     operations: history.length,
     wallMs,
     ...evidence,
+    ...(repairs && { repairs }),
+    ...(ignoredResults && { ignoredResults }),
     ...('anomalies' in verdict ? { anomalies: anomalyEntries(verdict as TransactionVerdict) } : {}),
     ...(first === undefined
       ? {}

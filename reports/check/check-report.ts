@@ -5,11 +5,12 @@ import type { Verdict, Violation } from '../../checks/verdict.ts'
 import { orderInWords } from '../../checks/linearizability/evidence/sentences.ts'
 import { worst, type CheckedFile } from './check-document.ts'
 import { dataWords } from '../text/data.ts'
-import { COLUMNS, colours, glyphsOf, heading } from '../text/style.ts'
+import { columnsOf, colours, glyphsOf, heading } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
 import { clip, leftAndRight, safe, wrap } from '../text/text.ts'
 import { timelineLines, type Bar } from './timeline-terminal.ts'
 import { count, duration, plural } from '../text/words.ts'
+import { describeRepairs, nameOperations } from '../text/repair-words.ts'
 
 const WORDS = { ok: 'PASS', violated: 'FAIL', unknown: 'UNKNOWN' } as const
 /** The number of violations per file that are reported in full. */
@@ -28,7 +29,7 @@ export function checkReport(checked: readonly CheckedFile[], style: Style): stri
 function headLines({ name, subject, history, verdict, wallMs }: CheckedFile, style: Style): readonly string[] {
   const word = WORDS[verdict.verdict]
   const figures = `${plural(history.length, 'operation')}, ${plural(verdict.steps, 'step')}, ${duration(wallMs)}`
-  const lines = leftAndRight(safe(`${word} ${name} as ${subject.name}`, style), figures, COLUMNS)
+  const lines = leftAndRight(safe(`${word} ${name} as ${subject.name}`, style), figures, columnsOf(style))
   return lines.map((line, index) =>
     index === 0 ? painted(verdict.verdict, style)(word) + line.slice(word.length) : line,
   )
@@ -41,7 +42,7 @@ function painted(verdict: Verdict['verdict'], style: Style): (text: string) => s
 
 function evidenceLines(file: CheckedFile, style: Style): readonly string[] {
   const { verdict } = file
-  const standing = standingLines(file, style)
+  const standing = [...standingLines(file, style), ...repairLines(file, style), ...ignoredLines(file, style)]
   if (verdict.verdict === 'ok') return [...beginningLines(file, style), ...undecidedLines(verdict, style), ...standing]
   if (verdict.verdict === 'unknown') return [...unknownLines(verdict, style), ...standing]
   const told = verdict.violations
@@ -54,8 +55,27 @@ function evidenceLines(file: CheckedFile, style: Style): readonly string[] {
     ...standing,
     ...(file.timed ? [] : ['', '  times     the file has no timestamps, so line numbers are used as milliseconds']),
     '',
-    heading(`  next      petrel check … --html timeline.html shows all operations; --json has all evidence`, style),
+    ...wrap(
+      '  next      petrel check … --html timeline.html shows all operations; --json has all evidence',
+      columnsOf(style),
+      12,
+    ).map((line) => heading(line, style)),
   ]
+}
+
+/** A history has no trace that could choose among its repairs. */
+function repairLines({ repairs = [], verdict, history }: CheckedFile, style: Style): readonly string[] {
+  if (verdict.verdict !== 'violated' || repairs.length === 0) return []
+  const first = verdict.violations[0]!
+  const text = `  POSSIBLY  ${first.property}: ${describeRepairs(repairs, nameOperations(first, history))}`
+  return ['', ...wrap(safe(text, style), columnsOf(style), 12).map((line) => heading(line, style))]
+}
+
+function ignoredLines({ ignoredResults, subject }: CheckedFile, style: Style): readonly string[] {
+  if (ignoredResults === undefined) return []
+  const { count: results, actions, firstLine } = ignoredResults
+  const text = `  unchecked ${plural(results, 'result')} of ${actions.join(', ')}, which ${subject.name} ignores; the first such operation is on line ${firstLine}`
+  return ['', ...wrap(safe(text, style), columnsOf(style), 12)]
 }
 
 /** Notes that the history passes only with an inferred initial state. */
@@ -70,7 +90,7 @@ function standingLines({ verdict }: CheckedFile, style: Style): readonly string[
   if (!('anomalies' in verdict)) return []
   const { anomalies, not, alsoNot, mayHold } = verdict as TransactionVerdict
   const line = (title: string, words: readonly string[]) =>
-    words.length === 0 ? [] : wrap(heading(`  ${title.padEnd(9)} ${words.join(', ')}`, style), COLUMNS, 12)
+    words.length === 0 ? [] : wrap(heading(`  ${title.padEnd(9)} ${words.join(', ')}`, style), columnsOf(style), 12)
   const found = anomalies.map(({ name, count: times }) => (times === 1 ? name : `${name} (${count(times)} times)`))
   if (found.length === 0) return []
   return ['', ...line('FOUND', found), ...line('not', not), ...line('also not', alsoNot), ...line('may hold', mayHold)]
@@ -79,7 +99,7 @@ function standingLines({ verdict }: CheckedFile, style: Style): readonly string[
 /** Describes what was left unchecked in a history without violations. */
 function undecidedLines(verdict: Verdict, style: Style): readonly string[] {
   const { undecided } = verdict as TransactionVerdict
-  return undecided === undefined ? [] : ['', ...wrap(safe(`  open      ${undecided}`, style), COLUMNS, 12)]
+  return undecided === undefined ? [] : ['', ...wrap(safe(`  open      ${undecided}`, style), columnsOf(style), 12)]
 }
 
 function unknownLines(verdict: Extract<Verdict, { verdict: 'unknown' }>, style: Style): readonly string[] {
@@ -91,9 +111,9 @@ function unknownLines(verdict: Extract<Verdict, { verdict: 'unknown' }>, style: 
       : [`  reached   the longest order has ${count(reached.ordered)} of ${plural(reached.of, 'operation')}${key}`]
   return [
     '',
-    ...wrap(safe(`  reason    ${reason}`, style), COLUMNS, 12),
-    ...wrap(safe(far.join(''), style), COLUMNS, 12).filter((line) => line !== ''),
-    '  next      increase --budget to search further',
+    ...wrap(safe(`  reason    ${reason}`, style), columnsOf(style), 12),
+    ...wrap(safe(far.join(''), style), columnsOf(style), 12).filter((line) => line !== ''),
+    ...(verdict.steps === 0 ? [] : ['  next      increase --budget to search further']),
   ]
 }
 
@@ -111,10 +131,12 @@ function violationLines(file: CheckedFile, violation: Violation, style: Style): 
   const timeline = timelineLines(shown, style)
   return [
     '',
-    ...wrap(safe(`  VIOLATED  ${property}: ${summary}`, style), COLUMNS, 12).map((line) => heading(line, style)),
+    ...wrap(safe(`  VIOLATED  ${property}: ${summary}`, style), columnsOf(style), 12).map((line) =>
+      heading(line, style),
+    ),
     ...aligned(rows, style),
     ...(more > 0 ? [`    and ${plural(more, 'more operation')}`] : []),
-    ...because.flatMap((sentence) => wrap(safe(`    - ${sentence}`, style), COLUMNS, 6)),
+    ...because.flatMap((sentence) => wrap(safe(`    - ${sentence}`, style), columnsOf(style), 6)),
     ...(timeline.length > 0
       ? ['', heading('  TIMELINE  in the order of invocations and returns', style), ...timeline]
       : []),
@@ -156,7 +178,7 @@ function aligned(rows: readonly (readonly string[])[], style: Style): readonly s
   const clean = rows.map((row) => row.map((part) => safe(part, style)))
   const width = (column: number) => Math.max(0, ...clean.map((row) => row[column]?.length ?? 0))
   const others = [1, 2].filter((column) => width(column) > 0)
-  const room = COLUMNS - 4 - others.reduce((sum, column) => sum + width(column) + 2, 0)
+  const room = columnsOf(style) - 4 - others.reduce((sum, column) => sum + width(column) + 2, 0)
   const words = Math.min(width(0), Math.max(room, MIN_WORDS))
   return clean.map((row) => {
     const first = clip(row[0]!, words, glyphsOf(style).ellipsis).padEnd(words)
@@ -173,7 +195,7 @@ function attemptLines({ attempts = [], operations }: Violation, style: Style): r
   const lines = attempts.slice(0, MAX_ATTEMPTS).flatMap(({ order, state }) => {
     const names = order.filter((id) => operations.includes(id)).map(name)
     const words = order.length === 0 ? 'nothing' : names.length === 0 ? 'others' : orderInWords(names)
-    return wrap(safe(`    ${words}, then the state is ${dataWords(state)}`, style), COLUMNS, 6)
+    return wrap(safe(`    ${words}, then the state is ${dataWords(state)}`, style), columnsOf(style), 6)
   })
   return lines.length === 0 ? [] : ['', heading('  REACHED   by the longest valid orders', style), ...lines]
 }

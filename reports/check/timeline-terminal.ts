@@ -1,5 +1,5 @@
 import type { Operation } from '../../checks/history.ts'
-import { colours, COLUMNS, glyphsOf } from '../text/style.ts'
+import { colours, columnsOf, glyphsOf } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
 import { clip, safe } from '../text/text.ts'
 
@@ -29,7 +29,7 @@ export function timelineLines(bars: readonly Bar[], style: Style): readonly stri
   }
   const names = [...rows.keys()].map((name) => clip(safe(name, style), WIDEST_NAME, glyphsOf(style).ellipsis))
   const nameWidth = Math.max(0, ...names.map(({ length }) => length))
-  const places = placesOf(bars, COLUMNS - INDENT - nameWidth - 2)
+  const places = placesOf(bars, columnsOf(style) - INDENT - nameWidth - 2)
   return [...rows.values()].map((row, index) => {
     const name = names[index]!.padEnd(nameWidth)
     return `${' '.repeat(INDENT)}${name}  ${rowText(row, places, style)}`.trimEnd()

@@ -5,6 +5,7 @@ import {
   type Failure,
   type RunResult,
   type SecondPass,
+  type FourthPass,
   type ThirdPass,
   type Shrunk,
   type SweepSummary,
@@ -33,7 +34,7 @@ export interface FailureEntry {
   /** The first failing seed, if a different seed's run is reported. */
   readonly firstSeed?: string
   /** The `--strategy` under which the seed fails, as in a later pass. */
-  readonly strategy?: 'messages' | 'aftermath'
+  readonly strategy?: 'messages' | 'aftermath' | 'failovers'
   readonly property: string
   /** Present if the property is a rule of this implementation rather than a safety property. */
   readonly implementationRule?: true
@@ -89,6 +90,7 @@ interface SweepFields {
    */
   readonly secondPass?: Omit<SecondPass, 'wallMs'>
   readonly thirdPass?: Omit<ThirdPass, 'wallMs'>
+  readonly fourthPass?: Omit<FourthPass, 'wallMs'>
   readonly faults: { readonly [kind: string]: number }
 }
 
@@ -126,7 +128,16 @@ export function worstVerdict(verdicts: readonly VerdictName[]): VerdictName {
 }
 
 function sweepFields(summary: SweepSummary): SweepFields {
-  const { firstSeed, failures, secondPass, thirdPass, diverged: _diverged, reason: _reason, ...rest } = summary
+  const {
+    firstSeed,
+    failures,
+    secondPass,
+    thirdPass,
+    fourthPass,
+    diverged: _diverged,
+    reason: _reason,
+    ...rest
+  } = summary
   // A non-deterministic sweep cannot pass, but its violations still count.
   const isNoAnswer = isDiverged(summary) && summary.verdict === 'ok'
   const verdict = isNoAnswer ? 'unknown' : summary.verdict
@@ -139,11 +150,12 @@ function sweepFields(summary: SweepSummary): SweepFields {
     failures: failures.map(failureEntry),
     ...(secondPass === undefined ? {} : { secondPass: withoutWallTime(secondPass) }),
     ...(thirdPass === undefined ? {} : { thirdPass: withoutWallTime(thirdPass) }),
+    ...(fourthPass === undefined ? {} : { fourthPass: withoutWallTime(fourthPass) }),
   }
 }
 
 /** Programs that compare two documents remove only the sweep's own `wallMs`. */
-function withoutWallTime<Pass extends SecondPass | ThirdPass>({
+function withoutWallTime<Pass extends SecondPass | ThirdPass | FourthPass>({
   wallMs: _wallMs,
   ...totals
 }: Pass): Omit<Pass, 'wallMs'> {

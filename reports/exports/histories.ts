@@ -27,7 +27,10 @@ function endsOf({ result }: ExportedRun): readonly End[] {
 
 /** The history as lines of JSON for `petrel check`. */
 export function jsonLines(run: ExportedRun): Exported {
-  return { text: endsOf(run).map((end) => `${JSON.stringify(jsonLine(end), jsonValue)}\n`), remark: emptyRemark(run) }
+  return {
+    text: endsOf(run).map((end) => `${JSON.stringify(jsonLine(end), jsonValue)}\n`),
+    remark: emptyRemark(run) ?? checkRemark(run),
+  }
 }
 
 function jsonLine({ operation, type, atMs }: End): object {
@@ -112,4 +115,16 @@ function emptyRemark({ result, played }: ExportedRun): string | undefined {
   return result.history.length === 0 && played.scenario.scripted === true
     ? 'The history is empty: it holds only the operations that the test wraps in sim.record().'
     : undefined
+}
+
+/** Names the command that checks the export, or says why no check of it can show the run's violation. */
+function checkRemark({ result, played, scenario }: ExportedRun): string | undefined {
+  if (played.scenario.scripted === true || result.verdict !== 'violated') return undefined
+  const ofHistory = played.scenario.properties(played.plan.settings).filter((property) => property.kind === 'history')
+  const view = { nowMs: result.virtualMs, nodes: [], node: () => undefined }
+  const isVisible = ofHistory.some(
+    ({ clientVisible, check }) => clientVisible === true && check(result.history, view).verdict === 'violated',
+  )
+  if (isVisible) return `To check this history: npx petrel check FILE --scenario ${scenario}`
+  return `"${result.violations[0]!.property}" needs more than the history, so petrel check cannot find this violation.`
 }

@@ -1,6 +1,6 @@
 import type { AsyncNodesTrace, ReplicaValue } from '../../sim/events/trace.ts'
 import { groupsOf, type Step } from '../activity/step.ts'
-import { colours, COLUMNS, glyphsOf, heading, type Style } from '../text/style.ts'
+import { colours, columnsOf, glyphsOf, heading, type Style } from '../text/style.ts'
 import { clip, safe, wrap } from '../text/text.ts'
 import { moment, plural } from '../text/words.ts'
 
@@ -27,9 +27,13 @@ export function actionLines(
     const state = describeValues(values, shown[index + 1]?.event ?? Infinity, style)
     const together = `${safe(call, style)}  ${glyphsOf(style).arrow} `
     const joined = state.join('; ')
-    if (state.length > 0 && together.length + joined.length <= COLUMNS) return [together + colours(style).cyan(joined)]
-    const stateLines = state.flatMap((text) => wrap(indent + text, COLUMNS, indent.length + 2))
-    return [...wrap(safe(call, style), COLUMNS, indent.length), ...stateLines.map((line) => colours(style).cyan(line))]
+    if (state.length > 0 && together.length + joined.length <= columnsOf(style))
+      return [together + colours(style).cyan(joined)]
+    const stateLines = state.flatMap((text) => wrap(indent + text, columnsOf(style), indent.length + 2))
+    return [
+      ...wrap(safe(call, style), columnsOf(style), indent.length),
+      ...stateLines.map((line) => colours(style).cyan(line)),
+    ]
   })
   return [
     heading(`  ACTIONS  ${about}`, style).trimEnd(),

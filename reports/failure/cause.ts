@@ -1,8 +1,10 @@
 import type { Cause } from '../../explore/result.ts'
 import type { Story } from './story.ts'
-import { COLUMNS, heading } from '../text/style.ts'
+import { columnsOf, heading } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
 import { safe, wrap } from '../text/text.ts'
+import type { HistoryExplanation } from '../../explore/explain/explanation.ts'
+import { describeExplanation, nameOperations } from '../text/repair-words.ts'
 
 const NEEDS: { readonly [adversity: string]: string } = {
   none: 'no fault is required',
@@ -13,12 +15,24 @@ const NEEDS: { readonly [adversity: string]: string } = {
   disk: 'requires a disk that loses or corrupts synced data; a power loss was not enough',
 }
 
-/** Shows the class of fault that the failure needs and how the wrong response arose. Empty if that is unknown. */
-export function causeLines({ shrunk }: Story, style: Style): readonly string[] {
-  const { cause } = shrunk ?? {}
-  if (cause === undefined) return []
-  const line = `  CAUSE    ${cause.fingerprint}  ${causeSentence(cause)}`
-  return wrap(safe(line, style), COLUMNS, 11).map((text) => heading(text, style))
+/** Shows what happened to the operations, and the class of fault that the failure needs. Empty if both are unknown. */
+export function causeLines(story: Story, style: Style, detail: 'brief' | 'full' = 'full'): readonly string[] {
+  const explanation = explanationSentence(story)
+  const cause = story.shrunk?.cause
+  const lines = explanation === undefined ? [] : [`  CAUSE    ${explanation}`]
+  if (cause !== undefined && detail === 'full') lines.push(`  NEEDS    ${cause.fingerprint}  ${causeSentence(cause)}`)
+  else if (cause !== undefined && lines.length === 0) lines.push(`  NEEDS    ${causeSentence(cause)}`)
+  return lines.flatMap((line) => wrap(safe(line, style), columnsOf(style), 11)).map((text) => heading(text, style))
+}
+
+/** A run explains only its first violation. */
+export function explanationOfStory({ result, violation }: Story): HistoryExplanation | undefined {
+  return result?.violations[0]?.property === violation.property ? result.explanation : undefined
+}
+
+export function explanationSentence(story: Story): string | undefined {
+  const explanation = explanationOfStory(story)
+  return explanation && describeExplanation(explanation, nameOperations(story.violation, story.result!.history))
 }
 
 export function causeSentence({ adversity, answeredBy }: Cause): string {

@@ -4,7 +4,7 @@ import { causalGraph } from '../trace/causality.ts'
 import { inputWords, outcomeWords } from '../text/data.ts'
 import { ClusterWalk, roleWords } from '../trace/roles.ts'
 import type { Story } from './story.ts'
-import { COLUMNS } from '../text/style.ts'
+import { columnsOf } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
 import { clip, printable, safe, wrap } from '../text/text.ts'
 import { moment, plural } from '../text/words.ts'
@@ -25,16 +25,16 @@ export function conflictLines(story: Story, style: Style): readonly string[] {
   const nodes =
     violation.nodes === undefined || violation.nodes.every((node) => node === 'test')
       ? []
-      : wrap(safe(`    nodes ${violation.nodes.join(', ')}`, style), COLUMNS, 6)
+      : wrap(safe(`    nodes ${violation.nodes.join(', ')}`, style), columnsOf(style), 6)
   const because = violation.because.flatMap((text) =>
     text.endsWith('\n')
       ? text
           .trimEnd()
           .split('\n')
           .map((line) => `    ${printable(line, style)}`.trimEnd())
-      : wrap(safe(`    - ${text}`, style), COLUMNS, 6),
+      : wrap(safe(`    - ${text}`, style), columnsOf(style), 6),
   )
-  return [...aligned(rows), ...more, ...nodes, ...because]
+  return [...aligned(rows, style), ...more, ...nodes, ...because]
 }
 
 /**
@@ -62,13 +62,13 @@ function operationParts(name: string, operation: Operation, trace: Trace | undef
 }
 
 /** Aligns the cells in columns if they fit, and wraps them otherwise. */
-function aligned(rows: readonly (readonly string[])[]): readonly string[] {
+function aligned(rows: readonly (readonly string[])[], style: Style): readonly string[] {
   const widths = [0, 1, 2].map((column) => Math.max(0, ...rows.map((row) => row[column]?.length ?? 0)))
   const wide = rows.map((row) =>
     `    ${row.map((part, column) => part.padEnd(widths[column] ?? 0)).join('  ')}`.trimEnd(),
   )
-  if (wide.every((line) => line.length <= COLUMNS)) return wide
-  return rows.flatMap((row) => wrap(`    ${row.filter(Boolean).join('  ')}`, COLUMNS, 8))
+  if (wide.every((line) => line.length <= columnsOf(style))) return wide
+  return rows.flatMap((row) => wrap(`    ${row.filter(Boolean).join('  ')}`, columnsOf(style), 8))
 }
 
 /** The node that answered the operation, and its role at that time. */

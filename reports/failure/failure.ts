@@ -1,11 +1,11 @@
 import { bakedInLines } from './baked-in.ts'
 import { faultSection } from './fault-section.ts'
-import { causeLines } from './cause.ts'
+import { causeLines, explanationOfStory } from './cause.ts'
 import { conflictLines } from './conflict.ts'
-import { sliceOf } from '../trace/slice.ts'
+import { foldSlice } from '../trace/fold.ts'
 import { spaceTimeDiagram } from '../trace/space-time.ts'
 import type { Story } from './story.ts'
-import { COLUMNS, colours, heading } from '../text/style.ts'
+import { columnsOf, colours, heading } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
 import { leftAndRight, safe, wrap } from '../text/text.ts'
 import { count, duration, moment, plural, seedText } from '../text/words.ts'
@@ -22,7 +22,7 @@ const MAX_VALUE_LINES = 10
 
 /**
  * The text report of a failure: the violation and its explanation, the required faults, the relevant trace and next
- * steps. It is at most 100 columns wide, except that a long token stays on one line for copying. Ends with a line
+ * steps. It fits the width of the style, except that a long token stays on one line for copying. Ends with a line
  * break.
  */
 export function failureReport(original: Story, style: Style): string {
@@ -88,8 +88,12 @@ function headLines(story: Story, style: Style): readonly string[] {
   const simulated = story.result === undefined ? '' : `  sim ${duration(story.result.virtualMs)}`
   const wall = story.wallMs === undefined ? '' : `  wall ${duration(story.wallMs)}`
   const title = safe(`FAIL ${story.scenario}${bug}${strategy} > ${story.violation.property}`, style)
-  const lines = wrap(title, COLUMNS, 5)
-  const last = leftAndRight(lines.at(-1) ?? '', `seed ${seedText(story.seed)}${place}${simulated}${wall}`, COLUMNS)
+  const lines = wrap(title, columnsOf(style), 5)
+  const last = leftAndRight(
+    lines.at(-1) ?? '',
+    `seed ${seedText(story.seed)}${place}${simulated}${wall}`,
+    columnsOf(style),
+  )
   return [...lines.slice(0, -1), ...last].map((line, index) =>
     index === 0 ? line.replace(/^FAIL/, colour.bold.red('FAIL')) : line,
   )
@@ -107,12 +111,12 @@ function replayLines(story: Story, style: Style): readonly string[] {
     .join('  ')
   const comment = versions === '' ? '' : `# ${safe(versions, style)}`
   const found = foundLines(story)
-  if (command.length > COLUMNS) {
+  if (command.length > columnsOf(style)) {
     const note = comment === '' ? [] : [colour.dim(`           ${comment}`)]
     return ['  replay   npx petrel replay \\', story.token, ...note, ...found]
   }
   const gap = '      '
-  const fits = comment !== '' && command.length + gap.length + comment.length <= COLUMNS
+  const fits = comment !== '' && command.length + gap.length + comment.length <= columnsOf(style)
   return [
     fits ? command + gap + colour.dim(comment) : command,
     ...(fits || comment === '' ? [] : [colour.dim(`           ${comment}`)]),
@@ -140,8 +144,8 @@ function violatedLines({ violation }: Story, style: Style): readonly string[] {
   const event = violation.atEvent === undefined ? '' : `event #${violation.atEvent}, `
   const where = `(${event}T+${moment(violation.atMs)}s)`
   const title = safe(`  VIOLATED ${propertyLabel(violation)}: ${violation.summary}`, style)
-  const lines = wrap(title, COLUMNS, 4)
-  const last = leftAndRight(lines.at(-1) ?? '', where, COLUMNS)
+  const lines = wrap(title, columnsOf(style), 4)
+  const last = leftAndRight(lines.at(-1) ?? '', where, columnsOf(style))
   return [...lines.slice(0, -1), ...last].map((line, index) =>
     index === 0 ? line.replace('VIOLATED', colours(style).bold.red('VIOLATED')) : line,
   )
@@ -151,7 +155,7 @@ function comparisonLines({ violation: { expected, actual } }: Story, style: Styl
   if (expected === undefined || actual === undefined) return []
   const colour = colours(style)
   const [left, right] = [expected, actual].map((text) =>
-    text.split('\n').flatMap((line) => wrap(safe(line, style), COLUMNS - 14)),
+    text.split('\n').flatMap((line) => wrap(safe(line, style), columnsOf(style) - 14)),
   )
   const difference = [...left!, undefined].findIndex((line, index) => line !== right![index])
   // For long values, show the part where they begin to differ.
@@ -175,15 +179,16 @@ function traceLines(story: Story, style: Style): readonly string[] {
   if (trace === undefined || trace.events.length === 0) return []
   const activity = activityOf(trace)
   if (activity !== undefined) return activityLines(activity.steps, story.violation, style)
-  const slice = sliceOf(trace, story.violation)
+  const slice = foldSlice(trace, story.violation, explanationOfStory(story))
   const shown = story.violation.operations.map((_, index) => `T${index + 1}`)
   const names = shown.length === 0 ? 'the violation' : shown.length > 4 ? `T1 to T${shown.length}` : shown.join(', ')
   const folded = slice.folded === 0 ? '' : `; ${plural(slice.folded ?? 0, 'periodic event')} folded`
   const scope = slice.folded === undefined ? `: causal past of ${names}; fault effects` : folded
   const title = `  TRACE    ${plural(slice.rows.length, 'row')} of ${plural(slice.totalEvents, 'event')}${scope}`
-  const head = leftAndRight(title, story.next?.length === 0 ? '' : '--full for all', COLUMNS)
+  const head = leftAndRight(title, story.next?.length === 0 ? '' : '--full for all', columnsOf(style))
   const [first = '', ...others] = head
   const omitted = slice.omitted === undefined ? [] : [`    and ${plural(slice.omitted, 'more related event')}`]
+  if (slice.foldedRows > 0) omitted.push(`    ${plural(slice.foldedRows, 'row')} of other traffic folded`)
   return [heading(first, style), ...others, ...spaceTimeDiagram(trace, slice, story.violation, style), ...omitted]
 }
 
@@ -193,10 +198,17 @@ function nextLines(story: Story, style: Style): readonly string[] {
   const open = Math.max(0, (bakedIn?.steepest?.instant ?? 0) - 1)
   const event = bakedIn?.instants[open]?.atEvent ?? violation.atEvent
   const steps = story.next ?? [
-    ...(shrunk === undefined ? ['petrel shrink TOKEN'] : []),
+    ...(shrunk === undefined || shrunk.isCutShort === true ? ['petrel shrink TOKEN'] : []),
     ...(event === undefined ? [] : [`petrel explore TOKEN --at ${event}`]),
     ...(shrunk === undefined ? [] : ['petrel replay TOKEN --full']),
     'petrel corpus add TOKEN',
   ]
-  return steps.length === 0 ? [] : [heading(`  next     ${steps.join(' | ')}`, style)]
+  return steps.length === 0 ? [] : joinSteps(steps, style)
+}
+
+/** Commands are never broken, so each gets its own line if they do not fit on one. */
+function joinSteps(steps: readonly string[], style: Style): readonly string[] {
+  const line = `  next     ${steps.join(' | ')}`
+  if (line.length <= columnsOf(style)) return [heading(line, style)]
+  return steps.map((step, index) => heading(`  ${(index === 0 ? 'next' : '').padEnd(9)}${step}`, style))
 }

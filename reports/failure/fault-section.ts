@@ -3,7 +3,7 @@ import { operationCount } from '../../explore/result.ts'
 import { faultWords } from '../text/fault-words.ts'
 import { forkWords } from '../text/fork-words.ts'
 import type { Story } from './story.ts'
-import { COLUMNS, glyphsOf, heading } from '../text/style.ts'
+import { columnsOf, glyphsOf, heading } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
 import { leftAndRight, safe, wrap } from '../text/text.ts'
 import { count, moment, plural } from '../text/words.ts'
@@ -16,17 +16,17 @@ export function faultSection(story: Story, style: Style): readonly string[] {
   if (plan === undefined) return []
   const faults = [...plan.faults].sort((a, b) => a.atMs - b.atMs || a.id - b.id)
   const more = faults.length > MAX_FAULTS ? [`    and ${plural(faults.length - MAX_FAULTS, 'more fault')}`] : []
-  const [first = '', ...others] = headLines(story)
+  const [first = '', ...others] = headLines(story, style)
   return [
     heading(first, style),
     ...others,
     ...faults.slice(0, MAX_FAULTS).flatMap((fault) => faultLines(fault, story, style)),
     ...more,
-    ...(plan.forks ?? []).flatMap((fork) => wrap(`    forked ${forkWords(fork)}`, COLUMNS, 11)),
+    ...(plan.forks ?? []).flatMap((fork) => wrap(`    forked ${forkWords(fork)}`, columnsOf(style), 11)),
   ]
 }
 
-function headLines({ plan, shrunk }: Story): readonly string[] {
+function headLines({ plan, shrunk }: Story, style: Style): readonly string[] {
   const choices = plan?.faults.filter((fault) => fault.kind === 'choice' && fault.type !== 'fault').length ?? 0
   const faults = (plan?.faults.length ?? 0) - choices
   const scheduling = choices === 0 ? '' : `, ${plural(choices, 'scheduling choice')}`
@@ -34,25 +34,18 @@ function headLines({ plan, shrunk }: Story): readonly string[] {
     return leftAndRight(
       `  FAULTS   ${faults === 0 ? 'none' : count(faults)}${scheduling}`,
       plan?.scheduling === 'fixed' ? '' : '(not shrunk)',
-      COLUMNS,
+      columnsOf(style),
     )
   }
   const { before } = shrunk
+  const effort = `(${shrunk.isCutShort === true ? 'shrinking stopped early' : 'shrunk'}: ${plural(shrunk.replays, 'replay')})`
   // A script test plans no faults or operations to compare with.
   if (plan.script !== undefined || (before.faults === 0 && before.operations === 0))
-    return leftAndRight(
-      `  FAULTS   ${faults === 0 ? 'none' : count(faults)}${scheduling}`,
-      `(shrunk: ${plural(shrunk.replays, 'replay')})`,
-      COLUMNS,
-    )
+    return leftAndRight(`  FAULTS   ${faults === 0 ? 'none' : count(faults)}${scheduling}`, effort, columnsOf(style))
   const kept =
     faults === 0 ? `none of ${count(before.faults)} needed` : `${count(faults)} of ${count(before.faults)} kept`
   const rest = `ops ${count(operationCount(shrunk.result))} of ${count(before.operations)}, nodes ${plan.settings.nodes} of ${before.nodes}`
-  return leftAndRight(
-    `  FAULTS   ${kept}${scheduling}, ${rest}`,
-    `(shrunk: ${plural(shrunk.replays, 'replay')})`,
-    COLUMNS,
-  )
+  return leftAndRight(`  FAULTS   ${kept}${scheduling}, ${rest}`, effort, columnsOf(style))
 }
 
 function faultLines(fault: Fault, story: Story, style: Style): readonly string[] {
@@ -63,7 +56,7 @@ function faultLines(fault: Fault, story: Story, style: Style): readonly string[]
       : `${required.pass > 0 ? 'required: ' : ''}without it ${required.pass}/${required.of} pass`
   const description = safe(faultWords(fault, glyphsOf(style).arrow), style)
   const line = `    ${fault.when?.occurrence === undefined ? '' : '+'}${moment(fault.atMs)}  ${description}`
-  if (proof === '') return wrap(line, COLUMNS, 11)
-  if (line.length + 6 + proof.length <= COLUMNS) return [`${line}      ${proof}`]
-  return [...wrap(line, COLUMNS, 11), `           ${proof}`]
+  if (proof === '') return wrap(line, columnsOf(style), 11)
+  if (line.length + 6 + proof.length <= columnsOf(style)) return [`${line}      ${proof}`]
+  return [...wrap(line, columnsOf(style), 11), `           ${proof}`]
 }

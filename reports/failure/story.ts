@@ -43,7 +43,7 @@ export type StoryContext = Pick<
 
 /** The size of the pass in which a sweep's failures were found. */
 export function failingPass(summary: SweepSummary): Pick<SweepSummary, 'runs' | 'wallMs'> {
-  const { runs, wallMs } = summary.thirdPass ?? summary.secondPass ?? summary
+  const { runs, wallMs } = summary.fourthPass ?? summary.thirdPass ?? summary.secondPass ?? summary
   return { runs, wallMs }
 }
 

@@ -3,7 +3,7 @@ import { TRACE_KINDS } from '../../sim/events/trace.ts'
 import type { NodeId, PlainData } from '../../sim/machine/machine.ts'
 import type { BakedIn, Cause, Shrunk } from '../../explore/result.ts'
 import type { Segment } from '../../explore/playback/segment.ts'
-import { causeSentence } from '../failure/cause.ts'
+import { causeSentence, explanationSentence } from '../failure/cause.ts'
 import { operationsInConflict } from '../failure/conflict.ts'
 import type { Story } from '../failure/story.ts'
 import { focusOnFinding } from '../operations/finding-rows.ts'
@@ -261,11 +261,12 @@ function whyOf(story: Story | undefined, { bakedIn, required, cause, faultsBefor
         ? ''
         : `(${faults.length} of ${count(faultsBefore)} faults)`,
     cause:
-      cause === undefined
+      (story && explanationSentence(story)) ??
+      (cause === undefined
         ? plan?.faults.length === 0 && plan.scheduling === 'fixed'
           ? 'no fault was injected'
           : ''
-        : causeSentence(cause),
+        : causeSentence(cause)),
     odds: {
       futures: bakedIn?.futures ?? 0,
       instants: (bakedIn?.instants ?? []).map(({ atEvent, failing }) => [atEvent, failing] as const),

@@ -257,7 +257,7 @@ function comingLines(
   const { next } = view
   const pending = comingAt(frame)
   const delays = pending.map(({ atMs }) =>
-    atMs === Infinity ? 'not yet' : `in ${duration(Math.max(0, atMs - frame.atMs))}`,
+    atMs === Infinity ? 'later' : `in ${duration(Math.max(0, atMs - frame.atMs))}`,
   )
   const delayWidth = delays.reduce((width, { length }) => Math.max(width, length + 1), MIN_DELAY_WIDTH)
   const lines = pending.map((coming, index): Line => {
@@ -276,6 +276,10 @@ function comingWords(coming: Coming, roles: ReadonlyMap<string, Role>, view: Scr
   const { trace } = view
   if (coming.kind === 'timer') {
     const role = roles.get(coming.node)
+    // A candidate of Raft repeats its requests on the timer that a leader uses for heartbeats.
+    const isResend =
+      view.eventWords !== undefined && coming.timer === 'heartbeat' && role !== undefined && !isLeading(role)
+    if (isResend) return `${coming.node} timer to ask again`
     const isLeaderCheck = coming.timer === 'election' && role !== undefined && isLeading(role)
     return `${coming.node} timer ${timerWords(coming.timer)}${isLeaderCheck ? ' (already leader)' : ''}`
   }

@@ -99,6 +99,8 @@ function propertyLines(view: StateView, { broken }: Frame, width: number): reado
   const others = properties.filter(({ name }) => !violated.some((one) => one === name || one.startsWith(`${name}(`)))
   const label = (name: string): string => propertyLabel(view.propertyLabels, name) ?? name
   const isOver = event === playback.length
+  // Beside the news that the run passes, "not yet" would read as a failure.
+  const pending = playback.result.verdict === 'ok' ? 'ok later' : 'not yet'
   const waiting = others.filter(({ missing }) => missing !== undefined && !isOver)
   const summary = { name: plural(others.length - waiting.length, 'property', 'properties'), missing: undefined }
   const listed = others.length > MAX_LISTED_PROPERTIES ? [summary, ...waiting] : others
@@ -108,7 +110,7 @@ function propertyLines(view: StateView, { broken }: Frame, width: number): reado
       .flatMap((name) => wrap(` VIOLATED ${label(name)}`, width, INDENT.length))
       .map((text): RankedLine => ({ text, tone: 'red', rank: Rank.essential })),
     ...listed.map(({ name, missing }): RankedLine => {
-      if (missing !== undefined && !isOver) return { text: ` not yet ${label(name)}`, rank: Rank.property }
+      if (missing !== undefined && !isOver) return { text: ` ${pending} ${label(name)}`, rank: Rank.property }
       return { text: ` ${isOver ? 'ok' : 'so far ok'} ${label(name)}`, tone: 'green', rank: Rank.property }
     }),
   ]

@@ -7,10 +7,21 @@ export interface Style {
   readonly colour: ColorSupportLevel
   /** False if the terminal has no UTF-8: every character is then ASCII. */
   readonly unicode: boolean
+  /** The width of the terminal. Default: 100. */
+  readonly columns?: number
 }
 
-/** The maximum width of a report line. Only a replay token may exceed it. */
+/** The width of reports in files and pipes. */
 export const COLUMNS = 100
+/** A trace needs this much for two nodes and a description. */
+const MIN_COLUMNS = 60
+/** Longer lines of text are hard to read. */
+const MAX_COLUMNS = 160
+
+/** The maximum width of a report line. Only a replay token may exceed it. */
+export function columnsOf({ columns = COLUMNS }: Style): number {
+  return Math.min(MAX_COLUMNS, Math.max(MIN_COLUMNS, columns))
+}
 
 export const PLAIN: Style = { colour: 0, unicode: false }
 
@@ -84,5 +95,5 @@ export function colours(style: Style): ChalkInstance {
 
 /** Makes the title at the start of a section bold. */
 export function heading(line: string, style: Style): string {
-  return line.replace(/^ {2}(?:second pass|third pass|\S+)/, (word) => colours(style).bold(word))
+  return line.replace(/^ {2}(?:second pass|third pass|fourth pass|\S+)/, (word) => colours(style).bold(word))
 }

@@ -59,10 +59,10 @@ export function wrap(text: string, width: number, indent = 0): readonly string[]
   let room = width
   while (rest.length > room) {
     const space = rest.lastIndexOf(' ', room)
-    // A source location stays whole if it fits on the next line, so that a terminal can link it.
-    const location = /^ \S+\.\w+:\d\S*/.exec(rest.slice(space))?.[0]
-    const movesLocation = location !== undefined && location.length <= width - indent && /\S/.test(rest.slice(0, space))
-    const cut = space > room / 2 || movesLocation ? space : room
+    // A word stays whole if it fits on the next line. A terminal can then link a source location, too.
+    const word = /^ \S+/.exec(rest.slice(space))?.[0]
+    const movesWord = word !== undefined && word.length <= width - indent && /\S/.test(rest.slice(0, space))
+    const cut = space > room / 2 || movesWord ? space : room
     lines.push(rest.slice(0, cut).trimEnd())
     rest = rest.slice(cut).trimStart()
     room = width - indent
@@ -73,6 +73,10 @@ export function wrap(text: string, width: number, indent = 0): readonly string[]
 
 /** Both on one line with the second at the right edge; on two lines if they don't fit. */
 export function leftAndRight(left: string, right: string, width: number): readonly string[] {
+  if (left.length > width) {
+    const lines = wrap(left, width, 4)
+    return [...lines.slice(0, -1), ...leftAndRight(lines.at(-1)!, right, width)]
+  }
   if (right === '') return [left]
   const gap = width - left.length - right.length
   return gap >= 2 ? [left + ' '.repeat(gap) + right] : [left, right.padStart(Math.min(width, right.length + 4))]

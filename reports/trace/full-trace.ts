@@ -3,7 +3,7 @@ import type { Violation } from '../../checks/verdict.ts'
 import { dataWords } from '../text/data.ts'
 import { happenedWords, noteWords, tellingOf } from './row-words.ts'
 import type { Telling } from './row-words.ts'
-import { COLUMNS, glyphsOf } from '../text/style.ts'
+import { columnsOf, glyphsOf } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
 import { clip, clipNames, safe } from '../text/text.ts'
 import { moment } from '../text/words.ts'
@@ -28,7 +28,7 @@ export function* fullTrace(recorded: Trace, style: Style, violation?: Violation)
   for (const event of trace.events) {
     const node = (names.get(event.node ?? '') ?? '').padEnd(nodeWidth)
     const lead = `${`#${event.number}`.padStart(numberWidth)} ${moment(event.atUs / 1000).padStart(8)}  ${node}  `
-    yield clip((lead + safe(eventLine(event, telling), style)).trimEnd(), COLUMNS, ellipsis)
+    yield clip((lead + safe(eventLine(event, telling), style)).trimEnd(), columnsOf(style), ellipsis)
   }
 }
 

@@ -58,10 +58,11 @@ export class Grid {
       if (right === undefined || !inAny(left) || !inAny(right)) return
       if (groups.some((group) => group.includes(left) && group.includes(right))) return
       const place = index * this.#layout.columnWidth
-      this.#write(
-        place + (labels[index] ?? 1) + 1,
-        this.#glyphs.wall.repeat(this.#layout.columnWidth - (labels[index] ?? 1) - 2),
-      )
+      const labelWidth = labels[index] ?? 1
+      const gap = this.#layout.columnWidth - labelWidth
+      // A narrow column has no room for spaces around the wall.
+      const margin = gap > 2 ? 1 : 0
+      this.#write(place + labelWidth + margin, this.#glyphs.wall.repeat(Math.max(0, gap - 2 * margin)))
     })
   }
 

@@ -15,6 +15,8 @@ export interface SliceRow {
   readonly alike: number
   /** Whether the violation was detected in this row. */
   readonly violated: boolean
+  /** Whether the row has an event that decides the cause. */
+  readonly isCause?: boolean
   /** True if a message's fields are shown after its type. */
   readonly showsFields?: boolean
   /** When the row's message was sent, if it took much longer than most. */
@@ -47,7 +49,7 @@ const LIMITS = { faults: 12, roles: 10, chain: 12, roleChain: 2, losses: 8, note
  * changes and other notes in the causal past, and the messages that link them. If there are few operations, as after
  * shrinking, all are shown. What the conflicting operations led to and depend on is added. The result is deterministic.
  */
-export function sliceOf(trace: Trace, violation: Violation, maxRows?: number): Slice {
+export function sliceOf(trace: Trace, violation: Violation, maxRows?: number, required: readonly number[] = []): Slice {
   const graph = causalGraph(trace)
   if (isCheckedAtEnd(violation)) return sliceOfRun(trace, violation, graph, maxRows)
   const targets = targetsOf(trace, violation, graph)
@@ -62,6 +64,7 @@ export function sliceOf(trace: Trace, violation: Violation, maxRows?: number): S
     before.filter((event) => kinds.includes(event.kind) && event.atUs > 0).slice(-LIMITS.faults)
   const sorts = [
     targets,
+    required.flatMap((number) => graph.event(number) ?? []),
     before.filter((event) => isOperation(event, violation)),
     few.filter((event) => event.number <= end),
     lastOf('fault'),

@@ -8,7 +8,7 @@ import { ClusterWalk, roleChange, roleGlyph } from './roles.ts'
 import type { Role } from './roles.ts'
 import { rowWords, tellingOf } from './row-words.ts'
 import type { Slice, SliceRow } from './slice.ts'
-import { COLUMNS, colours, glyphsOf } from '../text/style.ts'
+import { columnsOf, colours, glyphsOf } from '../text/style.ts'
 import type { Glyphs, Style } from '../text/style.ts'
 import { clip, clipNames, safe, wrap } from '../text/text.ts'
 import { moment } from '../text/words.ts'
@@ -16,16 +16,17 @@ import { violationMarker } from '../text/violation-words.ts'
 
 /**
  * A space-time diagram (Lamport 1978, figure 1) with a column per node and time running downwards. Arrows show
- * arrivals, `x` losses, and walls the start of a partition. A message whose sender has no column names it. At most 100
- * columns wide.
+ * arrivals, `x` losses, and walls the start of a partition. A message whose sender has no column names it. It fits
+ * the width of the style.
  */
 export function spaceTimeDiagram(trace: Trace, slice: Slice, violation: Violation, style: Style): readonly string[] {
   const telling = tellingOf(trace, violation)
   const notes = slice.rows.map((row) => safe(rowWords(row, telling), style))
-  const marks = slice.rows.map((row) =>
-    row.violated ? safe(`  <== ${violationMarker(violation).toUpperCase()}`, style) : '',
-  )
-  const layout = layoutOf(slice, Math.max(0, ...notes.map((note, index) => note.length + (marks[index]?.length ?? 0))))
+  // The shape of a violation is read from the history alone, and may suggest another cause than the trace shows.
+  const marker = slice.rows.some(({ isCause }) => isCause) ? 'violation' : violationMarker(violation)
+  const marks = slice.rows.map((row) => safe(markOf(row, marker), style))
+  const longestNote = Math.max(0, ...notes.map((note, index) => note.length + (marks[index]?.length ?? 0)))
+  const layout = layoutOf(slice, longestNote, style)
   const walk = new ClusterWalk(trace.events)
   const lines = [headLine(layout, style)]
   slice.rows.forEach((row, index) => {
@@ -35,6 +36,11 @@ export function spaceTimeDiagram(trace: Trace, slice: Slice, violation: Violatio
   return lines
 }
 
+function markOf({ violated, isCause }: SliceRow, marker: string): string {
+  if (violated) return `  <== ${marker.toUpperCase()}`
+  return isCause === true ? '  <== CAUSE' : ''
+}
+
 const INDENT = 4
 const NOTES_WIDTH = { least: 32, most: 48 } as const
 const WIDEST_COLUMN = 10
@@ -42,10 +48,10 @@ const NARROWEST_COLUMN = 7
 const LAST_COLUMN = 4
 
 /** Fits as many node columns as leave room for the descriptions. Nodes with the fewest events are dropped first. */
-function layoutOf(slice: Slice, longestNote: number): Layout {
+function layoutOf(slice: Slice, longestNote: number, style: Style): Layout {
   const times = slice.rows.map((row) => moment(at(row)).length)
   const timeWidth = Math.max(9, ...times.map((width) => width + 1))
-  const room = COLUMNS - INDENT - timeWidth - LAST_COLUMN - 1 - NOTES_WIDTH.least
+  const room = columnsOf(style) - INDENT - timeWidth - LAST_COLUMN - 1 - NOTES_WIDTH.least
   const maxColumns = 1 + Math.floor(room / NARROWEST_COLUMN)
   const events = new Map<NodeId, number>()
   for (const event of slice.rows.flatMap((row) => row.events)) {
@@ -97,10 +103,11 @@ function rowLine(
     (event) => event.kind === 'deliver' && !layout.nodes.includes(event.peer ?? event.node ?? ''),
   )
   const source = unseen === undefined ? '' : `from ${unseen.peer}: `
-  const width = COLUMNS - INDENT - layout.timeWidth - layout.gridWidth - 1
+  const width = columnsOf(style) - INDENT - layout.timeWidth - layout.gridWidth - 1
   const shownMark = clip(mark, Math.floor(width / 2), glyphs.ellipsis)
   // The field that explains a failure may be a message's last, so the text gets more lines instead of being cut.
-  const [head = '', ...tail] = wrap(safe(source, style) + note, width - shownMark.length)
+  const text = safe(source, style) + note
+  const [head = '', ...tail] = wrap(text, width - shownMark.length)
   const shownNote = clip(head, width - shownMark.length, glyphs.ellipsis)
   const lost = row.events.some((event) => event.kind === 'drop' || event.kind === 'crash')
   const faulty = row.events.some((event) => event.kind === 'fault' || event.kind === 'heal')
@@ -109,7 +116,7 @@ function rowLine(
   const line = colour.dim(lead) + grid.text() + ' ' + (paintNote(shownNote) + colour.bold.red(shownMark)).trimEnd()
   if (tail.length === 0) return [line]
   const lifelines = ' '.repeat(lead.length) + new Grid(layout, walk.down, glyphs).text()
-  const [second = '', ...rest] = wrap(tail.join(' '), width - 2)
+  const [second = '', ...rest] = wrap(text.slice(head.length).trimStart(), width - 2)
   const continued = [second, clip(rest.join(' '), width - 2, glyphs.ellipsis)].filter(Boolean)
   return [line, ...continued.map((part) => `${lifelines}   ${paintNote(part)}`)]
 }

@@ -8,11 +8,12 @@ import { readToken, thinCheckpoints, writeToken } from '../../explore/run/token.
 import { codeOf, type Catalogue } from '../project/catalogue.ts'
 import type { TokenRun } from '../project/token-run.ts'
 import { unlessAborted } from '../terminal/interruption.ts'
-import type { OpenRunner } from './task.ts'
+import type { OpenRunner, Runner } from './task.ts'
 import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { hasVanished } from '../../explore/run/corpus.ts'
 import { withBaseline } from '../../explore/causes/baseline.ts'
 import { isLaterStrategy } from '../../explore/strategies/names.ts'
+import { controlShrinking, type ShrinkControl } from './shrink-control.ts'
 
 /** A failure with the run that shows it best: the shrunk one if there is one. */
 export interface TracedFailure {
@@ -34,7 +35,9 @@ export interface FailureJob {
   /** True if the seeds ran with different code, so their failures need not repeat here. */
   readonly otherCode?: boolean
   readonly signal: AbortSignal
-  readonly onProgress: (shrunk: number, of: number) => void
+  /** When shrinking must stop, as `Date.now()` gives it. */
+  readonly deadlineMs?: number | undefined
+  readonly onProgress: (shrunk: number, of: number, replays: number) => void
 }
 
 /** Shrinking takes seconds per failure, so any beyond this number are reported unshrunk. */
@@ -48,22 +51,38 @@ export async function describeFailures(
   const wanted = job.shrink && job.scenario.search?.isFinite !== true ? Math.min(found.length, MAX_SHRUNK) : 0
   const runner = job.openRunner(wanted)
   let done = 0
+  const describe = async (failure: RawFailure, index: number, control: ShrinkControl): Promise<TracedFailure> => {
+    if (index >= wanted || job.signal.aborted) return await outsidePromises(() => traced(job, failure, undefined))
+    const shrunk = await shrinkOn(runner, job, failure, control)
+    done++
+    const isRequested = job.analyse === true && !job.signal.aborted
+    return await outsidePromises(() =>
+      traced(job, failure, shrunk && understood(job.scenario, shrunk, failure.fingerprint, isRequested)),
+    )
+  }
   try {
-    return await Promise.all(
-      found.map(async (failure, index) => {
-        if (index >= wanted || job.signal.aborted) return await outsidePromises(() => traced(job, failure, undefined))
-        const task = runner.run({ kind: 'shrink', scenario: job.scenario.name, order: job.request, input: { failure } })
-        const shrunk = await unlessAborted(task, job.signal)
-        job.onProgress(++done, wanted)
-        const isRequested = job.analyse === true && !job.signal.aborted
-        return await outsidePromises(() =>
-          traced(job, failure, shrunk && understood(job.scenario, shrunk, failure.fingerprint, isRequested)),
-        )
-      }),
+    return await controlShrinking(
+      job.signal,
+      (replays) => job.onProgress(done, wanted, replays),
+      (control) => Promise.all(found.map((failure, index) => describe(failure, index, control))),
     )
   } finally {
     await runner.close()
   }
+}
+
+/** An interrupted local worker returns its smallest failure so far. One on another host cannot be asked for it. */
+function shrinkOn(
+  runner: Runner,
+  job: FailureJob,
+  failure: RawFailure,
+  control: ShrinkControl,
+): Promise<Failure['shrunk']> {
+  const { deadlineMs } = job
+  const input = { failure, ...(deadlineMs !== undefined && { deadlineMs }) }
+  const task = { kind: 'shrink', scenario: job.scenario.name, order: job.request, input } as const
+  if (runner.sharesMemory !== true) return unlessAborted(runner.run(task), job.signal)
+  return runner.run({ ...task, input: { ...input, control: control.memory } })
 }
 
 function traced(job: FailureJob, raw: RawFailure, shrunk: Failure['shrunk']): TracedFailure {

@@ -30,6 +30,7 @@ export interface ScenarioShard {
   readonly part: SweepPart
   readonly secondPass?: { readonly part: SweepPart; readonly wallMs: number } | undefined
   readonly thirdPass?: ScenarioShard['secondPass']
+  readonly fourthPass?: ScenarioShard['secondPass']
 }
 
 export interface ShardFile {
@@ -59,6 +60,7 @@ const documentSchema = z.object({
             part: sweepPartSchema,
             secondPass: laterPassSchema,
             thirdPass: laterPassSchema,
+            fourthPass: laterPassSchema,
           }),
         )
         .min(1),

@@ -8,6 +8,9 @@ import type { OpenRunner, Runner, TaskResults, Tasks } from './task.ts'
 import { directedSweep, type SweepRange } from './directed.ts'
 import { finiteSweep } from './finite.ts'
 import { chooseLaterPasses, countPassRuns, endsSweep, type LaterPass } from '../../explore/sweep/later-passes.ts'
+import { isLaterStrategy } from '../../explore/strategies/names.ts'
+import { MIN_CONCLUSIVE_RUNS } from '../../explore/sweep/fault-evidence.ts'
+import { announceFailure } from '../../reports/progress.ts'
 
 export type { SweepRange }
 
@@ -23,7 +26,7 @@ export interface SweepJob {
   /** Called as parts come in. */
   readonly onProgress: (totals: () => SweepTotals, text?: string) => void
   readonly onLaterPass?: (pass: LaterPass, range: SweepRange) => void
-  /** Called with each finding of a check of operations, as soon as it is confirmed. */
+  /** Called at once with each new kind of failure, each confirmed finding, and an early lack of evidence. */
   readonly onFinding?: (text: string) => void
 }
 
@@ -104,6 +107,7 @@ class SweepDriver {
   private readonly merge: SweepMerge
   /** Parts that arrived out of order, indexed by first seed. */
   private readonly early = new Map<number, { readonly part: SweepPart; readonly nextSeed: number }>()
+  private readonly announced = new Set<string>()
   private readonly knowledge = new Knowledge()
   /** The coverage of this epoch's runs, in seed order. */
   private readonly shown: Shown[] = []
@@ -122,7 +126,7 @@ class SweepDriver {
     const { range, request, scenario } = job
     this.job = job
     this.runner = runner
-    this.merge = new SweepMerge(scenario, request.settings)
+    this.merge = new SweepMerge(scenario, request.settings, request.nemesis)
     this.nextSeed = range.firstSeed
     this.mergedSeed = range.firstSeed
     this.endSeed = Math.min(range.firstSeed + range.runs, Number.MAX_SAFE_INTEGER + 1)
@@ -186,6 +190,7 @@ class SweepDriver {
       return this.over() ? await new Promise(() => {}) : part
     }
     const continues = (part: SweepPart | undefined): boolean => {
+      if (part !== undefined) this.announceFailures(part)
       if (job.request.bail === true && part?.failures.length) this.bailed.abort()
       return !this.over() && performance.now() < this.deadlineMs
     }
@@ -200,7 +205,7 @@ class SweepDriver {
     while (this.goesOn(this.epochEndSeed)) {
       const startedMs = performance.now()
       const firstSeed = this.nextSeed
-      const count = Math.min(this.taskRuns, this.epochEndSeed - firstSeed)
+      const count = Math.min(this.taskRuns, this.epochEndSeed - firstSeed, this.runsBeforeEarlyCheck())
       this.nextSeed += count
       const part = await this.part({ firstSeed, count })
       if (this.over()) return
@@ -224,9 +229,39 @@ class SweepDriver {
       this.merge.add(next.part)
       this.shown.push(...(next.part.shown ?? []))
       if (this.job.request.bail === true && next.part.failures.length > 0) this.bailed.abort()
+      this.announceFailures(next.part)
+      if (this.mergedSeed < this.earlyCheckSeed && next.nextSeed >= this.earlyCheckSeed) this.checkEarlyEvidence()
       this.mergedSeed = next.nextSeed
     }
     this.job.onProgress(() => this.merge.totals())
+  }
+
+  private get earlyCheckSeed(): number {
+    return this.job.range.firstSeed + MIN_CONCLUSIVE_RUNS
+  }
+
+  /** A task ends where the early check is made, so that the check does not depend on the speed of the workers. */
+  private runsBeforeEarlyCheck(): number {
+    const runs = this.earlyCheckSeed - this.nextSeed
+    return runs > 0 && this.runner.taskRuns === undefined ? runs : Infinity
+  }
+
+  private checkEarlyEvidence(): void {
+    const { request, range, onFinding } = this.job
+    if (isLaterStrategy(request.strategy) || this.earlyCheckSeed >= this.endSeed) return
+    const gap = this.merge.findEarlyGap()
+    if (gap === undefined) return
+    onFinding?.(`UNKNOWN so far: ${gap.text}`)
+    // A rare fault may still come, and a shard must run all its seeds to be merged.
+    if (gap.lacks === 'successes' && request.bail === true && range.shard === undefined) this.bailed.abort()
+  }
+
+  private announceFailures({ failures }: SweepPart): void {
+    for (const failure of failures) {
+      if (this.announced.has(failure.fingerprint)) continue
+      this.announced.add(failure.fingerprint)
+      this.job.onFinding?.(announceFailure(failure, this.job.request))
+    }
   }
 
   /** A large sweep repeats its first seed as a cheap determinism check. */

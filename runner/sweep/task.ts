@@ -1,7 +1,7 @@
-import type { Shrunk } from '../../explore/result.ts'
+import type { RunPlan, Shrunk } from '../../explore/result.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { understood } from '../../explore/causes/understand.ts'
-import { shrinkAmong } from '../../explore/shrinking/shrink.ts'
+import { shrinkAmong, shrinkFailure } from '../../explore/shrinking/shrink.ts'
 import {
   modeOf,
   plansOf,
@@ -16,12 +16,21 @@ import { executeRun } from '../../explore/run/run.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { firstDifferentCall } from '../../nodejs/host/calls.ts'
 import { runSlice, type TrialSlice } from './open-search.ts'
+import { ShrinkControl } from './shrink-control.ts'
 
 /** The input of each kind of worker task, as plain data. */
 export interface Tasks {
   sweep: { readonly firstSeed: number; readonly count: number }
   print: { readonly firstSeed: number; readonly count: number }
-  shrink: { readonly failure: RawFailure }
+  shrink: {
+    readonly failure: RawFailure
+    /** Replaces the plans of the failure's seeds. */
+    readonly plan?: RunPlan
+    /** When to stop, as `Date.now()` gives it. */
+    readonly deadlineMs?: number
+    /** The memory of a `ShrinkControl`, which only workers on this host can share. */
+    readonly control?: Int32Array
+  }
   handler: { readonly seed: number; readonly event: number }
   trial: TrialSlice
 }
@@ -51,6 +60,8 @@ export interface Runner {
   readonly parallel: number
   /** A fixed number of seeds per task. By default, the size adapts to the measured speed. */
   readonly taskRuns?: number
+  /** True if the workers are threads of this process. */
+  readonly sharesMemory?: boolean
   run<Kind extends TaskKind>(task: Task<Kind>): Promise<TaskResults[Kind]>
   /** Runs each seed twice, the second time in a thread that has run nothing before, and compares. */
   verify(task: Task<'print'>): Promise<SweepPart>
@@ -66,14 +77,24 @@ const PERFORM: {
 } = {
   sweep: (scenario, request, { firstSeed, count }) => sweepSeeds(scenario, request, firstSeed, count),
   print: (scenario, request, { firstSeed, count }) => printSeeds(scenario, request, firstSeed, count),
-  shrink: (scenario, request, { failure }) => {
-    const shrunk = shrinkAmong(scenario, plansOf(scenario, request, failure), failure.fingerprint, {
-      nemesis: request.nemesis,
-    })
-    return shrunk === undefined ? undefined : understood(scenario, shrunk, failure.fingerprint)
-  },
+  shrink,
   handler: (scenario, request, { seed, event }) => sourceOfDifference(scenario, request, seed, event),
   trial: runSlice,
+}
+
+function shrink(scenario: Scenario, request: SweepRequest, input: Tasks['shrink']): Shrunk | undefined {
+  const { failure, plan, deadlineMs = Infinity } = input
+  const control = new ShrinkControl(input.control)
+  const options = {
+    nemesis: request.nemesis,
+    onProgress: () => control.countReplay(),
+    shouldStop: () => control.isStopped || Date.now() >= deadlineMs,
+  }
+  const shrunk =
+    plan === undefined
+      ? shrinkAmong(scenario, plansOf(scenario, request, failure), failure.fingerprint, options)
+      : shrinkFailure(scenario, plan, failure.fingerprint, options)
+  return shrunk && understood(scenario, shrunk, failure.fingerprint)
 }
 
 /** Describes the handler of a diverging event, with the source line for a Node.js program. */

@@ -49,6 +49,7 @@ export function localRunners(catalogue: Loadable, jobs: number): OpenRunner {
 /** Worker threads that take tasks as they become free. A worker that dies fails its task; nothing is retried. */
 export class WorkerPool implements Runner {
   readonly parallel: number
+  readonly sharesMemory = true
   private readonly workerStart: WorkerStart
   private readonly workers = new Set<Worker>()
   private readonly idle: Worker[] = []

@@ -4,18 +4,30 @@ import { warn } from './output.ts'
 
 /** The minimum interval between redraws. */
 const EVERY_MS = 100
+/** Often enough to show that a CI job is alive, without filling its log. */
+const LOG_EVERY_MS = 30_000
 
 /** A status line on standard error that is redrawn in place. It is shown only on a terminal. */
 export class ProgressLine {
   private readonly shown = process.stderr.isTTY
   private readonly style = styleFor(process.stderr)
   private lastMs = -Infinity
+  private loggedMs: number | undefined
 
   draw(line: (style: Style, columns: number) => string): void {
     const nowMs = performance.now()
     if (!this.shown || nowMs - this.lastMs < EVERY_MS) return
     this.lastMs = nowMs
     process.stderr.write(`\r\u001b[2K${line(this.style, (process.stderr.columns || 80) - 1)}`)
+  }
+
+  /** Like `draw`, but a log gets the text too, now and then. */
+  report(text: string): void {
+    this.draw((_style, columns) => text.slice(0, columns))
+    this.loggedMs ??= performance.now()
+    if (this.shown || performance.now() - this.loggedMs < LOG_EVERY_MS) return
+    this.loggedMs = performance.now()
+    warn(text)
   }
 
   clear(): void {

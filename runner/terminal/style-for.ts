@@ -4,10 +4,18 @@ type Environment = { readonly [name: string]: string | undefined }
 
 /**
  * Detects a stream's capabilities. Colour depends on `FORCE_COLOR`, then `NO_COLOR` (no-color.org), then whether it is
- * a terminal. Unicode requires a UTF-8 locale.
+ * a terminal. Unicode requires a UTF-8 locale. A pipe takes its width from `COLUMNS`.
  */
-export function styleFor(stream: { readonly isTTY?: boolean }, environment: Environment = process.env): Style {
-  return { colour: colourLevel(stream.isTTY === true, environment), unicode: hasUtf8(environment) }
+export function styleFor(
+  stream: { readonly isTTY?: boolean; readonly columns?: number },
+  environment: Environment = process.env,
+): Style {
+  const columns = stream.columns || Number.parseInt(environment['COLUMNS'] ?? '')
+  return {
+    colour: colourLevel(stream.isTTY === true, environment),
+    unicode: hasUtf8(environment),
+    ...(columns > 0 && { columns }),
+  }
 }
 
 function colourLevel(isTerminal: boolean, environment: Environment): Style['colour'] {

@@ -31,7 +31,7 @@ export interface SimulationOptions {
    * Runs the seeds once, with this strategy. Without it, a sweep of 100 runs or more makes a pass with each.
    * `PETREL_STRATEGY` overrides it.
    */
-  readonly strategy?: 'default' | 'messages' | 'aftermath'
+  readonly strategy?: 'default' | 'messages' | 'aftermath' | 'failovers'
 }
 
 export interface SimulationTestOptions extends SimulationOptions {
@@ -70,7 +70,7 @@ const TIMEOUT_MS_PER_RUN = 400
 
 export const someRuns: Check = (value) => (value === 'all' ? undefined : wholeFrom(1)(value))
 
-const aStrategy = oneOf(['default', 'messages', 'aftermath'])
+const aStrategy = oneOf(['default', 'messages', 'aftermath', 'failovers'])
 
 const simulationFields: Fields = {
   strategy: aStrategy,

@@ -37,6 +37,7 @@ import {
 } from '../../explore/sweep/later-passes.ts'
 import { isLaterStrategy } from '../../explore/strategies/names.ts'
 import { ISOLATION_ADVICE } from '../../explore/scenario/async-nodes.ts'
+import { MIN_CONCLUSIVE_RUNS } from '../../explore/sweep/fault-evidence.ts'
 
 /** Yield to the event loop this often, so that vitest's timeout, reporter and other tests can run. */
 const TURN_MS = 50
@@ -178,7 +179,7 @@ async function sweepUntilFailure(
   turns: Turns,
   maxFailures: number,
 ): Promise<SweepTotals> {
-  const merge = new SweepMerge(scenario, request.settings)
+  const merge = new SweepMerge(scenario, request.settings, request.nemesis)
   const progress = new TestProgress(scenario.name)
   const isExhaustive = range.runs === Infinity
   const fingerprints = new Set<string>()
@@ -207,6 +208,8 @@ async function sweepUntilFailure(
     const part = withoutKnown(await run(request, range.firstSeed + index), scenario.known)
     merge.add(part)
     if (!continues(part)) break
+    const isEarlyCheck = index + 1 === MIN_CONCLUSIVE_RUNS && !isLaterStrategy(request.strategy)
+    if (isEarlyCheck && merge.findEarlyGap()?.lacks === 'successes') break
   }
   return merge.totals()
 }
@@ -237,7 +240,13 @@ function shrunkFailure(
       `${scenario.name} is not deterministic: seed ${seedText(plan.seed)} violated "${property}" (${summary}), but not when it ran again. ${VANISHED_ADVICE}`,
     )
   }
-  const smallest = shrinkFailure(scenario, plan, failure.fingerprint, { nemesis })
+  // A test runner shows nothing until the test ends, so slow shrinking says which seed it is working on.
+  const progress = new TestProgress(scenario.name)
+  const onProgress = (replays: number): void =>
+    progress.show(
+      () => `seed ${seedText(plan.seed)} violates "${failure.violation.property}"; shrinking, ${replays} replays`,
+    )
+  const smallest = shrinkFailure(scenario, plan, failure.fingerprint, { nemesis, onProgress })
   const shrunk = understood(scenario, smallest, failure.fingerprint, analyse)
   const { traceHash, checkpoints } = shrunk.result
   const token = writeToken(scenario, {

@@ -16,6 +16,7 @@ import { inWords, Server, type ServerEnd } from './servers/server.ts'
 import type { SpareProcesses } from './servers/spare-processes.ts'
 import type { After, FaultTarget, Storm } from './storm.ts'
 import { specsOf, type SystemUnderTest } from './system-under-test.ts'
+import type { ProcessStatus } from '../../sim/faults/down-limit.ts'
 
 export interface ClusterSetup {
   readonly system: SystemUnderTest
@@ -103,6 +104,13 @@ export class Cluster implements FaultTarget {
   /** Whether every server is up, except those that are permanently down. */
   get isWhole(): boolean {
     return [...this.members.values()].every(({ isOver, server }) => isOver || server?.isUp === true)
+  }
+
+  /** An external service counts as up. A crash leaves a restart policy until the process has started again. */
+  statusOf(id: NodeId): ProcessStatus {
+    const member = this.members.get(id)
+    if (member === undefined) return { staysUp: true, starts: 1 }
+    return { staysUp: member.server?.isUp === true && member.restartPolicy === undefined, starts: member.starts }
   }
 
   /** Starts the servers. Rejects if any of them fails to start. */

@@ -1,9 +1,11 @@
 import type { Operation } from '../../checks/history.ts'
-import type { ClusterView, Property } from '../../checks/property.ts'
-import type { VerdictName, Violation } from '../../checks/verdict.ts'
+import type { ClusterView, HistoryProperty, Property } from '../../checks/property.ts'
+import type { Verdict, VerdictName, Violation } from '../../checks/verdict.ts'
 import { withoutNames } from '../../explore/run/fingerprint.ts'
 import type { RunPlan } from '../../explore/result.ts'
 import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
+import { isProvisional } from '../../checks/follow-up.ts'
+import { hasGeneratedTimes } from '../../explore/scenario/define-scenario.ts'
 
 /** An error thrown by a machine. */
 export interface Broken {
@@ -53,7 +55,9 @@ export function judgeRun(
   for (const property of scenario.properties(plan.settings).filter(isVisible)) {
     if (property.kind === 'history' && (isComplete || property.prefixClosed === true)) {
       const verdict = property.check(history, view)
-      if (verdict.verdict === 'violated') violations.push(...verdict.violations)
+      if (verdict.verdict === 'violated' && lacksFinalReads(scenario, property, verdict))
+        reason = `${property.name}: ${verdict.violations[0]!.summary}, perhaps only because the workload has no final reads. On real processes, add them with a "workload" of your own`
+      else if (verdict.verdict === 'violated') violations.push(...verdict.violations)
       if (verdict.verdict === 'unknown') reason = verdict.reason
     }
   }
@@ -65,6 +69,11 @@ export function judgeRun(
   }
   const verdict = violations.length > 0 ? 'violated' : reason === undefined ? 'ok' : 'unknown'
   return { verdict, reason, violations: violations.sort((one, other) => one.atMs - other.atMs) }
+}
+
+/** Only the simulator can repeat a run with final reads, and a generated workload has none. */
+function lacksFinalReads(scenario: Scenario, { followUp }: HistoryProperty, verdict: Verdict): boolean {
+  return followUp !== undefined && hasGeneratedTimes(scenario) && isProvisional(followUp, verdict)
 }
 
 /** Returns violations for the client-visible liveness properties that do not hold yet. */

@@ -14,6 +14,9 @@ import type { SpareProcesses } from './servers/spare-processes.ts'
 import { Storm } from './storm.ts'
 import { writeContents } from '../recording/contents.ts'
 import { systemUnderTest, type SystemRequest } from './system-under-test.ts'
+import { listAwaitedNotes, resolveDownLimit } from '../../explore/faults/fault-menu.ts'
+import { subjectOf } from '../../explore/scenario/topology.ts'
+import { DownLimiter } from '../../sim/faults/down-limit.ts'
 
 export interface ChaosRunRequest extends SystemRequest {
   /**
@@ -51,6 +54,8 @@ export interface ChaosRun extends Judgement {
   readonly made: ReadonlyMap<string, number>
   readonly madeInstead: ReadonlyMap<string, number>
   readonly notMade: ReadonlyMap<string, number>
+  /** The notes that the fault model names and that no node wrote. */
+  readonly missingNotes?: readonly string[]
 }
 
 const POLL_MS = 100
@@ -95,7 +100,7 @@ export async function runOnce(request: ChaosRunRequest): Promise<ChaosRun> {
     onTrouble: (clause) => hostErrors.push(clause),
     onUnrecorded: request.onUnrecorded,
   })
-  const storm = new Storm(plan, cluster, { now, after })
+  const storm = new Storm({ ...plan, limiter: createLimiter(request, cluster) }, cluster, { now, after })
   const trouble = (): string | undefined => file.problem ?? hostErrors[0]
   const startedMs = performance.now()
   let endMs = 0
@@ -151,7 +156,13 @@ export async function runOnce(request: ChaosRunRequest): Promise<ChaosRun> {
     made: storm.made,
     madeInstead: storm.madeInstead,
     notMade: storm.notMade,
+    missingNotes: listAwaitedNotes(scenario.faults).filter((note) => !storm.notes.has(note)),
   }
+}
+
+function createLimiter({ scenario, seed, settings }: ChaosRunRequest, cluster: Cluster): DownLimiter | undefined {
+  const limit = resolveDownLimit(subjectOf(scenario, seed, settings))
+  return limit && new DownLimiter(limit, (id) => cluster.statusOf(id))
 }
 
 interface RunContext {

@@ -3,6 +3,7 @@ import type { Fault } from '../../sim/faults/faults.ts'
 import type { Millis, NodeId } from '../../sim/machine/machine.ts'
 import type { ActiveFault } from './servers/injected-link-faults.ts'
 import { type Crash, isCrash, makingOf, onLinksOf } from './real.ts'
+import type { DownLimiter } from '../../sim/faults/down-limit.ts'
 
 type Of<Kind extends Fault['kind']> = Extract<Fault, { readonly kind: Kind }>
 
@@ -32,6 +33,8 @@ export type After = (delayMs: Millis, act: () => void) => void
 export interface StormPlan {
   readonly faults: readonly Fault[]
   readonly calmAtMs: Millis
+  /** Enforces the fault model's `maxDown`. */
+  readonly limiter?: DownLimiter | undefined
 }
 
 /** The fault injector for real processes. It starts and ends each planned fault, then begins the recovery phase. */
@@ -41,6 +44,8 @@ export class Storm {
   /** The number of faults replaced by a weaker one, and of those skipped, by kind. */
   readonly madeInstead = new Map<string, number>()
   readonly notMade = new Map<string, number>()
+  /** The trace notes that the nodes have written. */
+  readonly notes = new Set<string>()
   private readonly plan: StormPlan
   private readonly target: FaultTarget
   private readonly now: () => Millis
@@ -68,6 +73,8 @@ export class Storm {
 
   /** Handles a machine's trace note, which can trigger faults or select their target. */
   noted(node: NodeId, note: string): void {
+    this.notes.add(note)
+    this.plan.limiter?.noted(node, note)
     for (const fault of this.moments.noted(node, note)) {
       if (this.now() + fault.atMs >= this.plan.calmAtMs) continue
       const plain = cameAbout(fault, node, this.now() + fault.atMs)
@@ -86,6 +93,7 @@ export class Storm {
 
   private make(fault: Fault): void {
     if (this.isCalm && fault.forGood !== true) return
+    if (this.plan.limiter?.admits(fault) === false) return
     if ('node' in fault && fault.node === this.target.service) {
       this.makeOnService(fault)
       return

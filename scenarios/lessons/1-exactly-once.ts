@@ -1,6 +1,7 @@
 import type { TraceEvent } from '../../sim/events/trace.ts'
 import type { Lesson } from '../../explore/session/lesson.ts'
 import { raftCluster } from './clusters/raft-cluster.ts'
+import { raftEventWords } from './clusters/raft-words.ts'
 
 const answered = (operation: number) => (event: TraceEvent) => event.kind === 'return' && event.operation === operation
 const noted =
@@ -63,6 +64,7 @@ export const lesson: Lesson = {
     durationMs: 1_500,
   }),
   nodeWords,
+  eventWords: raftEventWords,
   propertyLabels: { linearizable: 'linearizability' },
   steps: [
     {

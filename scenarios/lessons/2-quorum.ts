@@ -1,6 +1,7 @@
 import type { TraceEvent } from '../../sim/events/trace.ts'
 import type { Lesson } from '../../explore/session/lesson.ts'
 import { raftCluster } from './clusters/raft-cluster.ts'
+import { raftEventWords } from './clusters/raft-words.ts'
 
 const leads =
   (...nodes: readonly string[]) =>
@@ -53,6 +54,7 @@ export const lesson: Lesson = {
   }),
   nodeWords: ({ data }: { readonly data?: ReadonlyMap<string, string> }) =>
     data === undefined ? [] : [`x = ${data.get('x') ?? '(not set)'}`],
+  eventWords: raftEventWords,
   propertyLabels: { linearizable: 'linearizability', 'a leader is known to a majority': 'majority leader' },
   steps: [
     {

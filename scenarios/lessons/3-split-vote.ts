@@ -1,5 +1,6 @@
 import type { Lesson } from '../../explore/session/lesson.ts'
 import { raftCluster } from './clusters/raft-cluster.ts'
+import { raftEventWords } from './clusters/raft-words.ts'
 
 interface Voter {
   readonly role: string
@@ -38,7 +39,8 @@ export const lesson: Lesson = {
     votedFor === null ? 'has not voted' : `voted for ${votedFor}`,
   ],
   areWordsBeside: true,
-  propertyLabels: { linearizable: 'linearizability', 'a leader is known to a majority': 'leader election' },
+  eventWords: raftEventWords,
+  propertyLabels: { 'a leader is known to a majority': 'leader is known' },
   steps: [
     {
       until: ({ kind, node }) => kind === 'start' && node === 'n3',

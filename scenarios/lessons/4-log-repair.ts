@@ -2,6 +2,7 @@ import type { TraceEvent } from '../../sim/events/trace.ts'
 import type { Lesson } from '../../explore/session/lesson.ts'
 import { stateMachineSafety } from '../../nodes/raft/properties/invariants.ts'
 import { raftCluster } from './clusters/raft-cluster.ts'
+import { raftEventWords } from './clusters/raft-words.ts'
 
 const answered = (operation: number) => (event: TraceEvent) => event.kind === 'return' && event.operation === operation
 const received =
@@ -79,9 +80,10 @@ export const lesson: Lesson = {
     durationMs: 2_500,
   }),
   nodeWords,
+  eventWords: raftEventWords,
   propertyLabels: {
     linearizable: 'linearizability',
-    'a leader is known to a majority': 'leader election',
+    'a leader is known to a majority': 'leader is known',
     'state machine safety': 'state machine safety',
   },
   steps: [

@@ -1,6 +1,7 @@
 import type { TraceEvent } from '../../sim/events/trace.ts'
 import type { Lesson } from '../../explore/session/lesson.ts'
 import { raftCluster } from './clusters/raft-cluster.ts'
+import { raftEventWords } from './clusters/raft-words.ts'
 
 const noted = (note: string, who: (node: string) => boolean) => (event: TraceEvent) =>
   who(event.node ?? '') && event.notes.some((one) => one.event === note)
@@ -56,7 +57,8 @@ export const lesson: Lesson = {
   }),
   nodeWords: ({ data }: { readonly data?: ReadonlyMap<string, string> }) =>
     data === undefined ? [] : [`x = ${data.get('x') ?? '(not set)'}`],
-  propertyLabels: { linearizable: 'linearizability', 'a leader is known to a majority': 'leader election' },
+  eventWords: raftEventWords,
+  propertyLabels: { linearizable: 'linearizability', 'a leader is known to a majority': 'leader is known' },
   steps: [
     {
       until: noted('became leader', (node) => node === 'n1'),

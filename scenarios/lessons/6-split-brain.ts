@@ -31,6 +31,21 @@ const doing = ({ process }: Computer): string => {
 const nodeWords = (state: Computer | object): readonly string[] =>
   'guests' in state ? [doing(state), ...[...state.guests].map((guest) => `runs another ${guest}`)] : []
 
+const MESSAGE_WORDS: Readonly<Record<string, string>> = {
+  Election: 'anyone above?',
+  Answer: 'I take over',
+  Coordinator: 'I am leader',
+  StopProcess: 'kill w1',
+  StartProcess: 'start w1',
+}
+
+function eventWords({ kind, label, body, notes }: TraceEvent): string | undefined {
+  if (kind === 'invoke') return 'makes w1 hang'
+  if (kind === 'return') return 'w1 hangs'
+  if (label === 'ProcessChanged') return `w1 is ${(body as { readonly status: string }).status}`
+  return MESSAGE_WORDS[label] ?? notes.find(({ event }) => event === 'leads' || event === 'calls an election')?.event
+}
+
 export const lesson: Lesson = {
   title: 'Split-brain',
   about: 'two leaders replace the same worker',
@@ -63,6 +78,7 @@ export const lesson: Lesson = {
     durationMs: 5_000,
   }),
   nodeWords,
+  eventWords,
   areWordsBeside: true,
   propertyLabels: {
     'no node lives twice': 'at most one instance',

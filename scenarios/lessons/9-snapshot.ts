@@ -17,6 +17,13 @@ const nodeWords = (state: Holder | object): readonly string[] => {
   return [`holds ${state.items.join(' ') || 'no coins'}`, ...noted]
 }
 
+function eventWords({ kind, label, body, message }: TraceEvent): string | undefined {
+  if (kind === 'invoke') return 'wants a snapshot'
+  if (kind === 'return' && Array.isArray(body)) return `coins ${body.join(' ')}`
+  if (message === undefined) return undefined
+  return label === 'Pass' ? `coin ${(body as { readonly item: number }).item}` : label
+}
+
 export const lesson: Lesson = {
   title: 'Snapshots',
   about: 'a Chandy-Lamport snapshot loses a coin',
@@ -40,6 +47,7 @@ export const lesson: Lesson = {
     durationMs: 600,
   }),
   nodeWords,
+  eventWords,
   areWordsBeside: true,
   propertyLabels: { 'a snapshot holds every item once': 'coin conservation' },
   steps: [

@@ -8,6 +8,11 @@ export function diskWriteBy(node: NodeId): string {
   return `${node} wrote to its disk`
 }
 
+/** The name of the fault trigger that fires whenever a state machine sends a message of this type. */
+export function sendOf(type: string): string {
+  return `${type} was sent`
+}
+
 /** Tracks the trace notes that trigger faults or select their targets. */
 export class Moments {
   private readonly waiting = new Map<string, Map<number, Fault[]>>()
@@ -24,6 +29,10 @@ export class Moments {
       const ofNote = this.waiting.get(note) ?? new Map<number, Fault[]>()
       this.waiting.set(note, ofNote.set(occurrence, [...(ofNote.get(occurrence) ?? []), fault]))
     }
+  }
+
+  awaits(note: string): boolean {
+    return this.waiting.has(note)
   }
 
   /** Counts a note and returns the faults that it triggers. */

@@ -11,6 +11,7 @@ const SHARED_DATA = [...MACHINE_API, 'sim/faults/faults.ts', 'sim/events/trace.t
 const SHARED_RULES = [
   'sim/random/random.ts',
   'sim/faults/delay.ts',
+  'sim/faults/down-limit.ts',
   'sim/faults/moments.ts',
   'sim/network/link-limits.ts',
   'sim/network/zones.ts',

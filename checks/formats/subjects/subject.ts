@@ -1,5 +1,5 @@
 import type { History } from '../../history.ts'
-import type { Verdict } from '../../verdict.ts'
+import type { Repair, Verdict, Violation } from '../../verdict.ts'
 import type { Recording } from '../recording.ts'
 
 export interface SubjectOptions {
@@ -29,6 +29,12 @@ export interface Subject {
   /** @throws FormatError if the recording contains an unsupported operation. */
   readonly read: (recording: Recording) => History<any, any>
   readonly judge: (history: History<any, any>, options: SubjectOptions) => Verdict
+  /** Lists the single changes that would remove a violation of linearizability. */
+  readonly findRepairs?: (
+    history: History<any, any>,
+    violation: Violation,
+    options: SubjectOptions,
+  ) => readonly Repair[]
   /** Formats an operation for reports. */
   readonly describe: (input: any, output: any) => string
 }

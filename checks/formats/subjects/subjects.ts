@@ -1,5 +1,5 @@
 import { CONSISTENCIES } from '../../consistency/registry.ts'
-import { check } from '../../linearizability/linearizable.ts'
+import { check, findLinearizingRepairs } from '../../linearizability/linearizable.ts'
 import { initialStatesOf, startingAs } from '../../initial.ts'
 import type { History } from '../../history.ts'
 import type { Model } from '../../model.ts'
@@ -63,6 +63,10 @@ function linearizable(model: Model, dialect: Dialect, about: string): Subject {
       const judge: Checker = (some, begun) =>
         asked === undefined ? check(some, begun, budget) : asked.judge(some, begun, budget)
       return checkFromInitialStates(history, model, options.initial, judge)
+    },
+    findRepairs: (history, violation, { consistency, initial }) => {
+      if (weaker.some(({ name }) => name === consistency)) return []
+      return findLinearizingRepairs(history, initial === undefined ? model : startingAs(model, initial), violation)
     },
     describe: model.describe,
   }

@@ -10,6 +10,7 @@ import { withActions } from '../input.ts'
 import { asProperty } from '../judge.ts'
 import type { Figure, Judgement, JudgeOptions } from '../judge.ts'
 import type { HistoryProperty } from '../../property.ts'
+import { drainWith } from '../../follow-up.ts'
 
 export type ExactlyOnceInput =
   | ({ readonly action: 'send' } & Delivery)
@@ -61,7 +62,8 @@ export function judgeExactlyOnce(history: History<any, any>, options: ExactlyOnc
 
 /** Creates a property that checks that every record is delivered once, unaltered and in order. */
 export function exactlyOnce(options: ExactlyOnceOptions = {}): HistoryProperty {
-  return asProperty(NAME, judgeExactlyOnce, options, false, ['send', 'receive'])
+  const followUp = drainWith('receive', 'lost record', (history) => judgeExactlyOnce(history, options))
+  return { ...asProperty(NAME, judgeExactlyOnce, options, false, ['send', 'receive']), followUp }
 }
 
 /** All sends, followed by the receives in order of return. */

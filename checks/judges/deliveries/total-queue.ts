@@ -10,6 +10,7 @@ import type { Judgement, JudgeOptions } from '../judge.ts'
 import { returnTime } from '../../linearizability/evidence/sentences.ts'
 import { inWords } from '../../plain.ts'
 import type { HistoryProperty } from '../../property.ts'
+import { drainWith } from '../../follow-up.ts'
 
 export type TotalQueueInput =
   | { readonly action: 'enqueue'; readonly value: unknown }
@@ -62,7 +63,8 @@ export function judgeTotalQueue(history: History<any, any>, options: TotalQueueO
 
 /** Creates a property that checks that every enqueued value is dequeued. */
 export function totalQueue(options: TotalQueueOptions = {}): HistoryProperty {
-  return asProperty(NAME, judgeTotalQueue, options, false, ['enqueue', 'dequeue', 'drain'])
+  const followUp = drainWith('dequeue', 'lost value', (history) => judgeTotalQueue(history, options))
+  return { ...asProperty(NAME, judgeTotalQueue, options, false, ['enqueue', 'dequeue', 'drain']), followUp }
 }
 
 interface Tally {

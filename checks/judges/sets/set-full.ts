@@ -10,6 +10,7 @@ import { entriesOf } from '../../linearizability/calls/entry.ts'
 import type { Entry } from '../../linearizability/calls/entry.ts'
 import type { HistoryProperty } from '../../property.ts'
 import { doubled, lost, misread, stale, neverAdded } from './set-full-words.ts'
+import type { FollowUp } from '../../follow-up.ts'
 
 export interface SetFullOptions extends JudgeOptions {
   /** Requires each read to contain every value known to be in the set when the read began. */
@@ -62,7 +63,21 @@ export function judgeSetFull(history: History<any, any>, options: SetFullOptions
 
 /** Creates a property that checks that a set never loses a value. */
 export function setFull(options: SetFullOptions = {}): HistoryProperty {
-  return asProperty(NAME, judgeSetFull, options, false, ['read'])
+  const property = asProperty(NAME, judgeSetFull, options, false, ['read'])
+  // With `fresh`, a read that omits a value is wrong however soon the value appears.
+  if (options.fresh === true) return property
+  const followUp: FollowUp = {
+    action: 'read',
+    kind: 'snapshot',
+    isPremature: ({ shape }) => shape === 'lost value',
+    check: (workload, rounds) => {
+      // Each read takes its turn as the last, so that one complete replica cannot hide the loss of another.
+      const answered = rounds.at(-1)!.filter(({ outcome }) => outcome === 'ok')
+      const verdicts = answered.map((read) => judgeSetFull([...workload, read], options))
+      return verdicts.find(({ verdict }) => verdict !== 'ok') ?? verdicts[0] ?? judgeSetFull(workload, options)
+    },
+  }
+  return { ...property, followUp }
 }
 
 /** Percentiles of how long after its confirmation each value was last missing from a read (0 if never). */

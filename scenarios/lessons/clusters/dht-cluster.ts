@@ -146,7 +146,7 @@ function eventWords({ kind, label, body, notes, message: number }: TraceEvent): 
     case 'Store':
       return `store ${message.item.key}`
     case 'Compare':
-      return 'compare keys'
+      return message.parts.every(({ part }) => 'digest' in part) ? 'compare hashes' : 'compare keys'
     case 'Pulled':
     case 'Handover': {
       const keys = message.items.map(({ key }) => key)

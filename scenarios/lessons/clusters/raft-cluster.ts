@@ -44,6 +44,7 @@ const visibleOutput = (input: DictionaryCommand, output: unknown): unknown =>
   input.action === 'set' ? undefined : output
 const tableModel: Model<string | null, DictionaryCommand> = {
   ...dictionaryModel,
+  legend: undefined,
   step: (value, input, output) => dictionaryModel.step(value, input, visibleOutput(input, output)),
   register: (input, output) => dictionaryModel.register!(input, visibleOutput(input, output)),
   readOnly: (input, output) => dictionaryModel.readOnly!(input, visibleOutput(input, output)),
@@ -84,7 +85,7 @@ export function raftCluster(cluster: RaftCluster): { readonly scenario: Scenario
     ],
   })
   const properties = (): readonly Property[] => [
-    linearizable(tableModel),
+    ...(cluster.clients > 0 ? [linearizable(tableModel)] : []),
     ...(isReplicated ? [leaderKnown] : []),
     ...(cluster.properties ?? []),
   ]

@@ -63,7 +63,7 @@ test('a failure report shows the failure probability over time and the next comm
   const [failure] = petrelJson(folder, args).failures
   expect(failure.bakedIn.futures).toBe(20)
   const { stdout } = petrel(folder, args)
-  expect(stdout).toMatch(/ {2}BAKED IN failure rate, re-run from: 0\.00s \d+%/)
+  expect(stdout).toMatch(/ {2}RERUNS {3}failure rate with new randomness from: 0\.00s \d+%/)
   expect(stdout).toMatch(
     /next {5}petrel explore TOKEN --at \d+ \| petrel replay TOKEN --full \| petrel corpus add TOKEN\n/,
   )

@@ -121,8 +121,8 @@ describe.each([...lessons])('lesson %i', (_, lesson) => {
 })
 
 /** Plays a lesson with the correct answers until a page contains the given text. */
-function viewerAt(number: number, told: string): Viewer {
-  const viewer = viewerOf(lessons.get(number)!)
+function viewerAt(number: number, told: string, changes = {}): Viewer {
+  const viewer = viewerOf({ ...lessons.get(number)!, ...changes })
   while (!viewer.teaching!.story.join().includes(told)) {
     viewer.press(viewer.teaching!.rightKey)
     while (viewer.isOnTheWay) viewer.tick()
@@ -225,12 +225,12 @@ test('shows a progress message before simulating a change', () => {
   expect(drawn(viewer)).toContain('with this change: Double the timeout')
   while (viewer.isOnTheWay) viewer.tick()
   expect(viewer.session.branches).toHaveLength(2)
-  expect(drawn(viewer)).toContain('VIOLATED leader election')
+  expect(drawn(viewer)).toContain('VIOLATED leader is known')
 })
 
 test('a liveness property shows "not yet" until it holds', () => {
-  expect(drawn(viewerAt(3, 'Who wins term 1?'))).toContain('not yet leader election')
-  expect(drawn(viewerAt(5, 'c1 has written x = old'))).toContain('so far ok leader election')
+  expect(drawn(viewerAt(3, 'Who wins term 1?'))).toContain('not yet leader is known')
+  expect(drawn(viewerAt(5, 'c1 has written x = old'))).toContain('so far ok leader is known')
 })
 
 test('a search without matches shows a message and does not move', () => {
@@ -274,7 +274,7 @@ test('a fault key takes effect at once in a new branch, and the viewer announces
 })
 
 test('heartbeat events are collapsed into one row until f is pressed', () => {
-  const viewer = viewerAt(5, 'This is a stale read')
+  const viewer = viewerAt(5, 'This is a stale read', { eventWords: undefined })
   expect(drawn(viewer)).toMatch(/set x=new -> ok[^]*\d+ heartbeat events[^]*get x -> old/)
   viewer.press('f')
   expect(drawn(viewer)).not.toMatch(/heartbeat events|set x=new/)
@@ -419,4 +419,13 @@ describe('the terminal is restored', () => {
 test('the RPC lesson does not mention candidates, leaders or elections', () => {
   for (const text of ['n1 is a key-value server', 'What does the retry do?'])
     expect(drawn(viewerAt(1, text))).not.toMatch(/candidate|leader|election/)
+})
+
+test('lesson 3 shows the refused vote, explains all that it shows, and names the next lesson', () => {
+  const refusal = small(viewerAt(3, 'n2 refuses'))
+  expect(refusal).toContain('vote refused')
+  expect(refusal).not.toMatch(/Durable|linearizability/)
+  expect(small(viewerAt(3, 'n1 times out'))).not.toContain('timer heartbeat')
+  expect(small(viewerAt(3, 'The run passes'))).not.toContain('not yet')
+  expect(small(viewerAt(3, 'Raft breaks'))).toContain('petrel learn 4')
 })

@@ -38,7 +38,7 @@ test('DistriSearch shows files and the leader, and counts the properties that ho
   const screen = screenOf(distriSearchOverlaps, 2_000)
   expect(screen).toMatch(/[1-9]\d* files? indexed/)
   expect(screen).toMatch(/^ {4}leader/m)
-  expect(screen.match(/^ (?:so far )?ok .{13}/gm)).toEqual([expect.stringMatching(/ok \d\d properties/)])
+  expect(screen.match(/^ (?:so far )?ok (?!later).{13}/gm)).toEqual([expect.stringMatching(/ok \d\d properties/)])
 })
 
 test('the DHT shows its ring and keys on a small terminal', () => {

@@ -23,17 +23,11 @@ FAIL raft-kv --bug R23 > linearizable(x)          seed 0x5eed1f  run 117/500  si
 
   FAULTS   1 of 41 kept, ops 2 of 312, nodes 3 of 5                             (shrunk: 63 replays)
     1.200  partition {n1,c2} | {n2,n3,c1} for 1.4 s      required: without it 20/20 pass
-  CAUSE    5f3a9c01  network faults are enough; the wrong response involved no other node
+  NEEDS    5f3a9c01  network faults are enough; the wrong response involved no other node
 
-  TRACE    25 rows of 91 events: causal past of T1, T2; fault effects                 --full for all
+  TRACE    19 rows of 91 events: causal past of T1, T2; fault effects                 --full for all
     T+       c1       c2       n1       n2       n3
-    0.180    |        |        C2       |        |    became candidate term=2 #6 (timer election)
-    0.184    |        |        o------->|        |    RequestVote #7
-    0.185    |        |        o--------|------->|    RequestVote #8
-    0.186    |        |        |        *        |    writes durable #9
     0.190    |        |        L2<------o        |    became leader term=2 #10 (RequestVoteReply)
-    0.195    |        |        o------->F2       |    became follower term=2 #11 (AppendEntries)
-    0.196    |        |        o--------|------->F2   became follower term=2 #12 (AppendEntries)
     1.200    | ////// |        L2 ///// F2       F2   partition #13
     2.191    |        |        o-----x  |        |    AppendEntries lost #72 (1 of 20, partition)
     2.192    |        |        o--------|-----x  |    AppendEntries lost #73 (1 of 20, partition)
@@ -52,8 +46,10 @@ FAIL raft-kv --bug R23 > linearizable(x)          seed 0x5eed1f  run 117/500  si
     2.290    |        *        |        |        |    T2 get x #88
     2.300    |        o------->|        |        |    ClientRequest #89
     2.310    |        *<-------o        |        |    T2 -> 0 #91  <== STALE READ
+    6 rows of other traffic folded
 
-  BAKED IN failure rate, re-run from: 0.00s 5%  1.20s 70% ^partition  1.72s 95%  2.19s 100%
+  RERUNS   failure rate with new randomness from: 0.00s 5%  1.20s 70% (after the partition)
+           1.72s 95%  2.19s 100%
   next     petrel explore TOKEN --at 1 | petrel replay TOKEN --full | petrel corpus add TOKEN
 `)
   })

@@ -1,0 +1,43 @@
+import { World, type WorldOptions } from '../../sim/world.ts'
+import { createWorldOptions } from '../plan/world-options.ts'
+import type { RunPlan } from '../result.ts'
+import { checkScenario } from '../scenario/checked-scenario.ts'
+import type { Scenario, Topology } from '../scenario/scenario.ts'
+import { topologyOf } from '../scenario/topology.ts'
+import type { RunMode } from './mode.ts'
+import { knownNames } from './node-names.ts'
+
+/** Builds the world for a plan without running it, so that you can step through it. */
+export function worldOf(
+  scenario: Scenario,
+  plan: RunPlan,
+  mode: RunMode = {},
+  watch: Pick<WorldOptions, 'observe' | 'noted'> = {},
+): World {
+  return buildWorld(scenario, plan, mode, watch).world
+}
+
+export function buildWorld(
+  scenario: Scenario,
+  plan: RunPlan,
+  mode: RunMode,
+  watch: Pick<WorldOptions, 'observe' | 'noted'>,
+): { readonly world: World; readonly topology: Topology } {
+  checkScenario(scenario)
+  const topology = topologyOf(scenario, plan.seed, plan.settings, plan.operations)
+  const world = new World({
+    ...createWorldOptions(scenario, plan, topology),
+    ...watch,
+    // A run that confirms a finding needs its source lines, by which findings are grouped.
+    trace: mode.trace === true || plan.script?.role === 'locate' || plan.script?.cached !== undefined,
+    verify: mode.verify === true,
+    recordFates: mode.recordFates === true,
+    wire: mode.wire === true,
+  })
+  world.faultDriver.rejectUnknownNodes(knownNames(scenario, plan.seed, plan.settings))
+  const { refusals } = world.delivery
+  refusals.clientsArePeers = scenario.real?.clientsArePeers === true
+  refusals.checksContents = mode.checkContentsEvery !== undefined && (plan.seed - 1) % mode.checkContentsEvery === 0
+  world.director = topology.direct?.(world, plan.script)
+  return { world, topology }
+}

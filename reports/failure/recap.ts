@@ -1,0 +1,80 @@
+import { faultWords } from '../text/fault-words.ts'
+import { colours, columnsOf, glyphsOf, heading, type Style } from '../text/style.ts'
+import { clip, safe, wrap } from '../text/text.ts'
+import { propertyLabel } from '../text/violation-words.ts'
+import { moment } from '../text/words.ts'
+import { causeLines, explanationOfStory } from './cause.ts'
+import { operationsInConflict } from './conflict.ts'
+import { readableStory } from './readable-story.ts'
+import type { Story } from './story.ts'
+
+/** The smallest usual terminal has 24 rows, of which the command's last line and the prompt take two. */
+const RECAP_ROWS = 22
+/** The violation and its cause get this many rows even beside a token that fills the screen. */
+const MIN_TEXT_ROWS = 8
+/** The rows that a section gets before any gets more. Shrunk failures seldom have more faults or operations. */
+const FIRST_ROWS = 3
+
+/** Repeats the violation, its cause and the replay command on one screen, for the end of a long report. */
+export function failureRecap(original: Story, style: Style, maxRows = RECAP_ROWS): readonly string[] {
+  const story = readableStory(original)
+  const { violation } = story
+  const columns = columnsOf(style)
+  const lines = (text: string, indent: number): readonly string[] => wrap(safe(text, style), columns, indent)
+  const replay = `  replay   ${story.replay ?? `npx petrel replay ${story.token}`}`
+  const title = lines(`  VIOLATED ${propertyLabel(violation)}: ${violation.summary}`, 4)
+  const operations = operationsInConflict(story).flatMap(([call, times, , server]) =>
+    lines(`    ${call}  ${times}  ${server}`.trimEnd(), 8),
+  )
+  // The proof that no order exists says less than the explanation does.
+  const explanation = explanationOfStory(story)
+  const because = explanation === undefined ? violation.because : [explanation.legend ?? []].flat()
+  const reasons = [...listComparison(story), ...because].flatMap((text) => lines(`    - ${text.trimEnd()}`, 6))
+  const cause = causeLines(story, { ...style, colour: 0 }, 'brief')
+  const faults = listFaults(story, style).flatMap((text) => lines(text, 18))
+  const textRows = Math.max(MIN_TEXT_ROWS, maxRows - Math.ceil(replay.length / columns))
+  const rows = shareRows([title, cause, operations, reasons, faults], textRows)
+  const [first = '', ...others] = [title, operations, reasons, faults, cause].flatMap((section) =>
+    shorten(section, rows.get(section)!, style),
+  )
+  const painted = first.replace('VIOLATED', colours(style).bold.red('VIOLATED'))
+  return [painted, ...others.map((line) => heading(line, style)), replay]
+}
+
+function listComparison({ violation: { expected, actual, source } }: Story): readonly string[] {
+  const values = expected === undefined ? [] : [`Expected: ${expected}`, `Actual: ${actual}`]
+  const place = source === undefined ? [] : [`at ${source}`]
+  return [...place, ...values.map((text) => text.replaceAll(/\n\s*/g, ' '))]
+}
+
+function listFaults({ plan }: Story, style: Style): readonly string[] {
+  const faults = [...(plan?.faults ?? [])].sort((a, b) => a.atMs - b.atMs)
+  return faults.map((fault, index) => {
+    const title = index === 0 ? 'FAULTS' : ''
+    return `  ${title.padEnd(9)}${moment(fault.atMs)}  ${faultWords(fault, glyphsOf(style).arrow)}`
+  })
+}
+
+/** Gives each section a few rows, and then the remaining ones, both in the order given. */
+function shareRows(
+  sections: readonly (readonly string[])[],
+  totalRows: number,
+): ReadonlyMap<readonly string[], number> {
+  const rows = new Map<readonly string[], number>()
+  let freeRows = totalRows
+  for (const limit of [FIRST_ROWS, Infinity])
+    for (const section of sections) {
+      const given = rows.get(section) ?? 0
+      const added = Math.min(Math.min(section.length, limit) - given, freeRows)
+      rows.set(section, given + added)
+      freeRows -= added
+    }
+  return rows
+}
+
+function shorten(section: readonly string[], rows: number, style: Style): readonly string[] {
+  if (rows === 0 || rows >= section.length) return section.slice(0, rows)
+  const mark = ' (more above)'
+  const last = clip(section[rows - 1]!, columnsOf(style) - mark.length, glyphsOf(style).ellipsis)
+  return [...section.slice(0, rows - 1), last + mark]
+}
