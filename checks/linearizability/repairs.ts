@@ -62,9 +62,10 @@ function proposeRepairs(suspect: Operation, history: History, model: Model): rea
 /** Finds the latest operation with the same result that overlaps this one, or is the same client's previous one. */
 function findOwnerOfResult(suspect: Operation, history: History): Operation | undefined {
   const begun = history.filter(({ id, invokedAtMs }) => id !== suspect.id && invokedAtMs < suspect.returnedAtMs)
-  const previous = begun.findLast(({ process }) => process === suspect.process)
-  const near = begun.filter((other) => other === previous || other.returnedAtMs >= suspect.invokedAtMs)
-  return near.findLast((other) => hasAnswer(other) && samePlain(other.output, suspect.output))
+  const newestFirst = [...begun].reverse()
+  const previous = newestFirst.find(({ process }) => process === suspect.process)
+  const near = newestFirst.filter((other) => other === previous || other.returnedAtMs >= suspect.invokedAtMs)
+  return near.find((other) => hasAnswer(other) && samePlain(other.output, suspect.output))
 }
 
 /** Returns the operations that replace the suspect. `first` is the earliest operation of the history. */

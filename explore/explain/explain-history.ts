@@ -114,7 +114,7 @@ class Explainer {
   private findMissedWrite(): MissedWrite | undefined {
     const { paths } = this
     const reader = this.conflicting.find(({ returnedAtEvent }) => returnedAtEvent === this.lastReturn)
-    const write = this.conflicting.findLast((one) => one !== reader && this.fits('lost', one.id))
+    const write = [...this.conflicting].reverse().find((one) => one !== reader && this.fits('lost', one.id))
     const reply = reader && paths.listReplyChain(reader)[0]
     if (reader === undefined || write === undefined || reply === undefined) return undefined
     const clients = new Set(paths.events.filter(({ kind }) => kind === 'invoke').map(({ node }) => node))
@@ -124,7 +124,7 @@ class Explainer {
     const arrivals = stored.length > 0 ? stored : carriers
     if (arrivals.length === 0) return undefined
     const answered = { node: reply.peer!, event: reply.cause }
-    const lastArrival = arrivals.findLast(({ node }) => node === answered.node)?.number ?? Infinity
+    const lastArrival = [...arrivals].reverse().find(({ node }) => node === answered.node)?.number ?? Infinity
     const crash = paths.events.find(
       ({ kind, node, number }) =>
         kind === 'crash' && node === answered.node && number > lastArrival && number < answered.event,

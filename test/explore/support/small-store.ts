@@ -7,7 +7,7 @@ import { workloadClient } from '../../../nodes/workload-client.ts'
 export const asking =
   (options: object = {}): ScenarioDefinition['client'] =>
   ({ servers, operations }) =>
-    workloadClient({
+    workloadClient<{ type: string; id: number; output?: string; outcome?: 'ok' | 'fail' }>({
       servers,
       operations,
       timeoutMs: 200,

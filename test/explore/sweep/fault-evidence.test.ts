@@ -76,7 +76,9 @@ test.each<[FaultMenu, string]>([
     }),
     properties: [
       always('quorum', ({ nodes, nowMs }) => {
-        const away = nodes.filter(({ up, incarnation, state }) => !up || (incarnation > 1 && !state.isReady))
+        const away = nodes.filter(
+          ({ up, incarnation, state }) => !up || (incarnation > 1 && !(state as { isReady: boolean }).isReady),
+        )
         return nowMs > 0 && away.length > 1 ? 'two are away' : undefined
       }),
     ],
