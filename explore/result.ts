@@ -91,6 +91,8 @@ export interface RunResult {
   readonly unchecked?: readonly string[] | undefined
   /** What a run of async nodes did not exercise. */
   readonly gaps?: readonly string[] | undefined
+  /** How the simulation of programs differed from production. A script test has these among its facts. */
+  readonly notices?: readonly string[] | undefined
   /** The notes that the fault model names and that no node wrote. */
   readonly missingNotes?: readonly string[] | undefined
   readonly virtualMs: number

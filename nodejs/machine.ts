@@ -142,6 +142,7 @@ function memberOf(
       scope === undefined ? ownRealm().evaluate(script) : scope.evaluate(script, compiled),
     builtin: (name) => builtins.get(name),
     substitutes: spec.modules,
+    isTab: spec.isTab === true,
     searchPath: () => program.process.env['NODE_PATH'] ?? '',
     written: (path) => writtenFile(program, path),
     notSimulated,

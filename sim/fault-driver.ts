@@ -12,9 +12,11 @@ import type { StartRequest } from './process/processes.ts'
 import { rejectUnknownNodes } from './faults/unknown-nodes.ts'
 import { Kind } from './events/trace.ts'
 import { type DownLimit, DownLimiter, type ProcessStatus } from './faults/down-limit.ts'
+import { isTabFault, type TabFault } from './faults/tab-faults.ts'
+import { type TabHost, Tabs } from './process/tabs.ts'
 
 /** The parts of the world that the fault driver uses. */
-export interface FaultHost {
+export interface FaultHost extends TabHost {
   readonly nowUs: number
   readonly seed: number
   calm: boolean
@@ -61,6 +63,7 @@ const RECOVERY_RESTART_MS = 20
 
 /** Executes the fault plan: starts and ends each fault on schedule, and begins the recovery phase. */
 export class FaultDriver {
+  readonly tabs: Tabs
   private readonly host: FaultHost
   private readonly plan: readonly Fault[]
   private readonly calmAtMs: Millis
@@ -79,6 +82,7 @@ export class FaultDriver {
 
   constructor(host: FaultHost, plan: readonly Fault[], calmAtMs: Millis | undefined) {
     this.host = host
+    this.tabs = new Tabs(host)
     this.plan = plan
     this.calmAtMs = calmAtMs ?? Infinity
     this.moments = new Moments(plan)
@@ -152,6 +156,7 @@ export class FaultDriver {
     const node = 'node' in fault ? this.host.find(fault.node) : undefined
     if ('node' in fault && node === undefined) return
     if (this.limiter?.admits(fault) === false) return
+    if (isTabFault(fault) && !this.tabs.admits(fault, node!)) return
     this.host.record(Kind.fault, node, undefined, fault.kind, 0, fault.id, 0, fault, { fault: fault.id })
     if ('forMs' in fault) {
       this.active.add(fault)
@@ -299,8 +304,23 @@ export class FaultDriver {
         network.target(fault)
         break
       default:
-        this.applyToProgram(fault, node, on)
+        if (isTabFault(fault)) this.applyToTab(fault, node, on)
+        else this.applyToProgram(fault, node, on)
     }
+  }
+
+  private applyToTab(fault: Of<TabFault['kind']>, node: SimulatedNode, on: boolean): void {
+    if (fault.kind === 'freeze') {
+      if (on) this.tabs.freeze(node)
+      return this.pause(fault, node, on)
+    }
+    this.countOnce(on, fault)
+    if (fault.kind !== 'offline') return this.tabs.unload(node, fault, fault.id)
+    const cut = { ...fault, kind: 'partition', groups: this.tabs.setOffline(node, on) } as const
+    for (const { from, to } of linksCutBy(cut, this.host.nodes))
+      this.host.network.close(from.index, to.index, on ? 1 : -1)
+    this.rejectConnections(cut, on)
+    this.host.streams.linksChanged()
   }
 
   private applyToProgram(
@@ -403,11 +423,13 @@ export class FaultDriver {
     this.host.processes.crash(node, fault.power, fault.power ? 'power loss' : 'killed', fault.id)
   }
 
-  private pause(fault: Of<'pause'>, node: SimulatedNode, on: boolean): void {
-    node.paused = this.latestActive('pause', node) !== undefined
+  private pause(fault: Of<'pause' | 'freeze'>, node: SimulatedNode, on: boolean): void {
+    const isBusy = this.latestActive('pause', node) !== undefined
+    node.isOnlyFrozen = !isBusy && this.latestActive('freeze', node) !== undefined
+    node.paused = isBusy || node.isOnlyFrozen
     this.host.streams.linksChanged()
-    if (on) this.host.count('pause')
-    else this.host.queue.pushResume(this.host.nowUs, node, fault.timersLast === true)
+    if (on) this.host.count(fault.kind)
+    else this.host.queue.pushResume(this.host.nowUs, node, fault.kind === 'pause' && fault.timersLast === true)
   }
 
   private cut(fault: Cut): void {

@@ -53,6 +53,8 @@ export function adversityOf(fault: Fault): Adversity {
     case 'disk-error':
     case 'disk-full':
     case 'deploy':
+    case 'close':
+    case 'reload':
     case 'holder-kill':
       return 'crash'
     case 'database-restart':

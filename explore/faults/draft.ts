@@ -4,7 +4,12 @@ import type { FaultMenu, Topology } from '../scenario/scenario.ts'
 
 /** The system for which a fault plan is generated. */
 export interface PlanSubject {
-  readonly nodes: readonly { readonly id: NodeId; readonly role: string; readonly upgraded?: unknown }[]
+  readonly nodes: readonly {
+    readonly id: NodeId
+    readonly role: string
+    readonly upgraded?: unknown
+    readonly browser?: string | undefined
+  }[]
   readonly menu: FaultMenu
   /** The nodes that run Node.js programs. */
   readonly programs?: readonly NodeId[]

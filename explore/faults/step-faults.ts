@@ -169,7 +169,8 @@ function drawMove(
   return choices.length === 0 ? [] : random.pick(choices)
 }
 
-function allowedKinds(subject: PlanSubject): readonly FaultKind[] {
+/** The general kinds that may be generated, and those that the fault model or `nemesis` lists beyond them. */
+export function allowedKinds(subject: PlanSubject): readonly FaultKind[] {
   const { kinds = [], without = [] } = subject.menu
   const listed = subject.nemesis ?? kinds.filter((kind) => !without.includes(kind))
   return [...offeredKinds(subject), ...listed]

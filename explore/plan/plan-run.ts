@@ -16,6 +16,7 @@ import { planAftermath } from './aftermath-plan.ts'
 import { sampleTraffic } from './sample-traffic.ts'
 import { aimAtActions, aimAtSteps } from './step-plan.ts'
 import { aimAtFailovers, hasFailovers } from './failover-plan.ts'
+import { aimAtTabs } from './tab-plan.ts'
 
 export { planOperations, subjectOf, topologyOf } from '../scenario/topology.ts'
 
@@ -55,6 +56,10 @@ export function planRun(scenario: Scenario, seed: number, settings: Settings, ch
   if (scenario.search !== undefined) {
     const recipe = choice.recipes?.[seed] ?? { ...freshRecipe(scenario, seed, settings, {}), script: { random: true } }
     return planOf(scenario, recipe, settings)
+  }
+  if (scenario.asyncNodes?.countTabSteps !== undefined) {
+    const aimed = aimAtTabs(scenario, planQuietRun(scenario, seed, settings), choice)
+    if (aimed !== undefined) return adjusted(scenario, aimed)
   }
   const moves = countAimedMoves(scenario, seed, settings, choice.strategy)
   if (moves > 0) {

@@ -9,6 +9,7 @@ import type { AsyncNodes, Scenario } from '../scenario/scenario.ts'
 import { subjectOf } from '../scenario/topology.ts'
 import { databasesOf } from './programs.ts'
 import { type ScoutedStep, scoutSteps } from './scout-steps.ts'
+import { BROWSER_ROLE } from '../../sim/faults/tab-faults.ts'
 
 type Nemesis = readonly FaultKind[] | undefined
 
@@ -73,7 +74,7 @@ function estimateSteps(nodes: AsyncNodes, plan: RunPlan, subject: PlanSubject, r
     const { performer } = operation
     const node = subject.nodes.find(({ id }) => id === performer)
     if (node === undefined || operation.atMs >= plan.calmAtMs) return []
-    const ofOtherRoles = subject.nodes.filter(({ role }) => role !== node.role)
+    const ofOtherRoles = subject.nodes.filter(({ role }) => role !== node.role && role !== BROWSER_ROLE)
     const peers = ofOtherRoles.length > 0 ? ofOtherRoles : subject.nodes.filter((other) => other !== node)
     const peer = peers.length > 0 ? random.pick(peers) : node
     const atMs = operation.atMs + random.float() * random.pick(LATENCIES_AFTER_ACTION) * latencyMs

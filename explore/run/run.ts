@@ -482,6 +482,7 @@ class Run {
         )
         .map(({ name }) => name),
       gaps: this.supervisor?.listGaps(),
+      notices: report === undefined ? world.nodes.flatMap(({ notices }) => [...notices]) : undefined,
       missingNotes: [...this.missingNotes],
       virtualMs: world.nowMs,
       extendedToMs: this.extendedToMs,

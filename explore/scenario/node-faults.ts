@@ -1,4 +1,5 @@
 import type { FaultKind } from '../../sim/faults/faults.ts'
+import { TAB_FAULT_KINDS } from '../../sim/faults/tab-faults.ts'
 
 /** The fault kinds that target one node, and can therefore be restricted by role. */
 export const NODE_FAULTS = [
@@ -19,4 +20,5 @@ export const NODE_FAULTS = [
   'clock-jump',
   'deploy',
   'dns-failure',
+  ...TAB_FAULT_KINDS,
 ] as const satisfies readonly FaultKind[]

@@ -86,6 +86,8 @@ export interface AsyncNodes {
   longOutageMs(): Millis | undefined
   /** Returns a function that names the node which performs an operation. The newcomer's arrival has none. */
   assign(settings: Settings): (operation: PlannedOperation) => NodeId | undefined
+  /** Present if there are tabs: how often each of their steps occurs in a run without faults. */
+  countTabSteps?(): ReadonlyMap<string, number>
   /** The nodes that a smaller run may do without. */
   listRemovable(settings: Settings): readonly NodeId[]
 }

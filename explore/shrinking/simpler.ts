@@ -5,6 +5,7 @@ export function* simplerFaults(fault: Fault): Generator<Fault> {
   if ('upgrade' in fault && fault.upgrade === true) yield without(fault, 'upgrade')
   if ('disk' in fault && fault.disk !== undefined) yield without(fault, 'disk')
   if (fault.kind === 'pause' && fault.timersLast === true) yield without(fault, 'timersLast')
+  if (fault.kind === 'close' && fault.abrupt === true) yield without(fault, 'abrupt')
   if ('skip' in fault && fault.skip !== 0) yield { ...fault, skip: 0 }
   if (fault.kind === 'crash-in-recovery')
     yield {
@@ -47,6 +48,6 @@ function* fewerMembers(fault: Extract<Fault, { readonly kind: 'partition' }>): G
   }
 }
 
-function without(fault: Fault, field: 'upgrade' | 'disk' | 'timersLast'): Fault {
+function without(fault: Fault, field: 'upgrade' | 'disk' | 'timersLast' | 'abrupt'): Fault {
   return Object.fromEntries(Object.entries(fault).filter(([name]) => name !== field)) as unknown as Fault
 }

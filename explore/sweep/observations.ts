@@ -17,6 +17,7 @@ export const OBSERVATION_KINDS = [
   'refused on sockets',
   'gap',
   'missing note',
+  'notice',
 ] as const
 
 export type ObservationKind = (typeof OBSERVATION_KINDS)[number]
@@ -88,6 +89,7 @@ export function observationsOf(result: RunResult, plan: RunPlan, seed: number): 
   for (const name of result.unchecked ?? []) observe('unchecked', name)
   for (const gap of result.gaps ?? []) observe('gap', gap)
   for (const note of result.missingNotes ?? []) observe('missing note', note)
+  for (const notice of result.notices ?? []) observe('notice', notice)
   if (result.verdict === 'unknown') observe('undecided', '')
   return tally.all().map((one) => Object.assign(one, { runs: 1 }))
 }

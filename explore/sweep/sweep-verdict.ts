@@ -57,6 +57,7 @@ export function verdictWithoutViolations(
     ...(coverage?.summary().warnings ?? databaseLimits(scenario)),
     ...onlyEver(evidence, 'unsuccessful', 'succeeded').slice(0, MAX_LISTED).map(neverSucceeded),
     ...missingNotes(evidence),
+    ...ofKind(evidence, 'notice').map(({ key }) => key),
     ...crashLoops(evidence),
     ...refusals(evidence),
     ...listed(evidence, 'error without faults', (one) => `Although no fault was injected, ${describeError(one)}`),
@@ -159,6 +160,7 @@ function likelyCauses(evidence: Evidence): readonly string[] {
   return [
     ...(names.length === 0 ? [] : [`Messages were sent to nodes that do not exist: ${names.join(', ')}.`]),
     ...missingNotes(evidence),
+    ...ofKind(evidence, 'notice').map(({ key }) => key),
     ...crashLoops(evidence),
     ...listed(evidence, 'exit', (one) => `${one.key} exited in ${exitDetails(one)}`),
     ...listed(evidence, 'client error', describeError),

@@ -54,6 +54,7 @@ const aRole = record({
   },
   optional: {
     count: wholeFrom(1),
+    browser: aText,
     crashes: aFlag,
     actions: valuesOf(aFunction),
     read: aFunction,
@@ -135,6 +136,15 @@ export function hasActions({ actions = {} }: Role): boolean {
   return Object.keys(actions).length > 0
 }
 
+export function isTab({ browser }: Role): boolean {
+  return browser !== undefined
+}
+
+/** The names of the roles and services that are not tabs. */
+export function listServers({ roles, services }: Definition): readonly string[] {
+  return [...roles.filter((one) => !isTab(one)), ...services].map(({ name }) => name)
+}
+
 function findMistake(given: AsyncScenarioDefinition): string | undefined {
   const roles = Object.values(given.roles)
   if (roles.length === 0) return 'roles is empty. Define at least one role.'
@@ -154,7 +164,11 @@ function findMistake(given: AsyncScenarioDefinition): string | undefined {
 function resolveRole(name: string, given: Role, call: Error): ResolvedRole {
   const definedAt = (Reflect.get(given, DEFINED_AT) as Error | undefined) ?? call
   const file = typeof given.start === 'function' ? undefined : given.start
-  return { ...given, name, spec: { ...specOf(file, given, definedAt), exports: {}, isAsyncNode: true } }
+  return {
+    ...given,
+    name,
+    spec: { ...specOf(file, given, definedAt), exports: {}, isAsyncNode: true, isTab: isTab(given) },
+  }
 }
 
 function resolveService(name: string, service: AsyncService, call: Error): ResolvedService {

@@ -1,7 +1,8 @@
 import type { FaultMenu } from '../../explore/scenario/scenario.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import type { FaultKind } from '../../sim/faults/faults.ts'
-import type { Definition } from './definition.ts'
+import { type Definition, isTab, listServers } from './definition.ts'
+import { BROWSER_ROLE, TAB_FAULT_KINDS } from '../../sim/faults/tab-faults.ts'
 
 /** The faults that any distributed system must expect. */
 const COMMON_KINDS: readonly FaultKind[] = [
@@ -23,7 +24,22 @@ const COMMON_KINDS: readonly FaultKind[] = [
 /** Each role opts into these, because an object that keeps its data in memory would always fail. */
 const CRASH_KINDS: readonly FaultKind[] = ['kill', 'power-loss', 'crash-in-output', 'crash-in-recovery']
 
-export function createFaultModel({ name, roles, services, faults = {} }: Definition): FaultMenu {
+export function createFaultModel(definition: Definition): FaultMenu {
+  const model = createGeneralModel(definition)
+  if (!definition.roles.some(isTab)) return model
+  const servers = listServers(definition)
+  // Tabs alone have no network to disturb.
+  const generalKinds = servers.length > 0 ? model.kinds! : (['pause'] as const)
+  return {
+    ...model,
+    kinds: definition.faults?.kinds ?? [...generalKinds, ...TAB_FAULT_KINDS],
+    // The tabs of a browser share one clock.
+    roles: { 'clock-skew': servers, ...model.roles },
+    sparedRoles: [...(model.sparedRoles ?? []), BROWSER_ROLE],
+  }
+}
+
+function createGeneralModel({ name, roles, services, faults = {} }: Definition): FaultMenu {
   const crashing = [...roles, ...services].filter(({ crashes }) => crashes === true).map((one) => one.name)
   const isUntargeted = (kind: FaultKind): boolean =>
     CRASH_KINDS.includes(kind) && crashing.length === 0 && !(kind in (faults.roles ?? {}))

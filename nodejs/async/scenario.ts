@@ -8,7 +8,7 @@ import { Program } from '../host/program.ts'
 import { type Baseline, measureBaseline } from './checks/baseline.ts'
 import { createProperties, supervisors } from './checks/properties.ts'
 import { RunSupervisor } from './checks/supervisor.ts'
-import { resolveDefinition } from './definition.ts'
+import { isTab, resolveDefinition } from './definition.ts'
 import { createFaultModel } from './fault-model.ts'
 import { unknownHost } from './io/host.ts'
 import { forwardSavedFunctions } from './isolation/saved-functions.ts'
@@ -97,6 +97,7 @@ export function defineAsyncScenario<Roles extends Readonly<Record<string, Role>>
     prepare: () => outsidePromises(getBaseline),
     asyncNodes: {
       longOutageMs,
+      ...(roles.some(isTab) && { countTabSteps: () => getBaseline().tabSteps }),
       assign: (settings) => layout.assign(settings),
       listRemovable: (settings) => layout.listRemovable(settings),
     },

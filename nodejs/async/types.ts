@@ -109,6 +109,11 @@ export interface Role<Instance = any> {
   readonly count?: number
   /** Creates the node's object, at each start. A path names a module that exports this function by default. */
   readonly start: ((node: AsyncNode) => Instance | Promise<Instance>) | string | FileUrl
+  /**
+   * Makes the nodes tabs of the browser profile with this name. They share its Web Locks, `BroadcastChannel` and
+   * `localStorage`, and are closed, reloaded, frozen and taken offline.
+   */
+  readonly browser?: string
   /** Whether the role is meant to survive crashes, because it uses `node.storage` or needs no memory. Default: false. */
   readonly crashes?: boolean
   /** The environment variables of the modules that the node imports. The host's variables are not inherited. */

@@ -24,9 +24,11 @@ export function createWorkload(layout: Layout): Scenario['workload'] {
     const activeMs = settings.durationMs * choose('last action', ACTIVE_SHARES)
     const bursts = choose('bursts', BURST_COUNTS)
     const widthMs = Math.min(choose('burst width', BURST_WIDTHS_MS), activeMs / 4)
+    // Pages often act as soon as they have loaded, while their tabs are still electing a leader.
+    const actsAtLoad = role.browser !== undefined && choose('actions at load', [false, true])
     const drawTimeMs = (): number => {
       if (bursts === 0) return random.float() * activeMs
-      const burstAtMs = ((random.integer(1, bursts) - 0.5) / bursts) * activeMs
+      const burstAtMs = ((random.integer(1, bursts) - (actsAtLoad ? 1 : 0.5)) / bursts) * activeMs
       return burstAtMs + random.float() * widthMs
     }
     const timesMs = Array.from({ length: count }, () => Math.floor(drawTimeMs())).sort((a, b) => a - b)

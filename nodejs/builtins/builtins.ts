@@ -203,7 +203,7 @@ export class Builtins {
       PerformanceObserver,
       PerformanceMark: performanceMarkOf(now),
       console: this.console,
-      navigator: { hardwareConcurrency: 1, userAgent: 'Node.js', platform: 'linux', language: program.region.locale },
+      navigator: navigatorOf(program),
       fetch: fetchOf({
         httpsPortOf: (host) => addresses.httpsPortOf(host),
         timers,
@@ -285,6 +285,15 @@ export class Builtins {
         : Object.fromEntries(names.map((key) => [key, () => {}]))
     return simulated(name, real, {}, [], REFUSED[name])
   }
+}
+
+/** Node has Web Locks from version 24.5. Before that, a program that finds none behaves as in production. */
+const HOST_HAS_LOCKS = 'locks' in (nodeRequire('node:worker_threads') as object)
+
+function navigatorOf({ region, absent }: Program): object {
+  const navigator = { hardwareConcurrency: 1, userAgent: 'Node.js', platform: 'linux', language: region.locale }
+  if (!HOST_HAS_LOCKS) return navigator
+  return absent.watch(navigator, (name) => (name === 'locks' ? 'navigator.locks' : undefined))
 }
 
 /** Unlike a getter, this loads nothing when a module's exports are copied. */

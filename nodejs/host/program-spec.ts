@@ -21,6 +21,8 @@ export interface ProgramSpec {
   readonly exports?: unknown
   /** True for an async node: an inline program that can also load modules of its own. */
   readonly isAsyncNode?: boolean
+  /** True for a tab, whose packages resolve to their builds for browsers. */
+  readonly isTab?: boolean
   /** Set for the body of a script test: the global scope of its file. */
   readonly testScope?: typeof globalThis
   /** Modules to import before the main module. */

@@ -19,6 +19,7 @@ import { type Ending, type Family, type MemberOf, subjectOf } from './family.ts'
 import { parseStack } from '../../sim/process/stack.ts'
 import { crashOf, examine, stackLines, verbatim } from './thrown.ts'
 import { ANY_PORT } from '../../sim/machine/kernel.ts'
+import { AbsentFeatures } from './absent-features.ts'
 
 /** A machine's context, extended with the simulated kernel. */
 export type ProgramContext = ClientContext<Tagged, TimerName> & { readonly kernel: Kernel }
@@ -74,6 +75,7 @@ export class Program implements Running {
   cwd: string
   umask = 0o22
   readonly region: Region = { locale: 'en-US', timeZone: 'UTC' }
+  readonly absent = new AbsentFeatures((sentence) => this.context.kernel.notice(sentence))
   readonly settings = defaultSettings()
   /** True when replaying a version 2 token, which needs the timing that it was recorded with. */
   readonly isLegacy: boolean
@@ -169,6 +171,7 @@ export class Program implements Running {
   /** Runs `work` as this program, followed by its ticks and microtasks. */
   enter(work: () => void): void {
     this.steps = 0
+    this.absent.latest = undefined
     runAs(this, () =>
       this.within(() =>
         SourceLines.track(this.sources, () => {
@@ -446,7 +449,9 @@ export class Program implements Running {
       this.context.kernel.fail({ reason: `exit code 1: ${String((ending.error as Error).message)}` })
     } else {
       const error = asError(ending.error, this.place)
-      const hint = this.isLegacy ? undefined : (missingFileHint(ending.error, this.spec) ?? this.hintFor(error))
+      const hint = this.isLegacy
+        ? undefined
+        : (missingFileHint(ending.error, this.spec) ?? this.hintFor(error) ?? this.absent.hintFor(error))
       if (hint !== undefined) error.message += hint
       const crash = ending.uncaught
         ? crashOf(ending.uncaught, this.place, this.spec.file)

@@ -4,7 +4,15 @@ import { Script } from 'node:vm'
 import type { Compiled } from './compile.ts'
 
 /** The names that an imported module gets from its node, even when a property calls it outside the node's turn. */
-const BOUND_NAMES = ['process', 'Date', 'performance', 'WeakRef', 'FinalizationRegistry', 'petrelRegExp'] as const
+const BOUND_NAMES = [
+  'process',
+  'Buffer',
+  'Date',
+  'performance',
+  'WeakRef',
+  'FinalizationRegistry',
+  'petrelRegExp',
+] as const
 
 const PREFIX = `({ ${BOUND_NAMES.join()} }) => `
 

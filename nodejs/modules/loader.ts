@@ -165,7 +165,7 @@ export class Loader {
 
   private require(specifier: string, parent: Module): unknown {
     const file = this.fileOf(parent)
-    if (this.finder.substituteFor(file, specifier) === undefined) {
+    if (this.host.isTab !== true && this.finder.substituteFor(file, specifier) === undefined) {
       // pino's thread-stream blocks on shared memory, so Petrel has its own version.
       if (isBuiltin(specifier) || specifier === 'thread-stream') return this.builtin(specifier)
       if (this.skipsCompilerHook(specifier)) return {}

@@ -8,12 +8,15 @@ import { HOME, type Place } from '../helpers/place.ts'
 import { candidatesFor, isInPackage } from './resolve-file.ts'
 import { resolveModule, tryResolveModule } from './resolve.ts'
 import { builtinOfSubpathImport } from './subpath-imports.ts'
+import { dependsOnPlatform, resolveForBrowser } from './resolve-for-browser.ts'
 
 /** Where a program's modules differ from the host's files. */
 export interface ModuleSources {
   readonly place: Place
   /** The `modules` option. */
   readonly substitutes: ReadonlyMap<string, string | false>
+  /** A tab has no built-in modules, and gets the builds of packages for browsers. */
+  readonly isTab?: boolean
   /** The value of `NODE_PATH`. */
   searchPath(): string
   /** A file that the program or its test has written. Null if it was deleted, undefined if the host's file applies. */
@@ -35,6 +38,7 @@ export class ModuleFinder {
 
   /** The name of the built-in module that a specifier leads to, if it does. */
   builtinOf(from: string, specifier: string, isImport: boolean): string | undefined {
+    if (this.sources.isTab === true) return undefined
     const name = isBuiltin(specifier) ? specifier : builtinOfSubpathImport(from, specifier, isImport)
     if (name === undefined) return undefined
     return [specifier, name].every((one) => this.substituteFor(from, one) === undefined) ? name : undefined
@@ -45,6 +49,7 @@ export class ModuleFinder {
     if (specifier.startsWith('data:')) return this.dataModule(specifier)
     const path =
       this.substituteFor(from, specifier) ??
+      this.searchForTab(from, specifier, isImport) ??
       builtinOfSubpathImport(from, specifier, isImport) ??
       this.search(from, specifier, isImport)
     return this.substituteFor(from, path) ?? path
@@ -82,6 +87,15 @@ export class ModuleFinder {
     if (typeof target === 'string') return target === from ? undefined : target
     const omitted = target === false ? name : /^(?:@[^/]+\/)?[^/]*/.exec(name)![0]
     return substitutes.get(omitted) === false ? OMITTED + place.seen(omitted) : undefined
+  }
+
+  private searchForTab(from: string, specifier: string, isImport: boolean): string | undefined {
+    if (this.sources.isTab !== true || !dependsOnPlatform(from, specifier)) return undefined
+    const path = resolveForBrowser(from, specifier, isImport)
+    if (path !== false) return path
+    const empty = this.realOf(`${HOME}/[empty].cjs`)
+    this.define(empty, 'module.exports = {}')
+    return empty
   }
 
   private search(from: string, specifier: string, isImport: boolean): string {

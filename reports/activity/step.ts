@@ -18,6 +18,7 @@ export type StepKind =
   | 'wait'
   | 'connection'
   | 'file'
+  | 'browser'
   | 'log'
   | 'process'
   | 'fault'

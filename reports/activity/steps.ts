@@ -119,6 +119,7 @@ function eventStep(event: TraceEvent, next: TraceEvent | undefined, input: unkno
       return { kind: 'message', node: peer, to: node, title: label, ...payload, ...loss }
     }
     case 'crash':
+      if (reason === 'closed' || reason === 'reloaded') return { kind: 'process', node, title: `is ${reason}` }
       return {
         kind: 'process',
         node,
@@ -159,6 +160,10 @@ function faultText(fault: Fault): string {
 }
 
 function fileStep(record: Exclude<IoRecord, { socket: number }>, event: TraceEvent): Unplaced {
+  if (record.call === 'browser') {
+    const { node, title, preview = '', source } = record
+    return { kind: 'browser', node, title, preview, source, details: [['Data', preview]] }
+  }
   const common = {
     kind: 'file',
     node: record.node,

@@ -13,6 +13,8 @@ const MAX_COPIES = 3
 const MAX_TIMES_LISTED = 3
 /** Before a violation, these last notes show what the invariant saw. */
 const LAST_NOTES = 3
+/** Two tabs that each take a lock, read, write and release it need about this many rows. */
+const LAST_TAB_STEPS = 14
 
 /** Ranks the steps. Messages keep their whole payloads, and say what value they gave their receiver. */
 export function asyncRows({ steps, trace }: Activity, violation: Violation): readonly Row[] {
@@ -23,7 +25,7 @@ export function asyncRows({ steps, trace }: Activity, violation: Violation): rea
   const firstEvent = rows.find(
     (row) => row.isRoutine !== true && ['operation', 'fault', 'process'].includes(row.kind),
   )?.event
-  const isSetup = (row: Row): boolean => row.event < (firstEvent ?? 0) && !hasProblem(row)
+  const isSetup = (row: Row): boolean => row.event < (firstEvent ?? 0) && !hasProblem(row) && row.kind !== 'browser'
   for (const row of rows.filter(isSetup)) row.rank = RANKS.hidden
   const relevant = rows.filter((row) => !isSetup(row) && row.isRoutine !== true)
   for (const copies of groupsOf(relevant, ({ node, to, title, preview }) => JSON.stringify([node, to, title, preview])))
@@ -41,6 +43,7 @@ export function asyncRows({ steps, trace }: Activity, violation: Violation): rea
       if (isRepetitive && index === 0 && !isDeciding) row.repeats = copies.length
     }
   for (const note of rows.filter(({ kind }) => kind === 'log').slice(-LAST_NOTES)) note.rank = RANKS.related
+  for (const step of rows.filter(({ kind }) => kind === 'browser').slice(-LAST_TAB_STEPS)) step.rank = RANKS.related
   return rows
 }
 
@@ -126,7 +129,8 @@ export function describeCarriers(steps: readonly Step[], { subject }: AsyncNodes
     )
     return `${messages[0]!.node} to ${messages[0]!.to}, ${[...lost, ...arrived].join(', ')}`
   })
-  if (subject === undefined) return []
+  // The rows of tabs show where their values went.
+  if (subject === undefined || steps.some(({ kind }) => kind === 'browser')) return []
   if (links.length === 0) return [`No message shows ${subject}: it was never sent, or only in an encoded form.`]
   return [`All messages that show ${subject}: ${links.join('; ')}.`]
 }

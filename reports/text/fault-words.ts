@@ -61,6 +61,10 @@ const DESCRIPTIONS: { readonly [Kind in FaultKind]: (fault: Of<Kind>, arrow: str
   'clock-jump': (fault) => `the wall clock of ${fault.node} jumps by ${signed(fault.byMs)}`,
   deploy: (fault) =>
     `deploy of ${fault.node}: SIGTERM with a grace period of ${duration(fault.graceMs)}${back({ restartAfterMs: 0, ...fault })}`,
+  close: (fault) => `${fault.node} is closed${fault.abrupt === true ? ' without any event' : ''}${back(fault)}`,
+  reload: (fault) => `${fault.node} is reloaded`,
+  freeze: (fault) => `${fault.node} is frozen`,
+  offline: (fault) => `the browser of ${fault.node} is offline`,
   'dns-failure': (fault) => `DNS lookups of ${fault.node} fail`,
   'idle-drop': (fault, arrow) =>
     `connections idle for ${duration(fault.idleMs)} silently dropped${links(fault, arrow)}`,

@@ -22,6 +22,8 @@ export type IoCall =
   | { readonly call: 'send'; readonly socket: number; readonly bytes: Uint8Array }
   | { readonly call: 'close'; readonly socket: number }
   | { readonly call: 'fsync'; readonly path: string | undefined }
+  /** A tab used a lock, a channel or its storage. */
+  | { readonly call: 'browser'; readonly title: string; readonly preview: string | undefined }
   /** A power loss undid all or part of a change that was not durable. */
   | { readonly call: 'discard'; readonly change: FileChange; readonly isPartial: boolean }
   | FileChange

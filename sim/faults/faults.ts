@@ -1,6 +1,7 @@
 import type { ChoiceType } from '../machine/choices.ts'
 import type { Millis, NodeId } from '../machine/machine.ts'
 import { DATABASE_FAULT_KINDS, type DatabaseFault } from './database-faults.ts'
+import { TAB_FAULT_KINDS, type TabFault } from './tab-faults.ts'
 
 /**
  * Faults as plain data. A plan is a list of them, generated from the seed or written by hand. Plans appear in reports,
@@ -229,6 +230,7 @@ export type Fault = (
   | MessageFault
   | ProgramFault
   | DatabaseFault
+  | TabFault
   | ChoiceFault
 ) & {
   /** The fault's number in the original plan, which shrinking preserves. */
@@ -289,6 +291,7 @@ export const NEMESIS_KINDS = [
   ...FAULT_KINDS,
   ...PROGRAM_FAULT_KINDS,
   ...DATABASE_FAULT_KINDS,
+  ...TAB_FAULT_KINDS,
   'members',
 ] as const satisfies readonly FaultKind[]
 

@@ -12,6 +12,8 @@ import type { NodeRecorder } from '../events/run-record.ts'
 
 /** The definition of a node in a world or topology. */
 export interface NodeSpec {
+  /** For a tab: the name of its browser profile. */
+  readonly browser?: string | undefined
   readonly id: NodeId
   /** A label such as `server` or `client`, by which fault models and properties select nodes. */
   readonly role: string
@@ -142,6 +144,8 @@ export class SimulatedNode implements Endpoint {
   readonly notices = new Set<string>()
 
   paused: boolean
+  /** Whether it is a tab that is paused only by a `freeze`, and so still gets some events. */
+  isOnlyFrozen = false
   /** Events that came while it was paused. */
   held: QueuedEvent[] = []
   slowByUs: number

@@ -66,6 +66,11 @@ export class IoCapture {
     if (this.locators.has(node)) this.requested(node, write, changeOf(write))
   }
 
+  /** Records a call that takes effect at once. */
+  add(record: IoRecord): void {
+    this.recorder.io(record)
+  }
+
   performed(key: unknown): void {
     const record = this.records.get(key as object)
     this.lastSource = record?.source

@@ -4,12 +4,21 @@ import type { Network } from '../network/network.ts'
 import type { File } from '../node/file.ts'
 import { syncFails } from '../node/luck.ts'
 import type { Scheduler } from './scheduler.ts'
-import type { Interface, KeepAliveProbes, Kernel, ProcessFailure, ProcessProbe, Unanswered } from '../machine/kernel.ts'
-import type { AnyMachine, NodeId } from '../machine/machine.ts'
+import type {
+  Interface,
+  KeepAliveProbes,
+  Kernel,
+  ProcessFailure,
+  ProcessProbe,
+  SourceLine,
+  Unanswered,
+} from '../machine/kernel.ts'
+import type { AnyMachine, Millis, NodeId, TimerName } from '../machine/machine.ts'
 import { MOST_UNREAD_BYTES } from '../delivery/connection.ts'
 import { OutputKind, type SimulatedNode } from '../node/node.ts'
 import type { IoCapture } from './io-capture.ts'
 import type { SecretVariables } from './secret-variables.ts'
+import type { TabStatus } from '../faults/tab-faults.ts'
 
 /** A system call, as stored in a handler's output. */
 export type KernelCall =
@@ -48,13 +57,18 @@ export interface KernelCaller {
   readonly nodes: readonly SimulatedNode[]
   readonly hash: { readonly events: number }
   readonly kernels: {
+    nextMessage(): number
     readonly connections: {
       unreadBytes(node: SimulatedNode, socket: number): number
       isListening(node: SimulatedNode, port: number): boolean
     }
   }
-  readonly timers: { set(node: SimulatedNode, timer: string, afterMs: number): number }
-  readonly faultDriver: { take(kind: DatabaseFaultKind, database: NodeId, client: NodeId): DatabaseFault | undefined }
+  readonly timers: { set(node: SimulatedNode, timer: TimerName, afterMs: number): number }
+  readonly faultDriver: {
+    take(kind: DatabaseFaultKind, database: NodeId, client: NodeId): DatabaseFault | undefined
+    noted(node: SimulatedNode, note: string): void
+    readonly tabs: { statusOf(node: SimulatedNode): TabStatus }
+  }
   emit(node: SimulatedNode, kind: number, body: unknown): void
   syncLatencyUs(node: SimulatedNode): number
   count(effect: string): void
@@ -213,6 +227,35 @@ export class ProcessKernel implements Kernel {
   /** Fires a timer now. Unlike `setTimer`, it can be called outside the node's handlers. */
   wake(timer: string): void {
     this.host.timers.set(this.node, timer, 0)
+  }
+
+  get tabStatus(): TabStatus {
+    return this.host.faultDriver.tabs.statusOf(this.node)
+  }
+
+  /** The time since the run began, whatever the node's clock says. */
+  get elapsedMs(): Millis {
+    return this.host.nowUs / 1000
+  }
+
+  /** For a tab and its browser: a message between processes of one host, which no fault of the network affects. */
+  post(to: NodeId, timer: TimerName, afterMs: Millis): void {
+    const receiver = this.host.nodes.find(({ id }) => id === to)!
+    if (receiver !== this.node) this.host.kernels.nextMessage()
+    this.host.timers.set(receiver, timer, afterMs)
+  }
+
+  /** Starts the faults that wait for a note, without adding the note to the trace. */
+  trigger(note: string): void {
+    this.host.faultDriver.noted(this.node, note)
+  }
+
+  /** Returns the source line of the row: the given one, or else that of the running code. */
+  traceBrowserCall(title: string, preview?: () => string, given?: SourceLine): SourceLine | undefined {
+    const { io } = this.host
+    const source = given ?? io?.locators.get(this.node.id)?.()
+    io?.add({ call: 'browser', node: this.node.id, title, preview: preview?.(), source })
+    return source
   }
 
   private enqueue(call: KernelCall): void {

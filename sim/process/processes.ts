@@ -23,6 +23,7 @@ import { userFrame } from './user-frame.ts'
 import type { IoCapture } from './io-capture.ts'
 import type { Crash } from '../machine/kernel.ts'
 import type { Director } from '../delivery/director.ts'
+import { runsWhileFrozen } from './tabs.ts'
 
 /** The parameters of a restart. */
 export interface StartRequest {
@@ -308,6 +309,7 @@ export class Processes {
       return false
     if (kind === EventKind.graceOver) return false
     if (node.blockedBy === node && kind === EventKind.synced) return false
+    if (node.isOnlyFrozen && runsWhileFrozen(event)) return false
     if (node.paused || node.blockedBy !== undefined) {
       node.held.push(event)
       return true

@@ -79,7 +79,17 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
   },
   nodejs: {
     project: ['nodejs', 'nodes/storage', 'scenarios', 'explore', 'checks', 'sim'],
-    packages: ['@ts-morph/common', 'acorn', 'dotenv', 'get-tsconfig', 'ignore', 'jiti', 'mysql2', 'pg'],
+    packages: [
+      '@ts-morph/common',
+      'acorn',
+      'dotenv',
+      'enhanced-resolve',
+      'get-tsconfig',
+      'ignore',
+      'jiti',
+      'mysql2',
+      'pg',
+    ],
     node: true,
   },
   'service-checks/script': serviceCheck(['nodejs', 'service-checks/script']),

@@ -22,6 +22,8 @@ export interface Baseline {
   /** Every value that a replica was seen to have. */
   readonly values: ReadonlySet<string>
   readonly hasLateGlobals: boolean
+  /** How often the tabs reached each of their steps within the scenario's duration. */
+  readonly tabSteps: ReadonlyMap<string, number>
   /** The error that ended the run, if any. */
   readonly error: string | undefined
 }
@@ -69,8 +71,10 @@ export function measureBaseline(input: RunInput): Baseline {
   const { durationMs } = input.settings
   const values = new Set<string>()
   let longestTimerMs = 0
+  let tabSteps: Baseline['tabSteps'] | undefined
   const isCompared = (): boolean => run.world.nowMs < durationMs && run.state.actions.size <= MAX_COMPARED_ACTIONS
   const observe = ({ id }: { readonly id: NodeId }): void => {
+    if (run.world.nowMs > durationMs) tabSteps ??= new Map(run.state.tabSteps)
     const process = run.state.processes.get(id)
     if (process === undefined || process.program.hasEnded) return
     for (const { lengthMs } of process.listTimers())
@@ -86,6 +90,7 @@ export function measureBaseline(input: RunInput): Baseline {
   return {
     longestTimerMs,
     idleUsage,
+    tabSteps: tabSteps ?? run.state.tabSteps,
     values,
     hasLateGlobals: [...run.state.processes.values()].some(({ hasLateGlobals }) => hasLateGlobals),
     error:

@@ -45,8 +45,12 @@ export class NodeScope implements InlineScope {
   private readonly added = new Map<PropertyKey, PropertyDescriptor>()
   private readonly bindings: Bindings
   private keysBefore: readonly PropertyKey[] | undefined
+  private readonly window: object | undefined
+  private readonly hostPrototype = Object.getPrototypeOf(globalThis) as object
 
-  constructor(program: Program, globals: Record<string, unknown>) {
+  /** `window` has the further globals of a tab. */
+  constructor(program: Program, globals: Record<string, unknown>, window?: object) {
+    this.window = window
     const counted = (readClock: () => number) => (): number => {
       program.step(STEPS_PER_CLOCK_READ)
       return readClock()
@@ -55,7 +59,10 @@ export class NodeScope implements InlineScope {
     clock.now = counted(clock.now.bind(clock))
     globals['Date'] = dateBy(counted(() => program.ctx.wallClock))
     this.bindings = {
-      process: program.process,
+      // Bundlers for browsers fill in `process.env`, and provide nothing else of Node.
+      process:
+        window === undefined ? program.process : { env: { NODE_ENV: 'production', ...program.spec.environment } },
+      Buffer: window === undefined ? Buffer : undefined,
       Date: globals['Date'],
       performance: clock,
       WeakRef: StrongRef,
@@ -101,6 +108,7 @@ export class NodeScope implements InlineScope {
   }
 
   private resume(findsNewKeys: boolean): void {
+    if (this.window !== undefined) Object.setPrototypeOf(globalThis, this.window)
     for (const [key, property] of this.added) Reflect.defineProperty(globalThis, key, property)
     this.keysBefore = findsNewKeys ? Reflect.ownKeys(globalThis) : undefined
     watchdog.progress()
@@ -108,6 +116,7 @@ export class NodeScope implements InlineScope {
 
   private leave(): void {
     watchdog.rest()
+    if (this.window !== undefined) Object.setPrototypeOf(globalThis, this.hostPrototype)
     for (const key of this.findNewKeys()) this.added.set(key, {})
     for (const key of this.added.keys()) this.takeAway(key)
   }

@@ -17,6 +17,9 @@ import type { AsyncNode, NodeNote } from '../types.ts'
 import { type ActionRecord, performAction } from './actions.ts'
 import { fetchTimers } from '../../builtins/http/fetch/connection.ts'
 import type { ProgramTimers } from '../../host/timers.ts'
+import type { TabStep } from '../../../sim/faults/tab-faults.ts'
+import { isBrowserTimer, Page } from '../browser/page.ts'
+import type { Profile } from '../browser/profile.ts'
 
 /** What the nodes of one run have in common. */
 export interface RunState {
@@ -25,6 +28,10 @@ export interface RunState {
   readonly processes: Map<NodeId, NodeProcess>
   readonly actions: Map<number, ActionRecord>
   readonly notes: NodeNote[]
+  readonly profiles: ReadonlyMap<string, Profile>
+  /** How often the tabs have reached each step at which faults can be aimed. */
+  readonly tabSteps: Map<TabStep, number>
+  readonly pageUrl: string
   /** Whether the nodes may define globals after they have started. */
   hasLateGlobals: boolean
   payloads?: Uint8Array[]
@@ -60,6 +67,7 @@ export class NodeProcess {
   private readonly begun: ActionRecord[] = []
   private host!: IoHost
   private scope!: NodeScope
+  private page: Page | undefined
   private hasActionsLeft = true
   private moreActions: readonly PlannedOperation[] = []
 
@@ -80,6 +88,8 @@ export class NodeProcess {
       onKernel: (...items) => handle(() => inner.onKernel!(...items)),
       onTimer: (state, ctx, timer) => {
         if (timer === MORE_ACTIONS) this.program.enter(() => void this.perform(this.moreActions))
+        else if (isBrowserTimer(timer))
+          for (const task of this.page!.listTasks(timer)) handle(() => this.program.enter(task))
         else handle(() => inner.onTimer!(state, ctx, timer))
       },
     }
@@ -151,15 +161,28 @@ export class NodeProcess {
 
   private attach(program: Program, globals: Record<string, unknown>): NodeScope {
     this.host = new IoHost(program, this.run.payloads)
-    this.scope = new NodeScope(program, globals)
     this.startError = this.run.processes.get(this.id)?.startError
     this.run.processes.set(this.id, this)
     globals['WebSocket'] = createWebSocketClass(this.host)
     // Clients that were written for browsers do not connect without this.
     Object.assign(globals['navigator'] as object, { onLine: true })
+    this.page = this.openPage()
+    this.scope = new NodeScope(program, globals, this.page?.install(globals))
     // An idle object stays alive.
     program.references++
     return this.scope
+  }
+
+  private openPage(): Page | undefined {
+    const { program, role, run } = this
+    if (role.browser === undefined) return undefined
+    // A page outlives an uncaught error, so one that a fault explains is only noted.
+    program.onUncaught = (error) => {
+      if (this.isExpected(error)) program.ctx.note(`Uncaught ${messageOf(error)}`)
+      else program.crash(error)
+    }
+    const profile = run.profiles.get(role.browser)!
+    return new Page(this.host, { profile, url: new URL(run.pageUrl), stepCounts: run.tabSteps })
   }
 
   private async main(): Promise<void> {
@@ -171,6 +194,8 @@ export class NodeProcess {
       history.invoke(arrival.id, arrival.input)
       history.ok(arrival.id, null)
     }
+    const loadDelayMs = this.page?.chooseLoadDelayMs() ?? 0
+    if (loadDelayMs > 0) await program.sleep(loadDelayMs)
     try {
       this.object = await this.start(createNode(this.host, { members, notes: run.notes, isExpected }))
     } catch (error) {

@@ -24,7 +24,7 @@ function placesOf(name: string): readonly string[] {
 export const hasBrowser = browser !== undefined
 if (!hasBrowser) reportMissing(`No browser was found (${NAMES.join(', ')} or PETREL_TEST_BROWSER)`)
 
-const FLAGS = [
+export const FLAGS = [
   '--headless',
   '--disable-gpu',
   // Chromium does not start as root with its sandbox.

@@ -72,6 +72,13 @@ const DESCRIPTIONS: {
     { atMs: 0, node: 'n1', graceMs: 500, restartAfterMs: 20 },
     'deploy of n1: SIGTERM with a grace period of 500 ms, back after 20 ms',
   ],
+  close: [
+    { node: 'tab1', atMs: 0, restartAfterMs: 100, abrupt: true },
+    'tab1 is closed without any event, back after 100 ms',
+  ],
+  reload: [{ node: 'tab1', atMs: 0 }, 'tab1 is reloaded'],
+  freeze: [{ node: 'tab1', atMs: 0, forMs: 100 }, 'tab1 is frozen for 100 ms'],
+  offline: [{ node: 'tab1', atMs: 0, forMs: 100 }, 'the browser of tab1 is offline for 100 ms'],
   'dns-failure': [{ atMs: 0, node: 'n1', forMs: 200 }, 'DNS lookups of n1 fail for 200 ms'],
   'idle-drop': [{ atMs: 0, idleMs: 100, forMs: 200 }, 'connections idle for 100 ms silently dropped for 200 ms'],
   'commit-disconnect': [

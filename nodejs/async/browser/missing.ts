@@ -1,0 +1,67 @@
+/** What a real tab has and a simulated one lacks. */
+import type { AbsentFeatures } from '../../host/absent-features.ts'
+import { fatal } from '../io/host.ts'
+
+/** Libraries also look for globals of other platforms and of developer tools, so only those of browsers are reported. */
+const MISSING_GLOBAL =
+  /^(?:indexedDB|IDB\w+|(?:Shared|Service)?Worker|caches|cookieStore|XMLHttpRequest|EventSource|RTCPeerConnection|history|open|postMessage|matchMedia|customElements|DOMParser|Document|Node|\w*Element|(?:Mutation|Resize|Intersection)Observer|requestAnimationFrame|requestIdleCallback)$/
+const MISSING_IN_NAVIGATOR = /^(?:serviceWorker|storage|sendBeacon|connection|credentials)$/
+const MISSING_IN_DOCUMENT = /^(?:body|head|documentElement|activeElement|currentScript)$/
+
+/** Code takes the presence of these for a sign of a browser, so they exist, and fail when they are called. */
+const DOM_METHODS = [
+  'createElement',
+  'createTextNode',
+  'createEvent',
+  'getElementById',
+  'getElementsByTagName',
+  'querySelector',
+  'querySelectorAll',
+]
+
+export function watchWindow(window: object, absent: AbsentFeatures): object {
+  return absent.watch(window, (name) => (MISSING_GLOBAL.test(name) ? name : undefined))
+}
+
+export function watchNavigator(navigator: object, absent: AbsentFeatures): object {
+  return absent.watch(navigator, (name) => (MISSING_IN_NAVIGATOR.test(name) ? `navigator.${name}` : undefined))
+}
+
+export function watchDocument(document: object, absent: AbsentFeatures): object {
+  for (const name of DOM_METHODS) Reflect.set(document, name, refuse(`document.${name}`, absent))
+  const cookie = refuse('document.cookie', absent)
+  Object.defineProperty(document, 'cookie', { configurable: true, get: cookie, set: cookie })
+  return absent.watch(document, (name) => (MISSING_IN_DOCUMENT.test(name) ? `document.${name}` : undefined))
+}
+
+/** A `location` that can be read. Navigating fails the run. */
+export function createLocation(url: URL, absent: AbsentFeatures): object {
+  const location = { toString: (): string => url.href }
+  for (const name of ['assign', 'replace', 'reload']) Reflect.set(location, name, refuse(`location.${name}`, absent))
+  for (const name of [
+    'href',
+    'origin',
+    'protocol',
+    'host',
+    'hostname',
+    'port',
+    'pathname',
+    'search',
+    'hash',
+  ] as const) {
+    const set = refuse(`setting location.${name}`, absent)
+    Object.defineProperty(location, name, { configurable: true, enumerable: true, get: () => url[name], set })
+  }
+  return location
+}
+
+/** A package may catch the error while it loads. The summary then names the feature. */
+function refuse(name: string, absent: AbsentFeatures): () => never {
+  return () => {
+    absent.probed(name)
+    throw fatal(
+      'ERR_PETREL_NOT_SIMULATED',
+      `Simulated tabs do not support ${name}. Test code that runs without it, or replace its module with the role's "modules".`,
+    )
+  }
+}
