@@ -24,7 +24,7 @@ import { parseArgs } from 'node:util'
 const ROOT = dirname(fileURLToPath(import.meta.url))
 const DIST = join(ROOT, 'dist')
 const CONFIG = join(ROOT, 'tsconfig.build.json')
-const SETTINGS = ['build.mjs', 'bundle.mjs', 'package-lock.json', 'tsconfig.base.json', 'tsconfig.build.json']
+const SETTINGS = ['build.mjs', 'bundle.mjs', 'vendor.mjs', 'package-lock.json', 'tsconfig.base.json', 'tsconfig.build.json']
 /** The compiler options that give the same output as tsc does with `tsconfig.base.json`. */
 const TRANSFORM_OPTIONS = {
   target: 'es2022',
@@ -76,6 +76,8 @@ async function buildCode(sources) {
     await compile(sources, fresh)
     const { bundle } = await import('./bundle.mjs')
     await bundle(fresh)
+    const { vendor } = await import('./vendor.mjs')
+    await vendor(fresh)
     // Users need only this data folder, which includes its license, and not the PDF library around it.
     const cmaps = join(dirname(require.resolve('pdf.js-extract')), 'cmaps')
     cpSync(cmaps, join(fresh, 'vendor', 'cmaps'), { recursive: true })
@@ -107,9 +109,25 @@ function buildDeclarations() {
   try {
     // Several threads repeat each other's work here, and end no sooner.
     execFileSync(process.execPath, [compiler, '-p', CONFIG, '--singleThreaded'], { env, stdio: 'inherit' })
+    removeUnreachableDeclarations()
   } catch (error) {
     // The next build takes this file as proof that all declarations exist.
     rmSync(join(DIST, 'index.d.ts'), { force: true })
     throw error
   }
+}
+
+/** Keeps the declarations that an entry point of the package refers to, directly or not. */
+function removeUnreachableDeclarations() {
+  const { exports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
+  const entries = Object.values(exports).flatMap(({ types }) => types ?? [])
+  const reachable = new Set(entries.map((path) => join(ROOT, path)))
+  for (const file of reachable) {
+    for (const [, stem] of readFileSync(file, 'utf8').matchAll(/['"](\.\.?\/[^'"]+)\.[jt]s['"]/g)) {
+      const imported = join(dirname(file), `${stem}.d.ts`)
+      // A path in a comment's example matches too.
+      if (existsSync(imported)) reachable.add(imported)
+    }
+  }
+  for (const path of listPaths(DIST)) if (path.endsWith('.d.ts') && !reachable.has(path)) rmSync(path)
 }

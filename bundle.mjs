@@ -5,12 +5,12 @@
  * Every merged file stays in place and re-exports from its chunk, so each module exists once however it is imported. A
  * chunk stays in its modules' folder, where the code hash and the stack frame filters expect the code to be.
  */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join, posix, relative, resolve, sep } from 'node:path'
 import { parseSync } from 'oxc-parser'
 import { build } from 'rolldown'
 
-const BUNDLED = /^(?:(?:index|core)\.js|(?:sim|checks|explore|nodes|scenarios|nodejs|stores|service-checks|reports)\/)/
+const BUNDLED = /^(?:(?:index|core|core-\w+)\.js|(?:sim|checks|explore|nodes|scenarios|nodejs|stores|service-checks|reports)\/)/
 /**
  * The modules that are not merged. The agent finds its own files by their paths, and pages embed the text of functions,
  * which merging may rename.
@@ -28,7 +28,7 @@ const NOT_MERGED = [
   'explore/run/watch.js',
 ]
 /** What a process may load on its own. Modules share a chunk only if the same entry points load them. */
-const ENTRY_POINTS = /^(?:cli|checks\/index|runtime\/index|(?:systems|commands)\/[\w-]+\/(?:system|node))\.js$/
+const ENTRY_POINTS = /^(?:cli|core-\w+|nodejs\/host\/(?:calls|microtasks|stop-gate)|runner\/project\/user-files|checks\/index|runtime\/index|(?:systems|commands)\/[\w-]+\/(?:system|node))\.js$/
 /** Further entry points, which divide only the modules that `import 'petrel'` does not load. A pattern counts as one. */
 const SERVICE_ENTRY_POINTS = [
   /^runner\/testing\/index\.js$/,
@@ -47,7 +47,6 @@ export async function bundle(dist) {
   await bundleAgent(dist, 'service-checks/agent/agent.js', 'agent.cjs')
   await bundleAgent(dist, 'service-checks/agent/recorder/agent.js', 'recorder.cjs')
   await mergeModules(dist)
-  await mergeZod(dist)
 }
 
 /** `petrel test` and `petrel record` load their agents with --require, which on some supported versions of Node cannot load an ES module. */
@@ -104,33 +103,6 @@ async function mergeModules(dist) {
       comments: false,
       codeSplitting: { includeDependenciesRecursively: false, groups: [{ name: chunkOf, debugName: 'folders' }] },
     },
-  })
-}
-
-/** The exported protocols need zod, which ships as dozens of modules. Petrel shares one copy of the parts it uses. */
-async function mergeZod(dist) {
-  const file = join(dist, 'vendor', 'zod.js')
-  const license = readFileSync(new URL('LICENSE', import.meta.resolve('zod/package.json')), 'utf8')
-  const used = new Set()
-  for (const name of readdirSync(dist, { recursive: true }).filter((path) => path.endsWith('.js'))) {
-    const path = join(dist, name)
-    const code = readFileSync(path, 'utf8')
-    const specifier = relative(join(path, '..'), file)
-      .replaceAll(sep, '/')
-      .replace(/^(?!\.)/, './')
-    const rewritten = code.replaceAll(/^(import (?:.* from )?)["']zod["']/gm, `$1"${specifier}"`)
-    if (rewritten === code) continue
-    writeFileSync(path, rewritten)
-    for (const [, member] of code.matchAll(/\bz\s*\.(\w+)/g)) used.add(member)
-  }
-  const members = [...used].sort().map((name) => `${name}: all.${name}`)
-  mkdirSync(join(file, '..'))
-  writeFileSync(file, `import { z as all } from 'zod'\nexport const z = { ${members.join(', ')} }\n`)
-  await build({
-    input: file,
-    platform: 'node',
-    tsconfig: false,
-    output: { file, comments: false, postBanner: `/*! zod\n\n${license}*/` },
   })
 }
 

@@ -93,7 +93,8 @@ function isReadingSource(): boolean {
 
 function isLoader(file: string): boolean {
   const isOwn = file.startsWith(NODEJS_FOLDER.href) || file.startsWith(fileURLToPath(NODEJS_FOLDER))
-  return isOwn || LOADER_LIBRARIES.test(file)
+  const isBundled = file.startsWith(fileURLToPath(new URL('../vendor/', NODEJS_FOLDER)))
+  return isOwn || isBundled || LOADER_LIBRARIES.test(file)
 }
 
 /** A real timer would resume the client after its run. Node's timer classes assign `_destroyed` when constructed. */

@@ -30,7 +30,7 @@ export function labFolder(given: string, from = '.'): string {
 
 export async function loadLab(given: string, from?: string): Promise<Lab> {
   const file = join(labFolder(given, from), 'lab.ts')
-  const { exported } = await importUserModule(file, { ...core, labConfig: loadLabConfig })
+  const { exported } = await importUserModule(file, async () => ({ ...core, labConfig: loadLabConfig }))
   mustPass(aLab, exported, 'bad-lab', file)
   const names = (exported as Lab).stages.map(({ name }) => name)
   if (names.length === 0 || new Set(names).size < names.length)

@@ -5,6 +5,7 @@ import type { Lesson } from '../../explore/session/lesson.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { aRecord, listOf, mustPass, record } from '../../sim/validation/checked.ts'
 import type { PetrelConfig } from './config.ts'
+import { petrelExportsFor } from './petrel-exports.ts'
 import { importUserModule, type UserModule } from './user-module.ts'
 
 /** A user's configuration, and where it came from. */
@@ -28,7 +29,7 @@ export async function loadUserCode(path: string): Promise<UserCode> {
 
 /** Loads a user's module, which can import all of Petrel. */
 export async function loadUserModule(path: string): Promise<UserModule> {
-  return importUserModule(path, await import('../../index.ts'))
+  return importUserModule(path, petrelExportsFor)
 }
 
 const configuration = record({ required: { scenarios: listOf(aRecord) } })

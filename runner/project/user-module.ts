@@ -12,14 +12,16 @@ export interface UserModule {
   readonly files: readonly string[]
 }
 
-/** Loads a user's module, in which `import … from 'petrel'` gives `petrel`. */
-export async function importUserModule(given: string, petrel: object): Promise<UserModule> {
+/** Loads a user's module, in which `import … from 'petrel'` gives what `loadPetrel` returns for its sources. */
+export async function importUserModule(given: string, loadPetrel: (sources: readonly string[]) => Promise<object>): Promise<UserModule> {
   const path = resolve(given)
   if (!existsSync(path)) throw new UsageError('no-such-file', `There is no file ${path}.`)
   const files = userFiles(path)
+  const sources = files.map((file) => readFileSync(file, 'utf8'))
+  const petrel = await loadPetrel(sources)
   const { createJiti } = await import('jiti')
   // Scenarios of state machines do without `petrel/testing`, which every worker would take long to load.
-  const namesTesting = files.some((file) => readFileSync(file, 'utf8').includes('petrel/testing'))
+  const namesTesting = sources.some((source) => source.includes('petrel/testing'))
   const testing = namesTesting ? await import('../testing/index.ts') : undefined
   // The user must get this very copy of Petrel: a second one would have error classes of its own.
   const virtualModules = {

@@ -135,6 +135,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'sim',
       'index.ts',
       'core.ts',
+'core-simulator.ts','core-nodejs.ts',
     ],
     packages: ['acorn', 'bullmq', 'chalk', 'fast-check', 'ignore', 'ioredis', 'jiti', 'vitest', 'zod'],
     node: true,

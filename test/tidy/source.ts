@@ -46,10 +46,10 @@ const SOURCE_PLACES = [
   'cli.ts',
   'main.ts',
   'index.ts',
-  'core.ts',
+  'core.ts','core-simulator.ts','core-nodejs.ts',
   'bin',
   'build.mjs',
-  'bundle.mjs',
+  'bundle.mjs','vendor.mjs',
   'vitest.config.ts',
 ]
 
