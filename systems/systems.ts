@@ -12,3 +12,5 @@ export { dictionaryAnswerSchema, dictionaryCommandSchema } from '../nodes/dictio
 export { bikeRidesPipeline } from '../nodes/bike-rides/pipeline.ts'
 export type { BikeRidesOptions } from '../nodes/bike-rides/queries.ts'
 export { coffeeShopPipeline } from '../nodes/coffee-shop/pipeline.ts'
+export type { CoffeeShopOptions } from '../nodes/coffee-shop/pipeline.ts'
+export type { RaftOptions } from '../nodes/raft/state/raft.ts'

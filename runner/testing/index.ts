@@ -31,6 +31,22 @@ export { postgres, type PostgresDatabase, type PostgresOptions } from '../../sto
 export { rabbitmq, type QueuedMessage, type RabbitmqOptions } from '../../stores/rabbitmq/rabbitmq.ts'
 export { redis, type RedisOptions } from '../../stores/databases/redis/redis.ts'
 export type { Database, DatabaseOptions, RedisPersistence, SetUpOptions } from '../../stores/databases/types.ts'
+export type { CauseStep, ContestedData, Damage, SourceLocation } from '../../checks/finding-cause.ts'
+export type { BrokenJourney, UncheckedReason } from '../../checks/journey-results.ts'
+export type {
+  CallSummary,
+  Difference,
+  FindingTrial,
+  Omission,
+  OperationCheck,
+  Severity,
+  TrialDamage,
+  UnknownReason,
+  UnracedPair,
+  WarningReason,
+} from '../../checks/operation-results.ts'
+export type { ExternalServerOptions } from '../../stores/databases/types.ts'
+export type { GapReason } from '../../checks/check-result.ts'
 export type { SimulationSummary } from '../../explore/coverage.ts'
 export { SimulationFailure } from '../vitest/failure.ts'
 export type { QueryContext, RequestLabel, ServiceProvider } from '../../stores/contract/service-provider.ts'

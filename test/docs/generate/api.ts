@@ -1,10 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { parseSync } from 'oxc-parser'
-import { EVERYDAY } from './everyday.ts'
+import { namesInManual } from './manual-names.ts'
 
 interface Declaration {
-  readonly file: string
   readonly name: string
   readonly comment: string
   code: string
@@ -15,35 +14,23 @@ type Names = Map<string, () => Declaration | undefined>
 
 const modules = new Map<string, { readonly scope: Names; readonly exports: Names }>()
 
-/** The exports of a declaration file, then the unexported types that they mention. `documented` gains what is listed. */
+/** The exports of a declaration file, beginning with those that the manual uses. `documented` gains what is listed. */
 export function apiReference(entry: string, documented: Map<object, string>, page: string): string {
   const exported = [...moduleOf(entry).exports].sort(([a], [b]) => a.localeCompare(b, 'en'))
-  const mentioned = new Set<Declaration>()
   const sections = exported.map(([name, find]) => {
     const declaration = find()
     if (declaration === undefined) throw new Error(`No declaration found for ${name} in ${entry}`)
     const earlier = documented.get(declaration)
     if (earlier !== undefined) return `### ${name}\n\nSee [\`${declaration.name}\`](${earlier}).`
     documented.set(declaration, `${page}#${name.toLowerCase()}`)
-    for (const word of declaration.code.replaceAll(/\/\*[^]*?\*\//g, '').match(/\b[A-Z]\w+/g) ?? []) {
-      const type = moduleOf(declaration.file).scope.get(word)?.()
-      if (type !== undefined && isSupporting(type)) mentioned.add(type)
-    }
     return section(name, declaration)
   })
-  const supporting = [...mentioned].filter((type) => !documented.has(type)).map((type) => section(type.name, type))
-  const heading =
-    supporting.length === 0 ? [] : ['## Supporting types\n\nThis entry point does not export these names.']
-  const everyday = EVERYDAY[page]
-  if (everyday === undefined) return ['## Exports', ...sections, ...heading, ...supporting].join('\n\n')
-  const where = (isEveryday: boolean) =>
-    sections.filter((_, index) => everyday.test(exported[index]![0]) === isEveryday)
-  return ['## Everyday API', ...where(true), '## Advanced API', ...where(false), ...heading, ...supporting].join('\n\n')
-}
-
-/** The internal state of the bundled machines is of no use to a caller, but their options are. */
-function isSupporting({ file, name, code }: Declaration): boolean {
-  return /^(?:interface|type) /.test(code) && (!/dist[\\/]nodes[\\/]/.test(file) || name.endsWith('Options'))
+  const used = namesInManual()
+  const group = (heading: string, isUsed: boolean): readonly string[] => {
+    const members = sections.filter((_, index) => used.has(exported[index]![0]) === isUsed)
+    return members.length === 0 ? [] : [heading, ...members]
+  }
+  return [...group('## Used in the manual', true), ...group('## Other exports', false)].join('\n\n')
 }
 
 function section(name: string, { comment, code }: Declaration): string {
@@ -78,7 +65,7 @@ function moduleOf(file: string) {
     const name = /^(?:abstract )?(?:class|const|function|interface|type) (\w+)/.exec(code)?.[1]
     if (name === undefined) continue
     const comment = comments.find((each) => each.end === start - 1)?.value ?? ''
-    const declaration = scope.get(name)?.() ?? { file, name, comment, code: '' }
+    const declaration = scope.get(name)?.() ?? { name, comment, code: '' }
     declaration.code = `${declaration.code}\n${code}`.trim()
     scope.set(name, () => declaration)
   }
