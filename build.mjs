@@ -24,7 +24,14 @@ import { parseArgs } from 'node:util'
 const ROOT = dirname(fileURLToPath(import.meta.url))
 const DIST = join(ROOT, 'dist')
 const CONFIG = join(ROOT, 'tsconfig.build.json')
-const SETTINGS = ['build.mjs', 'bundle.mjs', 'vendor.mjs', 'package-lock.json', 'tsconfig.base.json', 'tsconfig.build.json']
+const SETTINGS = [
+  'build.mjs',
+  'bundle.mjs',
+  'vendor.mjs',
+  'package-lock.json',
+  'tsconfig.base.json',
+  'tsconfig.build.json',
+]
 /** The compiler options that give the same output as tsc does with `tsconfig.base.json`. */
 const TRANSFORM_OPTIONS = {
   target: 'es2022',

@@ -21,4 +21,3 @@ export type {
   Role,
   RoleObjects,
 } from './nodejs/async/types.ts'
-

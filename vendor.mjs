@@ -96,7 +96,9 @@ async function libraryImports(path, code) {
     const { value: specifier, start, end } = moduleRequest
     if (!isBundled(specifier)) continue
     const isNamespace = entries.some(({ importName }) => importName.kind === 'NamespaceObject')
-    const names = isNamespace ? await exportsOf(specifier) : entries.map(({ importName }) => importName.name ?? 'default')
+    const names = isNamespace
+      ? await exportsOf(specifier)
+      : entries.map(({ importName }) => importName.name ?? 'default')
     imports.push({ specifier, names, start, end })
   }
   for (const { moduleRequest } of dynamicImports) {

@@ -63,7 +63,7 @@ export default defineConfig({
         hookTimeout: TIMEOUT_MS,
         expect: { poll: { timeout: 30_000 } },
         restoreMocks: true,
-        globalSetup: ['test/build.ts'],
+        globalSetup: ['test/build.ts', 'test/sample-seed.ts'],
         setupFiles: ['test/support/setup.ts'],
         server: { deps: { external: [/\/dist\/.*\.js$/] } },
         ...options,

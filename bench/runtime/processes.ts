@@ -21,8 +21,10 @@ export function start(): readonly Figure[] {
 }
 
 function startMs(args: readonly string[]): number {
+  // Node parses these certificates at every start, which would measure the host's set-up.
+  const { NODE_EXTRA_CA_CERTS: _certificates, ...env } = process.env
   const startedMs = performance.now()
-  spawnSync(process.execPath, args)
+  spawnSync(process.execPath, args, { env })
   return performance.now() - startedMs
 }
 

@@ -13,7 +13,10 @@ export interface UserModule {
 }
 
 /** Loads a user's module, in which `import … from 'petrel'` gives what `loadPetrel` returns for its sources. */
-export async function importUserModule(given: string, loadPetrel: (sources: readonly string[]) => Promise<object>): Promise<UserModule> {
+export async function importUserModule(
+  given: string,
+  loadPetrel: (sources: readonly string[]) => Promise<object>,
+): Promise<UserModule> {
   const path = resolve(given)
   if (!existsSync(path)) throw new UsageError('no-such-file', `There is no file ${path}.`)
   const files = userFiles(path)

@@ -10,7 +10,7 @@ import { temporaryFolder } from '../support/temp-folder.ts'
 const BUILT = join(ROOT, 'dist')
 const SCENARIO = `export default defineScenario({
   name: 'idle',
-  servers: 1,
+  defaults: { nodes: 1, clients: 0 },
   server: () => ({ start: () => ({}), onMessage() {} }),
   properties: [always('holds', () => undefined)],
 })`

@@ -7,7 +7,7 @@ import { EXTENDED, sample } from '../support/extended.ts'
 import { sharedFolder } from '../support/temp-folder.ts'
 import { unpack } from './support/archive.ts'
 import { idOfEntry, type Reported, type Reports, runJobs } from './support/operations-jobs.ts'
-import { archiveOf, present, releasesWith } from './support/releases.ts'
+import { archiveOf, present, distinctReleasesWith, releasesWith, SOURCE_FILES } from './support/releases.ts'
 import { projectCopier } from './support/stored-project.ts'
 
 const BINARIES: Record<string, string | undefined> = {
@@ -33,7 +33,7 @@ describe.each(releasesWith('journeys'))('journeys and checks from %s', { timeout
   const bugs = runnable(reports.bugs)
   const project = projectCopier(stored)
 
-  test('type-check', () => {
+  test.runIf(distinctReleasesWith('journeys', SOURCE_FILES).includes(release))('type-check', () => {
     expect(compile('-p', join(project(), 'tsconfig.json'))).toEqual([])
   })
 

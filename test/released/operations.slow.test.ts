@@ -8,7 +8,7 @@ import { sample } from '../support/extended.ts'
 import { sharedFolder } from '../support/temp-folder.ts'
 import { unpack } from './support/archive.ts'
 import { idOfEntry, type Job, type JobResult, type Reported, type Reports, runJobs } from './support/operations-jobs.ts'
-import { archiveOf, releasesWith } from './support/releases.ts'
+import { archiveOf, distinctReleasesWith, releasesWith, SOURCE_FILES } from './support/releases.ts'
 import { projectCopier } from './support/stored-project.ts'
 
 const ENV = { ...process.env, PETREL_POSTGRES_BIN: POSTGRES_BINS[0] }
@@ -66,7 +66,7 @@ describe.each(releasesWith('operations'))('checks of operations from %s', { time
       ENV,
     )
 
-  test('type-check', () => {
+  test.runIf(distinctReleasesWith('operations', SOURCE_FILES).includes(release))('type-check', () => {
     expect(compile('-p', join(project(), 'tsconfig.json'))).toEqual([])
   })
 

@@ -5,7 +5,7 @@ import { createWorkspace } from '../docs/workspace.ts'
 import { spawnSync } from '../support/child-process.ts'
 import { compile } from '../support/compiler.ts'
 import { POSTGRES_BINS, REDIS_BIN } from '../support/databases.ts'
-import { releasesWith, unpacked } from './support/releases.ts'
+import { distinctReleasesWith, releasesWith, SOURCE_FILES, unpacked } from './support/releases.ts'
 
 const hasDatabases = POSTGRES_BINS.length > 0 && REDIS_BIN !== ''
 const TIMEOUT_MS = 600_000
@@ -26,7 +26,7 @@ describe.each(releasesWith('services'))('script tests from %s', { timeout: TIMEO
     return stdout
   }
 
-  test('type-check', () => {
+  test.runIf(distinctReleasesWith('services', SOURCE_FILES).includes(release))('type-check', () => {
     expect(compile('-p', join(project(), 'tsconfig.json'))).toEqual([])
   })
 

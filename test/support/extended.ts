@@ -6,8 +6,18 @@ export function sized<Size>(everyday: Size, extended: Size): Size {
   return EXTENDED ? extended : everyday
 }
 
-/** Returns `count` evenly spaced cases, starting with the first. `.ci/extended` gets all of them. */
+/** Returns `count` of the cases, which change with the commit (see sample-seed.ts). `.ci/extended` gets all of them. */
 export function sample<Case>(cases: readonly Case[], count: number): readonly Case[] {
   if (EXTENDED || cases.length <= count) return cases
-  return Array.from({ length: count }, (_, index) => cases[Math.floor((index * cases.length) / count)]!)
+  const seed = Number(process.env['PETREL_TEST_SAMPLE'] ?? 0)
+  if (!Number.isInteger(seed) || seed < 0) throw new Error('PETREL_TEST_SAMPLE must be a whole number.')
+  return sampleWithSeed(cases, count, seed)
+}
+
+/** Returns `count` evenly spaced cases. The seed chooses the first. */
+export function sampleWithSeed<Case>(cases: readonly Case[], count: number, seed: number): readonly Case[] {
+  return Array.from({ length: count }, (_, index) => {
+    const distance = Math.floor((index * cases.length) / count)
+    return cases[(seed + distance) % cases.length]!
+  })
 }

@@ -46,10 +46,13 @@ const SOURCE_PLACES = [
   'cli.ts',
   'main.ts',
   'index.ts',
-  'core.ts','core-simulator.ts','core-nodejs.ts',
+  'core.ts',
+  'core-simulator.ts',
+  'core-nodejs.ts',
   'bin',
   'build.mjs',
-  'bundle.mjs','vendor.mjs',
+  'bundle.mjs',
+  'vendor.mjs',
   'vitest.config.ts',
 ]
 

@@ -1,5 +1,6 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
+import { strFromU8, unzipSync } from 'fflate'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
@@ -38,6 +39,21 @@ export function archiveOf(release: string, name: string): string {
 export function releasesWith(name: string): readonly string[] {
   return releasesWithFile(`${name}.zip`)
 }
+
+/**
+ * One release for each distinct content of some files of the archive `NAME.zip`. A test that reads only those files
+ * would repeat itself on the other releases.
+ */
+export function distinctReleasesWith(name: string, files: RegExp): readonly string[] {
+  const contentOf = (release: string): string => {
+    const entries = unzipSync(readFileSync(archiveOf(release, name)), { filter: (file) => files.test(file.name) })
+    return JSON.stringify(Object.entries(entries).map(([path, bytes]) => [path, strFromU8(bytes)]))
+  }
+  return [...new Map(releasesWith(name).map((release) => [contentOf(release), release])).values()]
+}
+
+/** The files of an archive that the compiler reads. */
+export const SOURCE_FILES = /\.[cm]?[jt]s$|(?:package|tsconfig)\.json$/
 
 /** A release has no fixture for a format that it lacks or did not change. */
 export function releasesWithFile(file: string): readonly string[] {
