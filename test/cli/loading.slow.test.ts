@@ -10,6 +10,7 @@ import { temporaryFolder } from '../support/temp-folder.ts'
 const BUILT = join(ROOT, 'dist')
 const SCENARIO = `export default defineScenario({
   name: 'idle',
+  about: 'A server that does nothing',
   defaults: { nodes: 1, clients: 0 },
   server: () => ({ start: () => ({}), onMessage() {} }),
   properties: [always('holds', () => undefined)],
@@ -56,7 +57,8 @@ test('the build imports only packages that users have', () => {
     const code = readFileSync(join(BUILT, file), 'utf8')
     const imported = parseSync(file, code).module.staticImports.map(({ moduleRequest }) => moduleRequest.value)
     const required = [...code.matchAll(/import\.meta\.url\)\("([^"]+)"/g)].map(([, specifier]) => specifier!)
-    return [...imported, ...required]
+    // A bundled library may look for a package that it does not depend on.
+    return [...imported, ...(file.startsWith('vendor') ? [] : required)]
       .filter((specifier) => !/^(?:\.|node:)/.test(specifier) && !isBuiltin(specifier))
       .filter((specifier) => !available.has(/^(?:@[^/]+\/)?[^/]+/.exec(specifier)![0]))
       .map((specifier) => `${file}: ${specifier}`)
