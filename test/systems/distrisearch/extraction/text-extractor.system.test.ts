@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { TextExtractor } from '../../../../dist/systems/distrisearch/extraction/text-extractor.js'
+import { TextExtractor } from '../../../../systems/distrisearch/extraction/text-extractor.ts'
 import { temporaryFolder } from '../../../support/temp-folder.ts'
 
 test('extracts queued files in a worker thread', async () => {
