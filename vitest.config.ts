@@ -20,6 +20,8 @@ const UNIT_V8_FLAGS = [
  */
 const TIERS = {
   unit: { isolate: false, execArgv: UNIT_V8_FLAGS },
+  // Unit tests that take over a CPU second a file: searches, sweeps and comparisons with brute force.
+  heavy: { isolate: false, execArgv: UNIT_V8_FLAGS },
   // Deterministic but expensive: commands, the manual and the compiler in child processes, and long searches.
   slow: {},
   // Real sockets, clusters, services and browsers. These depend on the wall clock, so no other tier runs beside them.

@@ -8,7 +8,7 @@ const BUILD_SCRIPT = fileURLToPath(new URL('../build.mjs', import.meta.url))
 export default function keepBuildCurrent(project: TestProject): void {
   const flags = ['--if-changed']
   // Declarations take two thirds of a build, and no unit test reads them.
-  if (project.name === 'unit') flags.push('--no-declarations')
+  if (['unit', 'heavy'].includes(project.name)) flags.push('--no-declarations')
   const build = (): void => {
     execFileSync(process.execPath, [BUILD_SCRIPT, ...flags], { stdio: 'inherit', timeout: 600_000 })
   }
