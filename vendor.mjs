@@ -24,10 +24,10 @@ const LIBRARIES = [
 const DECODERS = { '@msgpack/msgpack': 'decodeMulti', bson: 'deserialize', cborg: 'decodeFirst' }
 /** Packages that the libraries look for at run time, and do without. */
 // oxfmt-ignore
-const OPTIONAL_PACKAGES = [
+const OPTIONAL_PACKAGES = new Set([
   '@aws-sdk/credential-providers', '@mongodb-js/zstd', 'gcp-metadata', 'kerberos', 'mongodb-client-encryption',
   'snappy', 'socks', 'source-map-support',
-]
+])
 /** A third of the TypeScript compiler is white space. The others keep their lines, for readable stack traces. */
 const COMPACTED = new Set(['@ts-morph/common'])
 /** A call of `require`, which merging may have given a numbered name. */
@@ -154,7 +154,7 @@ async function buildEntries(entries, output) {
     cwd: ROOT,
     input: Object.fromEntries(Object.keys(entries).map((name) => [name, idOf(name)])),
     plugins: [entryPlugin],
-    external: (id) => OPTIONAL_PACKAGES.includes(id.replace(/\/package\.json$/, '')),
+    external: (id) => OPTIONAL_PACKAGES.has(id.replace(/\/package\.json$/, '')),
     platform: 'node',
     tsconfig: false,
     output: { comments: { legal: true, annotation: false, jsdoc: false }, ...output },

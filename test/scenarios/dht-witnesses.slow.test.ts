@@ -24,7 +24,7 @@ const WITNESSES = [
   ['as-published-one-copy', 23, 'no acknowledged write is lost'],
 ] as const
 
-/** The seeds are those of random plans. exemptions.test.ts covers the aimed plans, and `no-read-confirmation`. */
+/** The seeds are those of random plans. exemptions.heavy.test.ts covers aimed plans and `no-read-confirmation`. */
 const unaimed: typeof dhtKv = { ...dhtKv, adjustPlan: (drawn) => drawn }
 
 describe('planted bugs of the DHT', () => {

@@ -80,7 +80,7 @@ test.each([
 test('an error names the line in the source of the test', async () => {
   const { summary } = await violationOf(trap(() => Promise.reject(new Error('marked line'))))
   const lines = (await readFile(new URL(import.meta.url), 'utf8')).split('\n')
-  expect(summary).toContain(`isolation.test.ts:${lines.findIndex((line) => line.includes('marked line')) + 1}:`)
+  expect(summary).toContain(`isolation.heavy.test.ts:${lines.findIndex((line) => line.includes('marked line')) + 1}:`)
 })
 
 test.each([
