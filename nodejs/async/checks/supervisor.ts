@@ -101,6 +101,8 @@ export class RunSupervisor implements Supervisor {
       this.steadyAtMs = this.hadLongOutage ? nowMs + steadyMs : nowMs
       this.earliestEndMs = Math.max(kernels.connections.lastDueUs / 1000, nowMs + this.chooseTimerWaitMs())
     }
+    // The look that ends the run reads afresh, because a value can change with time alone.
+    if (nowMs >= this.steadyAtMs) this.cache.clear()
     if (nowMs < this.earliestEndMs || !this.isQuiet()) this.steadyAtMs = nowMs + steadyMs
     this.isSettled = nowMs >= this.steadyAtMs
     return this.isSettled
