@@ -3,6 +3,7 @@ import { colours, columnsOf, glyphsOf, heading, type Style } from '../text/style
 import { clip, safe, wrap } from '../text/text.ts'
 import { propertyLabel } from '../text/violation-words.ts'
 import { moment } from '../text/words.ts'
+import { noteWords } from '../trace/row-words.ts'
 import { causeLines, explanationOfStory } from './cause.ts'
 import { operationsInConflict } from './conflict.ts'
 import { readableStory } from './readable-story.ts'
@@ -34,9 +35,11 @@ export function failureRecap(original: Story, style: Style, maxRows = RECAP_ROWS
   const faults = listFaults(story, style).flatMap((text) => lines(text, 18))
   const textRows = Math.max(MIN_TEXT_ROWS, maxRows - Math.ceil(replay.length / columns))
   const rows = shareRows([title, cause, operations, reasons, faults], textRows)
-  const [first = '', ...others] = [title, operations, reasons, faults, cause].flatMap((section) =>
+  const shown = [title, operations, reasons, faults, cause].flatMap((section) =>
     shorten(section, rows.get(section)!, style),
   )
+  const notes = explanation === undefined ? listLastNotes(story, textRows - shown.length, style) : []
+  const [first = '', ...others] = [...shown, ...notes]
   const painted = first.replace('VIOLATED', colours(style).bold.red('VIOLATED'))
   return [painted, ...others.map((line) => heading(line, style)), replay]
 }
@@ -52,6 +55,21 @@ function listFaults({ plan }: Story, style: Style): readonly string[] {
   return faults.map((fault, index) => {
     const title = index === 0 ? 'FAULTS' : ''
     return `  ${title.padEnd(9)}${moment(fault.atMs)}  ${faultWords(fault, glyphsOf(style).arrow)}`
+  })
+}
+
+/** What the nodes last said about themselves, which is the best clue to a violation that has no explanation. */
+function listLastNotes({ result, violation }: Story, maxRows: number, style: Style): readonly string[] {
+  const events = result?.trace?.events ?? []
+  const noted = events.filter(({ notes, atUs }) => notes.length > 0 && atUs > 0 && atUs / 1000 <= violation.atMs)
+  // A note that a node keeps repeating takes one row.
+  const latest = new Map(noted.map((event) => [JSON.stringify([event.node, event.notes[0]!.event]), event]))
+  const newestFirst = [...latest.values()].sort((a, b) => b.number - a.number)
+  const kept = newestFirst.slice(0, maxRows).reverse()
+  return kept.map((event, index) => {
+    const title = index === 0 ? 'NOTES' : ''
+    const text = `  ${title.padEnd(9)}${moment(event.atUs / 1000)}  ${event.node}: ${noteWords(event)}`
+    return clip(safe(text, style), columnsOf(style), glyphsOf(style).ellipsis)
   })
 }
 

@@ -36,6 +36,11 @@ test('at 80 by 24, the last screen of a repeated command has the violation, the 
   expect(checked).toMatchObject({ status: 1, stdout: expect.stringMatching(/POSSIBLY .* T1 took effect twice, or/) })
 })
 
+test('without an explanation, the last screen has the latest notes of the nodes', () => {
+  const { stdout } = petrel(folder, ['run', 'monitor', '--bug', 'W05', '--bail'], { COLUMNS: `${COLUMNS}` })
+  expect(stdout.slice(stdout.lastIndexOf('VIOLATED'))).toMatch(/NOTES +0\.060 {2}m2: leads[^]*petrel replay/)
+})
+
 test.each([
   ['a value of another key', 'a', 2],
   ['a status', 'OK', 0],
