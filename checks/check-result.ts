@@ -209,6 +209,7 @@ export function joinShards(one: CheckResult, other: CheckResult): CheckResult {
     repaired: distinct([...ours.repaired, ...theirs.repaired]),
     omissions: distinct([...ours.omissions, ...theirs.omissions]),
     remarks: distinct([...ours.remarks, ...theirs.remarks]),
+    guesses: distinct([...(ours.guesses ?? []), ...(theirs.guesses ?? [])]),
     unknown: distinct([...ours.unknown, ...theirs.unknown]),
   }
   const all = [...one.routes, ...other.routes]

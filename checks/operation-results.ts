@@ -2,6 +2,7 @@
  * What `checkOperations` finds, as plain data. `reports/operations` turns it into sentences. A path names data as the
  * options do: `orders`, `orders.status` or `bank/POST /charges`.
  */
+import type { Guess } from './excuses.ts'
 import type { Cause, Damage, Remedy, SourceLocation } from './finding-cause.ts'
 import type { FindingJourney } from './journey-results.ts'
 
@@ -142,25 +143,32 @@ export interface BookkeepingColumn {
 /**
  * Why a finding is only a warning.
  * - `log`: rows or columns differ in a log that nothing reads. With `mayBeShown`, it would also be a warning in a history.
+ *   If a later request reads it, the reasons in `otherwise` apply.
  * - `history`: a race repeats an entry, or copies a stale value into one, in a log that is read only to show it.
  * - `counter`: after a fault, a request is counted twice in a key that expires within a minute, as that of a rate limit does.
  * - `mock`: a fault changes the calls to a mock, and nothing shows that the real function must not be treated so.
  * - `bookkeeping`: only such a column differs. `petrel test` drops the finding if many routes update it. If they do
  *   not, the reasons in `otherwise` apply.
  * - `mail`: a mail is lost that has no code, link or attachment.
- * - `job`: a request tolerates the loss of a queued job that has no id, number, code or link.
+ * - `job`: a lost job, in results of version 0.6. It is now always an error.
+ * - `retry repairs`: a fault ends in a 5xx response, and the same request then leaves the data of one success.
+ * - `commit reply`: only the reply to a COMMIT is lost, and the data is that of one success.
+ * - `unnoticed`: with what a failed request leaves in `tables`, the `routes` that read them answer and write as usual.
  * - `sort key`: a race gives two new rows the same number in a column that queries only sort by.
  * - `server error`: a race ends in a 5xx response, and leaves the right data.
  * - `double deletion`: two deletions both succeed.
  */
 export type WarningReason =
-  | ({ readonly kind: 'log'; readonly mayBeShown?: boolean } & LogTable)
+  | ({ readonly kind: 'log'; readonly mayBeShown?: boolean; readonly otherwise?: readonly WarningReason[] } & LogTable)
   | { readonly kind: 'history' | 'counter' | 'mock'; readonly table: string }
   | ({ readonly kind: 'bookkeeping'; readonly otherwise?: readonly WarningReason[] } & BookkeepingColumn)
+  | { readonly kind: 'unnoticed'; readonly tables: readonly string[]; readonly routes: readonly string[] }
   | { readonly kind: 'mail'; readonly table: string }
   | { readonly kind: 'job'; readonly table: string; readonly name: string }
   | { readonly kind: 'sort key'; readonly table: string; readonly column: string }
   | { readonly kind: 'server error' | 'double deletion' }
+  | { readonly kind: 'retry repairs' }
+  | { readonly kind: 'commit reply' }
 
 /** The common name of a bug. */
 export type BugPattern =
@@ -259,6 +267,8 @@ export interface OperationFinding {
     readonly operations?: readonly string[]
     /** The operations whose own reads go stale in those trials, so that each needs the fix. */
     readonly staleReaders?: readonly string[] | undefined
+    /** The steps after whose failure a retry repairs the data. */
+    readonly repairedSteps?: readonly string[] | undefined
     /** Each distinct damage of the trials with this cause, the worst first. */
     readonly damages?: readonly TrialDamage[] | undefined
   }
@@ -269,6 +279,8 @@ export interface OperationFinding {
   readonly severity?: Severity
   /** Empty for an error. */
   readonly warningReasons?: readonly WarningReason[]
+  /** Those of the reasons that are guesses, with the data that they excuse. */
+  readonly guesses?: readonly Guess[] | undefined
   /** False for a warning under `failOn: 'error'`. */
   readonly failsCheck?: boolean
   readonly hints: readonly Hint[]
@@ -282,6 +294,20 @@ export interface OperationFinding {
   readonly doubt?: { readonly source?: string | undefined } | undefined
   /** Set by `checkJourneys`. */
   readonly journey?: FindingJourney
+}
+
+export function needsFault({ kind }: { readonly kind: TrialKind }): boolean {
+  return kind !== 'serial' && !RACE_KINDS.has(kind)
+}
+
+/** Whether nothing but times differ, as when a race puts back an older `updated_at`. Such findings come last. */
+export function differsOnlyInTimes({ differences }: { readonly differences: readonly Difference[] }): boolean {
+  return differences.length > 0 && differences.every(({ now, serial }) => isTimeCell(now) && isTimeCell(serial))
+}
+
+/** A time cell is a masked column whose JSON is only a time that follows the clock. */
+export function isTimeCell(json = ''): boolean {
+  return /^"<time[^>]*>"$/.test(json)
 }
 
 /** Every failure fails its check, except a warning that `failOn` lets pass. */
@@ -428,6 +454,8 @@ export interface OperationsResult {
   readonly repaired: readonly string[]
   readonly omissions: readonly Omission[]
   readonly remarks: readonly Remark[]
+  /** The differences that a guess has dropped. Those that it has made warnings are in their findings. */
+  readonly guesses?: readonly Guess[]
   /** The conflicting pairs of routes that `petrel test` has not raced. */
   readonly unracedPairs?: readonly UnracedPair[]
   /** If there is any reason and no finding, the verdict is UNKNOWN. */

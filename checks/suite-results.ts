@@ -52,6 +52,8 @@ export interface Obstacle {
     | 'process ended'
   /** The server, file, package, response or source line that it concerns. */
   readonly subject?: string | undefined
+  /** For `memory`: the first statement of the test's own request that its repetition has left out. */
+  readonly skippedStep?: string | undefined
   /** Why pg_dump, which would have avoided the obstacle, could not copy the database. */
   readonly dumpFailure?: string | undefined
   /** The id of a finding that could not be confirmed because of it. */
@@ -113,6 +115,8 @@ export interface SuiteOutcome {
   readonly wasStuck?: boolean | undefined
   /** The calls outside any request, by processes that have had trials. They may carry what the trials have buffered. */
   readonly laterCalls?: readonly string[] | undefined
+  /** How many further searches of a route or a pair `--thorough` would try. */
+  readonly skippedSearches?: number | undefined
   /** The patterns in the options that match no route of the tests. */
   readonly unmatchedPatterns?: readonly string[] | undefined
 }

@@ -13,6 +13,8 @@ const LOCKFILE = /^(?:package-lock\.json|npm-shrinkwrap\.json|pnpm-lock\.yaml|ya
  * shows them to be inputs.
  */
 const CONFIGURATION = /^(?:package\.json|tsconfig.*\.json|(?:jest|vite|vitest|babel)[.-].*|\.(?:mocha|babel|swc)rc.*)$/
+/** A saved result holds for its requests and rows, however many workers have sent them. */
+const WORKER_COUNT = /^--(?:maxWorkers|max-workers|test-concurrency|jobs)=/
 
 function listFolder(folder: string, pattern = /^/): string[] {
   const names = existsSync(folder) ? readdirSync(folder) : []
@@ -40,7 +42,7 @@ export function readConditions(root: string, command: readonly string[], rules: 
   const patches = folders.flatMap((folder) => listFolder(join(folder, 'patches')))
   // Selecting routes does not change the result of any route.
   const options = { ...rules, routes: undefined, exclude: undefined, shard: undefined }
-  const portableCommand = command.map((word) => word.replaceAll(root, ''))
+  const portableCommand = command.filter((word) => !WORKER_COUNT.test(word)).map((word) => word.replaceAll(root, ''))
   return {
     node: [process.version, process.platform, process.arch].join(' '),
     packages: files.hashAll([...packages, ...patches]),

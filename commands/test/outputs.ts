@@ -137,6 +137,7 @@ function repeatCommand(
     ...(finding.severity === 'warning' ? ['--fail-on', 'warning'] : []),
     ...(options.name === DEFAULT_NAME ? [] : ['--name', options.name]),
     ...(options.allowRemoteDatabase === true ? ['--allow-remote-database'] : []),
+    ...(options.thorough === true ? ['--thorough'] : []),
     ...(options.rerun === false ? ['--no-rerun'] : []),
     '--',
     ...command,

@@ -22,7 +22,8 @@ export interface Ending {
   readonly wasStuck: boolean
 }
 
-export interface RunOptions extends SchedulerOptions, Pick<TestOptions, 'allowRemoteDatabase' | 'verbose'> {
+export interface RunOptions
+  extends SchedulerOptions, Pick<TestOptions, 'allowRemoteDatabase' | 'parallel' | 'verbose'> {
   readonly signal: AbortSignal
   readonly skippedFiles: readonly string[]
   readonly onlyFiles: readonly string[] | undefined
@@ -44,6 +45,7 @@ export async function runSuite(command: readonly string[], options: RunOptions):
     allowsRemoteDatabase: options.allowRemoteDatabase === true,
     skippedFiles: options.skippedFiles,
     onlyFiles: options.onlyFiles,
+    isParallel: options.parallel,
     cacheRoot: options.results?.root,
   })
   const hub = new Hub()

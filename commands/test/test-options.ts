@@ -11,6 +11,8 @@ export interface TestOptions {
   readonly file?: readonly string[]
   readonly trials?: TrialSelection
   readonly shard?: Shard
+  readonly thorough?: boolean
+  readonly parallel?: boolean
   readonly cache?: boolean
   readonly outputFile?: string
   readonly failOn?: Severity
@@ -42,6 +44,8 @@ export function addTest(program: Command): Command {
     .addOption(
       new Option('--trials <kind>', 'Try only this kind').choices(['races', 'faults'] satisfies TrialSelection[]),
     )
+    .option('--thorough', 'Also search further requests of each route and pair')
+    .option('--parallel', 'Let the runner use its workers; findings may then vary')
     .option('--cache', 'Reuse the results that no change can have affected')
     .option('--shard <index/total>', 'Check one part of the routes, e.g. 1/4; petrel merge joins the parts', parseShard)
     .addOption(

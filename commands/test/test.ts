@@ -73,7 +73,9 @@ export async function testCommand(command: readonly string[], options: TestOptio
     results: cache?.results,
   })
   progress.finish()
-  const routeCoverage = ledger.declaredRoutes.compareWith(ledger.seenRoutes)
+  // The tests that an interruption has cut off may reach any route.
+  const routeCoverage =
+    outcome.status === 'interrupted' ? undefined : ledger.declaredRoutes.compareWith(ledger.seenRoutes)
   const check = { command, options, outcome, routeCoverage, rules: ledger.rules, summary: ledger.summarize() }
   const verdict = publishReport(check, ledger)
   cache?.save()
@@ -184,6 +186,7 @@ async function runUntilDecided(
     requests: ledger.requests,
     testFiles: runs[0]!.fileResults.size,
     rerunPreventedBy,
+    skippedSearches: ledger.repeatedSearches.skipped.size,
     wasStuck: runs.some((run) => run.wasStuck),
     laterCalls: [...new Set(runs.flatMap((run) => [...run.laterCalls]))].map((call) => ledger.secrets.redact(call)),
     unmatchedPatterns: findUnmatchedPatterns(ledger.rules, ledger.seenRoutes),

@@ -1,5 +1,6 @@
 /** The result of one check of operations or journeys, from which JSON, JUnit, SARIF and annotations are made. */
 import type { RouteResult } from '../../checks/check-result.ts'
+import type { Guess } from '../../checks/excuses.ts'
 import type { SourceLocation } from '../../checks/finding-cause.ts'
 import type { RecordedFinding } from '../../checks/operation-results.ts'
 import type { RouteCoverage } from '../../checks/suite-results.ts'
@@ -22,6 +23,8 @@ export interface CheckRecord {
   readonly routeCoverage?: RouteCoverage | undefined
   /** What the check has masked or left out. Missing likewise. */
   readonly notes?: readonly string[] | undefined
+  /** The differences that only a guess keeps from being errors. Missing in records up to version 0.6. */
+  readonly guesses?: readonly Guess[] | undefined
   /** The accepted findings that did not occur, although their routes were checked. */
   readonly unusedKnown: readonly string[]
 }

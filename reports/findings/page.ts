@@ -5,6 +5,7 @@ import { escapeMarkup } from '../charts/markup.ts'
 import { adviceHtml, causeHtml, FINDING_STYLE, frameHtml } from '../operations/finding-html.ts'
 import { partsOf } from '../operations/parts.ts'
 import { patternOf } from '../operations/patterns.ts'
+import { describeGuesses, type GuessEntry } from './guesses.ts'
 import { allNotesOf, type CheckFailure, type CheckReport, reportTitle, VERDICT_WORDS } from './report.ts'
 import { type RouteOutcome, type RouteRow, routeRows, severityOf, totalsOf } from './routes.ts'
 
@@ -95,6 +96,13 @@ function unreachedHtml({ routeCoverage }: CheckReport): string {
   return items && `<h2 id="untested">Writing routes that no test reaches</h2>${items}`
 }
 
+function guessHtml({ title, facts, offers }: GuessEntry): string {
+  const options = offers.map(
+    ({ sentence, code }) => `<p>${sentence} <code class="paste">${escapeMarkup(code)}</code></p>`,
+  )
+  return `<h2>${escapeMarkup(title)}</h2>${list(facts)}${options.join('')}`
+}
+
 function section(report: CheckReport, failure: CheckFailure, number: number): string {
   const parts = partsOf(failure.violation, report)
   const timeline = failure.reportPath === undefined ? '' : `<a href="${timelineOf(failure)}">Timeline</a> · `
@@ -113,6 +121,6 @@ export function reportPage(report: CheckReport): string {
   const body = `<body><h1>${escapeMarkup(title)}</h1><div class="totals">${totals.join('')}<a href="#notes">Masks and limits</a></div>
 ${routesHtml(report)}${list([...problems, ...warnings])}
 ${failures.map((failure, index) => section(report, failure, index + 1)).join('\n')}
-${unreachedHtml(report)}<h2 id="notes">Masks and limits</h2>${list(allNotesOf(report))}</body>`
+${describeGuesses(report).map(guessHtml).join('')}${unreachedHtml(report)}<h2 id="notes">Masks and limits</h2>${list(allNotesOf(report))}</body>`
   return htmlFile({ title, policy: "default-src 'none'; style-src 'unsafe-inline'", style: STYLE, body })
 }

@@ -1,6 +1,7 @@
 import { type CheckResult, type CheckText, problemsOf, verdictOf } from '../../checks/check-result.ts'
 import { DAMAGES } from '../../checks/finding-cause.ts'
 import {
+  differsOnlyInTimes,
   failsCheck,
   OPERATION_CHECKS,
   type OperationFinding,
@@ -90,6 +91,14 @@ export function simulatedReport(name: string, coverage: Coverage, stories: reado
   return { ...report, verdict, notices: coverage.notices(), warnings, problems, undeclared }
 }
 
+const TIERS = ['error', 'only times', 'warning'] as const
+
+export function chooseTier(finding: OperationFinding | undefined): (typeof TIERS)[number] {
+  if (finding === undefined) return 'error'
+  if (finding.severity === 'warning') return 'warning'
+  return differsOnlyInTimes(finding) ? 'only times' : 'error'
+}
+
 /** A failure of the services or the setup comes first, and warnings last. */
 export function worstFirst<Item extends { readonly violation: Violation }>(items: readonly Item[]): Item[] {
   const rankOf = ({ violation: { finding } }: Item): number => {
@@ -97,8 +106,8 @@ export function worstFirst<Item extends { readonly violation: Violation }>(items
     const damage = finding.isPossiblyHarmless ? DAMAGES.length : DAMAGES.indexOf(finding.damage)
     return damage * OPERATION_CHECKS.length + OPERATION_CHECKS.indexOf(finding.check)
   }
-  const isWarning = ({ violation }: Item): boolean => violation.finding?.severity === 'warning'
-  return [...items].sort((a, b) => Number(isWarning(a)) - Number(isWarning(b)) || rankOf(a) - rankOf(b))
+  const tierOf = ({ violation }: Item): number => TIERS.indexOf(chooseTier(violation.finding))
+  return [...items].sort((a, b) => tierOf(a) - tierOf(b) || rankOf(a) - rankOf(b))
 }
 
 /** A finding as data. */

@@ -1,4 +1,4 @@
-/** The terminal report of a check: errors, warnings, the table of routes and the totals. */
+/** The terminal report of a check: errors, warnings, guesses, the table of routes and the totals. */
 import { failsCheck, type OperationFinding } from '../../checks/operation-results.ts'
 import { noteLines } from '../coverage.ts'
 import { brokenJourneyNotes } from '../journeys/notes.ts'
@@ -10,6 +10,7 @@ import { colours, type Style } from '../text/style.ts'
 import { wrap } from '../text/text.ts'
 import { plural } from '../text/words.ts'
 import { withUndeclared } from '../undeclared.ts'
+import { describeGuesses, type GuessEntry } from './guesses.ts'
 import { allNotesOf, type CheckFailure, type CheckReport, reportTitle, VERDICT_WORDS } from './report.ts'
 import { type RouteOutcome, routeRows, severityOf, totalsOf } from './routes.ts'
 
@@ -80,6 +81,15 @@ function findingBlocks(report: CheckReport, style: Style, isVerbose: boolean): r
   return [...failures.filter((one) => !isShort(one)).map(block), failures.filter(isShort).flatMap(block)]
 }
 
+function guessLines({ title, facts, offers }: GuessEntry, style: Style): readonly string[] {
+  const wrapped = (text: string): readonly string[] => wrap(shown(text, style), FINDING_COLUMNS, INDENT.length + 2)
+  return [
+    ...wrapped(title).map((line) => colours(style).bold(line)),
+    ...facts.flatMap((fact) => wrapped(INDENT + fact)),
+    ...offers.map(({ sentence, code }) => shown(`${INDENT}${sentence} ${code}`, { ...style, unicode: true })),
+  ]
+}
+
 function tableLines(report: CheckReport, style: Style, isVerbose: boolean): readonly string[] {
   const rows = routeRows(report).filter(({ outcome }) => isVerbose || outcome !== 'excluded')
   const nameWidth = Math.min(MAX_NAME_WIDTH, Math.max(0, ...rows.map(({ name }) => shown(name, style).length)))
@@ -112,6 +122,7 @@ export function reportBody(report: CheckReport, style: Style, options: TextOptio
   const namesUnobserved = report.verdict === 'ok' && !isVerbose && unobserved.length > 0
   return paragraphs([
     ...findingBlocks(report, style, isVerbose),
+    ...describeGuesses(report).map((entry) => guessLines(entry, style)),
     isVerbose ? noteLines({ known: result.operations.known, notes }, style) : [],
     tableLines(report, style, isVerbose),
     [

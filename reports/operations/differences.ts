@@ -7,7 +7,7 @@ import { durationText } from './words.ts'
 
 type ShownDifference = OperationFinding['differences'][number]
 
-const NUMBERED_MASK = /\[(?:secret-|URL_PART_)\d+\]/g
+export const NUMBERED_MASK = /\[(?:secret-|URL_PART_)\d+\]/g
 const MAX_VALUE_LENGTH = 150
 /** An id of more than 20 characters, of which the ends are enough to recognise it. */
 const LONG_ID = /(?<=")([\da-z]{6})(?=[\w-]*\d)[\da-z-]{12,}([\da-z]{3})(?=")/gi

@@ -102,6 +102,12 @@ export function warningText(finding: OperationFinding): string {
       return 'a mail can be lost, but it has no code or link'
     case 'server error':
       return `a ${patternOf(finding) ?? 'race'} ends in 5xx, but the data is right`
+    case 'retry repairs':
+      return 'a fault ends in 5xx and a partial write, but a retry repairs it'
+    case 'unnoticed':
+      return `a failed request changes ${reason.tables.map(withoutService).join(', ')}, but no request of the tests notices`
+    case 'commit reply':
+      return 'a request is refused if the reply to its COMMIT is lost, but its data is whole'
     case 'double deletion':
       return 'two deletions both succeed'
   }
@@ -124,7 +130,7 @@ function symptomText({ symptom, trial: { calls } }: OperationFinding, { a, b, bo
     case 'server error':
       return `${both} make ${of(symptom.operation)} fail with ${symptom.status}`
     case 'same response':
-      return `${both} both get the response of the first`
+      return `${both} get the same response, which only one should get`
     case 'value not stored':
       return `${both} make ${of(symptom.operation)} return a new value that is not the stored one`
     case 'wrong response':
@@ -199,7 +205,15 @@ export function otherRoutesLine(finding: OperationFinding): readonly string[] {
 }
 
 /** What to do, where no remedy says it. */
-export function adviceLines({ symptom, trial, retry, mocks = [], doubt }: OperationFinding): readonly string[] {
+export function adviceLines({
+  symptom,
+  trial,
+  retry,
+  mocks = [],
+  doubt,
+  related,
+}: OperationFinding): readonly string[] {
+  const [repairedStep] = related.repairedSteps ?? []
   const mockNames = mocks.map(({ name, source }) => (source === undefined ? name : `${name} (${source})`))
   const all = [
     doubt !== undefined &&
@@ -210,6 +224,9 @@ export function adviceLines({ symptom, trial, retry, mocks = [], doubt }: Operat
     retry !== undefined &&
       symptom.kind === 'half done' &&
       `Calling it again (${retry.response}) ${retry.repairs ? 'repairs' : 'does not repair'} this.${retry.isUndeclared ? ' If clients always retry, declare it retryable.' : ''}`,
+    retry?.repairs === false &&
+      repairedStep !== undefined &&
+      `Calling it again repairs the data if the fault is at ${repairedStep}.`,
     symptom.kind === 'stale read' &&
       'Read from the primary here, or wait until pg_last_wal_replay_lsn() on the replica has reached the write.',
     trial.holdsCommit === true &&
@@ -267,6 +284,7 @@ function circumstancesOf(trial: FindingTrial, at = 'a step that was not reached'
 function editText({ change = [], remove = [], add }: ArgumentEdit): string {
   const names = (fields: readonly (readonly string[])[]): string =>
     fields.map(([part, ...rest]) => (part === 'path' ? 'the end of the path' : rest.join('.'))).join(', ')
+  if (add === undefined && change.length === 0) return `without ${names(remove)}`
   if (add === undefined) return `with another value for ${names(change)}`
   return `with ${names([add.field])}: ${literal(add.value)} instead of ${names(remove)}`
 }

@@ -39,6 +39,10 @@ function valueText(value: OptionValue, syntax: OptionSyntax): string {
   return `{ ${Array.from(value, ([key, item]) => `${valueText(key, syntax)}: ${valueText(item, syntax)}`).join(', ')} }`
 }
 
+export function optionText(option: string, value: OptionValue, syntax: OptionSyntax = 'javascript'): string {
+  return `${syntax === 'json' ? `"${option}"` : option}: ${valueText(value, syntax)}`
+}
+
 export function offersOf(
   { hints, known }: OperationFinding,
   syntax: OptionSyntax = 'javascript',
@@ -46,7 +50,7 @@ export function offersOf(
 ): readonly Offer[] {
   const offers: Offer[] = []
   const offer = (sentence: string, option: string, value: Extract<OptionValue, object>): void => {
-    const code = `${syntax === 'json' ? `"${option}"` : option}: ${valueText(value, syntax)}`
+    const code = optionText(option, value, syntax)
     if ([...value].length > 0) offers.push({ sentence, code })
   }
   const states = ofOption(hints, 'failureStates')

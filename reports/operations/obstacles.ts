@@ -64,7 +64,9 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
 /** One scheduled job concerns every route of a service, so this advice is not repeated for each. */
 const TIMER_ADVICE = `If no timer does, set "timersRepair": false in petrel-test.json to fail on these findings. ${SIMULATE} too`
 
-function describeCause({ kind, subject, dumpFailure }: Obstacle): string {
+function describeCause({ kind, subject, dumpFailure, skippedStep }: Obstacle): string {
+  if (skippedStep !== undefined)
+    return `it keeps state in memory, and skips ${skippedStep} when it is repeated. If a cache answers instead, turn that off in the tests. ${SIMULATE}`
   const text = TEXTS[kind](subject)
   return dumpFailure === undefined ? text : `${text}. A copy by pg_dump would avoid that, but failed: ${dumpFailure}`
 }

@@ -1,6 +1,7 @@
 /** Adds to the report of a check what only a running suite has. */
+import { needsFault } from '../../checks/operation-results.ts'
 import type { PackageFeature, SuiteOutcome, UnsupportedPackage } from '../../checks/suite-results.ts'
-import type { CheckReport } from '../findings/report.ts'
+import { type CheckFailure, type CheckReport, chooseTier } from '../findings/report.ts'
 
 const LIMITS = 'Only simulation checks kills, timeouts, jobs, memory: petrel record'
 const OPTIONS = 'Options such as "ignore" and "known" go into petrel-test.json.'
@@ -59,6 +60,8 @@ function listWarnings(outcome: SuiteOutcome): string[] {
   const warnings = unmatchedPatterns.map(
     (pattern) => `The pattern "${pattern}" matches no route that the tests have sent.`,
   )
+  if ((outcome.skippedSearches ?? 0) > 0)
+    warnings.push('Each route and pair was searched once. --thorough also tries their other requests.')
   if (wasStuck === true)
     warnings.push('Petrel stopped a run that was stuck after a trial had hung or had kept a connection.')
   else if (status === 'disturbed')
@@ -70,6 +73,14 @@ function listWarnings(outcome: SuiteOutcome): string[] {
       `After trials, these calls were made outside any request: ${laterCalls.join(', ')}. If they send what the application has buffered, that includes data of the trials.`,
     )
   return warnings
+}
+
+/** An error that needs no fault can happen on any day. Simulated checks keep their order, on which tests may assert. */
+function putRacesFirst(failures: readonly CheckFailure[]): readonly CheckFailure[] {
+  const isUrgent = ({ violation: { finding } }: CheckFailure): boolean =>
+    finding === undefined ||
+    (chooseTier(finding) === 'error' && !finding.isPossiblyHarmless && !needsFault(finding.trial))
+  return [...failures.filter(isUrgent), ...failures.filter((failure) => !isUrgent(failure))]
 }
 
 /** `embeddedDatabases`: the project's packages that keep a database within the process. */
@@ -100,5 +111,6 @@ export function withSuiteOutcome(
     report.verdict === 'violated' ? OPTIONS : LIMITS,
   ]
   const verdict = report.verdict === 'ok' && problems.length > 0 ? 'unknown' : report.verdict
-  return { ...report, verdict, optionSyntax: 'json', problems, warnings: [...report.warnings, ...warnings] }
+  const failures = putRacesFirst(report.failures)
+  return { ...report, failures, verdict, optionSyntax: 'json', problems, warnings: [...report.warnings, ...warnings] }
 }

@@ -11,6 +11,7 @@ import { UsageError } from '../../explore/usage-error.ts'
 import { Place } from '../../nodejs/helpers/place.ts'
 import type { CheckRecord } from '../../reports/documents/check-record.ts'
 import type { Story } from '../../reports/failure/story.ts'
+import { listGuesses } from '../../reports/findings/guesses.ts'
 import { type CheckReport, failureOfStory, reportedFinding } from '../../reports/findings/report.ts'
 import { findingLines } from '../../reports/findings/text.ts'
 import { describeCheck, problemTexts } from '../../reports/operations/check-text.ts'
@@ -113,6 +114,7 @@ export function recordOf({ definedIn, sourceFiles = [] }: CheckSource, outcome: 
     findings,
     routes: result?.routes,
     routeCoverage: outcome.routeCoverage,
+    guesses: result && listGuesses({ result, failures }),
     notes: result && describeCheck(result).notes,
     unusedKnown,
   }

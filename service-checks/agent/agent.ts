@@ -35,6 +35,7 @@ export function start(settings: AgentSettings): void {
   openChannel(settings.hubPath, receiveLater, () => void (hasHubFinished || kill(process.pid, 'SIGKILL')))
   state.skippedFiles = settings.skippedFiles ?? []
   state.onlyFiles = settings.onlyFiles
+  state.isParallel = settings.isParallel === true
   if (settings.cacheRoot !== undefined) trackInputs(settings.cacheRoot, settings.preloadOption)
   installTrialClock(globalThis)
   captureRequests(HUB_OBSERVER, settings.preloadOption, {

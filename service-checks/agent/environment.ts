@@ -36,9 +36,23 @@ function shellLiteral(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`
 }
 
+/** Node's own runner takes its concurrency only from the command line, so this shell code rewrites the arguments. */
+const ONE_TEST_FILE_AT_A_TIME = `previous=
+for word do
+  shift
+  case "$previous $word" in
+    '--test-concurrency '*) set -- "$@" 1 ;;
+    "$previous --test-concurrency="*) set -- "$@" --test-concurrency=1 ;;
+    *) set -- "$@" "$word" ;;
+  esac
+  previous=$word
+done
+case " $* " in *' --test '*) set -- --test-concurrency=1 "$@" ;; esac`
+
 /** A script such as `NODE_OPTIONS=--experimental-vm-modules jest` replaces the variable, so `node` puts the agent back. */
-function nodeShim(folder: string, preloadOption: string): string {
+function nodeShim(folder: string, preloadOption: string, isParallel: boolean): string {
   return `#!/bin/sh
+${isParallel ? '' : ONE_TEST_FILE_AT_A_TIME}
 preload=${shellLiteral(preloadOption)}
 case "$NODE_OPTIONS" in *"$preload"*) ;; *) export NODE_OPTIONS="$preload $NODE_OPTIONS" ;; esac
 rest=\${PATH##*${shellLiteral(folder)}:}
@@ -47,10 +61,11 @@ exec "$(PATH=$rest command -v node || echo ${shellLiteral(process.execPath)})" "
 }
 
 export function prepareEnvironment(options: Omit<AgentSettings, 'hubPath' | 'preloadOption'>): SuiteEnvironment {
-  const environment = prepareAgent('test', (folder, preloadOption): AgentSettings => {
+  const settingsOf = (folder: string, preloadOption: string): AgentSettings => {
     const hubPath = IS_WINDOWS ? `\\\\.\\pipe\\${basename(folder)}` : join(folder, 'hub')
     return { ...options, hubPath, preloadOption }
-  })
+  }
+  const environment = prepareAgent('test', settingsOf, options.isParallel === true)
   return { ...environment, hubPath: environment.settings.hubPath }
 }
 
@@ -58,6 +73,7 @@ export function prepareEnvironment(options: Omit<AgentSettings, 'hubPath' | 'pre
 export function prepareAgent<Settings>(
   command: keyof typeof AGENT_FILES,
   settingsOf: (folder: string, preloadOption: string) => Settings,
+  isParallel = true,
 ): AgentEnvironment<Settings> {
   const parent = IS_WINDOWS || Buffer.byteLength(tmpdir()) <= MAX_TEMPORARY_PATH_BYTES ? tmpdir() : '/tmp'
   removeAbandonedFolders(parent)
@@ -71,7 +87,7 @@ export function prepareAgent<Settings>(
   const agent = fileURLToPath(new URL(AGENT_FILES[command], import.meta.url))
   writeFileSync(preload, `require(${JSON.stringify(agent)}).start(${JSON.stringify(settings)})\n`)
   mkdirSync(shims)
-  writeFileSync(join(shims, 'node'), nodeShim(shims, preloadOption), { mode: 0o755 })
+  writeFileSync(join(shims, 'node'), nodeShim(shims, preloadOption, isParallel), { mode: 0o755 })
   const variables = {
     ...process.env,
     ...TOOL_SETTINGS,

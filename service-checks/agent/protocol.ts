@@ -20,6 +20,8 @@ export interface AgentSettings {
   readonly skippedFiles?: readonly string[]
   /** The only test files to run, if all others are to be skipped. */
   readonly onlyFiles?: readonly string[] | undefined
+  /** True if the runner may run several test files at once. */
+  readonly isParallel?: boolean | undefined
   /** Set with `--cache`: the folder to which the paths of inputs are relative. */
   readonly cacheRoot?: string | undefined
 }

@@ -37,6 +37,7 @@ interface AgentState {
   hasHadTrials: boolean
   skippedFiles: readonly string[]
   onlyFiles: readonly string[] | undefined
+  isParallel: boolean
 }
 
 export const state: AgentState = {
@@ -50,6 +51,7 @@ export const state: AgentState = {
   hasHadTrials: false,
   skippedFiles: [],
   onlyFiles: undefined,
+  isParallel: false,
 }
 
 /** Whether the running code works for a trial, even one that has ended. */

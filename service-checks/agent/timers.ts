@@ -33,6 +33,8 @@ const MIN_TIMEOUT_MS = 500
 const MAX_STRETCH = 2
 /** Keeps a timer that is almost due from spinning while the suite's clock stands still. */
 const MIN_WAIT_MS = 10
+/** A test may be waiting for a shorter timeout, if that keeps the process alive. */
+const MIN_JOB_DELAY_MS = 30_000
 const TIMER_MODULE = /^node:(?:internal\/)?(?:timers|async_hooks)/
 /** These read the clock before they run a job, so firing their timers early would show nothing. */
 const SCHEDULER =
@@ -180,6 +182,12 @@ function isOwnInterval({ timer, frame }: TrackedTimer): boolean {
   return timer._repeat !== null && isOwnFile(frame.file)
 }
 
+/** A sleep passes the `resolve` of its promise, which has no source text, and would end for good if it were called. */
+function isDelayedJob({ timer, frame, callback }: TrackedTimer): boolean {
+  const isSleep = callback.name === '' && String(callback).includes('[native code]')
+  return isOwnFile(frame.file) && !isSleep && (!timer.hasRef() || timer._idleTimeout >= MIN_JOB_DELAY_MS)
+}
+
 export function runIntervals(): void {
   const intervals = pending().filter(isOwnInterval)
   for (const { timer, callback } of intervals) native.nextTick(() => callback.apply(timer, timer._timerArgs ?? []))
@@ -189,7 +197,7 @@ export interface BackgroundTimer {
   readonly frame: Frame
   /** The package that has set the timer. Undefined if the application has set it. */
   readonly scheduler: string | undefined
-  /** Runs the callback of an interval. A timeout cannot run once more without a change to its schedule. */
+  /** Runs the timer's callback once more. Undefined if that would disturb the suite. */
   readonly run: (() => unknown) | undefined
 }
 
@@ -198,8 +206,16 @@ export function listBackgroundTimers(): readonly BackgroundTimer[] {
   const background = pending().filter((one) => one.origin === undefined || isOwnInterval(one))
   return background.map((one) => {
     const { timer, callback, frame } = one
-    const run = (): unknown => callback.apply(timer, timer._timerArgs ?? [])
-    return { frame, scheduler: SCHEDULER.exec(frame.file)?.[1], run: isOwnInterval(one) ? run : undefined }
+    const run = (): unknown => {
+      // A job that sets its next timeout forgets this one, which must then not keep the process alive.
+      if (timer._repeat === null) timer.unref()
+      return callback.apply(timer, timer._timerArgs ?? [])
+    }
+    return {
+      frame,
+      scheduler: SCHEDULER.exec(frame.file)?.[1],
+      run: isOwnInterval(one) || isDelayedJob(one) ? run : undefined,
+    }
   })
 }
 

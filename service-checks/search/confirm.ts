@@ -1,6 +1,8 @@
 /** Judges the trials, settles doubts about their values, and repeats each anomaly in a new world. */
 import { DAMAGES } from '../../checks/finding-cause.ts'
+import { differsOnlyInTimes } from '../../checks/operation-results.ts'
 import type { Evidence } from './data/executor.ts'
+import { SECOND_MS } from './data/instants.ts'
 import { distinct, groupBy, unique } from './data/lists.ts'
 import type { Masks } from './data/masks.ts'
 import type { Spec } from './data/spec.ts'
@@ -16,7 +18,14 @@ import {
 } from './data/trial.ts'
 import { causeKeyOf, causeOf } from './explain/cause.ts'
 import { findingOf, groupFactsOf, wouldFail } from './explain/finding.ts'
-import { type Group, groupByCause, isFalseRefusal, majorTablesOf, subjectOf } from './explain/groups.ts'
+import {
+  type Group,
+  groupByCause,
+  isCrashWithoutFault,
+  isFalseRefusal,
+  majorTablesOf,
+  subjectOf,
+} from './explain/groups.ts'
 import { Adviser } from './explain/hints.ts'
 import { acceptingEntry } from './explain/known.ts'
 import type { Outcome } from './explain/result.ts'
@@ -30,6 +39,8 @@ import { type Knowledge, masksOf } from './learn/learn.ts'
 import { lateSingle, pairsBySecond, serialPairs } from './learn/serial-trials.ts'
 import { aroundJob } from './plan/jobs.ts'
 import { type Planning, unlessStopped, type Worlds } from './run/worlds.ts'
+
+const RANDOM_UUID = /^[\da-f]{8}-[\da-f]{4}-[47][\da-f]{3}-[\da-f]{4}-[\da-f]{12}$/i
 
 /** All trials, judged with the masks that are known at one time. */
 interface Verdicts {
@@ -246,6 +257,7 @@ export class Confirmer {
           anomaly!.warning === undefined,
           majorTablesOf(anomaly!.differences),
           isFalseRefusal(anomaly!),
+          isCrashWithoutFault(anomaly!.symptom, anomaly!.result.trial),
         ]),
       }
       experiments.push({ ...preparation, trials: [anomaly!.result.trial], confirms })
@@ -261,6 +273,7 @@ export class Confirmer {
         references: references.map((result) => ({ ...result, steps: [] })),
         origins: masks.origins,
         facts,
+        causeTrials: group.map(({ result: { trial, changes } }) => ({ trial, tables: Object.keys(changes.tables) })),
         states: this.worlds.serialStates.ofGrowing(anomaly!.result.changes.tables),
       })
     }
@@ -275,10 +288,24 @@ export class Confirmer {
    * A value that is made from the current second is equal for some pairs of calls, and two rows may then become one. On a real
    * clock, chance decides that for a race as for a serial run, so the race is compared with both possibilities.
    */
-  private clockReferencesOf({ result: { trial } }: Anomaly): readonly Trial[] {
-    const mayUseClock = this.verdicts.masks.origins.some(({ kind }) => kind === 'time' || kind === 'opaque')
-    if (this.worlds.executor.hasRealClock !== true || trial.kind !== 'race' || !mayUseClock) return []
+  private clockReferencesOf(anomaly: Anomaly): readonly Trial[] {
+    const { trial } = anomaly.result
+    if (this.worlds.executor.hasRealClock !== true || trial.kind !== 'race' || checkOf(anomaly) !== 'race') return []
+    if (!this.mayUseWholeSeconds(anomaly)) return []
     return pairsBySecond(this.knowledge.profile, trial.operations[0]!, trial.operations[1]!)
+  }
+
+  /** A finer time differs between any two calls, and so does an id. Any other generated value may be a hash of the second. */
+  private mayUseWholeSeconds({ result: { changes, calls } }: Anomaly): boolean {
+    const { comparer, spec } = this.verdicts.serial
+    const rows = Object.keys(changes.tables).flatMap((table) => comparer.maskedRows(changes, table))
+    const responses = calls.map(({ operation, body }) =>
+      comparer.maskedResponse(spec.operations[operation]!.name, body, changes),
+    )
+    return [...rows, ...responses].some(({ instants, names }) => {
+      const hasWholeSecond = instants.some(({ ms }) => ms % SECOND_MS === 0)
+      return hasWholeSecond || names.some(({ name, isUnique }) => !isUnique && !RANDOM_UUID.test(name))
+    })
   }
 
   /** Returns true if there were new ones, with which all trials have been judged again. */
@@ -317,7 +344,7 @@ export class Confirmer {
 function mergedByCause(repeats: readonly Repeat[]): readonly Repeat[] {
   const isWithItself = ({ anomaly }: Repeat): boolean => {
     const [a, b] = anomaly!.result.trial.operations
-    return a === b && anomaly!.differences.length > 0
+    return a === b && anomaly!.differences.length > 0 && !differsOnlyInTimes(anomaly!)
   }
   return Array.from(groupBy(repeats, (repeat) => repeat.causeKey ?? repeat).values(), (alike) => {
     const errors = alike.filter(({ anomaly }) => anomaly!.warning === undefined)

@@ -161,11 +161,11 @@ export class Recorder {
 
   async read(calls: readonly CallResult[]): Promise<{ changes: Changes; holdsLock: boolean }> {
     const { stores, spec, setupPeriods } = this.prepared
-    const { tables, holdsLock } = await stores.changes()
+    const { tables, uncountedCalls, holdsLock } = await stores.changes()
     if (spec.observe !== undefined) tables[OBSERVED] = { key: [], removed: [], added: [await this.observe()] }
     const oldValues = stores.oldValuesIn([tables, calls.map(({ body }) => body)])
     const period = [this.beganWallMs, this.beganWallMs + Math.ceil(this.activeUntilMs())] as const
-    return { changes: { tables, oldValues, period, setupPeriods }, holdsLock }
+    return { changes: { tables, uncountedCalls, oldValues, period, setupPeriods }, holdsLock }
   }
 
   /** The last moment at which a program can have read a time that ended up in the state. */

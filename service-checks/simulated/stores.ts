@@ -11,7 +11,7 @@ import { isProgram, type Spec } from '../search/data/spec.ts'
 import type { TableChanges } from '../search/data/trial.ts'
 import { valuesIn } from '../search/data/values.ts'
 import { AwsState, comparesAwsCalls } from './aws/aws-state.ts'
-import { fakeEffects, mailEffects, tabulateEffects } from '../search/run/fake-effects.ts'
+import { describeReceived, joinReceived, type Received } from '../search/run/fake-effects.ts'
 import { SqliteState } from './sqlite-state.ts'
 
 interface TrackedStore {
@@ -106,7 +106,9 @@ export class Stores {
   }
 
   /** The rows that differ from those at the start, and whether more locks are held than then. */
-  async changes(): Promise<{ tables: Record<string, TableChanges>; holdsLock: boolean }> {
+  async changes(): Promise<
+    { tables: Record<string, TableChanges>; holdsLock: boolean } & Pick<Received, 'uncountedCalls'>
+  > {
     const tables: Record<string, TableChanges> = {}
     let holdsLock = false
     for (const { service, tracker, held } of this.tracked) {
@@ -115,7 +117,8 @@ export class Stores {
       for (const [name, { key, removed, added, expires, lifetimeMs }] of Object.entries(now.tables))
         tables[`${service}/${name}`] = { key, removed, added, canExpire: expires !== undefined, lifetimeMs }
     }
-    return { tables: { ...tables, ...(await this.callsToFakes()) }, holdsLock }
+    const { tables: received, uncountedCalls } = await this.callsToFakes()
+    return { tables: { ...tables, ...received }, uncountedCalls, holdsLock }
   }
 
   /** The rows that the databases had at the start, and those that they have gained since. */
@@ -136,10 +139,10 @@ export class Stores {
     this.mailsBefore = this.run.traffic.mails().length
   }
 
-  private async callsToFakes(): Promise<Record<string, TableChanges>> {
+  private async callsToFakes(): Promise<Received> {
     const { traffic, services } = this.run
     const { idempotencyKeys } = this.spec
-    const tables: Record<string, TableChanges> = {}
+    const byFake: Received[] = []
     for (const fake of this.spec.fakes) {
       const nodes = new Set(services.named(fake).map(({ node }) => node.id))
       const isOwn = ({ to }: { readonly to: string }): boolean => nodes.has(to)
@@ -148,9 +151,8 @@ export class Stores {
       const received = traffic.answeredRequests().slice(this.requestsBefore).filter(isOwn)
       const requests = comparesAwsCalls(this.spec, fake) ? received : received.filter((one) => !isInContents(one))
       const mails = await Promise.all(traffic.mails().slice(this.mailsBefore).filter(isOwn).map(readMail))
-      const effects = [...fakeEffects(requests, idempotencyKeys), ...mailEffects(mails, idempotencyKeys)]
-      Object.assign(tables, tabulateEffects(fake, effects))
+      byFake.push(describeReceived(fake, requests, mails, idempotencyKeys))
     }
-    return tables
+    return joinReceived(byFake)
   }
 }

@@ -1,6 +1,7 @@
 /** Follows jest through its interfaces for runners and environments. */
 import { type Exports, requireFunction, replaceExport, wrapMethod } from '../packages/wrapping.ts'
 import type { AnyFunction } from '../native.ts'
+import { limitJestWorkers } from './file-order.ts'
 import { bodyBegan, bodyEnded, fileEnded, hookBegan, isSkippedFile, testFailed } from './test-phases.ts'
 
 interface CircusEvent {
@@ -49,6 +50,7 @@ function followEvents(environment: Environment, file: string): void {
 export function watchJestRunner({ default: { prototype } }: Exports): void {
   requireFunction(prototype, 'on')
   wrapMethod(prototype, 'runTests', (proceed, [files, ...rest], runner) => {
+    limitJestWorkers(runner)
     runner.on('test-file-success', reportFile)
     runner.on('test-file-failure', ([{ path }]: [TestFile]) => fileEnded(path, false))
     return proceed([files.filter(({ path }: TestFile) => !isSkippedFile(path)), ...rest])

@@ -1,6 +1,7 @@
 import type { EventEmitter } from 'node:events'
 import { createRequire } from 'node:module'
 import { wrapMethod } from '../packages/wrapping.ts'
+import { limitMochaWorkers } from './file-order.ts'
 import { bodyBegan, endingBody, fileEnded, hookBegan, isSkippedFile, testFailed } from './test-phases.ts'
 
 export const MOCHA_RUNNABLE = /[\\/]node_modules[\\/]mocha[\\/]lib[\\/]runnable\.[cm]?js$/
@@ -32,8 +33,12 @@ interface MochaRunner extends EventEmitter {
   readonly test?: { readonly file?: string }
 }
 
-export function watchMocha({ Runner }: { readonly Runner: { readonly prototype: MochaRunner } }): void {
-  const { prototype } = Runner
+export function watchMocha(Mocha: {
+  readonly prototype: object
+  readonly Runner: { readonly prototype: MochaRunner }
+}): void {
+  const { prototype } = Mocha.Runner
+  limitMochaWorkers(Mocha.prototype)
   wrapMethod(prototype, 'hook', (proceed, [name], runner) => {
     hookBegan(name, runner.suite.file)
     return proceed()

@@ -5,6 +5,7 @@ import { reportUnsupported } from '../packages/unsupported.ts'
 import { type Exports, requireFunction, wrapMethod } from '../packages/wrapping.ts'
 import { type AnyFunction, intercept } from '../native.ts'
 import { state } from '../state.ts'
+import { limitVitestWorkers } from './file-order.ts'
 import { fileEnded, hookBegan, isSkippedFile, runBody, testFailed } from './test-phases.ts'
 
 /** A file, a suite or a test. */
@@ -75,6 +76,7 @@ function listFailures({ name, result, tasks = [] }: Task): readonly string[] {
 
 export function watchVitestProjects({ Vitest }: Exports): void {
   wrapMethod(Vitest.prototype, 'start', (proceed, _parameters, vitest) => {
+    for (const { config } of [vitest, ...(vitest.projects ?? [])]) limitVitestWorkers(config)
     for (const project of vitest.projects ?? []) skipFiles(project)
     return proceed()
   })

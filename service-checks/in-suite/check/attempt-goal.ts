@@ -12,8 +12,8 @@ const LEAVES_DAMAGE = new Set<Obstacle['kind']>(['hang', 'changed by trial', 'pr
 export async function attemptGoal(goal: Goal, options: AttemptOptions): Promise<Attempt> {
   if (goal.adaptRival === undefined) return await attemptUnderAnyClock(goal, options)
   let wasObstructed = false
-  for (const rival of goal.adaptRival()) {
-    const attempt = await attemptUnderAnyClock({ ...goal, requests: [goal.requests[0], rival] }, options)
+  for (const form of goal.adaptRival()) {
+    const attempt = await attemptUnderAnyClock({ ...goal, ...form }, options)
     if (attempt.status === 'checked') return attempt
     // A request of another test may lack its mocks or its stores here. The result then lists the pair as not raced.
     if (attempt.status === 'obstructed' && LEAVES_DAMAGE.has(attempt.obstacle.kind)) return attempt

@@ -5,13 +5,14 @@ import type { Obstacle } from '../../../checks/suite-results.ts'
 import type { SearchControl } from '../../../explore/scenario/directed-search.ts'
 import type { Spec } from '../../search/data/spec.ts'
 import type { SentRequest } from '../../search/data/trial.ts'
+import type { ObservedRequest } from '../hub/requests.ts'
 import type { Watcher } from '../hub/watcher.ts'
 import type { ConfirmedFinding } from '../trials/executor.ts'
 import type { KnownOrigins } from './known-origins.ts'
 import type { SuiteRules } from './options.ts'
 import type { StoreClockWaits } from './store-clock.ts'
 
-export interface AttemptFinding extends Omit<ConfirmedFinding, 'result'> {
+export interface AttemptFinding extends Pick<ConfirmedFinding, 'finding' | 'routes' | 'obstacle'> {
   /** The test files that have sent the goal's requests, if all are known. */
   readonly testFiles?: readonly string[] | undefined
 }
@@ -57,6 +58,8 @@ export interface AttemptOptions {
   readonly control: SearchControl
   /** The writes of the test so far. Their bodies show which other fields an update may set. */
   readonly setupRequests: readonly SentRequest[]
+  /** The latest requests of the process, including reads. */
+  readonly recentRequests: readonly ObservedRequest[]
   /** True if the test has continued since the request. */
   readonly isPostponed: boolean
   readonly injectsFaults: boolean

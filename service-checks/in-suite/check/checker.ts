@@ -45,7 +45,7 @@ export class Checker implements RequestListener {
   constructor(hub: Hub, process: SuiteProcess, options: SchedulerOptions) {
     this.ledger = options.ledger
     this.watcher = new Watcher(hub, process, this)
-    this.scheduler = new Scheduler(this.watcher, options)
+    this.scheduler = new Scheduler(this.watcher, options, this.recent)
   }
 
   get needsRows(): boolean {

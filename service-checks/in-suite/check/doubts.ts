@@ -24,17 +24,19 @@ export function findDoubt(
 ): Obstacle | undefined {
   if (confirmed.obstacle !== undefined) return confirmed.obstacle
   if (!isRepairable(confirmed, rules)) return undefined
-  const { changes, timers } = confirmed.result
-  if (timers.length > 0) return { kind: 'timer' }
+  const { changes, timers, trial } = confirmed.result
+  const traces = Object.keys(changes.tables)
+  // The request's own timer may also remember the step that has failed, and repeat it.
+  const repeatsStep = confirmed.lateSteps.some(({ id }) => id === trial.target?.step)
+  if (timers.length > 0 && (repeatsStep || touches({ steps: confirmed.lateSteps }, traces))) return { kind: 'timer' }
 
   // A job can only repair what has left a trace.
-  const traces = Object.keys(changes.tables)
   if (traces.length === 0) return undefined
   const job = jobs.find((one) => touches(one, traces)) ?? jobs.find(({ steps }) => steps === undefined)
   return job && { kind: 'timer', subject: job.source }
 }
 
-function touches({ steps = [] }: ObservedJob, tables: readonly string[]): boolean {
+function touches({ steps = [] }: Pick<ObservedJob, 'steps'>, tables: readonly string[]): boolean {
   return steps.some((step) =>
     tables.some((table) => (step.reads === 'all' ? serviceOf(table) === step.to : mentions(step, table))),
   )

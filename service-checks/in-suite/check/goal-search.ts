@@ -1,5 +1,5 @@
 /** Searches one goal on copies of the databases, in one state and under one clock. */
-import type { OperationsResult } from '../../../checks/operation-results.ts'
+import type { OperationFinding, OperationsResult } from '../../../checks/operation-results.ts'
 import { type Obstacle, Obstructed } from '../../../checks/suite-results.ts'
 import { ID_RANGES, type Origin } from '../../search/data/masks.ts'
 import type { Spec } from '../../search/data/spec.ts'
@@ -12,8 +12,16 @@ import type { SavedState } from '../hub/requests.ts'
 import { bodyOf } from '../hub/requests.ts'
 import { obstacleOf } from '../hub/suite-process.ts'
 import { TrialDatabases } from '../trials/databases.ts'
-import { NeedsStoreClock, SuiteExecutor } from '../trials/executor.ts'
-import { type Attempt, type AttemptOptions, type CheckedAttempt, type Clock, NOT_APPLICABLE } from './attempt.ts'
+import { type ConfirmedFinding, NeedsStoreClock, SuiteExecutor } from '../trials/executor.ts'
+import { gradeByAftermath } from './aftermath.ts'
+import {
+  type Attempt,
+  type AttemptFinding,
+  type AttemptOptions,
+  type CheckedAttempt,
+  type Clock,
+  NOT_APPLICABLE,
+} from './attempt.ts'
 import { findDoubt, isRepairable } from './doubts.ts'
 import { type Goal, listRoutes } from './goals.ts'
 import { findReorderedList } from './list-order.ts'
@@ -46,10 +54,14 @@ const CAUSED_BY_TEST = new Set<Obstacle['kind']>([
  */
 const REPEAT_MARGIN_MS = 20_000
 
-export function isPlainPass({ unknown, repaired, trials, resetCosts }: OperationsResult): boolean {
-  if (repaired.length > 0 || resetCosts.length > 0) return false
-  const hasFinding = trials.some(({ findings, hasKnownFinding }) => findings.length > 0 || hasKnownFinding)
-  return !hasFinding && unknown.every(({ kind }) => kind === 'stopped')
+/** A search is steady if all that it has seen has recurred. */
+function isSteady({ unknown, repaired, resetCosts }: OperationsResult): boolean {
+  return repaired.length === 0 && resetCosts.length === 0 && unknown.every(({ kind }) => kind === 'stopped')
+}
+
+export function isPlainPass(result: OperationsResult): boolean {
+  const hasFinding = result.trials.some(({ findings, hasKnownFinding }) => findings.length > 0 || hasKnownFinding)
+  return !hasFinding && isSteady(result)
 }
 
 type Depth = 'only repeat' | 'search'
@@ -64,10 +76,12 @@ export class GoalSearch {
   private readonly options: AttemptOptions
   private readonly databases = new TrialDatabases()
   private readonly obstacles: Obstacle[] = []
+  private readonly graded = new Map<ConfirmedFinding, OperationFinding>()
   private spec!: Spec
   private executor!: SuiteExecutor
   /** True once a repetition has done what its original did. */
   private hasRepeated = false
+  private skippedStep: string | undefined
 
   constructor(goal: Goal, clock: Clock, options: AttemptOptions) {
     this.goal = goal
@@ -88,7 +102,8 @@ export class GoalSearch {
     } catch (error) {
       const obstacle = obstacleOf(error)
       const isTooLate = isPostponed && !this.hasRepeated && CAUSED_BY_TEST.has(obstacle.kind)
-      return { status: 'obstructed', obstacle, isTooLate }
+      const skippedStep = obstacle.kind === 'memory' ? this.skippedStep : undefined
+      return { status: 'obstructed', obstacle: { ...obstacle, skippedStep }, isTooLate }
     }
   }
 
@@ -181,8 +196,9 @@ export class GoalSearch {
     else if (spec.prune && !mayConflict(spec, singles)) return undefined
     try {
       const result = await executor.complete(searchOperations(spec, executor, this.options.control))
-      if (result !== undefined && !isPlainPass(result)) await executor.learnStoreClock()
+      if (result !== undefined && !isSteady(result)) await executor.learnStoreClock()
       if (!goal.isGuess && this.obstacles.length === 0) await this.noteBlindSpots(labels[0]!, singles[0]!)
+      await this.gradeFindings()
       await this.confirmWrites()
       this.shareOrigins()
       return result
@@ -205,6 +221,12 @@ export class GoalSearch {
     if (path !== undefined) this.obstacles.push({ kind: 'other values', subject: path })
     const list = findReorderedList(repetition.changes.tables, this.spec.ignore)
     if (list !== undefined) this.obstacles.push({ kind: 'list order', subject: list })
+  }
+
+  private async gradeFindings(): Promise<void> {
+    const { spec, executor, goal, options } = this
+    const setting = { spec, executor, original: goal.requests[0].original, recentRequests: options.recentRequests }
+    for (const confirmed of executor.findings) this.graded.set(confirmed, await gradeByAftermath(confirmed, setting))
   }
 
   private shareOrigins(): void {
@@ -232,9 +254,11 @@ export class GoalSearch {
     const { taken } = this.goal.requests[0].original
     const accesses = taken.map((step) => step.access())
     const table = cachedTable(accesses, result.steps)
-    const omitted = this.options.isPostponed ? findOmittedStep(taken, result.sent) : undefined
-    if (table !== undefined) this.obstacles.push({ kind: 'memory', subject: table })
-    else if (omitted !== undefined) this.obstacles.push({ kind: 'other steps', subject: omitted.key })
+    const omitted = findOmittedStep(taken, result.sent)
+    this.skippedStep = omitted?.sent?.name ?? omitted?.key
+    if (table !== undefined) this.obstacles.push({ kind: 'memory', subject: table, skippedStep: this.skippedStep })
+    else if (omitted !== undefined && this.options.isPostponed)
+      this.obstacles.push({ kind: 'other steps', subject: omitted.key })
     return result
   }
 
@@ -249,8 +273,8 @@ export class GoalSearch {
     const { rules } = this.options.knowledge
     const mayNeedJobs = executor.findings.some((confirmed) => isRepairable(confirmed, rules))
     const jobs = mayNeedJobs ? await executor.observeJobs() : []
-    const findings = executor.findings.map((confirmed) => ({
-      finding: confirmed.finding,
+    const findings = executor.findings.map((confirmed): AttemptFinding => ({
+      finding: this.graded.get(confirmed) ?? confirmed.finding,
       routes: confirmed.routes,
       obstacle: findDoubt(confirmed, jobs, rules),
     }))

@@ -4,7 +4,7 @@ import { conflictsOf } from '../../journeys/check/effects.ts'
 import { outlineOf, shapeOf } from '../../journeys/check/survey.ts'
 import { boundariesOf, writingRefusalsOf } from '../../journeys/rivals/boundaries.ts'
 import type { ObservedRequest, SavedState } from '../hub/requests.ts'
-import { adaptRival, type RivalPool } from '../rivals/pool.ts'
+import { adaptHost, adaptRival, canHost, type RivalPool } from '../rivals/pool.ts'
 import type { Send, Sendable } from '../trials/calls.ts'
 
 /** One search: the races and faults of a request, or the races of two. */
@@ -16,12 +16,14 @@ export interface Goal {
   readonly states: readonly SavedState[]
   /** True if no test has seen these requests write in these states. If they do not, nothing is missing. */
   readonly isGuess: boolean
+  /** True for two requests that are raced only because they use the same data. */
+  readonly isPlainPair?: boolean
   /** Tells apart the goals that have the same key and requests, but build different rivals. */
   readonly variant?: unknown
   /** Gives the second request. What it sends for that becomes a part of the state. */
   readonly buildRival?: (send: Send) => Promise<Sendable | undefined>
-  /** Set if the second request is from another test. Gives the forms in which it may work in this state. */
-  readonly adaptRival?: () => readonly Sendable[]
+  /** Set if the second request is from another test. Gives the forms in which the two may work together. */
+  readonly adaptRival?: () => readonly Pick<Goal, 'requests' | 'states'>[]
 }
 
 /** Each rival costs a search, and the later a write, the more likely it is to concern the same rows. */
@@ -99,7 +101,13 @@ function pairGoals(test: readonly ObservedRequest[]): Goal[] {
     .reverse()
     .map((other) => {
       const states = [stateBefore(other, request), stateBefore(request, other)]
-      return { key: identifyPair(other, request), requests: [asSent(other), asSent(request)], states, isGuess: true }
+      return {
+        key: identifyPair(other, request),
+        requests: [asSent(other), asSent(request)],
+        states,
+        isGuess: true,
+        isPlainPair: true,
+      }
     })
 }
 
@@ -112,11 +120,23 @@ export function identifyPair(...requests: readonly ObservedRequest[]): string {
 /** Races the last request of `test`, which has written, with the conflicting requests of the whole suite. */
 export function borrowRivals(test: readonly ObservedRequest[], pool: RivalPool, process: object): Goal[] {
   const request = test.at(-1)!
-  return pool.add(request, process).map((rival) => ({
-    key: JSON.stringify(['borrowed', identifyPair(rival.request, request)]),
-    requests: [asSent(request), asSent(rival.request)],
-    states: [addOtherStores(request.before, test)],
-    isGuess: true,
-    adaptRival: () => adaptRival(rival, test, process),
-  }))
+  const ownState = addOtherStores(request.before, test)
+  return pool.add(request, process).map((rival): Goal => {
+    // The rows of either test may be the ones on which both work, whichever test runs first.
+    const earlierStates = canHost(rival, request) ? [stateBefore(rival.request, request)] : []
+    return {
+      key: JSON.stringify(['borrowed', identifyPair(rival.request, request)]),
+      requests: [asSent(request), asSent(rival.request)],
+      states: [ownState, ...earlierStates],
+      isGuess: true,
+      isPlainPair: true,
+      adaptRival: () => [
+        ...adaptRival(rival, test, process).map((form) => ({
+          requests: [asSent(request), form] as const,
+          states: [ownState],
+        })),
+        ...earlierStates.map((state) => ({ requests: adaptHost(rival, request, process), states: [state] })),
+      ],
+    }
+  })
 }

@@ -1,4 +1,5 @@
 /** What only the whole suite shows about a finding: whether any request reads its log, and whether its index holds. */
+import type { Guess } from '../../../checks/excuses.ts'
 import type { OperationFinding, WarningReason } from '../../../checks/operation-results.ts'
 import type { TableImage } from '../../../stores/databases/data/table-copy.ts'
 import { distinct } from '../../search/data/lists.ts'
@@ -7,6 +8,7 @@ import {
   isHistory,
   isOnlySortKey,
   routesLoggingTo,
+  routesReading,
   type RouteTableUse,
   usesOfRoute,
 } from '../../search/data/table-use.ts'
@@ -16,6 +18,13 @@ import type { ObservedRequest } from '../hub/requests.ts'
 
 /** Bounds the memory for a long suite. The images of a table share their unchanged rows. */
 const MAX_IMAGES_PER_TABLE = 500
+
+/** Keeps a guess if it is still among the reasons of its warning. A log may have turned out to be a history. */
+function reviseGuess(guess: Guess, reasons: readonly WarningReason[]): readonly Guess[] {
+  const kinds = new Set<string>(reasons.map(({ kind }) => kind))
+  if (kinds.has(guess.rule)) return [guess]
+  return guess.rule === 'log' && kinds.has('history') ? [{ ...guess, rule: 'history' }] : []
+}
 
 export class Hindsight {
   private readonly uses = new Map<string, RouteTableUse>()
@@ -45,7 +54,10 @@ export class Hindsight {
       Array.from(this.images.get(table) ?? [], ({ entries }) => entries.flatMap(({ rows }) => rows)),
     )
     const reasons = (finding.warningReasons ?? []).flatMap((reason) => this.reviewReason(reason))
-    if (reasons.every((reason) => reason !== undefined)) return { ...finding, cause, warningReasons: distinct(reasons) }
+    if (reasons.every((reason) => reason !== undefined)) {
+      const guesses = finding.guesses?.flatMap((guess) => reviseGuess(guess, reasons))
+      return { ...finding, cause, guesses, warningReasons: distinct(reasons) }
+    }
     return {
       ...finding,
       cause,
@@ -56,6 +68,7 @@ export class Hindsight {
           ? 'data'
           : finding.damage,
       warningReasons: [],
+      guesses: [],
       failsCheck: true,
       isPossiblyHarmless: false,
       hints: [],
@@ -66,7 +79,7 @@ export class Hindsight {
   /** Returns the reasons that take the place of one. Undefined stands for a reason that no longer excuses its finding. */
   private reviewReason(reason: WarningReason): readonly (WarningReason | undefined)[] {
     if (this.stands(reason)) return [reason]
-    if (reason.kind === 'bookkeeping' && reason.otherwise !== undefined)
+    if ('otherwise' in reason && reason.otherwise !== undefined)
       return reason.otherwise.flatMap((other) => this.reviewReason(other))
     return [this.asHistory(reason)]
   }
@@ -80,6 +93,10 @@ export class Hindsight {
   private stands(reason: WarningReason): boolean {
     if (reason.kind === 'sort key') return isOnlySortKey(reason.table, reason.column, [...this.uses.values()])
     if (reason.kind === 'bookkeeping') return isBookkeeping(reason, [...this.uses.values()])
+    if (reason.kind === 'unnoticed') {
+      const readers = reason.tables.flatMap((table) => routesReading(table, [...this.uses.values()]))
+      return readers.every((route) => reason.routes.includes(route))
+    }
     if (reason.kind !== 'log') return true
     const routes = routesLoggingTo(reason.table, [...this.uses.values()])
     return routes.length >= (reason.evidence === 'shared log' ? 2 : 1)

@@ -15,6 +15,7 @@ import { Hindsight } from './hindsight.ts'
 import { KnownOrigins } from './known-origins.ts'
 import type { CheckSummary } from './merge-attempts.ts'
 import { isExcluded, type SuiteRules } from './options.ts'
+import { RepeatedSearches } from './repeated-searches.ts'
 import { DeclaredRoutes } from './route-coverage.ts'
 import { findRouteGaps, type RouteRecord, unsupported } from './route-gaps.ts'
 import { belongsToShard } from './shards.ts'
@@ -56,6 +57,7 @@ export class Ledger implements SharedKnowledge {
   readonly clocks = new Map<string, Clock>()
   readonly hindsight = new Hindsight()
   readonly wrongGuesses = new WrongGuesses()
+  readonly repeatedSearches = new RepeatedSearches()
   readonly rivals = new RivalPool()
   /** The test files in which a connection that a body has opened was still open at its end. */
   readonly filesKeepingConnections = new Set<string | undefined>()
@@ -115,8 +117,10 @@ export class Ledger implements SharedKnowledge {
     if (!belongsToShard(routes, this.rules.shard)) return false
     if (this.rules.trials === 'faults' && routes.length > 1) return false
     if (goal.isGuess && routes.some((route) => this.isUncheckable(route))) return false
-    if (goal.adaptRival !== undefined && !this.borrowedPairs.admit(goal)) return false
     const record = this.goals.get(goal.key)
+    const maySkip = this.rules.isThorough !== true && (record === undefined || record.isWrongGuess)
+    if (maySkip && this.repeatedSearches.skip(goal, record !== undefined)) return false
+    if (goal.adaptRival !== undefined && !this.borrowedPairs.admit(goal)) return false
     if (record === undefined) return goal.isGuess || this.admitsKindOfWrite(goal)
     // A later run shows whether the tests pass without the trials that have been made.
     return record.run < this.run ? record.isUnfinished : record.mayImprove
@@ -154,6 +158,7 @@ export class Ledger implements SharedKnowledge {
     record.files.add(file)
     if (attempt === undefined) return
     record.attempts.push(addTestFiles(attempt, goal))
+    if (attempt.status === 'checked' && attempt.result.trials.length > 0) this.repeatedSearches.noteChecked(goal)
     if (attempt.status === 'obstructed' && attempt.obstacle.kind === 'changed by trial')
       for (const route of routes) this.stoppedRoutes.add(route)
   }
@@ -180,7 +185,10 @@ export class Ledger implements SharedKnowledge {
       const doubt = { source: confirmed.obstacle.subject }
       return { ...confirmed, finding: { ...finding, doubt, failsCheck: false } }
     })
-    return { ...attempt, findings }
+    const dropped = attempt.findings.filter((confirmed) => !remaining.includes(confirmed))
+    const ofBookkeeping = dropped.flatMap(({ finding }) => this.hindsight.review(finding).guesses ?? [])
+    const guesses = [...(attempt.result.guesses ?? []), ...ofBookkeeping]
+    return { ...attempt, findings, result: { ...attempt.result, guesses } }
   }
 
   private findOwnGoals(route: string): readonly GoalRecord[] {

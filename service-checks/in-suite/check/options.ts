@@ -37,6 +37,7 @@ export interface SuiteRules extends Pick<OperationsSetup<unknown>, (typeof RULE_
   /** Set if only one kind of trial runs, as in the replay of a finding. */
   readonly trials?: TrialSelection | undefined
   readonly shard?: Shard | undefined
+  readonly isThorough?: boolean | undefined
   /** False if no timer or job repairs what a failed request leaves, so that such damage is a finding. */
   readonly timersRepair?: boolean | undefined
 }

@@ -56,6 +56,8 @@ export class Scheduler {
   lastCheckedRoute: string | undefined
   private readonly watcher: Watcher
   private readonly options: SchedulerOptions
+  /** The checker keeps this list up to date. */
+  private readonly recentRequests: readonly ObservedRequest[]
   private readonly postponed = new Map<TestRunner, QueuedGoal[]>()
   private readonly checkedAlone = new WeakSet<ObservedRequest>()
   /** The postponed requests that have not yet been repeated since their test ended. */
@@ -66,7 +68,8 @@ export class Scheduler {
    */
   private spoiledApp: number | undefined
 
-  constructor(watcher: Watcher, options: SchedulerOptions) {
+  constructor(watcher: Watcher, options: SchedulerOptions, recentRequests: readonly ObservedRequest[]) {
+    this.recentRequests = recentRequests
     this.watcher = watcher
     this.options = options
   }
@@ -168,6 +171,7 @@ export class Scheduler {
       knowledge: ledger,
       control,
       setupRequests,
+      recentRequests: this.recentRequests,
       isPostponed,
       faultsUntilMs: budget.elapsedMs() + shareMs,
       leftMs: budget.leftMs,
@@ -181,6 +185,7 @@ export class Scheduler {
     const lateObstacle = isPostponed && goal.isGuess ? await this.verifyRequests(goal, options) : undefined
     if (lateObstacle !== undefined) {
       const attempt = { status: 'obstructed', obstacle: lateObstacle, isTooLate: true } as const
+      progress.attempted(listRoutes(goal), attempt)
       return ledger.record(goal, attempt, file)
     }
     do await this.attempt(queued, options, lookup)

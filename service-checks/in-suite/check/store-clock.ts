@@ -1,6 +1,6 @@
 /**
  * Decides which searches wait a second to learn the values that follow the clock of a store. Without the wait, fewer
- * values are masked, so a pass holds. After any other result, the search waits after all, and starts again if that
+ * values are masked, so a pass holds. After a result that such a value could explain, the search waits after all, and starts again if that
  * reveals more such values.
  */
 import { KnownOrigins } from './known-origins.ts'

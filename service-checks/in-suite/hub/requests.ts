@@ -66,6 +66,8 @@ export interface ObservedRequest extends Activity, SeenRequest, Footprint {
 const WILDCARD = /\*|\.\.\.|\(\.|\{\//
 /** A declared segment with many digits, or a long one with any digit, may be a secret, as in the path of a webhook. */
 const POSSIBLE_TOKEN = /^(?:\D*\d){3}|^(?=.{16})\D*\d/
+/** Common segments that have a digit, but are no ids. Their shape is that of an id such as `user2`. */
+const TERM_WITH_DIGIT = /^(?:oauth[12]|saml2|fido2|auth0|2fa|u2f|i18n|l10n|b2[bc]|p2p|k8s|ipv[46]|base64)$/i
 
 export function bodyOf({ body }: Pick<HttpResponse, 'body'>): unknown {
   return parsedIfJson(fromBase64(body).toString())
@@ -81,6 +83,7 @@ export function normalizeRoutePath(path: string, declaredEnd = path): string {
   const firstDeclared = segments.length - declaredEnd.split('/').filter(Boolean).length
   const normalized = segments.map((segment, index) => {
     if (/^[:[]/.test(segment)) return PARAMETER
+    if (TERM_WITH_DIGIT.test(segment)) return segment
     const mayBeValue = index < firstDeclared || POSSIBLE_TOKEN.test(segment)
     return mayBeValue ? withoutIds(segment, PARAMETER) : segment
   })

@@ -2,13 +2,13 @@
 import { headerOf, type HttpHeaders } from '../../../sim/protocols/http.ts'
 import { shapeOf } from '../../journeys/check/survey.ts'
 import { sortedBy } from '../../search/data/lists.ts'
-import type { ObservedRequest } from '../hub/requests.ts'
+import type { ObservedRequest, SavedState } from '../hub/requests.ts'
 import type { Sendable } from '../trials/calls.ts'
 import { measureFootprint, rankConflict, type TableFootprint } from './footprint.ts'
 import { findReferences, redirectReferences, type Reference } from './references.ts'
 
 export interface Rival {
-  /** The request, without its rows so that a long suite does not keep them in memory. */
+  /** The request, with the rows that it has found unless they are many. */
   readonly request: ObservedRequest
   readonly footprint: TableFootprint
   readonly references: readonly Reference[]
@@ -20,6 +20,13 @@ export interface Rival {
 const OWN_HEADER = /^(?:content-|accept|if-)|idempoten|signature/
 /** The most users as whom a rival is sent. Each sender costs a trial, and a test seldom has more users. */
 const MAX_SENDERS = 3
+/** Bounds the memory that a long suite needs for each kind of write. */
+const MAX_KEPT_ROWS = 5000
+
+function countRows(state: SavedState): number {
+  const tables = [...state.values()].flatMap(({ image }) => [...image.tables.values()])
+  return tables.reduce((sum, { entries }) => sum + entries.length, 0)
+}
 
 export class RivalPool {
   private readonly rivals = new Map<string, Rival>()
@@ -29,7 +36,11 @@ export class RivalPool {
     const shape = shapeOf(request.route, request.writes)
     if (!this.rivals.has(shape))
       this.rivals.set(shape, {
-        request: { ...request, before: new Map(), after: new Map() },
+        request: {
+          ...request,
+          before: countRows(request.before) <= MAX_KEPT_ROWS ? request.before : new Map(),
+          after: new Map(),
+        },
         footprint: measureFootprint(request),
         references: findReferences(request),
         process,
@@ -64,4 +75,26 @@ export function adaptRival(rival: Rival, test: readonly ObservedRequest[], proce
   }
   addForm(host, request.headers)
   return [...forms.values()]
+}
+
+/** Whether the rows that a rival has found fit the databases that `host` uses. */
+export function canHost({ request: { before } }: Rival, host: ObservedRequest): boolean {
+  const fits = [...before].every(
+    ([database, { image }]) => host.before.get(database)?.image.structure === image.structure,
+  )
+  return before.size > 0 && fits
+}
+
+/** The pair the other way round: the rival as its own test has sent it, and `host` with the rival's rows and user. */
+export function adaptHost(rival: Rival, host: ObservedRequest, process: object): readonly [Sendable, Sendable] {
+  const { request: original } = rival
+  const guest = { request: host, footprint: measureFootprint(host), references: findReferences(host), process }
+  const [adapted] = adaptRival(guest, [original], process)
+  // The application of the earlier test may be gone.
+  const sender = host.captured.id
+  const borrowed = { sender, isFromSameProcess: rival.process === process }
+  return [
+    { original, request: original.captured.request, redirect: original.redirect, borrowed },
+    { ...adapted!, borrowed: { sender, isFromSameProcess: true } },
+  ]
 }

@@ -1,4 +1,5 @@
 /** The twins with another clock that have run without waiting for the next second of the stores. */
+import type { TrialDamage } from '../../../checks/operation-results.ts'
 import type { Spec } from '../../search/data/spec.ts'
 import type { Experiment, TrialResult } from '../../search/data/trial.ts'
 import { isWord, tokensOf } from '../../search/data/values.ts'
@@ -38,4 +39,20 @@ function differsOnlyLater({ text, twins: [early = '', late = ''] }: AlignedLeaf)
   const earlyTokens = new Set(tokensOf(early))
   const lateTokens = new Set(tokensOf(late))
   return tokensOf(text).some((token) => isWord(token) && earlyTokens.has(token) && !lateTokens.has(token))
+}
+
+/**
+ * Whether an unmasked value from a store's clock could explain some of this damage. Such a value has digits, and
+ * takes the place of another. It cannot cause a crash, or make a failed request lose a row.
+ */
+export function mayFollowClock({ symptom, differences }: TrialDamage): boolean {
+  // In a race, two rows may also become one because both calls see the same second.
+  const lacksRow = differences.some(({ now, serial = '' }) => now === undefined && /\d\d/.test(serial))
+  if (symptom === 'no serial order' && lacksRow) return true
+  const hasDigits = (json = ''): boolean => /\d/.test(json)
+  return differences.some(({ table, column, now, serial }) => {
+    if (!hasDigits(now)) return false
+    if (column !== undefined) return hasDigits(serial)
+    return differences.some((other) => other.table === table && other.now === undefined)
+  })
 }

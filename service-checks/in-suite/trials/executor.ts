@@ -5,7 +5,7 @@ import type { Capability, OperationFinding } from '../../../checks/operation-res
 import { type Obstacle, Obstructed } from '../../../checks/suite-results.ts'
 import type { StepRequest } from '../../../sim/protocols/steps.ts'
 import { judgeConfirmation } from '../../search/confirm.ts'
-import type { Executor, ExperimentAnswer, ExperimentRequest, Planning } from '../../search/data/executor.ts'
+import type { Evidence, Executor, ExperimentAnswer, ExperimentRequest, Planning } from '../../search/data/executor.ts'
 import { SECOND_MS } from '../../search/data/instants.ts'
 import type { Origin } from '../../search/data/masks.ts'
 import { type Spec, withDerivations } from '../../search/data/spec.ts'
@@ -20,11 +20,11 @@ import {
 import { WRITE_MS } from '../../search/run/observations.ts'
 import { lineOf } from '../../search/run/sources.ts'
 import type { Send, Sendable } from './calls.ts'
-import { EarlyTwins, showsMoreLater } from './early-twins.ts'
+import { EarlyTwins, mayFollowClock, showsMoreLater } from './early-twins.ts'
 import { lineAt } from './log.ts'
 import { MockEffects } from './mock-effects.ts'
 import { peekNextOriginId, type Stage } from './traffic.ts'
-import { SuiteTrial } from './trial.ts'
+import { type Continuation, SuiteTrial, type UsualTimes } from './trial.ts'
 
 export interface ExecutorOptions extends Stage {
   readonly spec: Spec
@@ -69,6 +69,9 @@ export interface ConfirmedFinding {
   readonly finding: OperationFinding
   readonly routes: readonly string[]
   readonly result: TrialResult
+  readonly causeTrials: Evidence['causeTrials']
+  /** The steps of the timers that were still pending when its state was read. */
+  readonly lateSteps: TrialResult['steps']
   /** Set if its trial has made a call that could not be answered. */
   readonly obstacle: Obstacle | undefined
 }
@@ -119,6 +122,7 @@ export class SuiteExecutor implements Executor {
   private lastPlainRunMs = 0
   private pairMs = USUAL_PAIR_MS
   private usualRepeats = 0
+  private readonly usualTimes = new Map<Sendable, UsualTimes>()
   private readonly usualMockSteps = new Map<string | undefined, TrialResult['mockSteps']>()
 
   constructor(options: ExecutorOptions) {
@@ -163,6 +167,8 @@ export class SuiteExecutor implements Executor {
     if (obstacle !== undefined) throw new Obstructed(obstacle.kind, obstacle.subject)
     this.usualRepeats = Math.max(this.usualRepeats, trial.traffic.log.mostRepeats(0))
     if (result.calls[0]!.outcome === 'ok') this.usualMockSteps.set(label, result.mockSteps)
+    const times = { firstStepMs: result.steps[0]?.atMs ?? 0, durationMs: result.calls[0]!.durationMs }
+    this.usualTimes.set(this.options.requests.get(label)!, times)
     this.laterTimerMs ??= result.timers[0]?.delayMs
     return { ...result, sent: trial.traffic.log.entries.map(({ exchange }) => exchange.step) }
   }
@@ -171,6 +177,17 @@ export class SuiteExecutor implements Executor {
   async probe(label: string, circumstances: Circumstances): Promise<TrialResult> {
     await this.options.databases.load(circumstances.idOffset ?? 0)
     return await this.trialFor({ idleMs: 0, trials: [] }, serialTrial(label), circumstances).execute()
+  }
+
+  /** Sends requests on the data that a trial leaves. Returns undefined if that has not gone as planned. */
+  async continueAfter(planned: Trial, requests: readonly Sendable[]): Promise<readonly Continuation[] | undefined> {
+    await this.options.databases.load(0)
+    // Two runs are compared exactly, and a request may store its client's address.
+    const trial = this.trialFor({ idleMs: 0, trials: [] }, planned, { clientAddress: undefined })
+    const continuations = await trial.continueWith(requests)
+    const { obstacles, hit } = trial.traffic
+    const hasMissed = planned.target !== undefined && hit === undefined
+    return obstacles.length > 0 || hasMissed ? undefined : continuations
   }
 
   /** Lets the intervals flush what trials have left in memory. */
@@ -211,8 +228,8 @@ export class SuiteExecutor implements Executor {
     // Durations differ in every real run, so the other twins show them too.
     if (variation?.elapsed !== undefined && variation.random === undefined)
       return { status: 'done', result: { start: undefined, results: [], checks: [], costs: [] } }
-    const examinesAnomaly = confirms !== undefined || trials.some(({ seconds }) => seconds !== undefined)
-    if (examinesAnomaly) await this.learnStoreClock()
+    const damages = evidence?.facts?.related.damages ?? []
+    if (damages.some(mayFollowClock)) await this.learnStoreClock()
     if (variation?.clock !== undefined && this.knowsStoreClock)
       await delay(Math.max(0, this.lastPlainRunMs + CLOCK_TWIN_MS - performance.now()))
     await databases.load(variation?.ids ?? 0)
@@ -235,7 +252,7 @@ export class SuiteExecutor implements Executor {
       results.push(result)
       if (confirms === undefined) continue
       judged = judgeConfirmation(this.specFor(experiment), confirms, evidence!, result)
-      if (judged.isConfirmed === true) this.keep(judged.finding!, experiment, trial, result)
+      if (judged.isConfirmed === true) this.keep(judged.finding!, experiment, trial, result, evidence!)
     }
     if (variation === undefined) this.lastPlainRunMs = performance.now()
     const result = {
@@ -268,8 +285,9 @@ export class SuiteExecutor implements Executor {
   private keep(
     found: OperationFinding,
     experiment: Experiment,
-    { traffic, mockCalls }: SuiteTrial,
+    { traffic, mockCalls, lateSteps }: SuiteTrial,
     result: TrialResult,
+    { causeTrials }: Evidence,
   ): void {
     const cause = found.cause && { ...found.cause, steps: found.cause.steps.map((step) => traffic.log.withReply(step)) }
     const routes = result.trial.operations.map((label) => this.specFor(experiment).operations[label]!.name)
@@ -277,7 +295,7 @@ export class SuiteExecutor implements Executor {
     const called = mockCalls.filter(({ calls }) => calls > 0)
     const mocks = called.map(({ name, caller }) => ({ name, source: caller && lineOf(lineAt(caller)) }))
     const finding = { ...found, cause, ...(mocks.length > 0 && { mocks }), trial: { ...found.trial, keepsConnection } }
-    this.findings.push({ finding, routes, result, obstacle: traffic.obstacles[0] })
+    this.findings.push({ finding, routes, result, causeTrials, lateSteps, obstacle: traffic.obstacles[0] })
   }
 
   private specFor({ derivations, settleMs = this.options.spec.settleMs }: Experiment): Spec {
@@ -303,6 +321,7 @@ export class SuiteExecutor implements Executor {
       tracesLines: confirms !== undefined,
       firstOriginId: this.firstOriginId,
       pairMs: this.pairMs,
+      usualTimes: this.usualTimes,
       usualRepeats: this.usualRepeats,
       usualMockSteps: this.usualMockSteps.get(trial.operations[0]),
       ...circumstances,

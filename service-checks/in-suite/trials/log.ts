@@ -3,8 +3,8 @@ import { relative, sep } from 'node:path'
 import type { CauseStep } from '../../../checks/finding-cause.ts'
 import type { JournalStep } from '../../search/data/journal.ts'
 import { groupBy, unique } from '../../search/data/lists.ts'
-import type { Hit, SeenStep, TableChanges } from '../../search/data/trial.ts'
-import { fakeEffects, mailEffects, tabulateEffects } from '../../search/run/fake-effects.ts'
+import type { Hit, SeenStep } from '../../search/data/trial.ts'
+import { describeReceived, joinReceived, type Received } from '../../search/run/fake-effects.ts'
 import { autocommitOf } from '../../search/run/observations.ts'
 import { helperLines, type Line, lineOf, sourceOf } from '../../search/run/sources.ts'
 import type { StoreRequest } from '../../../stores/contract/data-access.ts'
@@ -111,16 +111,15 @@ export class TrialLog {
   }
 
   /** What the providers would have received, as tables. */
-  async effects(idempotencyKeys: readonly string[]): Promise<Record<string, TableChanges>> {
-    const tables: Record<string, TableChanges> = {}
+  async effects(idempotencyKeys: readonly string[]): Promise<Received> {
+    const received: Received[] = []
     const exchanges = unique(this.entries.map(({ exchange }) => exchange))
     for (const [service, own] of groupBy(exchanges, (exchange) => exchange.service)) {
       const calls = own.flatMap(({ request }) => request.call ?? [])
       const mails = await Promise.all(own.flatMap(({ request }) => request.mail ?? []).map(readMail))
-      const effects = [...fakeEffects(calls, idempotencyKeys), ...mailEffects(mails, idempotencyKeys)]
-      Object.assign(tables, tabulateEffects(service, effects))
+      received.push(describeReceived(service, calls, mails, idempotencyKeys))
     }
-    return tables
+    return joinReceived(received)
   }
 }
 

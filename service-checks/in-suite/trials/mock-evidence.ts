@@ -50,9 +50,9 @@ export class MockEvidence {
 
   findEffect(call: MockCall, followsWrite: boolean): MockStep['effect'] {
     if (this.findKey(call) !== undefined) return 'evident'
-    if (isLookup(call)) return 'none'
-
     const passesAmount = call.parameters.some((parameter) => this.isStoredAmount(parameter))
+    if (isLookup(call) && !(passesAmount && this.onlyConfirms(call))) return 'none'
+
     const passesNewId = call.parameters.some(({ value }) => this.newIds.has(String(value)))
     const storesReceipt = listReceipts(call).some((receipt) => this.storedTexts.has(receipt))
     if (passesAmount && storesReceipt) return 'evident'
@@ -60,8 +60,24 @@ export class MockEvidence {
     return followsWrite && (passesAmount || passesNewId) ? 'evident' : 'possible'
   }
 
+  /** An amount outweighs an address, because a charge may name where its receipt goes. */
+  mayBeNotice({ parameters }: MockCall): boolean {
+    if (parameters.some((parameter) => this.isStoredAmount(parameter))) return false
+    return parameters.some(({ value }) => EMAIL_ADDRESS.test(String(value)))
+  }
+
+  /** Whether a result only repeats arguments, or has codes such as a status. A quote is stored, and a rate is a fraction. */
+  private onlyConfirms({ outcome, parameters, result }: MockCall): boolean {
+    const isEcho = ({ value }: NamedValue): boolean => parameters.some((parameter) => parameter.value === value)
+    const isCode = (field: NamedValue): boolean => Number.isInteger(field.value) && !this.isStoredAmount(field)
+    return outcome === 'resolved' && result.every((field) => field.name !== '' && (isEcho(field) || isCode(field)))
+  }
+
   private findKey({ parameters }: MockCall): NamedValue['value'] | undefined {
-    return parameters.find(({ name, value }) => value !== '' && isIdempotencyKey(name, this.keyNames))?.value
+    // The name of a header has hyphens, unlike that of a field.
+    const isKey = ({ name, value }: NamedValue): boolean =>
+      isIdempotencyKey({ field: [name.includes('-') ? 'headers' : 'body', name], value }, this.keyNames)
+    return parameters.find(isKey)?.value
   }
 
   private isStoredAmount(parameter: NamedValue): boolean {
@@ -71,10 +87,6 @@ export class MockEvidence {
       this.storedAmounts.has(Number(parameter.value))
     )
   }
-}
-
-export function hasRecipient({ parameters }: MockCall): boolean {
-  return parameters.some(({ value }) => EMAIL_ADDRESS.test(String(value)))
 }
 
 /** A later call refers to `call` if it names what that call has done, as a refund names its charge. */

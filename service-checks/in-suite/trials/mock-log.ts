@@ -6,7 +6,7 @@ import { MOCKS } from '../../search/data/paths.ts'
 import type { Changes, Hit, MockStep } from '../../search/data/trial.ts'
 import { lineOf, sourceOf } from '../../search/run/sources.ts'
 import { lineAt, type TrialLog } from './log.ts'
-import { hasRecipient, MockEvidence, refersTo } from './mock-evidence.ts'
+import { MockEvidence, refersTo } from './mock-evidence.ts'
 
 interface LoggedMockCall extends MockCall {
   /** The index of the request that has made the call. */
@@ -60,7 +60,8 @@ export class MockLog {
         table: `${MOCKS}/${call.name}`,
         canFail: call.outcome === 'resolved',
         effect: isSpent ? 'none' : effect,
-        hasRecipient: hasRecipient(call),
+        isLookup: !isSpent && effect === 'none' && !isUnusual(call),
+        hasRecipient: evidence.mayBeNotice(call),
       }
     })
   }

@@ -58,6 +58,8 @@ export class TrialTraffic implements Controller {
   readonly holding = new Signal()
   /** Fires when the second call of a race has taken its first step. */
   readonly rivalBegan = new Signal()
+  /** Fires at the next crash. */
+  nextCrash = new Signal()
   hit: LogEntry | undefined
   heldLink: Link | undefined
   isFollowUp = false
@@ -120,8 +122,10 @@ export class TrialTraffic implements Controller {
   receive(message: AgentMessage): void {
     if (message.type === 'obstacle') this.obstructed(message.obstacle)
     if (message.type === 'mock call') this.mocks.add(message.call, this.callOf(message.call)?.index)
-    if (message.type === 'crash')
-      this.crashes.push(crashOf(API, message.message, message.frame && lineOf(lineAt(message.frame))))
+    if (message.type !== 'crash') return
+    this.crashes.push(crashOf(API, message.message, message.frame && lineOf(lineAt(message.frame))))
+    this.nextCrash.fire()
+    this.nextCrash = new Signal()
   }
 
   obstructed(obstacle: Obstacle, exchange?: Exchange): void {

@@ -15,12 +15,27 @@ import type {
 import { type Caller, callInTurn, followUp, retry } from '../../search/run/calls.ts'
 import { SET_COOKIE, WRITE_MS, writesIn } from '../../search/run/observations.ts'
 import { API } from '../hub/link.ts'
-import type { MockCalls } from '../../agent/protocol.ts'
+import type { HttpResponse, MockCalls } from '../../agent/protocol.ts'
 import { addressCopy, classify, copyOf, parsed, type Send, type Sendable } from './calls.ts'
+import { withCookiesOf } from './cookies.ts'
 import { AgedCells, planAgeing } from './leases.ts'
 import { describeHit, type LogEntry } from './log.ts'
 import { type SearchStage, TrialTraffic } from './traffic.ts'
 import { type Rest, type Wait, waitFor } from './waiting.ts'
+
+/** One request that was sent on the data that a trial has left. */
+export interface Continuation {
+  readonly response: ReturnType<typeof classify>
+  readonly steps: readonly SeenStep[]
+  readonly before: Changes['tables']
+  readonly after: Changes['tables']
+}
+
+/** The timing of a request that runs alone. */
+export interface UsualTimes {
+  readonly firstStepMs: number
+  readonly durationMs: number
+}
 
 export interface TrialSetting extends SearchStage {
   readonly spec: Spec
@@ -33,6 +48,7 @@ export interface TrialSetting extends SearchStage {
   readonly pairMs: number
   readonly keepsJournal: boolean
   readonly tracesLines: boolean
+  readonly usualTimes: ReadonlyMap<Sendable, UsualTimes>
   /** How often any call repeats a step when it runs alone. */
   readonly usualRepeats: number
   /** The calls that the requests make to mocks when they run alone. Undefined in such a run. */
@@ -41,10 +57,14 @@ export interface TrialSetting extends SearchStage {
 
 /** A rival that is silent for this long, and uses no CPU time, waits for the held call in memory. */
 const STUCK_MS = 200
+/** After a crash, a call is given up once it has been silent for this much longer than it usually takes in all. */
+const CRASH_MARGIN_MS = 30
 /** Answering the hub's polls takes less than this share of a core, and hashing a password more, even on a busy machine. */
 const IDLE_CPU_SHARE = 0.08
-/** A longer hold would run into the application's timeouts, which makes it a fault rather than a race. */
-const MAX_SILENCE_MS = 1500
+/** A rival that computes for this long without a step ends the hold. That is before the held call would seem to hang. */
+const MAX_SILENCE_MS = 6000
+/** A shorter silence before the first step may be work on a busy machine, and costs little. */
+const MIN_SLEEP_MS = 1000
 /** A rival that repeats a step this much more often than usual polls for a lock. */
 const POLLING_REPEATS = 3
 /**
@@ -72,6 +92,8 @@ export class SuiteTrial implements Caller {
   readonly traffic: TrialTraffic
   /** Until the state was read. */
   mockCalls: readonly MockCalls[] = []
+  /** What the timers that outlast the trial have done when they were fired afterwards. */
+  lateSteps: readonly SeenStep[] = []
   private readonly setting: TrialSetting
   private readonly trial: Trial
   private beganWallMs = 0
@@ -83,6 +105,9 @@ export class SuiteTrial implements Caller {
   /** The latest rest of the process, which stays valid until the process or a store does something. */
   private lastRest: { readonly rest: Rest; readonly activity: number } | undefined
   private setsCookie = false
+  private hasTimedOut = false
+  /** The responses of the calls that a fault has made fail. */
+  private readonly failures: HttpResponse[] = []
   private hasCalledMocks = false
   private agedCells: AgedCells | undefined
 
@@ -124,6 +149,7 @@ export class SuiteTrial implements Caller {
         steps: isDetailed ? steps : [],
         requests: isDetailed ? this.requests : [],
         setsCookie: this.setsCookie,
+        hasTimedOut: this.hasTimedOut,
         crashes: [...traffic.crashes],
         hit: hit ? describeHit(hit, hit.atMs > this.endsMs[0]!) : traffic.mocks.hit,
         journal: setting.keepsJournal ? this.writeJournal(hit, mockSteps) : undefined,
@@ -146,6 +172,26 @@ export class SuiteTrial implements Caller {
     })
   }
 
+  /** Makes the trial's calls, keeps what they leave, and sends further requests. Returns what each answers and changes. */
+  continueWith(requests: readonly Sendable[]): Promise<readonly Continuation[]> {
+    const { databases } = this.setting
+    return this.inControl(async () => {
+      await this.act()
+      await this.settle()
+      this.traffic.disarm()
+      const continuations: Continuation[] = []
+      for (const request of requests) {
+        const before = await databases.changes()
+        const stepCount = this.traffic.log.entries.length
+        const response = classify(request, await this.send(request, undefined))
+        await this.settle()
+        const steps = this.traffic.log.steps().slice(stepCount)
+        continuations.push({ response, steps, before, after: await databases.changes() })
+      }
+      return continuations
+    })
+  }
+
   /** Sends a request that prepares the state, instead of the trial's calls. */
   prepare(sendable: Sendable): ReturnType<Send> {
     return this.inControl(() => this.send(sendable, undefined))
@@ -157,29 +203,36 @@ export class SuiteTrial implements Caller {
       await Promise.all([untilNextSecond(), untilNextSecond(this.clockOffsetMs)])
     const beganMs = this.endsMs.at(-1) ?? 0
     const response = await this.send(requestOf(operation), spec.operations[operation]!.edit)
-    return { operation, durationMs: this.traffic.elapsedMs - beganMs, ...classify(requestOf(operation), response) }
+    const { request } = requestOf(operation)
+    const hasNewCookies = withCookiesOf(this.failures, request) !== request
+    const answer = { ...classify(requestOf(operation), response), hasNewCookies }
+    if (this.trial.kind === 'lose' && answer.outcome !== 'ok' && typeof response === 'object')
+      this.failures.push(response)
+    return { operation, durationMs: this.traffic.elapsedMs - beganMs, ...answer }
   }
 
   private async send(sendable: Sendable, edit: Operation['edit']): ReturnType<Send> {
     const { traffic } = this
     const { process, clientAddress } = this.setting
-    const request = copyOf(sendable.request, edit)
+    const request = withCookiesOf(this.failures, copyOf(sendable.request, edit))
     this.requests.push(parsed(request))
     const crashes = traffic.crashes.length
     const id = traffic.addCall(sendable.original.calls)
     const answer = process.call('sendCopy', { id, ...addressCopy(sendable), request, clientAddress })
+    await this.skipOpeningSleep(sendable, answer)
     const sentAtMs = performance.now()
     const isStranded = (idleMs: number): boolean => this.isStranded(sendable, idleMs, performance.now() - sentAtMs)
     // The process would have ended, and with it the connection.
     const hasCrashed = (): boolean => traffic.crashes.length > crashes && traffic.heldLink === undefined
-    const rest = await this.wait({
-      until: answer,
-      isPatient: true,
-      isEnough: ({ idleMs }) => {
-        if (idleMs > STUCK_MS) traffic.refuseUnknownServers()
-        return idleMs > (hasCrashed() ? STUCK_MS : HANG_MS) || isStranded(idleMs)
-      },
-    })
+    const usualMs = this.setting.usualTimes.get(sendable)?.durationMs ?? STUCK_MS
+    const afterCrashMs = Math.min(STUCK_MS, usualMs + CRASH_MARGIN_MS)
+    const isEnough = ({ idleMs }: Rest): boolean => {
+      if (idleMs > STUCK_MS) traffic.refuseUnknownServers()
+      return idleMs > (hasCrashed() ? afterCrashMs : HANG_MS) || isStranded(idleMs)
+    }
+    const answerOrCrash = Promise.race([answer, traffic.nextCrash.fired])
+    let rest = await this.wait({ until: answerOrCrash, isPatient: true, isEnough })
+    if (traffic.crashes.length > crashes) rest ??= await this.wait({ until: answer, isEnough })
     if (rest !== undefined && isStranded(rest.idleMs)) throw new Obstructed('unrecorded call')
     if (rest !== undefined && !hasCrashed()) throw new Obstructed('hang')
     const response = rest === undefined ? await answer : 'socket hang up'
@@ -188,6 +241,19 @@ export class SuiteTrial implements Caller {
     this.lastRest = undefined
     this.endsMs.push(traffic.elapsedMs)
     return response
+  }
+
+  /** Fires the timer for which a request has been seen to wait before its first step, as one that slows down guessing does. */
+  private async skipOpeningSleep(sendable: Sendable, answer: Promise<unknown>): Promise<void> {
+    const silenceMs = this.setting.usualTimes.get(sendable)?.firstStepMs ?? 0
+    if (silenceMs < MIN_SLEEP_MS) return
+    const { entries } = this.traffic.log
+    const stepCount = entries.length
+    const isSleep = ({ nextTimerMs = 0 }: Rest): boolean => nextTimerMs >= MIN_SLEEP_MS && nextTimerMs <= silenceMs
+    const rest = await this.wait({ until: answer, isEnough: (one) => isSleep(one) || one.idleMs > STUCK_MS })
+    if (rest === undefined || !isSleep(rest) || entries.length > stepCount) return
+    this.traffic.skippedMs += rest.nextTimerMs!
+    await this.setting.process.call('runNextTimer')
   }
 
   /**
@@ -226,12 +292,11 @@ export class SuiteTrial implements Caller {
     const serverPeriod = [this.beganWallMs, Date.now() + WRITE_MS] as const
     const period = [serverPeriod[0] + this.clockOffsetMs, serverPeriod[1] + this.clockOffsetMs] as const
     const stored = await databases.changes()
-    const tables = {
-      ...(this.agedCells?.restore(stored) ?? stored),
-      ...(await this.traffic.log.effects(spec.idempotencyKeys)),
-    }
+    const { tables: received, uncountedCalls } = await this.traffic.log.effects(spec.idempotencyKeys)
+    const tables = { ...(this.agedCells?.restore(stored) ?? stored), ...received }
     return {
       tables,
+      uncountedCalls,
       oldValues: databases.oldValuesIn([tables, calls.map(({ body }) => body)]),
       period,
       serverPeriod,
@@ -272,7 +337,10 @@ export class SuiteTrial implements Caller {
       const result = await work()
       // The remaining timers may clean up memory. What else they do comes too late to matter.
       const { length } = this.traffic.obstacles
+      const { log } = this.traffic
+      const stepCount = log.entries.length
       await this.pause(Infinity)
+      if (log.entries.length > stepCount) this.lateSteps = log.steps().slice(stepCount)
       this.traffic.obstacles.length = length
       return result
     } finally {
@@ -306,7 +374,9 @@ export class SuiteTrial implements Caller {
       calls.push(this.call(operations[1]!))
       const until = Promise.race([calls[1], ...(target === undefined ? [traffic.rivalBegan.fired] : [])])
       const isSpinning = (): boolean => traffic.log.mostRepeats(1) >= this.setting.usualRepeats + SPINNING_REPEATS
-      await this.wait({ until, isSpinning, isEnough: (rest) => this.isRivalStuck(rest, gapMs) })
+      const isEnough = (rest: Rest): boolean => this.isRivalStuck(rest, gapMs) || rest.idleMs > MAX_SILENCE_MS
+      const rest = await this.wait({ until, isSpinning, isEnough })
+      this.hasTimedOut = rest !== undefined && !this.isRivalStuck(rest, gapMs)
       // While the first call is still open, its pending timers are timeouts.
       if (target !== undefined && this.endsMs.length > ended)
         await this.pause(ended > 0 ? this.setting.spec.settleMs : 0)
@@ -317,9 +387,9 @@ export class SuiteTrial implements Caller {
 
   private isRivalStuck({ isBlocked, idleMs, idleCpuMs }: Rest, gapMs: number): boolean {
     const isPolling = this.traffic.log.mostRepeats(1) >= this.setting.usualRepeats + POLLING_REPEATS
-    const isWaiting =
-      idleMs > Math.max(STUCK_MS, Math.min(gapMs, MAX_SILENCE_MS)) && idleCpuMs < IDLE_CPU_SHARE * idleMs
-    return isBlocked || isPolling || isWaiting || idleMs > Math.max(MAX_SILENCE_MS, gapMs)
+    // `gapMs` exceeds the rival's whole usual duration, so it is not in a pause that it always makes.
+    const isWaiting = idleMs > Math.max(STUCK_MS, gapMs) && idleCpuMs < IDLE_CPU_SHARE * idleMs
+    return isBlocked || isPolling || isWaiting
   }
 
   private async untilAtRest(): Promise<Rest> {

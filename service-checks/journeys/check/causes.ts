@@ -1,6 +1,6 @@
 /** Groups the findings of all states by their cause. */
 import { DAMAGES } from '../../../checks/finding-cause.ts'
-import type { OperationFinding } from '../../../checks/operation-results.ts'
+import { differsOnlyInTimes, type OperationFinding } from '../../../checks/operation-results.ts'
 import { distinct, sortedBy, unique } from '../../search/data/lists.ts'
 import { selectDistinctDamages } from '../../search/explain/damage.ts'
 import type { GroupFacts } from '../../search/explain/finding.ts'
@@ -31,6 +31,7 @@ function rankFinding(found: StateFinding): number[] {
   return [
     Number(severity === 'warning'),
     Number(isPossiblyHarmless),
+    Number(differsOnlyInTimes(found.finding)),
     DAMAGES.indexOf(damage),
     Number(!isSelfRace(found)),
     -damagedTables,
@@ -46,6 +47,7 @@ export function factsOfCause(cause: Cause): GroupFacts {
   return {
     related: { ...mergeRelated(findings.map(({ related }) => related)), staleReaders: listStaleReaders(cause) },
     warningReasons: worst.severity === 'warning' ? warningReasons : [],
+    guesses: worst.severity === 'warning' ? distinct(findings.flatMap(({ guesses = [] }) => guesses)) : [],
     hints: doOptionsClearAll ? distinct(findings.flatMap(({ hints }) => hints)) : [],
     isPossiblyHarmless: findings.every(({ isPossiblyHarmless }) => isPossiblyHarmless),
     known: unique(findings.flatMap(({ known }) => known)),
@@ -68,6 +70,7 @@ function mergeRelated(all: readonly OperationFinding['related'][]): OperationFin
     ids: unique(all.flatMap(({ ids }) => ids)),
     paths: unique(all.flatMap(({ paths }) => paths)),
     operations: unique(all.flatMap(({ operations = [] }) => operations)),
+    repairedSteps: unique(all.flatMap(({ repairedSteps = [] }) => repairedSteps)),
     damages: selectDistinctDamages(all.flatMap(({ damages = [] }) => damages)),
   }
 }

@@ -3,7 +3,14 @@ import type { CauseRole, CauseStep } from '../../../checks/finding-cause.ts'
 import type { OperationFinding } from '../../../checks/operation-results.ts'
 import { unique } from '../../search/data/lists.ts'
 import { pathOf } from '../../search/data/paths.ts'
-import { crashSiteOf, isFalseRefusal, majorTablesOf, mayBeSameDamage, subjectOf } from '../../search/explain/groups.ts'
+import {
+  crashSiteOf,
+  isCrashWithoutFault,
+  isFalseRefusal,
+  majorTablesOf,
+  mayBeSameDamage,
+  subjectOf,
+} from '../../search/explain/groups.ts'
 
 /** A finding of one state. */
 export interface StateFinding {
@@ -29,6 +36,7 @@ export function isRecurrence(first: OperationFinding, other: OperationFinding): 
   if (first.severity !== other.severity) return false
   if (subjectOf(first.warningReasons) !== subjectOf(other.warningReasons)) return false
   if (isFalseRefusal(first) !== isFalseRefusal(other)) return false
+  if (haveOtherTriggers(first, other)) return false
   if (!first.related.ids.includes(other.id)) return false
   return first.check !== 'race' || mayBeSameDamage(first.differences, other.differences)
 }
@@ -39,6 +47,7 @@ export function hasSameCause(first: StateFinding, other: StateFinding): boolean 
   const otherSubject = subjectOf(other.finding.warningReasons)
   if (subject !== undefined || otherSubject !== undefined) return subject === otherSubject
   if (isFalseRefusal(first.finding) !== isFalseRefusal(other.finding)) return false
+  if (haveOtherTriggers(first.finding, other.finding)) return false
 
   if (failsInSharedCode(first.finding, other.finding)) return true
   if (losesSameWrite(first, other)) return true
@@ -54,7 +63,19 @@ export function hasSameCause(first: StateFinding, other: StateFinding): boolean 
   return interruptsSameRoute(first, other)
 }
 
+function haveOtherTriggers(first: OperationFinding, other: OperationFinding): boolean {
+  return isCrashWithoutFault(first.symptom, first.trial) !== isCrashWithoutFault(other.symptom, other.trial)
+}
+
+/** The error of a statement ends the process wherever it is thrown, until one handler catches those of all routes. */
+function lacksSameCatch(first: OperationFinding, other: OperationFinding): boolean {
+  if (first.symptom.kind !== 'crash' || other.symptom.kind !== 'crash') return false
+  const areFailedStatements = first.trial.keepsConnection === true && other.trial.keepsConnection === true
+  return areFailedStatements && first.symptom.shape === other.symptom.shape
+}
+
 function failsInSharedCode(first: OperationFinding, other: OperationFinding): boolean {
+  if (lacksSameCatch(first, other)) return true
   const crashSite = first.check === 'crash' ? crashSiteOf(first.symptom) : undefined
   if (crashSite !== undefined && crashSite === crashSiteOf(other.symptom)) return true
   if (isSameLine(findLostCommit(first), findLostCommit(other))) return true

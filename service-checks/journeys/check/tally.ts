@@ -36,6 +36,7 @@ export function mergeResults(
     repaired: unique(results.flatMap(({ repaired }) => repaired)),
     omissions: distinct(results.flatMap(({ omissions }) => omissions)),
     remarks: distinct(results.flatMap(({ remarks }) => remarks)),
+    guesses: distinct(results.flatMap(({ guesses = [] }) => guesses)),
     unknown: mergeUnknownReasons(generalReasons),
   }
 }

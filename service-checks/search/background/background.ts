@@ -94,6 +94,7 @@ export function withPass(result: OperationsResult, pass: OperationsResult): Oper
     repaired: unique([...result.repaired, ...pass.repaired]),
     omissions: distinct([...result.omissions, ...pass.omissions.filter(isAboutData)]),
     remarks: distinct([...result.remarks, ...pass.remarks]),
+    guesses: distinct([...(result.guesses ?? []), ...(pass.guesses ?? [])]),
     unknown: distinct([...result.unknown, ...pass.unknown]),
   }
 }

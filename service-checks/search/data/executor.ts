@@ -61,7 +61,7 @@ export type Planning<Result> = Generator<readonly ExperimentRequest[], Result, r
 /** What the other trials with the same cause add to a finding. */
 export type GroupFacts = Pick<
   OperationFinding,
-  'related' | 'hints' | 'isPossiblyHarmless' | 'known' | 'damage' | 'warningReasons'
+  'related' | 'hints' | 'isPossiblyHarmless' | 'known' | 'damage' | 'warningReasons' | 'guesses'
 >
 
 /** What a confirming run is given, so that it need not repeat the serial runs. */
@@ -69,6 +69,8 @@ export interface Evidence {
   readonly references: readonly TrialResult[]
   readonly origins: readonly Origin[]
   readonly facts?: GroupFacts
+  /** All trials with the cause of the finding, and the tables that each has changed. */
+  readonly causeTrials?: readonly { readonly trial: Trial; readonly tables: readonly string[] }[]
   readonly states?: TableStates
 }
 

@@ -38,7 +38,7 @@ export interface Excuse {
  * How the operations use keys that expire.
  * - `cache`: a call looks for the key, reads another store, and keeps a copy.
  * - `rate limit`: each call counts itself there, before it does its own work.
- * - `counter`: each call reads a number there, and changes it.
+ * - `counter`: each call reads a number or a list there, and changes it.
  * - `credential`: the key is the only record of a random value that a call hands out, such as a session.
  */
 export type KeyUse = 'cache' | 'rate limit' | 'counter' | 'credential'

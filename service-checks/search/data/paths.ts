@@ -11,6 +11,11 @@ export const MOCKS = 'mocks'
 /** Stands for the service in the path of a response body. */
 export const RESPONSE = 'response'
 
+/** Stands for a column, in the path of the calls that a guess leaves out of a table. */
+export const CALLS = '(calls)'
+/** Stands for a column, in the path of what the responses of an operation promise. */
+export const OUTCOME = '(outcome)'
+
 export function pathOf({ table, column }: Pick<Difference, 'table' | 'column'>): string {
   return column === undefined || column === '' ? table : `${table}.${column}`
 }

@@ -96,6 +96,12 @@ export function routesLoggingTo(path: string, uses: readonly RouteTableUse[]): r
   return own.every(({ isInsert }) => isInsert) ? distinct(own.flatMap(({ route }) => route ?? [])) : []
 }
 
+/** The routes that do more than insert into `service/table`. */
+export function routesReading(path: string, uses: readonly RouteTableUse[]): readonly string[] {
+  const reads = usesOf(path, uses).filter(({ isInsert }) => !isInsert)
+  return unique(reads.flatMap(({ route }) => route ?? []))
+}
+
 /** Whether many routes insert into `service/table`, and it is read only for display. */
 export function isHistory(path: string, uses: readonly RouteTableUse[]): boolean {
   const others = uses.filter(({ isForDisplay }) => isForDisplay !== true)

@@ -1,4 +1,5 @@
 /** The plain data that passes between the runs of `checkOperations` and the search that plans them. */
+import type { UncountedReason } from '../../../checks/excuses.ts'
 import type {
   BookkeepingColumn,
   Crash,
@@ -151,6 +152,8 @@ export interface CallResult {
   readonly text: string
   readonly body?: unknown
   readonly hangs?: boolean
+  /** True if it has sent cookies that an earlier, failed call has received. No serial call has those. */
+  readonly hasNewCookies?: boolean
   readonly durationMs: number
 }
 
@@ -166,9 +169,16 @@ export interface TableChanges {
   readonly lifetimeMs?: number | undefined
 }
 
+/** A call that seems to have no effect of its own, and is therefore no row of its table. */
+export interface UncountedCall {
+  readonly table: string
+  readonly reason: UncountedReason
+}
+
 /** The difference from the state after `setup`. */
 export interface Changes {
   readonly tables: Readonly<Record<string, TableChanges>>
+  readonly uncountedCalls?: readonly UncountedCall[]
   /** The longer values in the changed rows and the responses that were already in the stores before the trial. */
   readonly oldValues: readonly string[]
   /** When the trial was active. */
@@ -230,7 +240,9 @@ export interface MockStep {
    * if it only looks something up, has failed, repeats an idempotency key, or has been undone.
    */
   readonly effect: 'evident' | 'possible' | 'none'
-  /** True if the mock is given an email address, so that it may only send a notice. */
+  /** True if the call has succeeded, and only its shape suggests that it has no effect. */
+  readonly isLookup?: boolean
+  /** True if the mock is given an email address and no amount, so that it may only send a notice. */
   readonly hasRecipient?: boolean
 }
 
@@ -254,6 +266,8 @@ export interface TrialResult {
   readonly interleaving: number
   /** Undefined if the target was not reached. */
   readonly hit?: Hit | undefined
+  /** True if a hold had to end while the rival was still working, so that the race was not tried. */
+  readonly hasTimedOut?: boolean
   /** In a race: the later steps at which a hold would give the same interleaving. */
   readonly covers?: readonly Target[]
   /** Whether any service wrote after the calls had ended. */
@@ -323,6 +337,6 @@ export function withFullWait(trial: Trial): Trial {
   return { ...trial, waitMs: undefined, laterWaitMs: undefined }
 }
 
-export function hasMissed({ trial, hit }: TrialResult): boolean {
-  return trial.target !== undefined && hit === undefined
+export function hasMissed({ trial, hit, hasTimedOut }: TrialResult): boolean {
+  return trial.target !== undefined && (hit === undefined || hasTimedOut === true)
 }

@@ -1,10 +1,9 @@
 /** Finds the writes that may stay when a request fails, such as that of a login middleware to `last_active_at`. */
 import { isIP } from 'node:net'
-import type { BookkeepingColumn } from '../../../checks/operation-results.ts'
+import { type BookkeepingColumn, isTimeCell } from '../../../checks/operation-results.ts'
 import { distinct } from '../data/lists.ts'
 import { isSetFirst, tableUsesOf } from '../data/table-use.ts'
 import { numberIn } from '../judge/comparer.ts'
-import { isTimeCell } from '../judge/rows.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
 import type { Profile } from '../learn/profile.ts'
 

@@ -68,18 +68,3 @@ export function isPlainNotice(serial: SerialRuns, single: TrialResult, table: st
     return isMail && !hasCode && !fields.includes('attachments')
   })
 }
-
-/** Masked data is plain text if it has some text, and no id, number, generated value, code or link. */
-export function isPlainText(data: unknown): boolean {
-  const texts: string[] = []
-  let hasReference = false
-  forEachLeaf(data, '', (leaf, path) => {
-    hasReference ||= REFERENCE_COLUMN.test(path.split('.').at(-1)!)
-    if (leaf !== '<time>') texts.push(String(leaf))
-  })
-  const isPlain = (text: string): boolean => {
-    const isNumberOrMask = /^[\d.-]+$|</.test(text)
-    return !isNumberOrMask && !CODE_OR_LINK.test(text.replaceAll(MARKUP_DATE_OR_ADDRESS, ' '))
-  }
-  return !hasReference && texts.length > 0 && texts.every(isPlain)
-}

@@ -19,6 +19,7 @@ import { type Anomaly, checkOf, idOf, namesIn } from '../judge/anomaly.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
 import { causeOf } from './cause.ts'
 import { damageOf, selectDistinctDamages } from './damage.ts'
+import { describeGuess, listGuessedWarnings } from './guesses.ts'
 import type { Advice } from './hints.ts'
 import { knownEntriesFor } from './known.ts'
 import { actionsOf } from './timeline.ts'
@@ -39,12 +40,25 @@ export function groupFactsOf(
   const paths = unique(group.flatMap(({ differences }) => differences.map((one) => shortPath(spec, pathOf(one)))))
   const operations = unique(group.flatMap(({ result }) => namesIn(spec, result)))
   const damages = selectDistinctDamages(group.map((anomaly) => describeDamage(spec, anomaly)))
+  const repaired = group.filter(({ warning }) => warning?.some(({ kind }) => kind === 'retry repairs'))
+  const repairedSteps = unique(repaired.flatMap(({ result }) => result.hit?.step ?? []))
   const isWarning = group.every(({ warning }) => warning !== undefined)
+  const guesses = group.flatMap((anomaly) =>
+    listGuessedWarnings(spec, anomaly).map((one) => describeGuess(spec, anomaly.result, one)),
+  )
   // The report shows the first trial, so it offers options only if they clear that one.
   const offered = advice[0]?.hints.length === 0 ? [] : advice
   return {
-    related: { trials, ids: unique(group.map((anomaly) => idOf(spec, anomaly))), paths, operations, damages },
+    related: {
+      trials,
+      ids: unique(group.map((anomaly) => idOf(spec, anomaly))),
+      paths,
+      operations,
+      damages,
+      repairedSteps,
+    },
     warningReasons: isWarning ? distinct(group.flatMap(({ warning }) => warning!)) : [],
+    guesses: isWarning ? distinct(guesses) : [],
     hints: distinct(offered.flatMap(({ hints }) => hints.map((hint) => withShortPaths(spec, hint)))),
     isPossiblyHarmless: advice.length > 0 && advice.every(({ isPossiblyHarmless }) => isPossiblyHarmless),
     known: knownEntriesFor(spec, group),

@@ -1,8 +1,11 @@
 import { DAMAGES } from '../../../checks/finding-cause.ts'
 import {
   type Difference,
+  differsOnlyInTimes,
+  needsFault,
   OPERATION_CHECKS,
   type Symptom,
+  type TrialKind,
   type WarningReason,
 } from '../../../checks/operation-results.ts'
 import { sortedBy, unique } from '../data/lists.ts'
@@ -31,6 +34,7 @@ export function groupByCause(
     Number(
       adviser.adviceFor(anomaly).hints.some(({ option }) => option === 'failureStates' || option === 'compensations'),
     ),
+    Number(differsOnlyInTimes(anomaly)),
     DAMAGES.indexOf(adviser.damageOf(anomaly)),
     OPERATION_CHECKS.indexOf(checkOf(anomaly)),
     // Wrong data says more than a status.
@@ -49,6 +53,8 @@ export function groupByCause(
     const isNamesake = (other: Anomaly): boolean =>
       identityOf(spec, other) === identityOf(spec, anomaly) &&
       subjectOf(other.warning) === subjectOf(anomaly.warning) &&
+      isCrashWithoutFault(other.symptom, other.result.trial) ===
+        isCrashWithoutFault(anomaly.symptom, anomaly.result.trial) &&
       isFalseRefusal(other) === isFalseRefusal(anomaly) &&
       (checkOf(anomaly) !== 'race' || mayBeSameDamage(anomaly.differences, other.differences))
     // Only the first anomaly defines the cause, or chains of similar ones would merge different bugs.
@@ -69,6 +75,11 @@ export function isFalseRefusal({ symptom }: { readonly symptom: Symptom }): bool
   return symptom.kind === 'refused but done'
 }
 
+/** The id of a crash names only its place, but one that needs no fault must not hide behind an injected one. */
+export function isCrashWithoutFault(symptom: Symptom, trial: { readonly kind: TrialKind }): boolean {
+  return symptom.kind === 'crash' && !needsFault(trial)
+}
+
 /** Two races of the same operations are two bugs if they damage different tables. */
 export function mayBeSameDamage(one: readonly Difference[], other: readonly Difference[]): boolean {
   const [ours, theirs] = [majorTablesOf(one), majorTablesOf(other)]
@@ -81,8 +92,9 @@ export function majorTablesOf(differences: readonly Difference[]): readonly stri
   return unique((major.length > 0 ? major : differences).map(({ table }) => table))
 }
 
-/** The mails or the table that a warning is about. All warnings about it are one finding. */
+/** The mails, the table or the statement that a warning is about. All warnings about it are one finding. */
 export function subjectOf(reasons: readonly WarningReason[] = []): string | undefined {
+  if (reasons.some(({ kind }) => kind === 'commit reply')) return 'COMMIT'
   return (reasons.find((one) => one.kind === 'mail') ?? reasons.find((one) => 'table' in one))?.table
 }
 

@@ -22,6 +22,10 @@ export function isEntryForWarnings(entry: string | RegExp): entry is string {
   return typeof entry === 'string' && entry.endsWith(ONLY_WARNINGS)
 }
 
+export function entryForWarnings(entry: string): string {
+  return entryForErrors(entry) + ONLY_WARNINGS
+}
+
 /** The same entry for any severity. */
 export function entryForErrors(entry: string): string {
   return entry.endsWith(ONLY_WARNINGS) ? entry.slice(0, -ONLY_WARNINGS.length) : entry
@@ -58,7 +62,7 @@ function requiredPathsOf(spec: KnownSpec, anomaly: Anomaly): string[] {
 export function knownEntriesFor(spec: KnownSpec, anomalies: readonly Anomaly[]): string[] {
   const errors = anomalies.filter(({ warning }) => warning === undefined)
   const warnings = anomalies.filter(({ warning }) => warning !== undefined)
-  return [...entriesFor(spec, errors), ...entriesFor(spec, warnings).map((entry) => entry + ONLY_WARNINGS)]
+  return [...entriesFor(spec, errors), ...entriesFor(spec, warnings).map(entryForWarnings)]
 }
 
 function entriesFor(spec: KnownSpec, anomalies: readonly Anomaly[]): string[] {

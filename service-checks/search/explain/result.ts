@@ -6,6 +6,7 @@ import { type Anomaly, checkOf, identityOf, idOf, namesIn } from '../judge/anoma
 import type { Judgement } from '../judge/judge.ts'
 import type { Profile } from '../learn/profile.ts'
 import { wouldFail } from './finding.ts'
+import { describeGuess } from './guesses.ts'
 import { acceptingEntry } from './known.ts'
 import { type Checked, omissionsOf } from './omissions.ts'
 
@@ -43,6 +44,10 @@ export function resultOf(outcome: Outcome): OperationsResult {
     .filter(([id]) => !repaired.includes(id))
     .map(([id]): UnknownReason => ({ kind: 'unconfirmed', id }))
 
+  const guesses = [...judgements].flatMap(([result, { guessed = [] }]) =>
+    guessed.map((one) => describeGuess(spec, result, one)),
+  )
+
   return {
     trials: trialCounts(outcome, tried),
     missedSteps: tried.filter(hasMissed).length,
@@ -57,6 +62,7 @@ export function resultOf(outcome: Outcome): OperationsResult {
         remark ? { ...remark, operations: [...remark.operations].sort() } : [],
       ),
     ),
+    guesses: distinct(guesses),
     unknown: [...unchecked, ...unconfirmed, ...missedSteps(profile, tried)],
   }
 }
@@ -74,7 +80,8 @@ export function missedSteps(profile: Profile, tried: readonly TrialResult[]): Un
   return profile.labels.flatMap((operation): UnknownReason[] => {
     const aimed = tried.filter(({ trial }) => trial.operations[0] === operation && trial.target !== undefined)
     const misses = aimed.filter(hasMissed)
-    if (misses.length <= MAX_MISSED_SHARE * aimed.length) return []
+    const hasUntriedRace = misses.some(({ hasTimedOut }) => hasTimedOut)
+    if (!hasUntriedRace && misses.length <= MAX_MISSED_SHARE * aimed.length) return []
     return [
       {
         kind: 'steps missed',

@@ -2,15 +2,18 @@
 import type { Difference, WarningReason } from '../../../checks/operation-results.ts'
 import { distinct, unique } from '../data/lists.ts'
 import type { Masks } from '../data/masks.ts'
-import { pathOf } from '../data/paths.ts'
+import { CALLS, pathOf } from '../data/paths.ts'
 import type { TrialResult, UnreadData } from '../data/trial.ts'
 import { type Anomaly, checkOf } from '../judge/anomaly.ts'
 import { numberIn } from '../judge/comparer.ts'
+import { isSignOut } from '../judge/deletion.ts'
+import { isOverruled, outcomeDifference } from '../judge/guesses.ts'
 import { judge, type Judgement } from '../judge/judge.ts'
 import { hasSameWinners } from '../judge/race.ts'
 import { SerialRuns } from '../judge/serial-runs.ts'
 import { isPlainLogEntry, isPlainNotice, leavesOf, repeatsAmount } from './contents.ts'
-import { findOptionalJobs } from './queued-jobs.ts'
+import { listGuessedWarnings } from './guesses.ts'
+import { findMildFault } from './mild-faults.ts'
 
 type DataReason = Extract<WarningReason, { table: string }>
 
@@ -31,16 +34,21 @@ export class SeverityRules {
 
   /** Marks the warnings of a trial, and puts the differences that matter first. */
   grade(judgement: Judgement): Judgement {
+    const guessed = [...(judgement.guessed ?? [])]
     const anomalies = judgement.anomalies.flatMap((anomaly): Anomaly | Anomaly[] => {
       const bookkeeping = this.findBookkeeping(anomaly)
-      if (bookkeeping !== undefined)
-        return this.unread.isProvisional === true ? { ...anomaly, warning: bookkeeping } : []
+      if (bookkeeping !== undefined) {
+        const excused = { ...anomaly, warning: bookkeeping }
+        if (this.unread.isProvisional === true) return excused
+        guessed.push(...listGuessedWarnings(this.serial.spec, excused).filter(({ rule }) => rule === 'bookkeeping'))
+        return []
+      }
       const minor = anomaly.differences.filter((one) => this.reasonFor(one, anomaly.result) !== undefined)
       const major = anomaly.differences.filter((one) => !minor.includes(one))
       const differences = [...major, ...minor.map((one) => ({ ...one, isMinor: true }))]
       return { ...anomaly, differences, warning: this.warningOf(anomaly) }
     })
-    return { ...judgement, anomalies }
+    return { ...judgement, anomalies, guessed }
   }
 
   private warningOf(anomaly: Anomaly): readonly WarningReason[] | undefined {
@@ -49,12 +57,13 @@ export class SeverityRules {
     if (aboutMocks !== undefined) return aboutMocks
     if (isOutage(anomaly)) return undefined
     if (differences.length === 0) return this.ofResponses(anomaly)
-    const jobs = findOptionalJobs(anomaly)
-    if (jobs.length > 0 && !jobs.some(({ table }) => this.serial.comparer.isStrict(table))) return jobs
     if (differences.every((one) => this.isBriefOvercount(one, anomaly)))
       return distinct(differences.map(({ table }) => ({ kind: 'counter', table }) as const))
     // A failed call is as harmless if it leaves only its log entry, as if it lacks only that.
-    return this.ofData(anomaly, differences) ?? this.ofData(anomaly, remains) ?? this.ofOtherOrder(anomaly)
+    const aboutData = this.ofData(anomaly, differences) ?? this.ofData(anomaly, remains) ?? this.ofOtherOrder(anomaly)
+    const otherwise = findMildFault(anomaly, this.serial)
+    if (aboutData === undefined || otherwise === undefined) return aboutData ?? otherwise
+    return aboutData.map((reason) => (reason.kind === 'log' ? { ...reason, otherwise } : reason))
   }
 
   /** The bookkeeping columns without which a fault leaves nothing wrong, and the later call works as usual. */
@@ -86,7 +95,9 @@ export class SeverityRules {
     const rejected = mocks.find(({ id }) => id === target?.step)
     if (symptom.kind === 'crash' && rejected !== undefined) return [{ kind: 'mock', table: rejected.table }]
 
-    const isDoubtful = ({ table, now }: Difference): boolean => {
+    const isDoubtful = ({ table, column, now }: Difference): boolean => {
+      // Lookups differ only if `strict` names them.
+      if (column === CALLS) return false
       const steps = mocks.filter((step) => step.table === table)
       if (steps.length === 0) return false
       if (steps.every(({ effect }) => effect !== 'evident')) return true
@@ -130,12 +141,11 @@ export class SeverityRules {
     const [single] = this.serial.once(label)
     if (single === undefined || single.setsCookie) return false
     const { requests, calls, changes } = single
-    const { names } = this.serial.comparer.maskedResponse(
-      this.serial.spec.operations[label]!.name,
-      calls[0]!.body,
-      changes,
-    )
-    return names.length === 0 && requests.length > 0 && requests.every(({ method }) => method === 'DELETE')
+    const { name } = this.serial.spec.operations[label]!
+    const { names } = this.serial.comparer.maskedResponse(name, calls[0]!.body, changes)
+    if (names.length > 0 || requests.length === 0 || isOverruled(outcomeDifference(name), this.serial.spec))
+      return false
+    return requests.every(({ method }) => method === 'DELETE') || isSignOut(label, this.serial)
   }
 
   private ofData({ result }: Anomaly, differences: readonly Difference[]): readonly WarningReason[] | undefined {

@@ -1,5 +1,10 @@
 /** Decides which data may be offered for `ignore`. That needs evidence: data that nobody reads may still be the point. */
-import type { Difference, LogTable, SideEffectEvidence } from '../../../checks/operation-results.ts'
+import {
+  type Difference,
+  isTimeCell,
+  type LogTable,
+  type SideEffectEvidence,
+} from '../../../checks/operation-results.ts'
 import { unique } from '../data/lists.ts'
 import { pathOf, serviceOf } from '../data/paths.ts'
 import {
@@ -14,7 +19,6 @@ import {
 import type { UnreadData } from '../data/trial.ts'
 import type { Anomaly } from '../judge/anomaly.ts'
 import { numberIn } from '../judge/comparer.ts'
-import { isTimeCell } from '../judge/rows.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
 import { amountsIn, isReferredTo } from '../learn/main-effect.ts'
 import type { Profile } from '../learn/profile.ts'

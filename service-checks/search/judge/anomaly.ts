@@ -1,3 +1,4 @@
+import type { GuessId } from '../../../checks/excuses.ts'
 import type {
   Difference,
   OperationCheck,
@@ -25,12 +26,21 @@ export interface Anomaly {
   readonly warning?: readonly WarningReason[] | undefined
 }
 
+/** A difference that a guess excuses. */
+export interface GuessedDifference {
+  readonly rule: GuessId
+  readonly difference: Difference
+  /** What the trial shows if `strict` overrules the guess. The comparer applies `strict` to stored data itself. */
+  readonly otherwise?: Anomaly
+}
+
 /** What one rule says about a trial. An empty ruling is a plain pass. */
 export interface Ruling {
   readonly anomaly?: Anomaly | undefined
   readonly remark?: Remark | undefined
   /** The differences from the matching serial run that did not count. */
   readonly excused?: readonly FoundDifference[] | undefined
+  readonly guessed?: readonly GuessedDifference[] | undefined
 }
 
 const CHECK_OF: Readonly<Record<Symptom['kind'], OperationCheck>> = {

@@ -1,5 +1,5 @@
 /** The rule for keys that expire, in races and under faults. Their use and their lifetime decide what may differ. */
-import { RACE_KINDS } from '../../../checks/operation-results.ts'
+import { isTimeCell, RACE_KINDS } from '../../../checks/operation-results.ts'
 import { type Excuses, type ExpiringKeys, listExpiringKeys } from '../data/masks.ts'
 import type { Changes, TrialResult } from '../data/trial.ts'
 import { type FoundDifference, numberIn } from './comparer.ts'
@@ -80,7 +80,7 @@ export class ExpiryRule {
     const isRace = RACE_KINDS.has(result.trial.kind)
     if (keys?.use === 'rate limit' && !isRace) return false
     const counts = keys?.use === 'rate limit' || keys?.use === 'counter'
-    if (counts && keys.lifetimeMs >= MIN_COUNTER_LIFETIME_MS && isMiscount(difference, match)) return true
+    if (counts && keys.lifetimeMs >= MIN_COUNTER_LIFETIME_MS && isMiscount(difference, match, keys)) return true
     // A key that the trial has failed to delete is not among its changes.
     const { lifetimeMs = 0 } = result.changes.tables[table] ?? match.serial.changes.tables[table] ?? {}
     return difference.now !== undefined && lifetimeMs > MAX_TRANSIENT_MS
@@ -91,8 +91,9 @@ function isMissingKey({ column, now }: FoundDifference): boolean {
   return column === undefined && now === undefined
 }
 
-function isMiscount({ table, now, serial }: FoundDifference, { excused }: Match): boolean {
+function isMiscount({ table, now, serial }: FoundDifference, { excused }: Match, { use }: ExpiringKeys): boolean {
   // Two calls can fall into different windows, each with a key of its own.
   const hasOtherKeys = excused.some((other) => other.table === table && other.column === undefined)
-  return !hasOtherKeys && Number.isInteger(numberIn(now) - numberIn(serial))
+  if (hasOtherKeys) return false
+  return use === 'counter' ? !isTimeCell(now) : Number.isFinite(numberIn(now) - numberIn(serial))
 }

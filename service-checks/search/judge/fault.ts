@@ -7,6 +7,7 @@ import type { Match } from './expiry.ts'
 import { isExpiredLease } from './leases.ts'
 import { judgeMockCalls } from './mocks.ts'
 import type { SerialRuns } from './serial-runs.ts'
+import { compareUncountedCalls } from './uncounted-calls.ts'
 
 export function judgeFault(result: TrialResult, serial: SerialRuns): Ruling {
   const { calls, changes, trial } = result
@@ -43,7 +44,10 @@ export function judgeFault(result: TrialResult, serial: SerialRuns): Ruling {
  */
 function judgeBesideData(result: TrialResult, equal: readonly Match[], serial: SerialRuns): Ruling {
   const wrong = serial.expiry.findWrongKeys(result, equal)
-  if (wrong === undefined) return { anomaly: judgeMockCalls(result, equal, serial), excused: equal[0]!.excused }
+  if (wrong === undefined) {
+    const guessed = compareUncountedCalls(result, equal, serial)
+    return { anomaly: judgeMockCalls(result, equal, serial), excused: equal[0]!.excused, guessed }
+  }
   const kind = wrong.differences.some(isOvershoot) ? 'repeated' : 'lost'
   return { anomaly: { symptom: { kind }, result, serial: wrong.serial, differences: wrong.differences } }
 }

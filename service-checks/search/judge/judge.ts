@@ -1,7 +1,9 @@
 /** The judge is a pure function of recorded trials. See contributing/verdicts.md. */
 import type { TrialResult } from '../data/trial.ts'
 import type { Anomaly, Ruling } from './anomaly.ts'
-import { judgeFault, judgePendingJob } from './fault.ts'
+import { judgeFaultByBody } from './error-bodies.ts'
+import { judgePendingJob } from './fault.ts'
+import { settleGuesses } from './guesses.ts'
 import { judgeLag } from './lag.ts'
 import { judgeRace } from './race.ts'
 import { judgeReplicas } from './replicas.ts'
@@ -20,7 +22,7 @@ export function judge(result: TrialResult, serial: SerialRuns): Judgement {
     result,
     differences: [],
   }))
-  const { anomaly, ...rest } = judgeData(result, serial)
+  const { anomaly, ...rest } = settleGuesses(judgeData(result, serial), serial.spec)
   const anomalies = [...crashes, anomaly, judgeRecovery(result, serial, anomaly === undefined)]
   return { ...rest, anomalies: anomalies.filter((one) => one !== undefined) }
 }
@@ -42,7 +44,7 @@ function judgeData(result: TrialResult, serial: SerialRuns): Ruling {
     case 'lose':
     case 'stall':
     case 'kill':
-      return operations.length === 0 ? judgePendingJob(result, serial) : judgeFault(result, serial)
+      return operations.length === 0 ? judgePendingJob(result, serial) : judgeFaultByBody(result, serial)
     case 'serial':
       if (operations.length === 1) return judgeStartUp(result, serial)
       return operations.length === 2 ? judgeOrder(result, serial) : {}

@@ -2,10 +2,11 @@
  * Recognises expired leases. A lease in a table stays there after it has expired. It is no half-done write if the next
  * call takes it over.
  */
+import { isTimeCell } from '../../../checks/operation-results.ts'
 import { pathOf } from '../data/paths.ts'
 import type { TrialResult } from '../data/trial.ts'
 import type { Match } from './expiry.ts'
-import { holdsTime, isGeneratedCell, isTimeCell } from './rows.ts'
+import { holdsTime, isGeneratedCell } from './rows.ts'
 import type { SerialRuns } from './serial-runs.ts'
 
 /** Detects a trial that differs from a serial run only in a lease, which has not kept the later call from its work. */

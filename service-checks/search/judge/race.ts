@@ -6,9 +6,11 @@ import type { OperationOutcome } from '../types.ts'
 import { namesIn, type Ruling } from './anomaly.ts'
 import { isPlainDeletion } from './deletion.ts'
 import type { Match } from './expiry.ts'
+import { guessOutcome } from './guesses.ts'
 import { judgeIssuedValues } from './issued-values.ts'
 import { judgeResponses } from './responses.ts'
 import type { SerialRuns } from './serial-runs.ts'
+import { compareUncountedCalls } from './uncounted-calls.ts'
 
 /** The status with which a service asks its client to retry, as after a serialization failure. */
 export const TRY_AGAIN = 503
@@ -28,12 +30,7 @@ export function judgeRace(result: TrialResult, serial: SerialRuns): Ruling {
     const nearestOrder = serial.matches(result, orders)[0]!
     if (matches.length > 0 || nearestOrder.differences.length > 0)
       return fail({ kind: 'no serial order' }, matches[0] ?? nearestOrder)
-    // Which of two refusals a client gets does not matter while the data is right.
-    if ([a, b].some((label) => serial.spec.operations[label]!.expectedStatus !== undefined))
-      return { remark: { kind: 'response differs', operations: namesIn(serial.spec, result) } }
-    // The data is right, but no serial order lets both calls succeed.
-    if (!isPlainDeletion(a, serial) || !isPlainDeletion(b, serial)) return fail({ kind: 'both succeed' }, nearestOrder)
-    return { remark: { kind: 'double deletion', operations: namesIn(serial.spec, result) } }
+    return judgeTwoSuccesses(result, nearestOrder, serial)
   }
 
   const stale = serial.expiry.findWrongKeys(result, equal)
@@ -49,12 +46,29 @@ export function judgeRace(result: TrialResult, serial: SerialRuns): Ruling {
   }
 
   const matchingRuns = equal.map((match) => match.serial)
-  const { anomaly = judgeIssuedValues(result, matchingRuns, serial), remark } = judgeResponses(
-    result,
-    matchingRuns,
-    serial,
-  )
-  return { anomaly, remark, excused: equal[0]!.excused }
+  const ofResponses = judgeResponses(result, matchingRuns, serial)
+  return {
+    anomaly: ofResponses.anomaly ?? judgeIssuedValues(result, matchingRuns, serial),
+    remark: ofResponses.remark,
+    excused: equal[0]!.excused,
+    guessed: [...(ofResponses.guessed ?? []), ...compareUncountedCalls(result, equal, serial)],
+  }
+}
+
+/** The data is that of the serial order in `match`, but no order lets both calls succeed. */
+function judgeTwoSuccesses(result: TrialResult, match: Match, serial: SerialRuns): Ruling {
+  const labels = result.trial.operations
+  const anomaly = { symptom: { kind: 'both succeed' }, result, serial: match.serial, differences: [] } as const
+  // Which of two refusals a client gets seldom matters while the data is right.
+  const isRefusal = labels.some((label) => serial.spec.operations[label]!.expectedStatus !== undefined)
+  if (!isRefusal && !labels.every((label) => isPlainDeletion(label, serial))) return { anomaly }
+  const kind = isRefusal ? 'response differs' : 'double deletion'
+  const operations = namesIn(serial.spec, result)
+  return {
+    remark: { kind, operations },
+    excused: match.excused,
+    guessed: [guessOutcome(kind, operations[0]!, anomaly), ...compareUncountedCalls(result, [match], serial)],
+  }
 }
 
 /** An operation that was refused or failed may be left out of the order, but an acknowledged one may not. */

@@ -1,9 +1,9 @@
 /** Several replicas must not repeat what one replica does once. The serial runs are from worlds with one replica. */
 import { groupBy } from '../data/lists.ts'
-import { MAILS, pathOf, serviceOf } from '../data/paths.ts'
+import { CALLS, MAILS, pathOf, serviceOf } from '../data/paths.ts'
 import type { Changes, TrialResult } from '../data/trial.ts'
 import { forEachLeaf, valuesIn } from '../data/values.ts'
-import type { Ruling } from './anomaly.ts'
+import type { GuessedDifference, Ruling } from './anomaly.ts'
 import { type FoundDifference, numberIn } from './comparer.ts'
 import { REPLICA } from './masker.ts'
 import type { SerialRuns } from './serial-runs.ts'
@@ -34,8 +34,14 @@ export function judgeReplicas(result: TrialResult, serial: SerialRuns): Ruling {
   )
   const repeated = [...repeatedRows.flat(), ...multiplied]
   const excused = differences.filter((one) => !repeated.some((other) => pathOf(other) === pathOf(one)))
-  if (repeated.length === 0) return { excused }
-  return { anomaly: { symptom: { kind: 'repeated' }, result, serial: alone, differences: repeated }, excused }
+  const unblamed = excused.filter((one) => one.isDuplicate === true || isMultiplied(one))
+  const guessed = unblamed.map((one): GuessedDifference => ({
+    rule: 'per replica',
+    difference: { ...one, column: CALLS },
+    otherwise: { symptom: { kind: 'repeated' }, result, serial: alone, differences: [one] },
+  }))
+  if (repeated.length === 0) return { excused, guessed }
+  return { anomaly: { symptom: { kind: 'repeated' }, result, serial: alone, differences: repeated }, excused, guessed }
 }
 
 /** Whether a number has changed by a multiple of the change that one replica makes. In a new row it starts at 0. */

@@ -1,13 +1,18 @@
 /** Judges the responses of a race whose data is right. */
+import { isTimeCell } from '../../../checks/operation-results.ts'
 import { minus, unique } from '../data/lists.ts'
 import { responsePath } from '../data/paths.ts'
 import type { TrialResult } from '../data/trial.ts'
+import { isTree } from '../data/values.ts'
 import { namesIn, type Ruling } from './anomaly.ts'
+import { numberIn } from './comparer.ts'
 import { isPlainDeletion } from './deletion.ts'
+import { guessOutcome } from './guesses.ts'
 import type { SerialRuns } from './serial-runs.ts'
 
 /** Statuses with which a service may reject a read while a write is in progress. */
 const BUSY_STATUSES = new Set([409, 423, 429, 503])
+const CREATED = 201
 
 interface Response {
   readonly text: string
@@ -37,14 +42,12 @@ export function judgeResponses(result: TrialResult, matchingRuns: readonly Trial
     const { name, isRead, isRetryable, expectedStatus } = serial.spec.operations[label]!
     // Equal responses are harmless if both show the final state, but not if both match that of the first serial call.
     const [firstSerial] = responsesTo(label, matchingRuns[0]!, serial)
-    const hasTwoWinners = own.length === 2 && own.every(({ text }) => text === firstSerial?.text)
+    const areEqual = own.length === 2 && own[0]!.text === own[1]!.text
+    const hasTwoWinners = areEqual && (wrong.text === firstSerial?.text || issuesNumber(label, serial))
     const mayHaveTwoWinners = isRetryable || expectedStatus !== undefined || isPlainDeletion(label, serial)
     // A read may see a job that is in progress, which no serial run stops halfway.
     const seesJob = result.hit?.isAfterResponse === true && result.calls.every(({ outcome }) => outcome === 'ok')
-    if (isRead ? seesJob : !hasTwoWinners || mayHaveTwoWinners) {
-      ruling = { remark: { kind: 'response differs', operations: namesIn(serial.spec, result) } }
-      continue
-    }
+    const isExcused = isRead ? seesJob : !hasTwoWinners || mayHaveTwoWinners
 
     const relatedRuns = serial.all.filter(({ trial }) => minus(trial.operations, operations).length === 0)
     const possible = relatedRuns.flatMap((run) => responsesTo(label, run, serial))
@@ -56,7 +59,21 @@ export function judgeResponses(result: TrialResult, matchingRuns: readonly Trial
       isUnexplained: [wrong, ...possible].some(({ isUnexplained }) => isUnexplained),
     }
     const symptom = { kind: hasTwoWinners ? 'same response' : 'wrong response', operation: name } as const
-    return { anomaly: { symptom, result, serial: matchingRuns[0], differences: [difference] } }
+    const anomaly = { symptom, result, serial: matchingRuns[0], differences: [difference] }
+    if (!isExcused) return { anomaly }
+    ruling = {
+      remark: { kind: 'response differs', operations: namesIn(serial.spec, result) },
+      guessed: [...(ruling.guessed ?? []), guessOutcome('response differs', name, anomaly)],
+    }
   }
   return ruling
+}
+
+/** A call that says "Created", and only advances a counter, has created nothing but the number in its response. */
+function issuesNumber(label: string, serial: SerialRuns): boolean {
+  const { status, body } = serial.once(label)[0]?.calls[0] ?? {}
+  const showsRecords = isTree(body) && Object.values(body).some(Array.isArray)
+  if (status !== CREATED || showsRecords) return false
+  const effect = serial.effectOf(label).filter(({ now }) => !isTimeCell(now))
+  return effect.length > 0 && effect.every(({ now, serial: before }) => numberIn(now) === numberIn(before) + 1)
 }

@@ -102,11 +102,6 @@ export function holdsTime(json = ''): boolean {
   return /<time[^>]*>/.test(json)
 }
 
-/** A time cell is a masked column whose JSON is only a time that follows the clock. */
-export function isTimeCell(json = ''): boolean {
-  return /^"<time[^>]*>"$/.test(json)
-}
-
 /** A generated cell is a masked column whose JSON is only a time, an id or a random value. */
 export function isGeneratedCell(json = ''): boolean {
   return /^"<[^>]+>"$/.test(json)

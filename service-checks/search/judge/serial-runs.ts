@@ -9,7 +9,7 @@ import { ExpiryRule, type Match } from './expiry.ts'
 import { cellOf, type TimeUpdate } from './time-updates.ts'
 
 /** The options that the judge needs. */
-export type JudgeSpec = Rules & Pick<Spec, 'operations' | 'settleMs' | 'fakes'>
+export type JudgeSpec = Rules & Pick<Spec, 'operations' | 'settleMs' | 'fakes' | 'outcome'>
 
 /** A retry with exponential backoff schedules its next attempt several times further ahead than the first one did. */
 const SETTLES_OF_SLACK_AFTER_FAULT = 4

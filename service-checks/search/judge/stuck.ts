@@ -1,7 +1,12 @@
 /** Once a trial has ended, the services must work again. */
+import { type Difference, isTimeCell } from '../../../checks/operation-results.ts'
+import { timeOf } from '../data/instants.ts'
+import { pathOf } from '../data/paths.ts'
 import { type CallResult, type Changes, HANG_MS, type TrialResult } from '../data/trial.ts'
+import { forEachLeaf } from '../data/values.ts'
 import type { Anomaly } from './anomaly.ts'
 import type { SerialRuns } from './serial-runs.ts'
+import { isKept } from './time-updates.ts'
 
 const TOO_MANY_REQUESTS = 429
 
@@ -54,10 +59,22 @@ function judgeLaterCall(
   const isTooLate = call.outcome === 'refused' && serial.of(label).some(({ calls }) => calls[0]!.outcome === 'refused')
   if (isLimited || isTooLate || (isLeak && !isUndone)) return undefined
 
-  const shouldRepeat = call.outcome === 'ok' && !serial.explains(result, twice)
+  const shouldRepeat = call.outcome === 'ok' && call.hasNewCookies !== true && !serial.explains(result, twice)
   if (!isUndone && !shouldRepeat) return undefined
   const [nearest] = serial.matches(result, isUndone ? once : twice, changesAfterCall)
-  if (nearest === undefined || nearest.differences.length === 0) return undefined
+  if (nearest === undefined || nearest.differences.every((one) => isCopiedTime(one, label, serial))) return undefined
   const symptom = { kind: 'no effect afterwards', response: call.text } as const
   return { symptom, result, serial: nearest.serial, differences: nearest.differences }
+}
+
+/** A failed call may refresh a time such as `seen_at`. If each call copies the old one, the next rightly copies that. */
+function isCopiedTime({ table, column, now }: Difference, label: string, serial: SerialRuns): boolean {
+  const [single] = serial.once(label)
+  if (single === undefined || !isTimeCell(now)) return false
+  const { tables, period } = single.changes
+  const copiesMs: number[] = []
+  forEachLeaf(tables[table]?.added ?? [], table, (leaf, path) => {
+    if (path === pathOf({ table, column })) copiesMs.push(timeOf(String(leaf), period[0]) ?? Number.NaN)
+  })
+  return serial.timesRefreshedBy(label).some((update) => copiesMs.some((newMs) => isKept({ ...update, newMs })))
 }

@@ -12,7 +12,7 @@ import { Comparer } from '../judge/comparer.ts'
 import { Inconclusive, type Planning, STOPPED_EARLY, type Worlds } from '../run/worlds.ts'
 import { succeeded } from './alone.ts'
 import { type Knowledge, masksOf } from './learn.ts'
-import { Profile } from './profile.ts'
+import { mentions, Profile } from './profile.ts'
 
 export type RunTrials = (trials: readonly Trial[]) => Planning<ReadonlyMap<Trial, TrialResult>>
 
@@ -54,11 +54,14 @@ export function* deriveRequests(worlds: Worlds, knowledge: Knowledge, runTrials:
   )
   const unchanged = labels.filter((label) => !first.some(({ from, edit }) => from === label && edit.change))
   const second = yield* attempt(unchanged.flatMap((label) => changeEach(profile, label)))
+  const complete = labels.filter((label) => !first.some(({ from, edit }) => from === label && edit.add))
+  const halves = yield* attempt(complete.flatMap((label) => splitInHalves(profile, label)))
 
   const kept = labels.flatMap((label) => [
     ...first.filter(({ from, edit }) => from === label && edit.change),
     ...first.filter(({ from, edit }) => from === label && edit.add).slice(0, 1),
     ...second.filter(({ from }) => from === label).slice(0, MAX_KEPT_SINGLE_CHANGES),
+    ...halves.filter(({ from }) => from === label),
   ])
   worlds.derivations = Object.fromEntries(kept.map(({ label, from, edit }) => [label, { from, edit }]))
   const singles = [...profile.singles, ...kept.map(({ single }) => single)]
@@ -114,6 +117,26 @@ function changeEach(profile: Profile, from: string): Candidate[] {
     label: `${from} (other ${field.join('.')})`,
     edit: { change: [field] },
   }))
+}
+
+/** A request that sends every field cannot show that the service writes back the others as it has read them. */
+function splitInHalves(profile: Profile, from: string): Candidate[] {
+  const single = profile.single(from)
+  const reads = profile.stepsOf(from).filter(({ effect }) => effect === 'read')
+  const readsItsRow = Object.entries(single.changes.tables).some(
+    ([table, { removed }]) => removed.length > 0 && reads.some((step) => mentions(step, table)),
+  )
+  const { changed } = updatedColumns(single)
+  const sent = listArguments(single.requests[0]!.arguments.body, ['body'])
+  const stored = sent.filter(({ value }) => changed.some((column) => isSameValue(column.value, value)))
+  // Removing an item would leave a hole in its list.
+  const fields = stored.map(({ field }) => field).filter((field) => !field.some((name) => /^\d+$/.test(name)))
+  if (!readsItsRow || fields.length < 2) return []
+  const middle = Math.ceil(fields.length / 2)
+  return [
+    { from, label: `${from} (first half)`, edit: { remove: fields.slice(middle) } },
+    { from, label: `${from} (second half)`, edit: { remove: fields.slice(0, middle) } },
+  ]
 }
 
 /** The columns of the rows that a call updates, split into those that it changes (new values) and the others. */

@@ -1,4 +1,5 @@
 /** Learns from the serial runs what each pattern of expiring keys is used for. `judge/expiry.ts` has the rules. */
+import { isTimeCell } from '../../../checks/operation-results.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import { unique } from '../data/lists.ts'
 import type { ExpiringKeys, KeyUse } from '../data/masks.ts'
@@ -58,7 +59,7 @@ class KeyUsage {
     const increments = this.findIncrements()
     const countsCalls = increments.some((amount) => Math.abs(amount) === 1) || this.isLogOfCalls()
     if (countsCalls && this.precedesWork()) return 'rate limit'
-    if (increments.length > 0 && this.findRead() >= 0) return 'counter'
+    if ((increments.length > 0 || this.accumulates()) && this.findRead() >= 0) return 'counter'
     return this.isCredential() ? 'credential' : undefined
   }
 
@@ -83,13 +84,23 @@ class KeyUsage {
     return changes.tables[this.table]!.added.some(({ value }) => JSON.stringify(decoded(value)) === response)
   }
 
-  /** The whole amounts by which a second call changes the numbers in a key. */
+  /** The amounts by which a second call changes the numbers in a key. */
   private findIncrements(): readonly number[] {
     const lasting = this.secondEffect.filter(({ excuse }) => excuse === undefined)
     const isCopy = ({ now }: FoundDifference): boolean =>
       !this.precedesWork() && lasting.some((other) => numberIn(other.now) === numberIn(now))
     const own = this.secondEffect.filter((difference) => difference.table === this.table && !isCopy(difference))
-    return own.map(({ now, serial }) => numberIn(now) - numberIn(serial)).filter(Number.isInteger)
+    return own.map(({ now, serial }) => numberIn(now) - numberIn(serial)).filter(Number.isFinite)
+  }
+
+  /** Whether each call reads the key, and writes back more than it has found, with data that it stores nowhere else. */
+  private accumulates(): boolean {
+    if (this.findRead() > this.findWrite()) return false
+    const lasting = this.secondEffect.filter(({ excuse }) => excuse === undefined)
+    return this.secondEffect.some(({ table, column, now = '', serial = '' }) => {
+      const hasGrown = column !== undefined && now.length > serial.length && !isTimeCell(now)
+      return table === this.table && hasGrown && !lasting.some((other) => other.now === now)
+    })
   }
 
   /**

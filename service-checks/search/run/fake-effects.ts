@@ -1,13 +1,14 @@
 /** Turns the requests and mails that a fake has received into rows, so that they are compared like stored data. */
+import type { UncountedReason } from '../../../checks/excuses.ts'
 import { httpStep } from '../../../sim/protocols/http-steps.ts'
 import { digestOf } from '../../script/mail.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
 import type { AnsweredRequest } from '../../script/traffic.ts'
 import type { ReceivedMail } from '../../script/types.ts'
-import { argumentsOf, listArguments } from '../data/arguments.ts'
+import { type Argument, argumentsOf, listArguments } from '../data/arguments.ts'
 import { groupBy } from '../data/lists.ts'
 import { MAILS } from '../data/paths.ts'
-import type { TableChanges } from '../data/trial.ts'
+import type { TableChanges, UncountedCall } from '../data/trial.ts'
 import { isUnrelatedCall } from './unrelated-calls.ts'
 
 /** One effect on the outside system. `route` is its table, such as `POST /charges`. */
@@ -17,20 +18,26 @@ export interface FakeEffect {
   readonly isUnrelated?: true
 }
 
+export interface Received {
+  readonly tables: Readonly<Record<string, TableChanges>>
+  readonly uncountedCalls: readonly UncountedCall[]
+}
+
+export interface SortedCalls {
+  readonly effects: readonly FakeEffect[]
+  readonly uncounted: readonly { readonly route: string; readonly reason: UncountedReason }[]
+}
+
+const PARAMETER_KEY_NAMES = ['messagededuplicationid', 'clientrequesttoken', 'clienttoken']
 /**
- * The names under which public APIs take an idempotency key, in lower case and without separators. Any name that
- * contains "idempoten" is one too. `requestId` counts only in a query: as a header or field it is for tracing.
+ * The names under which public APIs take an idempotency key, in lower case and without separators. In another place they
+ * mean something else: a header `client-token` is a credential, and a field `webhookId` names a subscription.
  */
-const KEY_NAMES = [
-  'paypalrequestid',
-  'repeatabilityrequestid',
-  'messagededuplicationid',
-  'clientrequesttoken',
-  'clienttoken',
-  'webhookid',
-  'svixid',
-]
-const QUERY_KEY_NAME = 'requestid'
+const KEY_NAMES: Readonly<Record<string, readonly string[]>> = {
+  headers: ['paypalrequestid', 'repeatabilityrequestid', 'webhookid', 'svixid'],
+  query: [...PARAMETER_KEY_NAMES, 'requestid'],
+  body: PARAMETER_KEY_NAMES,
+}
 const READING_METHODS = new Set(['GET', 'HEAD', 'OPTIONS'])
 const OVERWRITING_METHODS = new Set(['PUT', 'DELETE'])
 
@@ -38,29 +45,35 @@ function normalized(name: string): string {
   return name.toLowerCase().replaceAll(/[-_]/g, '')
 }
 
-export function isIdempotencyKey(field: string, ownKeyNames: readonly string[]): boolean {
-  const name = normalized(field)
-  return name.includes('idempoten') || [...KEY_NAMES, ...ownKeyNames.map(normalized)].includes(name)
+function isDeclaredKey({ field }: Argument, ownKeyNames: readonly string[]): boolean {
+  return ownKeyNames.map(normalized).includes(normalized(field.at(-1)!))
+}
+
+/** The field of the argument begins with `headers`, `query` or `body`. */
+export function isIdempotencyKey(argument: Argument, ownKeyNames: readonly string[]): boolean {
+  const { field, value } = argument
+  if (['', 'true', 'false'].includes(String(value))) return false
+  const name = normalized(field.at(-1)!)
+  return name.includes('idempoten') || KEY_NAMES[field[0]!]!.includes(name) || isDeclaredKey(argument, ownKeyNames)
 }
 
 /**
  * Reads and calls that were answered with 4xx have no effect. Of the calls that share an idempotency key the first
  * counts, and of the PUT or DELETE calls to one resource the last. `ownKeyNames` is the option `idempotencyKeys`.
  */
-export function fakeEffects(
-  requests: readonly AnsweredRequest[],
-  ownKeyNames: readonly string[],
-): readonly FakeEffect[] {
+export function sortCalls(requests: readonly AnsweredRequest[], ownKeyNames: readonly string[]): SortedCalls {
+  const uncounted: SortedCalls['uncounted'][number][] = []
   const effects = new Map<string | number, FakeEffect>()
   const routes = requests.map(({ method, path }) => httpStep(method, path).key)
   for (const [index, { method, path: target, headers, body: text, status = 200 }] of requests.entries()) {
-    if (READING_METHODS.has(method) || (status >= 400 && status < 500)) continue
+    if (status >= 400 && status < 500) continue
+    const route = routes[index]!
+    if (READING_METHODS.has(method)) {
+      uncounted.push({ route, reason: 'reading call' })
+      continue
+    }
     const { path, query, body } = argumentsOf(target, headers['content-type'], text)
-    const keys = listArguments({ headers, query, body }).filter(({ field, value }) => {
-      const name = normalized(field.at(-1)!)
-      const isQueryKey = field[0] === 'query' && name === QUERY_KEY_NAME
-      return value !== '' && (isIdempotencyKey(name, ownKeyNames) || isQueryKey)
-    })
+    const keys = listArguments({ headers, query, body }).filter((one) => isIdempotencyKey(one, ownKeyNames))
     const step = httpStep(method, target)
     const row = {
       ...(step.key !== step.label && { path: path.join('/') }),
@@ -76,9 +89,36 @@ export function fakeEffects(
     if (keys.length > 0) {
       const identity = JSON.stringify([method, path, keys.map(({ value }) => value)])
       if (!effects.has(identity)) effects.set(identity, effect)
-    } else effects.set(OVERWRITING_METHODS.has(method) ? JSON.stringify([method, target]) : index, effect)
+      else if (!keys.some((key) => isDeclaredKey(key, ownKeyNames)))
+        uncounted.push({ route, reason: 'idempotency key' })
+    } else {
+      const identity = OVERWRITING_METHODS.has(method) ? JSON.stringify([method, target]) : index
+      if (effects.has(identity)) uncounted.push({ route, reason: 'overwriting call' })
+      effects.set(identity, effect)
+    }
   }
-  return [...effects.values()]
+  return { effects: [...effects.values()], uncounted }
+}
+
+/** What a provider has received, as tables, and the calls that a guess leaves out of them. */
+export function describeReceived(
+  service: string,
+  requests: readonly AnsweredRequest[],
+  mails: readonly ReceivedMail[],
+  ownKeyNames: readonly string[],
+): Received {
+  const { effects, uncounted } = sortCalls(requests, ownKeyNames)
+  return {
+    tables: tabulateEffects(service, [...effects, ...mailEffects(mails, ownKeyNames)]),
+    uncountedCalls: uncounted.map(({ route, reason }) => ({ table: `${service}/${route}`, reason })),
+  }
+}
+
+export function joinReceived(all: readonly Received[]): Received {
+  return {
+    tables: Object.fromEntries(all.flatMap(({ tables }) => Object.entries(tables))),
+    uncountedCalls: all.flatMap(({ uncountedCalls }) => uncountedCalls),
+  }
 }
 
 /** Every mail counts, even with an old Message-ID, unless it has a header by which its provider deduplicates. */

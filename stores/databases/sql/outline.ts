@@ -16,6 +16,7 @@ import {
 
 const ORDER = words('order')
 const AFTER_ORDER = words('limit offset fetch for lock returning')
+const UPSERT_KEYWORDS = ['conflict', 'duplicate', 'ignore']
 const ANY_COLUMN: ColumnUse = { values: 'all', sortKeys: [] }
 
 /**
@@ -28,10 +29,12 @@ export function outlineSql(sql: string, dialect: Dialect): StatementOutline {
   const cached = outlines.get(script)
   if (cached !== undefined) return cached
   const assigned = script.relations.flatMap(({ assignments }) => [...(assignments?.keys() ?? [])])
+  // The result of an upsert tells whether its row was there, so it is a read too.
+  const dependsOnRows = UPSERT_KEYWORDS.some((keyword) => script.keywords.has(keyword))
   const outline = {
     tables: script.relations.map(({ path, verb }) => ({
       name: path.at(-1)!.toLowerCase(),
-      isInsert: verb === 'insert',
+      isInsert: verb === 'insert' && !dependsOnRows,
     })),
     columns: script.isOpaque ? ANY_COLUMN : findColumnUse(tokenize(sql, dialect) ?? []),
     assigned: assigned.map((column) => column.toLowerCase()),

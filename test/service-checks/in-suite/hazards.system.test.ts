@@ -108,13 +108,11 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
 
   test('another worker keeps its rows in the same database', async () => {
     const shop = await project(server())
-    const result = await shop.check('race', [
-      'node',
-      '--test',
-      '--test-concurrency=2',
-      'node-test.cjs',
-      'neighbour.cjs',
-    ])
+    const result = await shop.check(
+      'race',
+      ['node', '--test', '--test-concurrency=2', 'node-test.cjs', 'neighbour.cjs'],
+      ['--parallel'],
+    )
     expect(result, `${result.stderr}`).toMatchObject(finds(RACE))
     expect(await sql(shop.url, 'SELECT last_value::int FROM sales_id_seq')).toEqual([{ last_value: 30 }])
   })

@@ -46,7 +46,7 @@ test.each([
 })
 
 test('a fourth kind of write is checked only if it writes a further table', () => {
-  const ledger = new Ledger({})
+  const ledger = new Ledger({ isThorough: true })
   const writing = (...writtenTables: string[]): Goal => {
     const request = { original: { route: 'POST /create', writtenTables } } as unknown as Sendable
     return { key: writtenTables.join(), requests: [request], states: [], isGuess: false }
@@ -56,4 +56,19 @@ test('a fourth kind of write is checked only if it writes a further table', () =
   expect(ledger.wants(writing('apps', 'users'))).toBe(true)
   for (let kind = 3; kind < 20; kind++) ledger.record(writing(`key ${kind}`))
   expect(ledger.wants(writing('users'))).toBe(false)
+})
+
+test.each([false, true])('a route or a pair is searched again if the check is thorough: %s', (isThorough) => {
+  const ledger = new Ledger({ isThorough })
+  const goal = (key: string, table: string, ...routes: string[]) => {
+    const requests = routes.map((route) => ({ original: { route, taken: [], rows: [{ table, row: {} }] } }))
+    return { key, requests, states: [], isGuess: routes.length > 1, isPlainPair: routes.length > 1 } as unknown as Goal
+  }
+  const checked = { status: 'checked', result: { trials: [{}], unknown: [] } } as unknown as Attempt
+  ledger.record(goal('route', 'items', 'POST /a'), checked)
+  ledger.record(goal('pair', 'items', 'POST /a', 'POST /b'), checked)
+  expect(ledger.wants(goal('other statement', 'items', 'POST /a'))).toBe(isThorough)
+  expect(ledger.wants(goal('other requests', 'carts', 'POST /b', 'POST /a'))).toBe(isThorough)
+  expect(ledger.wants(goal('other branch', 'carts', 'POST /a'))).toBe(true)
+  expect(ledger.wants(goal('other pair', 'items', 'POST /a', 'POST /c'))).toBe(true)
 })

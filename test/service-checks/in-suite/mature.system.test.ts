@@ -20,7 +20,6 @@ const RULES = [
   ['rules/redis-lock', 'stuck: POST /deposits'],
   ['rules/row-lease', 'half done: POST /publish'],
   ['rules/last-active', 'half done: POST /notes.create'],
-  ['rules/mocked-notice', 'half done: POST /submit'],
   ['rules/separate-tests', race('POST /accept', 'POST /invitations/:id/revoke')],
   ['rules/extension-search', race('POST /tags')],
   ['rules/one-route', race('PATCH /claims/:id')],
@@ -71,6 +70,12 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
   test('keeps the warning about a mock if a write turns out not to be bookkeeping', async () => {
     const { record } = await check('rules/mocked-notice')
     expect(record.findings).toMatchObject([{ severity: 'warning', warningReasons: [{ kind: 'mock' }] }])
+  })
+
+  test('only warns of a partial write that a retry repairs', async () => {
+    const { code, record } = await check('rules/mocked-notice', { BUG: '1' })
+    expect(code).toBe(0)
+    expect(record.findings.flatMap(({ warningReasons }) => warningReasons)).toContainEqual({ kind: 'retry repairs' })
   })
 
   test('lets a lease expire before the last retry', async () => {

@@ -79,15 +79,15 @@ describe.skipIf(POSTGRES_BINS.length === 0)('the report of petrel test', { timeo
     expect(page).toMatch(/no test reaches 2 of 3 writing routes.*<li>PUT \/admin\/settings/s)
   })
 
-  test.runIf(REDIS_BIN)('shows a BullMQ job as one effect, and only warns of a tolerated notice', async () => {
+  test.runIf(REDIS_BIN)('shows a BullMQ job as one effect, whose loss is an error whatever it holds', async () => {
     const { findings, texts } = await check('queued-job', { variables: { REDIS_URL: await startRedis(PASSWORD) } })
-    expect(findings.map(({ id, severity }) => [id, severity])).toEqual([
-      ['lost: POST /payouts', 'error'],
+    expect(findings.map(({ id, severity }) => [id, severity]).sort()).toEqual([
       ['half done: POST /sales', 'error'],
-      ['lost: POST /visits', 'warning'],
+      ['lost: POST /payouts', 'error'],
+      ['lost: POST /visits', 'error'],
     ])
-    expect(texts[1]).toMatch(/missing job "receipt" in the queue "work".*send the job "receipt"/)
-    expect(texts[1]).not.toContain('bull:work:wait')
+    expect(texts[2]).toMatch(/missing job "receipt" in the queue "work".*send the job "receipt"/)
+    expect(texts[2]).not.toContain('bull:work:wait')
   })
 
   test('has no secret of a row or a provider, and a mask for each secret', async () => {

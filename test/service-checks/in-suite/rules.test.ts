@@ -141,7 +141,13 @@ describe('doubts about a half-done write', () => {
     ['a job reads its table', {}, reading(['orders']), 'timer'],
     ['a job may read any table', {}, reading('all'), 'timer'],
     ['a job could not be run', {}, { jobs: [{}] }, 'timer'],
-    ['it has left a long timer', { timers: [{}] }, {}, 'timer'],
+    ['it has left a timer that reads its table', { timers: [{}] }, {}, 'timer'],
+    [
+      'it has left a timer that reads another',
+      { timers: [{}], changes: { tables: { 'db/carts': {} } } },
+      {},
+      undefined,
+    ],
     ['no timer repairs, and a job could not be run', {}, { jobs: [{}], timersRepair: false }, undefined],
     ['no timer repairs, and it has left one', { timers: [{}] }, { timersRepair: false }, undefined],
   ])('%s', (_, facts, background, kind) => {
@@ -152,7 +158,8 @@ describe('doubts about a half-done write', () => {
       changes: { tables: { 'db/orders': {} } },
       ...facts,
     }
-    const found = { finding: { symptom: { kind: 'half done' } }, result }
+    const lateSteps = [{ id: 'late', to: 'db', reads: ['orders'], writes: [] }]
+    const found = { finding: { symptom: { kind: 'half done' } }, result, lateSteps }
     const { timersRepair, jobs = [] } = background as { timersRepair?: boolean; jobs?: [] }
     const doubt = findDoubt(found as never, jobs, { timersRepair })
     expect(doubt?.kind).toBe(kind)

@@ -33,17 +33,20 @@ describe.skipIf(PACKAGES === undefined)('petrel test', () => {
     expect([code, record.problems[0]]).toEqual([2, expect.stringMatching(/passed without it.*is left alone/)])
   })
 
-  test.each(['vitest', 'jest'] as const)('runs files in the order of their paths under %s', async (runner) => {
-    const shop = await project(server(), PACKAGES)
-    // Without saved durations, both runners would start with the larger file.
-    for (const name of ['a', 'b-is-larger']) {
-      const source = `it('logs', () => require('node:fs').appendFileSync(process.env.LOG_FILE, '${name} '))`
-      writeFileSync(join(shop.folder, `ordered-${name}.spec.cjs`), source)
-    }
-    const oneWorker = runner === 'jest' ? '--runInBand' : '--no-file-parallelism'
-    await shop.check('', [...RUNNERS[runner], 'ordered-', oneWorker])
-    expect(readFileSync(shop.variables.LOG_FILE, 'utf8')).toBe('a b-is-larger ')
-  })
+  test.each(['vitest', 'jest'] as const)(
+    'runs files one at a time in the order of their paths under %s',
+    async (runner) => {
+      const shop = await project(server(), PACKAGES)
+      // Without saved durations, both runners would start with the larger file.
+      for (const name of ['a', 'b-is-larger']) {
+        const log = `require('node:fs').appendFileSync(process.env.LOG_FILE, '${name} ')`
+        const source = `it('logs', async () => { ${log}; await new Promise((done) => setTimeout(done, 1000)); ${log} })`
+        writeFileSync(join(shop.folder, `ordered-${name}.spec.cjs`), source)
+      }
+      await shop.check('', [...RUNNERS[runner], 'ordered-', '--maxWorkers=2'])
+      expect(readFileSync(shop.variables.LOG_FILE, 'utf8')).toBe('a a b-is-larger b-is-larger ')
+    },
+  )
 
   test('shows the failure of a command that it may not repeat, and does not blame the tests', async () => {
     const shop = await project(server(), PACKAGES)

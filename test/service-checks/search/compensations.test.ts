@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { fakeEffects, tabulateEffects } from '../../../service-checks/search/run/fake-effects.ts'
+import { sortCalls, tabulateEffects } from '../../../service-checks/search/run/fake-effects.ts'
 import { recorded, serial, specWith } from './support/records.ts'
 import { verdict } from './support/verdicts.ts'
 
@@ -22,7 +22,7 @@ test.each([
   ['another order', [refund({ orderId: 8 })], 'half done'],
 ])('a refund with %s', (_, later, expected) => {
   const spec = specWith({ compensations: { 'bank/POST /charges': 'bank/POST /refunds*' } })
-  const usual = serial(['a'], tabulateEffects('bank', fakeEffects([CHARGE], [])))
-  const result = recorded('lose', ['a 500'], tabulateEffects('bank', fakeEffects([CHARGE, ...later], [])))
+  const usual = serial(['a'], tabulateEffects('bank', sortCalls([CHARGE], []).effects))
+  const result = recorded('lose', ['a 500'], tabulateEffects('bank', sortCalls([CHARGE, ...later], []).effects))
   expect(verdict(result, [usual], spec)).toBe(expected)
 })

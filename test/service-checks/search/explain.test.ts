@@ -13,7 +13,7 @@ import { isProbablyRepaired, missedSteps } from '../../../service-checks/search/
 import { judge } from '../../../service-checks/search/judge/judge.ts'
 import { SerialRuns } from '../../../service-checks/search/judge/serial-runs.ts'
 import { resetCheckOf } from '../../../service-checks/search/learn/reset-check.ts'
-import { fakeEffects } from '../../../service-checks/search/run/fake-effects.ts'
+import { sortCalls } from '../../../service-checks/search/run/fake-effects.ts'
 import {
   call,
   exchange,
@@ -290,15 +290,15 @@ describe('two calls to a fake', () => {
     ['that are refused', 0, request('/x', {}, {}, 'POST', 402)],
     ['that fail', 2, request('/x', {}, {}, 'POST', 500)],
   ])('%s have %d effects', (_, count, one) => {
-    expect(fakeEffects([one, one], ['X-Order-Ref'])).toHaveLength(count)
+    expect(sortCalls([one, one], ['X-Order-Ref']).effects).toHaveLength(count)
   })
 
   test('with different keys both count', () => {
     expect(
-      fakeEffects(
+      sortCalls(
         ['k', 'l'].map((key) => request('/x', {}, { 'idempotency-key': key })),
         [],
-      ),
+      ).effects,
     ).toHaveLength(2)
   })
 
@@ -308,7 +308,7 @@ describe('two calls to a fake', () => {
       request('/n/2', { n: 5 }, {}, 'PUT'),
       request('/n/1', { n: 10 }, {}, 'PUT'),
     ]
-    expect(fakeEffects(puts, []).map(({ row }) => row['body'])).toEqual([{ n: 10 }, { n: 5 }])
+    expect(sortCalls(puts, []).effects.map(({ row }) => row['body'])).toEqual([{ n: 10 }, { n: 5 }])
   })
 })
 

@@ -166,7 +166,7 @@ test.each<[RegExp, Parameters<typeof check>[0]]>([
   ],
   [/VIOLATED.*no cart/, { setup: () => Promise.reject(new Error('no cart')) }],
   [/lost: a.*killed at the response to test/, { operations: { a: post('/queue') } }],
-  [/both get the response of the first/, { operations: { a: post('/claim') } }],
+  [/get the same response/, { operations: { a: post('/claim') } }],
   [/unknown: the check was stopped before/, { timeBudget: 1e-6 }],
   [/did you mean bank/, { fakes: ['bnak'] }],
   [/1 to 500 operations/, { operations: {} }],

@@ -27,3 +27,8 @@ test.for(CORRECT)('%s passes with the offered options %j', async ([name, offered
   const { report } = offered.length === 0 ? first : await judgeCase(name, isFixed, options)
   expect(report.verdict).toBe('ok')
 })
+
+test.each(['job queue', 'per replica'])('the report shows the bug that the guess "%s" excuses', async (rule) => {
+  const { report } = await judgeCase(`guessed/${rule.replace(' ', '-')}`, false)
+  expect(reportText(report, PLAIN)).toContain(`Guess (${rule})`)
+})

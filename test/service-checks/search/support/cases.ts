@@ -108,7 +108,9 @@ export async function loadCase(name: string, isFixed: boolean, description = {})
 /** The options that a report offers, apart from `known`. */
 export function offeredIn(report: string): Partial<Options> {
   const options: Record<string, unknown> = {}
-  for (const [, name, code] of report.matchAll(/: (ignore|atLeastOnce|settle|failureStates|compensations): (.*)/g)) {
+  for (const [, name, code] of report.matchAll(
+    /(?<!If it is harmless): (ignore|atLeastOnce|settle|failureStates|compensations): (.*)/g,
+  )) {
     const value: unknown = JSON.parse(code!.replaceAll("'", '"'))
     options[name!] = Array.isArray(value) ? [...((options[name!] as string[] | undefined) ?? []), ...value] : value
   }

@@ -1,0 +1,78 @@
+/**
+ * The table of excuses: the rules that drop a difference from a serial run, or make it only a warning. A guess may keep a
+ * difference from failing the check, but every report shows it.
+ */
+
+/**
+ * - `observed`: an experiment has shown it.
+ * - `declared`: an option says so.
+ * - `guessed`: a name, a shape, a method or a lifetime suggests it.
+ */
+export type ExcuseEvidence = 'observed' | 'declared' | 'guessed'
+
+/** The rules that leave a call to a provider or a mock out of the state. */
+export type UncountedReason = 'reading call' | 'overwriting call' | 'idempotency key' | 'mock lookup'
+
+/** contributing/verdicts.md says where each rule is, and which tests have its two sides. */
+export const EXCUSE_EVIDENCE = {
+  ignore: 'declared',
+  atLeastOnce: 'declared',
+  idempotencyKeys: 'declared',
+  failureStates: 'declared',
+  compensations: 'declared',
+
+  idle: 'observed',
+  restart: 'observed',
+  reads: 'observed',
+  refusals: 'observed',
+  'id counter': 'observed',
+  attempts: 'observed',
+  recurring: 'observed',
+  replicas: 'observed',
+  lease: 'observed',
+  'copied time': 'observed',
+  'server error': 'observed',
+  'retry repairs': 'observed',
+  'commit reply': 'observed',
+  unnoticed: 'observed',
+
+  expires: 'guessed',
+  'job queue': 'guessed',
+  'per replica': 'guessed',
+  bookkeeping: 'guessed',
+  'double deletion': 'guessed',
+  'response differs': 'guessed',
+  'error body': 'guessed',
+  'reading call': 'guessed',
+  'overwriting call': 'guessed',
+  'idempotency key': 'guessed',
+  'mock lookup': 'guessed',
+  mock: 'guessed',
+  log: 'guessed',
+  history: 'guessed',
+  counter: 'guessed',
+  mail: 'guessed',
+  'sort key': 'guessed',
+} as const satisfies Record<string, ExcuseEvidence>
+
+export type ExcuseId = keyof typeof EXCUSE_EVIDENCE
+
+export type GuessId = { [Id in ExcuseId]: (typeof EXCUSE_EVIDENCE)[Id] extends 'guessed' ? Id : never }[ExcuseId]
+
+/** The parameter's type makes the compiler ask for a row for each reason. Only old results have `recorded` and `job`. */
+export function isGuess(id: ExcuseId | 'recorded' | 'job' | undefined): id is GuessId {
+  return EXCUSE_EVIDENCE[id as ExcuseId] === 'guessed'
+}
+
+/** A difference that only a guess keeps from being an error. It has no stored text, which might be a credential. */
+export interface Guess {
+  readonly rule: GuessId
+  /** The routes or operations of its trial. */
+  readonly operations: readonly string[]
+  readonly trigger: 'race' | 'fault'
+  /** In `strict`, this makes the difference an error. In `ignore`, it removes the guess from reports. */
+  readonly path: string
+  readonly change: 'extra' | 'missing' | 'other'
+  /** Set if a number differs. */
+  readonly numbers?: { readonly now: number; readonly serial: number } | undefined
+}

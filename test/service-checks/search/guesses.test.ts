@@ -1,0 +1,142 @@
+import { describe, expect, test } from 'vitest'
+import type { TrialResult } from '../../../service-checks/search/data/trial.ts'
+import { describeGuess } from '../../../service-checks/search/explain/guesses.ts'
+import { findMildFault } from '../../../service-checks/search/explain/mild-faults.ts'
+import { missedSteps } from '../../../service-checks/search/explain/result.ts'
+import { SerialRuns } from '../../../service-checks/search/judge/serial-runs.ts'
+import { sortCalls } from '../../../service-checks/search/run/fake-effects.ts'
+import {
+  call,
+  changesOf,
+  insert,
+  masksWith,
+  profileOf,
+  recorded,
+  remove,
+  serial,
+  specWith,
+  type Tables,
+  update,
+} from './support/records.ts'
+import { judged } from './support/verdicts.ts'
+
+const PAID: Tables = { 'db/orders': update({ state: 'open' }, { state: 'paid' }) }
+
+function outcomeOf(result: TrialResult, references: TrialResult[], options = {}): string {
+  const { anomalies, guessed = [] } = judged(result, references, specWith(options))
+  return [...anomalies.map(({ symptom }) => symptom.kind), ...guessed.map(({ rule }) => `guess: ${rule}`)].join()
+}
+
+describe.each(['reading call', 'overwriting call', 'idempotency key', 'mock lookup'] as const)('a %s', (reason) => {
+  const made = (length: number) => ({
+    changes: changesOf(PAID, { uncountedCalls: Array.from({ length }, () => ({ table: 'bank/send', reason })) }),
+  })
+
+  test.each([
+    [1, {}, ''],
+    [2, {}, `guess: ${reason}`],
+    [2, { strict: ['bank'] }, `guess: ${reason}`],
+    [2, { strict: ['bank/send.(calls)'] }, 'no serial order'],
+    [2, { ignore: ['bank/send.(calls)'] }, ''],
+    [2, { atLeastOnce: ['bank/send'] }, ''],
+  ])('that a race makes %i times, with %j: %s', (count, options, expected) => {
+    const references = [serial(['a', 'a'], PAID, made(1))]
+    expect(outcomeOf(recorded('race', ['a', 'a'], PAID, made(count)), references, options)).toBe(expected)
+  })
+})
+
+test.each([
+  [{ error: 'down' }, 'guess: error body'],
+  [{ ok: false }, 'guess: error body'],
+  [{ ok: true }, 'lost'],
+  [{}, 'lost'],
+])('a 200 with %j and no effect: %s', (body, expected) => {
+  expect(outcomeOf(recorded('lose', [call('a', body)]), [serial([call('a', { ok: true })], PAID)])).toBe(expected)
+})
+
+test.each([
+  [201, 'same response'],
+  [200, 'guess: response differs'],
+])('two callers who get one number with status %i: %s', (status, expected) => {
+  const got = (number: number) => call(`a ${status}`, { number })
+  const at = (last: number): Tables => ({ 'db/series': update({ last: 40 }, { last }) })
+  const references = [serial([got(41)], at(41)), serial([got(41), got(42)], at(42))]
+  expect(outcomeOf(recorded('race', [got(42), got(42)], at(42)), references)).toBe(expected)
+})
+
+test.each([
+  [403, 'both succeed'],
+  [404, 'guess: double deletion'],
+])('two POSTs that remove the row in their path, where a second gets %i: %s', (status, expected) => {
+  const gone = { 'db/tickets': remove({ id: 48 }) }
+  const won = call('a', { ok: true })
+  const requests = [{ method: 'POST', arguments: { path: ['', 'tickets', '48'], query: {} } }]
+  const references = [serial([won], gone, { requests }), serial([won, `a ${status}`], gone)]
+  expect(outcomeOf(recorded('race', [won, won], gone), references)).toBe(expected)
+})
+
+test.each([
+  [{ webhookId: 7 }, {}],
+  [{ idempotent: false }, {}],
+  [{}, { 'client-token': 'account' }],
+])('a call with the body %j and the headers %j has no idempotency key', (body, headers) => {
+  const request = {
+    from: 'api',
+    to: 'bank',
+    method: 'POST',
+    path: '/events',
+    headers,
+    body: JSON.stringify(body),
+    status: 200,
+  }
+  expect(sortCalls([request, request], []).effects).toHaveLength(2)
+})
+
+describe('a fault is mild', () => {
+  function reasonOf(result: TrialResult, whole: Tables) {
+    const references = [serial([]), serial(['a'], whole)]
+    const runs = new SerialRuns(specWith(), masksWith(), references)
+    return findMildFault(judged(result, references).anomalies[0]!, runs)?.[0]!.kind
+  }
+  const NOTE = { 'db/notes': insert({ order_id: 7 }) }
+
+  test.each<[string, string, Tables, boolean, string?]>([
+    ['if a retry repairs it', 'a 500', NOTE, true, 'retry repairs'],
+    ['not if the damage stays', 'a 500', NOTE, false],
+    ['not after a refusal', 'a 400', NOTE, true],
+    ['not with an amount', 'a 500', { 'db/ledger': insert({ cents: 500 }) }, true],
+    ['not with a call', 'a 500', { 'bank/POST /ship': insert({}) }, true],
+  ])('%s', (_, response, rest, isRepaired, expected = undefined) => {
+    const whole = { ...PAID, ...rest }
+    const later = { call: call('a'), changes: changesOf(isRepaired ? whole : PAID) }
+    expect(reasonOf(recorded('lose', [response], PAID, { later }), whole)).toBe(expected)
+  })
+
+  test.each([
+    ['api<db COMMIT', 'commit reply'],
+    ['api>db SELECT orders', undefined],
+  ])('after a false refusal at %s: %s', (step, expected) => {
+    expect(reasonOf(recorded('lose', ['a 400'], PAID, { trial: { target: { step, occurrence: 0 } } }), PAID)).toBe(
+      expected,
+    )
+  })
+})
+
+test.each([true, false])('one race in ten prevents a pass if its hold has timed out: %s', (hasTimedOut) => {
+  const aimed = {
+    trial: { target: { step: 's', occurrence: 0 } },
+    hit: { step: 's', service: 'db', isAfterResponse: false },
+  }
+  const race = recorded('race', ['a', 'a'], PAID, aimed)
+  const races = [{ ...race, hasTimedOut }, ...Array.from({ length: 9 }, () => race)]
+  expect(missedSteps(profileOf([serial(['a'], PAID)]), races)).toHaveLength(Number(hasTimedOut))
+})
+
+test.each([
+  ['value', '"hunter2"'],
+  ['value.password', '"123456"'],
+])('a guess leaves out the %s %s', (column, now) => {
+  const difference = { table: 'cache/users:*', column, now, serial: '1' }
+  const guess = describeGuess(specWith(), recorded('race', ['a', 'a']), { rule: 'expires', difference })
+  expect(JSON.stringify(guess)).not.toContain(JSON.parse(now))
+})
