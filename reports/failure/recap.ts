@@ -2,7 +2,7 @@ import { faultWords } from '../text/fault-words.ts'
 import { colours, columnsOf, glyphsOf, heading, type Style } from '../text/style.ts'
 import { clip, safe, wrap } from '../text/text.ts'
 import { propertyLabel } from '../text/violation-words.ts'
-import { moment } from '../text/words.ts'
+import { duration, moment } from '../text/words.ts'
 import { noteWords } from '../trace/row-words.ts'
 import { causeLines, explanationOfStory } from './cause.ts'
 import { operationsInConflict } from './conflict.ts'
@@ -50,8 +50,12 @@ function listComparison({ violation: { expected, actual, source } }: Story): rea
   return [...place, ...values.map((text) => text.replaceAll(/\n\s*/g, ' '))]
 }
 
-function listFaults({ plan }: Story, style: Style): readonly string[] {
+function listFaults({ plan, result }: Story, style: Style): readonly string[] {
   const faults = [...(plan?.faults ?? [])].sort((a, b) => a.atMs - b.atMs)
+  // Without any fault, the speed of the run's disks can be all that it took.
+  const usesDisk = result?.trace?.events.some(({ kind }) => kind === 'synced') === true
+  if (plan !== undefined && faults.length === 0 && usesDisk)
+    return [`  FAULTS   none; a disk sync takes ${plan.syncMs.map((ms) => duration(ms)).join(' to ')} in this run`]
   return faults.map((fault, index) => {
     const title = index === 0 ? 'FAULTS' : ''
     return `  ${title.padEnd(9)}${moment(fault.atMs)}  ${faultWords(fault, glyphsOf(style).arrow)}`
