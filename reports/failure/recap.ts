@@ -30,7 +30,7 @@ export function failureRecap(original: Story, style: Style, maxRows = RECAP_ROWS
   // The proof that no order exists says less than the explanation does.
   const explanation = explanationOfStory(story)
   const because = explanation === undefined ? violation.because : [explanation.legend ?? []].flat()
-  const reasons = [...listComparison(story), ...because].flatMap((text) => lines(`    - ${text.trimEnd()}`, 6))
+  const reasons = [...listComparison(story), ...because].flatMap((text) => lines(`    - ${joinLines(text)}`, 6))
   const cause = causeLines(story, { ...style, colour: 0 }, 'brief')
   const faults = listFaults(story, style).flatMap((text) => lines(text, 18))
   const textRows = Math.max(MIN_TEXT_ROWS, maxRows - Math.ceil(replay.length / columns))
@@ -47,7 +47,11 @@ export function failureRecap(original: Story, style: Style, maxRows = RECAP_ROWS
 function listComparison({ violation: { expected, actual, source } }: Story): readonly string[] {
   const values = expected === undefined ? [] : [`Expected: ${expected}`, `Actual: ${actual}`]
   const place = source === undefined ? [] : [`at ${source}`]
-  return [...place, ...values.map((text) => text.replaceAll(/\n\s*/g, ' '))]
+  return [...place, ...values]
+}
+
+function joinLines(text: string): string {
+  return text.trimEnd().replaceAll(/\n\s*/g, ' ')
 }
 
 function listFaults({ plan, result }: Story, style: Style): readonly string[] {

@@ -63,10 +63,10 @@ export function failureMessage(
   )
 }
 
-/** Builds a failure report. Without a config file, which `petrel replay` needs, its command reruns the test instead. */
+/** Builds a failure report. Its command reruns the test, because a config file need not list the test's scenario. */
 export function storyOfTest(failure: Failure, summary: SweepSummary, codeHash: string, site: CallSite): Story {
   const isConfigured = findConfig(site.file === undefined ? process.cwd() : dirname(site.file)) !== undefined
-  const commands = isConfigured ? {} : { replay: replayCommand(failure.token, site), next: [] }
+  const commands = { replay: replayCommand(failure.token, site), ...(!isConfigured && { next: [] }) }
   return storyOf(
     { ...failure, token: quoted(failure.token) },
     { ...failingPass(summary), codeHash, version: petrelVersion(), ...commands },

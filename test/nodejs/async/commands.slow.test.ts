@@ -76,3 +76,18 @@ test('the watchdog ends a turn that never yields, and names the remedy', () => {
     stderr: expect.stringContaining('node.import'),
   })
 })
+
+test('a failed test prints a replay command that needs no entry in the configuration', () => {
+  const { VITEST: _inside, ...env } = process.env
+  const options = { cwd: folder, encoding: 'utf8', env }
+  const { stderr } = spawnSync(process.execPath, [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run'], options)
+  expect(stderr).toMatch(/PETREL_REPLAY=v3\.lossy\.\S+ npx vitest run/)
+})
+
+test('a scenario that cannot be prepared does not stop another of its configuration', () => {
+  const config = `import config from './petrel.config.mjs'
+const [todo] = config.scenarios
+export default { scenarios: [todo, { ...todo, name: 'broken', prepare: () => Promise.reject(new Error('no')) }] }`
+  writeFileSync(join(folder, 'broken.config.mjs'), config)
+  expect(petrel(folder, ['run', 'todo', '--config', 'broken.config.mjs', '--runs', '8', '--jobs', '2']).status).toBe(0)
+})
