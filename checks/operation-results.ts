@@ -279,7 +279,7 @@ export interface OperationFinding {
   readonly severity?: Severity
   /** Empty for an error. */
   readonly warningReasons?: readonly WarningReason[]
-  /** Those of the reasons that are guesses, with the data that they excuse. */
+  /** The reasons that are guesses, with the data that they excuse. */
   readonly guesses?: readonly Guess[] | undefined
   /** False for a warning under `failOn: 'error'`. */
   readonly failsCheck?: boolean

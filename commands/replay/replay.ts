@@ -162,7 +162,7 @@ function jsonDocument(run: TokenRun, result: RunResult, { outcome, within, handl
   }
 }
 
-/** Of a terminal's 24 rows, the conclusion and the prompt take up to four. */
+/** The recap leaves four of a terminal's 24 rows to the conclusion and the prompt. */
 const RECAP_ROWS = 20
 
 function* terminalReport(run: TokenRun, result: RunResult, replay: Replay, full: boolean): Generator<string> {

@@ -47,7 +47,7 @@ export interface SupportedRepair {
 export interface HistoryExplanation {
   /** The single changes that would make the history linearizable. */
   readonly repairs: readonly Repair[]
-  /** Those that the trace supports. If there is exactly one, it is the cause. */
+  /** The repairs that the trace supports. If there is exactly one, it is the cause. */
   readonly supported: readonly SupportedRepair[]
   /** The path of a missed write, if it supports no repair over the others. */
   readonly missed?: MissedWrite | undefined

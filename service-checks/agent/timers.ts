@@ -182,7 +182,7 @@ function isOwnInterval({ timer, frame }: TrackedTimer): boolean {
   return timer._repeat !== null && isOwnFile(frame.file)
 }
 
-/** A sleep passes the `resolve` of its promise, which has no source text, and would end for good if it were called. */
+/** A sleep passes the `resolve` of its promise, which has no source text, and calling that would end the sleep. */
 function isDelayedJob({ timer, frame, callback }: TrackedTimer): boolean {
   const isSleep = callback.name === '' && String(callback).includes('[native code]')
   return isOwnFile(frame.file) && !isSleep && (!timer.hasRef() || timer._idleTimeout >= MIN_JOB_DELAY_MS)

@@ -12,7 +12,7 @@ import type { NodeRecorder } from '../events/run-record.ts'
 
 /** The definition of a node in a world or topology. */
 export interface NodeSpec {
-  /** For a tab: the name of its browser profile. */
+  /** The name of the browser profile, if the node is a tab. */
   readonly browser?: string | undefined
   readonly id: NodeId
   /** A label such as `server` or `client`, by which fault models and properties select nodes. */

@@ -24,7 +24,7 @@ export function isBrowserTimer(timer: { readonly type?: string }): timer is Brow
   return timer.type === 'browser task' || timer.type === 'tab signal'
 }
 
-/** One load of a page in a tab: its globals, and the events of its life cycle. */
+/** A page lasts from one load of a tab to the next, and owns its globals and life cycle events. */
 export class Page {
   private readonly setup: PageSetup
   private readonly pipes: PagePipes
