@@ -358,6 +358,8 @@ class Run {
     const hasEnded = (): boolean => longer.isOverLimit() || world.nowMs >= rounds.plan.endMs
     yield* longer.advance(rounds.startMs, hasEnded)
     world.faultDriver.mendLinks()
+    // A lost reply to a final dequeue would take its value with it, and look like a loss in the system.
+    world.network.stopBackgroundLoss()
     while (!hasEnded() && !rounds.look(longer.history, world.nodes))
       yield* longer.advance(world.nowMs + EVENTUALLY_EVERY_MS, hasEnded)
     world.kernels.dispose()

@@ -38,7 +38,7 @@ export class Network {
   private readonly zones: Zoning | undefined
   private readonly bytesPerSecond: number
   private readonly anyOrder: boolean
-  private readonly lossBelow: number
+  private lossBelow: number
   private readonly duplicationBelow: number
   private readonly occurrences = new Occurrences()
   private readonly types = new Map<string, TypeInfo>()
@@ -341,6 +341,11 @@ export class Network {
   /** Adds (1) or removes (−1) one partition on the link. */
   close(from: number, to: number, by: 1 | -1): void {
     this.closed.close(from, to, by)
+  }
+
+  /** Ends the loss that the network has without any fault. */
+  stopBackgroundLoss(): void {
+    this.lossBelow = 0
   }
 
   begin(fault: DrawnLinkFault): void {

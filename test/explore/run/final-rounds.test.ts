@@ -60,8 +60,9 @@ test.each([
   ['enqueue', 'dequeue', totalQueue()],
   ['send', 'receive', exactlyOnce({ order: 'none' })],
 ])('values that were left after %s and %s are drained before any counts as lost', (put, take, property) => {
-  const queue = (droppedId: number) =>
+  const queue = (droppedId: number, loss = 0) =>
     smallStore({
+      network: { loss, duplication: 0 },
       server: () => ({
         start: () => [],
         onMessage: (values, ctx, from, { id, input }) => {
@@ -73,6 +74,8 @@ test.each([
       properties: [property],
     })
   expect(sweepOf(queue(-1), 3).verdict).toBe('ok')
+  // A lost reply to a final read would take its value with it.
+  expect(sweepOf(queue(-1, 0.05), 5).failures).toEqual([])
   expect(sweepOf(queue(0), 3).failures).toMatchObject([
     { count: 3, violation: { summary: expect.stringMatching(/^1 /) } },
   ])
