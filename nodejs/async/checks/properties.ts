@@ -65,5 +65,9 @@ function checkInvariant(name: string, invariant: Invariant, state: RunState, cha
 function withoutArrival(property: Property): Property {
   if (property.kind !== 'history') return property
   const actionsOf = (history: History): History => history.filter((operation) => !isArrival(operation))
-  return { ...property, check: (history: History, view: ClusterView) => property.check(actionsOf(history), view) }
+  return {
+    ...property,
+    check: (history: History, view: ClusterView) => property.check(actionsOf(history), view),
+    findRepairs: (history, violation) => property.findRepairs?.(actionsOf(history), violation) ?? [],
+  }
 }

@@ -1,3 +1,4 @@
+import { thrownBy, withPlace } from '../../../explore/run/asked.ts'
 import type { Supervisor } from '../../../explore/scenario/scenario.ts'
 import { UsageError } from '../../../explore/usage-error.ts'
 import type { ReplicaValue, Trace } from '../../../sim/events/trace.ts'
@@ -58,6 +59,8 @@ export class RunSupervisor implements Supervisor {
   private steadyAtMs: Millis | undefined
   private isSettled = false
   private finalTexts: readonly string[] = []
+  /** The first error of the `exactlyOnce` callback. It fails the run even if the callback accepts later values. */
+  private exactlyOnceError: Finding | undefined
   private verdict: Partial<Record<CheckName, Finding>> | undefined
 
   constructor(input: RunInput, state: RunState, world: World, baseline: Baseline) {
@@ -101,7 +104,7 @@ export class RunSupervisor implements Supervisor {
       this.steadyAtMs = this.hadLongOutage ? nowMs + steadyMs : nowMs
       this.earliestEndMs = Math.max(kernels.connections.lastDueUs / 1000, nowMs + this.chooseTimerWaitMs())
     }
-    // The look that ends the run reads afresh, because a value can change with time alone.
+    // The replicas are read again before the run ends, because a value can change with time alone.
     if (nowMs >= this.steadyAtMs) this.cache.clear()
     if (nowMs < this.earliestEndMs || !this.isQuiet()) this.steadyAtMs = nowMs + steadyMs
     this.isSettled = nowMs >= this.steadyAtMs
@@ -150,6 +153,7 @@ export class RunSupervisor implements Supervisor {
     const divergence = findDivergence(readings, [...this.state.actions.values()])
     if (divergence !== undefined) return { 'replicas converge': this.explained(divergence) }
     const notOnce = this.checkItems(readings, findRepeated) ?? this.checkItems(readings, findLost)
+    if (this.exactlyOnceError !== undefined) return { 'exactly once': this.exactlyOnceError }
     if (notOnce !== undefined) return { 'exactly once': this.explained(notOnce) }
     const unsettled = this.isSettled ? undefined : this.connections?.judge()
     return unsettled === undefined ? {} : { 'connections settle': unsettled }
@@ -189,13 +193,25 @@ export class RunSupervisor implements Supervisor {
   private checkItems([reading]: readonly Reading[], check: typeof findLost): Finding | undefined {
     const { exactlyOnce, name } = this.state.definition
     if (exactlyOnce === undefined || reading === undefined) return undefined
-    const items = exactlyOnce(decodeData(reading.text))
+    const value = decodeData(reading.text)
+    let items: readonly unknown[]
+    try {
+      items = exactlyOnce(value)
+    } catch (error) {
+      this.exactlyOnceError ??= describeExactlyOnceError(error, reading)
+      return undefined
+    }
     if (Array.isArray(items)) return check(items, [...this.state.actions.values()])
     throw new UsageError(
       'bad-scenario',
       `${name}: exactlyOnce must return an array, also for the value ${reading.text}.`,
     )
   }
+}
+
+function describeExactlyOnceError(error: unknown, { node }: Reading): Finding {
+  const { wrong, thrownAt } = thrownBy('exactly once', error)
+  return { shape: 'exactlyOnce throws', summary: withPlace(wrong, thrownAt), nodes: [node] }
 }
 
 function describeUnfinished(process: NodeProcess): Finding | undefined {

@@ -1,6 +1,7 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { fingerprintOf } from '../../../explore/run/fingerprint.ts'
 import * as petrel from '../../../index.ts'
+import { ARRIVAL } from '../../../nodejs/async/layout.ts'
 import { define, runWith, sleep, sweep } from './support.ts'
 import { todoScenario } from './systems/todo-roles.mjs'
 
@@ -59,6 +60,37 @@ describe('replicas', () => {
     const device = role({ start: () => [], actions: { add }, read: (items) => items })
     const { failures } = await sweep(define({ device }, { exactlyOnce: (items) => items, longOutages: false }))
     expect(failures[0].violation.summary).toContain('took effect 2 times')
+  })
+
+  test('a value that expires without any event is noticed before the run ends', async () => {
+    // After this long outage, the replicas must agree from 14 s to 24 s.
+    const outage = { faults: [{ kind: 'pause', node: 'store', atMs: 10, forMs: 11_000 }], calmAtMs: 12_000 }
+    const run = (expiresAtMs) => {
+      const store = role({ start: idle, read: () => ['a'] })
+      const cache = role({ start: idle, read: () => (performance.now() < expiresAtMs ? ['a'] : []) })
+      return runWith(define({ store, cache }, { actions: 0, longOutages: false }), outage)
+    }
+    expect(summariesOf(await run(20_000))).toEqual(['replicas converge: store has ["a"] and cache has []'])
+    expect(summariesOf(await run(Infinity))).toEqual([])
+  })
+
+  test('an error of the exactlyOnce callback is a failure with a seed and a source line', async () => {
+    const add = (items, draw) => items.push(draw.unique())
+    const device = role({ start: () => [], actions: { add }, read: (items) => items })
+    const exactlyOnce = (value) => value.todos.flat()
+    const { failures } = await sweep(define({ device }, { exactlyOnce, longOutages: false }), 1)
+    const summary = expect.stringMatching(/threw TypeError.*checks\.heavy\.test\.ts:\d+/)
+    expect(failures).toMatchObject([{ seed: 1, violation: { property: 'exactly once', summary } }])
+  })
+
+  test("a property's explanation does not get the arrival of the newcomer", () => {
+    const findRepairs = vi.fn(() => [])
+    const own = { kind: 'history', name: 'own', check: idle, findRepairs }
+    const scenario = todoScenario(petrel, undefined, { properties: [own] })
+    const action = { input: { action: 'add' } }
+    const property = scenario.properties(scenario.defaults).at(-1)
+    property.findRepairs([action, { input: ARRIVAL }], {})
+    expect(findRepairs).toHaveBeenCalledWith([action], {})
   })
 
   test('a newcomer must catch up', async () => {
