@@ -20,7 +20,7 @@ const MAX_ENTRIES = 12
 
 /**
  * Formats the differences between two runs, starting with their first divergence. `-` marks the first run and `+` the
- * second. At most 100 columns wide, and ends with a line break.
+ * second. Fits the style's width, and ends with a line break.
  */
 export function differenceReport(difference: RunDifference, traces: Pair<Trace>, style: Style): string {
   if (isSame(difference)) return 'the same run, event for event (exit 0)\n'

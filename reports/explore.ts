@@ -30,7 +30,7 @@ export interface Exploration {
   readonly intervention?: Intervention | undefined
 }
 
-/** At most 100 columns wide, except for tokens. Ends with a line break. */
+/** Fits the style's width, except for tokens. Ends with a line break. */
 export function exploreReport(exploration: Exploration, style: Style): string {
   const { scenario, seed, event, original, reroll, branch, intervention } = exploration
   const [eventLine = ''] = fullTrace({ nodes: [], events: [event] }, style)

@@ -13,7 +13,7 @@ import { countPassRuns, LATER_PASSES, type LaterPass } from '../explore/sweep/la
 import { failingPass } from './failure/story.ts'
 
 /**
- * The text summary of a sweep: its size, injected faults, coverage and verdict. At most 100 columns wide, except for a
+ * The text summary of a sweep: its size, injected faults, coverage and verdict. Fits the style's width, except for a
  * token on its own line. Ends with a line break.
  *
  * @param exitCode the command's exit code, if the verdict does not determine it.
