@@ -66,3 +66,8 @@ export function inWords(value: unknown): string {
   const text = canonical(value)
   return text.length <= LONGEST_TEXT ? text : `${text.slice(0, LONGEST_TEXT - 1)}…`
 }
+
+/** Formats a count: `1 element`, `3 elements`. */
+export function counted(count: number, noun: string, plural = `${noun}s`): string {
+  return `${count} ${count === 1 ? noun : plural}`
+}

@@ -1,5 +1,5 @@
 import type { CheckResult, CheckText, RouteResult } from '../checks/check-result.ts'
-import { counted } from '../checks/judges/finding.ts'
+import { counted } from '../checks/plain.ts'
 import type { JourneysResult } from '../checks/journey-results.ts'
 import { type OperationsResult, RACE_KINDS, type ReportedFinding } from '../checks/operation-results.ts'
 import type { DirectedSearch, Facts } from './scenario/directed-search.ts'

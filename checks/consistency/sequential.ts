@@ -1,5 +1,6 @@
 import { cycleFinding } from './circle-words.ts'
 import { finding, judgementOf } from '../judges/finding.ts'
+import { counted } from '../plain.ts'
 import type { Finding } from '../judges/finding.ts'
 import type { History } from '../history.ts'
 import { interleave } from './interleaving.ts'
@@ -57,7 +58,7 @@ export function judgeSequential(given: History<any, any>, by: Model, options: Se
       return {
         verdict: 'unknown',
         steps: work,
-        reason: `${name}: undecided after ${budgetSteps} steps`,
+        reason: `${name}: undecided after ${counted(budgetSteps, 'step')}`,
         reached,
         figures,
       }

@@ -1,8 +1,8 @@
-import { counted, finding } from '../judges/finding.ts'
+import { finding } from '../judges/finding.ts'
 import type { Finding } from '../judges/finding.ts'
 import type { History } from '../history.ts'
 import type { Model } from '../model.ts'
-import { inWords, samePlain } from '../plain.ts'
+import { counted, inWords, samePlain } from '../plain.ts'
 import type { ReadsFrom } from './reads-from.ts'
 
 type Register = NonNullable<Model['register']>

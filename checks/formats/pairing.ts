@@ -87,7 +87,10 @@ export class Pairing {
     operation.returnedAtMs = this.lastTimeMs
     operation.returnedAtEvent = this.lastEvent
     operation.reason = error
-    if (strayResult !== undefined) operation.strayResult = strayResult
+    if (strayResult !== undefined) {
+      operation.strayResult = strayResult
+      operation.strayResultLine = line
+    }
     if (observed !== undefined) operation.observed = observed
   }
 }

@@ -19,6 +19,8 @@ export interface RecordedCall {
 export type RecordedOperation = Operation<RecordedCall, unknown> & {
   /** An unknown field, such as `result`, that seems to hold the result because the line has no other. */
   strayResult?: string | undefined
+  /** The line of that field, if the completion is an event of its own. */
+  strayResultLine?: number | undefined
 }
 
 /** A parsed history file. */

@@ -1,11 +1,11 @@
-import { counted, finding, judgementOf } from './finding.ts'
+import { finding, judgementOf } from './finding.ts'
 import type { Finding } from './finding.ts'
 import { hasAnswer } from '../history.ts'
 import type { History, Operation } from '../history.ts'
 import { withActions } from './input.ts'
 import { asProperty } from './judge.ts'
 import type { Judgement, JudgeOptions } from './judge.ts'
-import { inWords } from '../plain.ts'
+import { counted, inWords } from '../plain.ts'
 import type { HistoryProperty } from '../property.ts'
 
 export type BankInput =

@@ -1,4 +1,4 @@
-import { counted, finding, judgementOf } from './finding.ts'
+import { finding, judgementOf } from './finding.ts'
 import type { Finding } from './finding.ts'
 import type { History } from '../history.ts'
 import { withActions, numberIn } from './input.ts'
@@ -6,7 +6,7 @@ import { asProperty } from './judge.ts'
 import type { Judgement, JudgeOptions } from './judge.ts'
 import { entriesOf } from '../linearizability/calls/entry.ts'
 import type { Entry } from '../linearizability/calls/entry.ts'
-import { inWords } from '../plain.ts'
+import { counted, inWords } from '../plain.ts'
 import type { HistoryProperty } from '../property.ts'
 
 export type CounterBoundsInput =

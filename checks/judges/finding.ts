@@ -50,11 +50,6 @@ function violationOf(property: string, { operations, ...description }: Finding):
   }
 }
 
-/** Formats a count: `1 element`, `3 elements`. */
-export function counted(count: number, noun: string, plural = `${noun}s`): string {
-  return `${count} ${count === 1 ? noun : plural}`
-}
-
 const MAX_LISTED = 5
 
 /** Formats the first few values: `4, 7, 9`. */

@@ -1,4 +1,4 @@
-import { counted, finding, judgementOf } from './finding.ts'
+import { finding, judgementOf } from './finding.ts'
 import type { Finding } from './finding.ts'
 import type { History } from '../history.ts'
 import { identity } from './identity.ts'
@@ -8,7 +8,7 @@ import type { Judgement, JudgeOptions } from './judge.ts'
 import { entriesOf } from '../linearizability/calls/entry.ts'
 import type { Entry } from '../linearizability/calls/entry.ts'
 import { invocationTime, returnTime } from '../linearizability/evidence/sentences.ts'
-import { inWords } from '../plain.ts'
+import { counted, inWords } from '../plain.ts'
 import type { HistoryProperty } from '../property.ts'
 
 /** A read that returns a number. Each key is checked separately. */

@@ -1,4 +1,4 @@
-import { counted, finding, judgementOf, listed } from './finding.ts'
+import { finding, judgementOf, listed } from './finding.ts'
 import { hasAnswer } from '../history.ts'
 import type { History, Operation } from '../history.ts'
 import { identity } from './identity.ts'
@@ -6,7 +6,7 @@ import { withActions } from './input.ts'
 import { asProperty } from './judge.ts'
 import type { Judgement, JudgeOptions } from './judge.ts'
 import { returnTime } from '../linearizability/evidence/sentences.ts'
-import { inWords } from '../plain.ts'
+import { counted, inWords } from '../plain.ts'
 import type { HistoryProperty } from '../property.ts'
 
 /** An operation that returns a new id. */

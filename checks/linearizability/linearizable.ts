@@ -1,4 +1,5 @@
 import { entriesOf } from './calls/entry.ts'
+import { counted } from '../plain.ts'
 import type { Entry } from './calls/entry.ts'
 import { withFailedCause } from './evidence/failed-cause.ts'
 import type { History } from '../history.ts'
@@ -144,5 +145,5 @@ function byKey<Input, Output>(
 }
 
 function outOfBudget(name: string, key: string | undefined, budgetSteps: number): string {
-  return `${name}${key === undefined ? '' : `(${key})`}: undecided after ${budgetSteps} steps`
+  return `${name}${key === undefined ? '' : `(${key})`}: undecided after ${counted(budgetSteps, 'step')}`
 }

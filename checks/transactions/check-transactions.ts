@@ -1,4 +1,5 @@
 import { meaningOf } from './levels/anomalies.ts'
+import { counted } from '../plain.ts'
 import type { AnomalyName } from './levels/anomalies.ts'
 import { addTimeEdges } from './cycles/time-edges.ts'
 import { cycleFinding } from './cycles/explain.ts'
@@ -125,12 +126,14 @@ function describeUndecided(consistency: IsolationLevel, isCut: boolean, budgetSt
   return (
     'the known version order contains no anomaly, but ' +
     `a complete order that satisfies ${consistency} was ` +
-    (isCut ? `not found within ${budgetSteps} steps` : `only searched for in groups of ${TOGETHER} transactions`)
+    (isCut
+      ? `not found within ${counted(budgetSteps, 'step')}`
+      : `only searched for in groups of ${TOGETHER} transactions`)
   )
 }
 
 function outOfBudget(consistency: IsolationLevel, budgetSteps: number): string {
-  return `${consistency}: undecided after ${budgetSteps} steps`
+  return `${consistency}: undecided after ${counted(budgetSteps, 'step')}`
 }
 
 function anomaliesOf(findings: Findings, table: TransactionTable, property: string): readonly Anomaly[] {

@@ -130,7 +130,10 @@ function oldGenerationBytes(): number {
 
 function asUsageError(name: string, error: unknown): unknown {
   if (error instanceof TextFault) return new UsageError('bad-history', `${name}, line ${error.line}: ${error.message}.`)
-  if (error instanceof FormatError) return new UsageError('bad-history', `${name}, ${error.message}.`)
+  if (error instanceof FormatError) {
+    const fullStop = error.message.endsWith('?') ? '' : '.'
+    return new UsageError('bad-history', `${name}, ${error.message}${fullStop}`)
+  }
   const { code, message } = error as NodeJS.ErrnoException
   if (code?.startsWith('Z_')) return new UsageError('bad-history', `Cannot decompress ${name} with gzip: ${message}.`)
   if (code !== undefined && /^E[A-Z]+$/.test(code))

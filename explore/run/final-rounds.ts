@@ -1,6 +1,7 @@
 import { type FollowUp, isProvisional } from '../../checks/follow-up.ts'
 import { actionOf, type History, type Operation } from '../../checks/history.ts'
 import { samePlain } from '../../checks/plain.ts'
+import type { HistoryProperty } from '../../checks/property.ts'
 import type { Verdict, Violation } from '../../checks/verdict.ts'
 import type { Millis, NodeId } from '../../sim/machine/machine.ts'
 import type { SimulatedNode } from '../../sim/node/node.ts'
@@ -21,6 +22,11 @@ type Request = Pick<PlannedOperation, 'client' | 'input' | 'server'>
 export function needsFinalRounds(scenario: Scenario, followUp: FollowUp, verdict: Verdict): boolean {
   if (scenario.scripted === true || scenario.asyncNodes !== undefined) return false
   return isProvisional(followUp, verdict) || (followUp.isAlwaysNeeded === true && hasGeneratedTimes(scenario))
+}
+
+/** Whether a verdict on a recorded history may only mean that a generated workload has no final reads. */
+export function lacksFinalReads(scenario: Scenario, { followUp }: HistoryProperty, verdict: Verdict): boolean {
+  return followUp !== undefined && hasGeneratedTimes(scenario) && isProvisional(followUp, verdict)
 }
 
 /** Plans the operations of a property's `FollowUp`, and judges them as they end. */

@@ -1,4 +1,4 @@
-import { counted } from '../../checks/judges/finding.ts'
+import { counted } from '../../checks/plain.ts'
 import { FAULT_KINDS, type FaultKind } from '../../sim/faults/faults.ts'
 import type { FaultMenu } from '../scenario/scenario.ts'
 

@@ -1,4 +1,4 @@
-import { counted } from '../../checks/judges/finding.ts'
+import { counted } from '../../checks/plain.ts'
 import { databaseLimits } from '../plan/programs.ts'
 import type { SweepSummary } from '../result.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'

@@ -1,4 +1,5 @@
 import type { Operation } from '../../checks/history.ts'
+import { lacksFinalReads } from '../../explore/run/final-rounds.ts'
 import { type Exported, type ExportedRun, jsonValue } from './exported-run.ts'
 
 /** An invocation or a completion. */
@@ -122,9 +123,11 @@ function checkRemark({ result, played, scenario }: ExportedRun): string | undefi
   if (played.scenario.scripted === true || result.verdict !== 'violated') return undefined
   const ofHistory = played.scenario.properties(played.plan.settings).filter((property) => property.kind === 'history')
   const view = { nowMs: result.virtualMs, nodes: [], node: () => undefined }
-  const isVisible = ofHistory.some(
-    ({ clientVisible, check }) => clientVisible === true && check(result.history, view).verdict === 'violated',
-  )
+  const isVisible = ofHistory.some((property) => {
+    if (property.clientVisible !== true) return false
+    const verdict = property.check(result.history, view)
+    return verdict.verdict === 'violated' && !lacksFinalReads(played.scenario, property, verdict)
+  })
   if (isVisible) return `To check this history: npx petrel check FILE --scenario ${scenario}`
   return `"${result.violations[0]!.property}" needs more than the history, so petrel check cannot find this violation.`
 }

@@ -1,11 +1,10 @@
 import type { Operation } from '../../checks/history.ts'
-import type { ClusterView, HistoryProperty, Property } from '../../checks/property.ts'
-import type { Verdict, VerdictName, Violation } from '../../checks/verdict.ts'
+import type { ClusterView, Property } from '../../checks/property.ts'
+import type { VerdictName, Violation } from '../../checks/verdict.ts'
 import { withoutNames } from '../../explore/run/fingerprint.ts'
 import type { RunPlan } from '../../explore/result.ts'
 import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
-import { isProvisional } from '../../checks/follow-up.ts'
-import { hasGeneratedTimes } from '../../explore/scenario/define-scenario.ts'
+import { lacksFinalReads } from '../../explore/run/final-rounds.ts'
 
 /** An error thrown by a machine. */
 export interface Broken {
@@ -69,11 +68,6 @@ export function judgeRun(
   }
   const verdict = violations.length > 0 ? 'violated' : reason === undefined ? 'ok' : 'unknown'
   return { verdict, reason, violations: violations.sort((one, other) => one.atMs - other.atMs) }
-}
-
-/** Only the simulator can repeat a run with final reads, and a generated workload has none. */
-function lacksFinalReads(scenario: Scenario, { followUp }: HistoryProperty, verdict: Verdict): boolean {
-  return followUp !== undefined && hasGeneratedTimes(scenario) && isProvisional(followUp, verdict)
 }
 
 /** Returns violations for the client-visible liveness properties that do not hold yet. */

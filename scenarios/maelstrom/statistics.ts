@@ -1,5 +1,6 @@
 import { actionOf, type History, type Operation } from '../../checks/history.ts'
-import { counted, finding, judgementOf } from '../../checks/judges/finding.ts'
+import { counted } from '../../checks/plain.ts'
+import { finding, judgementOf } from '../../checks/judges/finding.ts'
 import { type ClusterView, eventually, type HistoryProperty, type Property } from '../../checks/property.ts'
 import { COORDINATOR, type CoordinatorState } from '../../nodes/maelstrom/coordinator.ts'
 import { isFinal } from './workloads/final-reads.ts'

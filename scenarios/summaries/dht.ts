@@ -1,4 +1,4 @@
-import { counted } from '../../checks/judges/finding.ts'
+import { counted } from '../../checks/plain.ts'
 import type { DhtOperation } from '../../nodes/dht/client.ts'
 import { isSettled } from '../../nodes/dht/membership/settle.ts'
 import type { DhtState } from '../../nodes/dht/state/state.ts'

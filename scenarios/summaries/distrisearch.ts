@@ -1,6 +1,6 @@
 import type { SearchClientState } from '../../nodes/distrisearch/client/client.ts'
 import type { SearchNodeState } from '../../nodes/distrisearch/state/state.ts'
-import { counted } from '../../checks/judges/finding.ts'
+import { counted } from '../../checks/plain.ts'
 
 /** Describes any node of DistriSearch for the terminal viewer. The first line is the most important. */
 export function searchNodeWords(state: unknown): readonly string[] {

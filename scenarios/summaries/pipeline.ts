@@ -4,7 +4,7 @@ import type { ClientState } from '../../nodes/pipeline/client/state.ts'
 import type { GatewayState } from '../../nodes/pipeline/gateway/state.ts'
 import type { Keeper } from '../../nodes/pipeline/keeping/keeper.ts'
 import type { WorkerState } from '../../nodes/pipeline/worker/state.ts'
-import { counted } from '../../checks/judges/finding.ts'
+import { counted } from '../../checks/plain.ts'
 import { sumOf } from './sum.ts'
 
 /** Describes any node of a pipeline for the terminal viewer. The first line is the most important. */

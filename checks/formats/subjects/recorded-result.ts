@@ -13,7 +13,7 @@ export function recordedResult(operation: RecordedOperation, line: number, mayBe
   const result = isInValue ? (input.value ?? undefined) : output
   if (strayResult === undefined || (result !== undefined && result !== null)) return result
   throw new FormatError(
-    line,
+    operation.strayResultLine ?? line,
     `the result of this operation seems to be in "${strayResult}". Rename that field to "output"`,
   )
 }

@@ -1,6 +1,6 @@
 import type { AuditReport, Delivery, DeliveryAudit } from './delivery-audit.ts'
-import { counted, listed } from '../finding.ts'
-import { inWords } from '../../plain.ts'
+import { listed } from '../finding.ts'
+import { counted, inWords } from '../../plain.ts'
 import type { Violation } from '../../verdict.ts'
 
 /** How messages refer to inputs and outputs: by operation (`T1`) or by position (`input 3`). */

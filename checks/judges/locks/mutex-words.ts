@@ -1,6 +1,7 @@
 import { tokenOf } from './fencing.ts'
 import type { Writes } from './fencing.ts'
-import { counted, finding } from '../finding.ts'
+import { counted } from '../../plain.ts'
+import { finding } from '../finding.ts'
 import type { Finding, Naming } from '../finding.ts'
 import type { Hold, Pair } from './holds.ts'
 import type { Entry } from '../../linearizability/calls/entry.ts'

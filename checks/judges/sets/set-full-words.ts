@@ -1,10 +1,10 @@
-import { counted, finding, listed } from '../finding.ts'
+import { finding, listed } from '../finding.ts'
 import type { Finding } from '../finding.ts'
 import type { Operation } from '../../history.ts'
 import { identity } from '../identity.ts'
 import type { Entry } from '../../linearizability/calls/entry.ts'
 import { invocationTime, returnTime } from '../../linearizability/evidence/sentences.ts'
-import { inWords } from '../../plain.ts'
+import { counted, inWords } from '../../plain.ts'
 import type { Element, SetFullInput } from './elements.ts'
 
 /** Formats set violations, each kind by its first example. */

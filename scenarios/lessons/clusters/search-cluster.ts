@@ -1,5 +1,5 @@
 import type { History } from '../../../checks/history.ts'
-import { counted } from '../../../checks/judges/finding.ts'
+import { counted } from '../../../checks/plain.ts'
 import { inHistory, type Property } from '../../../checks/property.ts'
 import type { NodeSpec, ScenarioInput, Topology } from '../../../explore/scenario/scenario.ts'
 import type { Lesson } from '../../../explore/session/lesson.ts'

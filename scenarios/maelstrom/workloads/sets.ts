@@ -1,6 +1,7 @@
 import { actionOf, type History } from '../../../checks/history.ts'
 import type { HistoryProperty } from '../../../checks/property.ts'
-import { counted, type Finding, finding, judgementOf, listed } from '../../../checks/judges/finding.ts'
+import { counted } from '../../../checks/plain.ts'
+import { type Finding, finding, judgementOf, listed } from '../../../checks/judges/finding.ts'
 import { judgeConvergence } from '../../../checks/judges/convergence.ts'
 import { judgeSetFull } from '../../../checks/judges/sets/set-full.ts'
 import type { SetFullInput } from '../../../checks/judges/sets/elements.ts'

@@ -128,7 +128,7 @@ test('returns unknown when the step budget runs out', () => {
   const history = historyOf(['a', write(1), null, 0, 10], ['b', write(1), null, 0, 10], ['c', read, 1, 20, 30])
   expect(judgeSequential(history, casRegister, { budgetSteps: 1 })).toMatchObject({
     verdict: 'unknown',
-    reason: 'sequential: undecided after 1 steps',
+    reason: 'sequential: undecided after 1 step',
     reached: { ordered: 0, of: 3 },
   })
 })
