@@ -84,7 +84,7 @@ describe('replicas', () => {
   })
 
   test("a property's explanation does not get the arrival of the newcomer", () => {
-    const findRepairs = vi.fn(() => [])
+    const findRepairs = vi.fn<() => never[]>(() => [])
     const own = { kind: 'history', name: 'own', check: idle, findRepairs }
     const scenario = todoScenario(petrel, undefined, { properties: [own] })
     const action = { input: { action: 'add' } }
