@@ -4,33 +4,26 @@ import type { World } from '../../sim/world.ts'
 import type { History } from '../../checks/history.ts'
 import type { ClusterView, EventuallyProperty, HistoryProperty, Property } from '../../checks/property.ts'
 import type { Verdict, Violation } from '../../checks/verdict.ts'
-import { thrownBy, verdictFrom, withPlace, type Wrong } from './asked.ts'
+import { thrownBy, verdictFrom, type Wrong } from './asked.ts'
 import { Awaited, type Open } from './awaited.ts'
-import { withoutNames } from './fingerprint.ts'
 import { Features } from '../guided/features.ts'
-import { absentNode, knownNames } from './node-names.ts'
+import { absentNode } from './node-names.ts'
 import type { RunPlan, RunResult } from '../result.ts'
 import type { Scenario, Supervisor, Topology } from '../scenario/scenario.ts'
-import { messageFaults } from './message-faults.ts'
 import type { RunObserver, RunMode } from './mode.ts'
 import { Savepoint } from './savepoint.ts'
 import { Watch } from './watch.ts'
 import { WorldView } from './world-view.ts'
 import { ProgramExits } from './program-exits.ts'
-import {
-  atEndOfTrace,
-  describeEndOfFaults,
-  EVENTUALLY_EVERY_MS,
-  findOperatorHelp,
-  recoveryDeadlineMs,
-  seconds,
-} from './recovery.ts'
+import { atEndOfTrace, EVENTUALLY_EVERY_MS, findOperatorHelp, recoveryDeadlineMs, seconds } from './recovery.ts'
 import { maskedViolation } from './masked.ts'
 import { dropOperatorCommands } from '../plan/operator-commands.ts'
 import { FinalRounds, needsFinalRounds } from './final-rounds.ts'
 import { listAwaitedNotes } from '../faults/fault-menu.ts'
 import { buildWorld } from './build-world.ts'
 import { explainHistory } from '../explain/explain-history.ts'
+import { describeDeadline, violationOfFinding, violationOfLiveness, violationOfProperty } from './violations.ts'
+import { programStarts, summariseWorld } from './world-summary.ts'
 
 export type { RunObserver, RunMode } from './mode.ts'
 
@@ -194,19 +187,7 @@ class Run {
 
   /** Collects the violations that the simulator itself detected, such as uncaught errors. */
   private takeFindings(): void {
-    for (const { property, summary, node, atMs, atEvent, thrownAt, crash } of this.world.findings) {
-      this.violations.push({
-        property,
-        shape: withoutNames(summary),
-        summary: withPlace(`${node}: ${summary}`, thrownAt),
-        because: [],
-        ...crash,
-        operations: [],
-        atMs,
-        atEvent,
-        nodes: [node],
-      })
-    }
+    for (const finding of this.world.findings) this.violations.push(violationOfFinding(finding))
   }
 
   private *advance(untilMs: number, stopped: () => boolean): Generator<void, void> {
@@ -316,18 +297,8 @@ class Run {
       return
     }
     const deadlineMs = this.supervisor?.deadlineMs ?? recoveryDeadlineMs(this.scenario, this.plan)
-    const violation: Violation = {
-      property: property.name,
-      shape: 'never in the calm',
-      summary: missing,
-      because: [
-        ...context,
-        `${describeEndOfFaults(this.plan)} At ${seconds(deadlineMs)}, the limit for recovery (maxRecoveryMs), the property still did not hold${missingAtDeadline === missing ? '.' : `: ${missingAtDeadline}`}`,
-      ],
-      operations: [],
-      atMs: this.world.nowMs,
-      atEvent: this.world.hash.events,
-    }
+    const because = [...context, describeDeadline(this.plan, deadlineMs, missing, missingAtDeadline)]
+    const violation = violationOfLiveness(this.world, property.name, missing, because)
     this.violations.push(violation)
     if (property.clientVisible === true) this.clientVisible ??= violation
   }
@@ -425,21 +396,8 @@ class Run {
     if (failed !== undefined) this.violate(failed, [node.id])
   }
 
-  private violate({ property, wrong, thrownAt }: Wrong, nodes: readonly NodeId[]): void {
-    const isRule = this.properties.some(
-      (one) => one.kind === 'always' && one.name === property && one.implementationRule,
-    )
-    this.violations.push({
-      property,
-      ...(isRule ? { implementationRule: true } : {}),
-      shape: withoutNames(wrong),
-      summary: withPlace(wrong, thrownAt),
-      because: [],
-      operations: [],
-      atMs: this.world.nowMs,
-      atEvent: this.world.hash.events,
-      nodes,
-    })
+  private violate(wrong: Wrong, nodes: readonly NodeId[]): void {
+    this.violations.push(violationOfProperty(this.world, this.properties, wrong, nodes))
   }
 
   result(): RunResult {
@@ -452,72 +410,35 @@ class Run {
     const masked = (violation: Violation): Violation => maskedViolation(this.scenario.name, violation, world.secrets)
     const trace = world.trace && (this.supervisor?.annotate(world.trace) ?? world.trace)
     const broken = violations[0] && this.brokenProperties.get(violations[0])
-    const report = world.director?.report?.()
-    const operations = { ok: 0, fail: 0, info: 0 }
-    for (const { id, outcome } of this.history) if (id >= 0) operations[outcome]++
+    const summary = summariseWorld(world, this.scenario, plan, this.mode)
     return {
       seed: plan.seed,
       verdict: violations.length > 0 ? 'violated' : this.unknown !== undefined ? 'unknown' : 'ok',
       violations: violations.map(masked),
       clientVisible: this.clientVisible && masked(this.clientVisible),
       reason: this.unknown && world.secrets.mask(this.unknown),
-      traceHash: world.hash.hex,
-      contents: world.hash.contents,
-      checkpoints: world.hash.checkpoints,
-      events: world.hash.events,
-      messages: world.messages,
-      messagesByType: world.network.saidByType,
-      programStarts: programStarts(world),
-      missedFaults: world.director && world.scheduler.faultsMissed,
-      facts: report?.facts,
-      lesson: report?.lesson,
-      unknownNodes: this.unknownNodes(),
-      refusals: world.delivery.refusals.found,
+      ...summary,
       programExits: this.exits.of(world, plan.calmAtMs),
-      unchecked: this.ofKind('history')
-        .filter(
-          ({ name, concerns }) =>
-            concerns !== undefined &&
-            !this.followedUp.has(name) &&
-            this.violations.length === 0 &&
-            !this.history.some(({ input }) => concerns(input)),
-        )
-        .map(({ name }) => name),
+      unchecked: this.listUnchecked(),
       gaps: this.supervisor?.listGaps(),
-      notices: report === undefined ? world.nodes.flatMap(({ notices }) => [...notices]) : undefined,
       missingNotes: [...this.missingNotes],
-      virtualMs: world.nowMs,
       extendedToMs: this.extendedToMs,
-      operations,
-      faults: Object.fromEntries(world.effects),
       sometimes: this.watch.seen,
       metrics: this.metrics,
       history: this.history,
       trace: trace && (this.scenario.explainTrace?.(trace, violations[0]) ?? trace),
       explanation: trace && broken && explainHistory(broken, violations[0]!, this.history, trace),
       recovery: this.recovery,
-      nodesAtEnd:
-        this.mode.nodesAtEnd === true ? world.nodes.map(({ id, up, state }) => ({ id, up, state })) : undefined,
-      messageFaults: this.mode.recordFates === true ? messageFaults(plan, world.fates) : undefined,
-      faultsOfMoments: world.faultDriver.cameAbout,
       features: this.features?.all,
     }
   }
 
-  /** Omits nodes that are spawned later or exist in other runs, since sending to those is not a mistake. */
-  private unknownNodes(): RunResult['unknownNodes'] {
-    const { unknownNodes } = this.world
-    if (unknownNodes.size === 0) return undefined
-    const { scenario, plan } = this
-    const isKnown = knownNames(scenario, plan.seed, plan.settings)
-    const unknown = [...unknownNodes].filter(([id]) => !isKnown(id))
-    return unknown.length === 0 ? undefined : Object.fromEntries(unknown)
+  /** The history properties that no operation of a passing run concerned. */
+  private listUnchecked(): readonly string[] {
+    if (this.violations.length > 0) return []
+    const isUnchecked = ({ name, concerns }: HistoryProperty): boolean =>
+      concerns !== undefined && !this.followedUp.has(name) && !this.history.some(({ input }) => concerns(input))
+    const unchecked = this.ofKind('history').filter(isUnchecked)
+    return unchecked.map(({ name }) => name)
   }
-}
-
-/** The total number of starts of Node.js programs. */
-function programStarts({ nodes }: World): number {
-  let starts = 0
-  for (const { machine, incarnation } of nodes) if (machine?.onKernel !== undefined) starts += incarnation
-  return starts
 }

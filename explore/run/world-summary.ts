@@ -1,0 +1,72 @@
+import type { World } from '../../sim/world.ts'
+import { knownNames } from './node-names.ts'
+import type { RunPlan, RunResult } from '../result.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import { messageFaults } from './message-faults.ts'
+import type { RunMode } from './mode.ts'
+
+type WorldSummary = Pick<
+  RunResult,
+  | 'traceHash'
+  | 'contents'
+  | 'checkpoints'
+  | 'events'
+  | 'messages'
+  | 'messagesByType'
+  | 'programStarts'
+  | 'missedFaults'
+  | 'facts'
+  | 'lesson'
+  | 'unknownNodes'
+  | 'refusals'
+  | 'notices'
+  | 'virtualMs'
+  | 'operations'
+  | 'faults'
+  | 'nodesAtEnd'
+  | 'messageFaults'
+  | 'faultsOfMoments'
+>
+
+/** The part of a run's result that does not depend on its properties. */
+export function summariseWorld(world: World, scenario: Scenario, plan: RunPlan, mode: RunMode): WorldSummary {
+  const report = world.director?.report?.()
+  const operations = { ok: 0, fail: 0, info: 0 }
+  for (const { id, outcome } of world.history.operations) if (id >= 0) operations[outcome]++
+  return {
+    traceHash: world.hash.hex,
+    contents: world.hash.contents,
+    checkpoints: world.hash.checkpoints,
+    events: world.hash.events,
+    messages: world.messages,
+    messagesByType: world.network.saidByType,
+    programStarts: programStarts(world),
+    missedFaults: world.director && world.scheduler.faultsMissed,
+    facts: report?.facts,
+    lesson: report?.lesson,
+    unknownNodes: listUnknownNodes(world, scenario, plan),
+    refusals: world.delivery.refusals.found,
+    notices: report === undefined ? world.nodes.flatMap(({ notices }) => [...notices]) : undefined,
+    virtualMs: world.nowMs,
+    operations,
+    faults: Object.fromEntries(world.effects),
+    nodesAtEnd: mode.nodesAtEnd === true ? world.nodes.map(({ id, up, state }) => ({ id, up, state })) : undefined,
+    messageFaults: mode.recordFates === true ? messageFaults(plan, world.fates) : undefined,
+    faultsOfMoments: world.faultDriver.cameAbout,
+  }
+}
+
+/** Omits nodes that are spawned later or exist in other runs, since sending to those is not a mistake. */
+function listUnknownNodes({ unknownNodes }: World, scenario: Scenario, plan: RunPlan): RunResult['unknownNodes'] {
+  if (unknownNodes.size === 0) return undefined
+  const isKnown = knownNames(scenario, plan.seed, plan.settings)
+  const unknown = [...unknownNodes].filter(([id]) => !isKnown(id))
+  return unknown.length === 0 ? undefined : Object.fromEntries(unknown)
+}
+
+/** The total number of starts of Node.js programs. */
+export function programStarts({ nodes }: World): number {
+  let starts = 0
+  for (const { machine, incarnation } of nodes) if (machine?.onKernel !== undefined) starts += incarnation
+  return starts
+}
