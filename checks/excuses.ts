@@ -11,7 +11,7 @@
 export type ExcuseEvidence = 'observed' | 'declared' | 'guessed'
 
 /** The rules that leave a call to a provider or a mock out of the state. */
-export type UncountedReason = 'reading call' | 'overwriting call' | 'idempotency key' | 'mock lookup'
+export type UncountedReason = 'reading call' | 'overwriting call' | 'idempotency key' | 'mail key' | 'mock lookup'
 
 /** contributing/verdicts.md says where each rule is, and which tests have its two sides. */
 export const EXCUSE_EVIDENCE = {
@@ -46,6 +46,7 @@ export const EXCUSE_EVIDENCE = {
   'reading call': 'guessed',
   'overwriting call': 'guessed',
   'idempotency key': 'guessed',
+  'mail key': 'guessed',
   'mock lookup': 'guessed',
   mock: 'guessed',
   log: 'guessed',
@@ -53,6 +54,9 @@ export const EXCUSE_EVIDENCE = {
   counter: 'guessed',
   mail: 'guessed',
   'sort key': 'guessed',
+  'list order': 'guessed',
+  'shifted time': 'guessed',
+  'interrupted job': 'guessed',
 } as const satisfies Record<string, ExcuseEvidence>
 
 export type ExcuseId = keyof typeof EXCUSE_EVIDENCE

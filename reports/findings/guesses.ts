@@ -17,6 +17,7 @@ const ASSUMPTIONS: Readonly<Record<GuessId, string>> = {
   'reading call': 'a GET to a provider has no effect',
   'overwriting call': 'a repeated PUT or DELETE to a provider has no further effect',
   'idempotency key': 'a provider drops a call that repeats what looks like a key',
+  'mail key': 'a mail server drops a mail that repeats an idempotency header',
   'mock lookup': 'a mock that seems to look something up has no effect',
   expires: 'a key that expires may be wrong or missing until then',
   'job queue': 'these keys are the internals of a job queue',
@@ -28,6 +29,9 @@ const ASSUMPTIONS: Readonly<Record<GuessId, string>> = {
   counter: 'a counter that expires within a minute is a rate limit',
   mail: 'nobody needs a mail without a code or a link',
   'sort key': 'two rows may have the same value in a column that only sorts them',
+  'list order': 'the order of the items in a list does not matter',
+  'shifted time': 'a time may be off by up to four times "settle" after a fault or a delay',
+  'interrupted job': 'a job that overlaps a request need not be atomic',
 }
 const CHANGES: Readonly<Record<Guess['change'], string>> = {
   extra: 'has an extra entry',

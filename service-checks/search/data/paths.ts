@@ -15,6 +15,17 @@ export const RESPONSE = 'response'
 export const CALLS = '(calls)'
 /** Stands for a column, in the path of what the responses of an operation promise. */
 export const OUTCOME = '(outcome)'
+/** Follows a column, in the path of the order of its lists. */
+export const ORDER = '(order)'
+/** Follows a column, in the path of its times without the tolerance for faults. */
+export const EXACT_TIME = '(time)'
+/** Follows a table or a column, in the path of what a job leaves there if it overlaps a call. */
+export const JOB = '(job)'
+
+/** Such a path names one aspect of the data, so that an option can settle a guess and change nothing else. */
+export function namesAspect(path: string): boolean {
+  return [CALLS, OUTCOME, ORDER, EXACT_TIME, JOB].some((aspect) => path.endsWith(aspect))
+}
 
 export function pathOf({ table, column }: Pick<Difference, 'table' | 'column'>): string {
   return column === undefined || column === '' ? table : `${table}.${column}`

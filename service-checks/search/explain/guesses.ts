@@ -3,7 +3,7 @@ import { type Guess, isGuess } from '../../../checks/excuses.ts'
 import { needsFault, type WarningReason } from '../../../checks/operation-results.ts'
 import { isSecretName } from '../../../sim/secrets/policy.ts'
 import { unique } from '../data/lists.ts'
-import { CALLS, coveredBy, OUTCOME, pathOf, shortPath } from '../data/paths.ts'
+import { CALLS, coveredBy, JOB, namesAspect, pathOf, shortPath } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'
 import type { TrialResult } from '../data/trial.ts'
 import { type Anomaly, type GuessedDifference, namesIn } from '../judge/anomaly.ts'
@@ -13,7 +13,7 @@ import type { JudgeSpec } from '../judge/serial-runs.ts'
 
 export function describeGuess(spec: Spec, result: TrialResult, { rule, difference }: GuessedDifference): Guess {
   const { table, column, now, serial } = difference
-  const isAboutColumn = rule === 'bookkeeping' || rule === 'sort key' || column === CALLS || column === OUTCOME
+  const isAboutColumn = rule === 'bookkeeping' || rule === 'sort key' || namesAspect(pathOf(difference))
   const numbers = { now: numberIn(now), serial: numberIn(serial) }
   const mayBeSecret = column !== CALLS && pathOf(difference).split(/[/.:]/).some(isSecretName)
   const changeOfRow = now === undefined ? 'missing' : 'extra'
@@ -22,7 +22,7 @@ export function describeGuess(spec: Spec, result: TrialResult, { rule, differenc
     operations: unique(namesIn(spec, result)).sort(),
     trigger: needsFault(result.trial) ? 'fault' : 'race',
     path: shortPath(spec, isAboutColumn ? pathOf(difference) : table),
-    change: column === undefined ? changeOfRow : 'other',
+    change: column === undefined || column === JOB ? changeOfRow : 'other',
     ...(Number.isFinite(numbers.now - numbers.serial) && !mayBeSecret && { numbers }),
   }
 }

@@ -36,6 +36,7 @@ export class SeverityRules {
   grade(judgement: Judgement): Judgement {
     const guessed = [...(judgement.guessed ?? [])]
     const anomalies = judgement.anomalies.flatMap((anomaly): Anomaly | Anomaly[] => {
+      if (anomaly.isDeclaredBug === true) return anomaly
       const bookkeeping = this.findBookkeeping(anomaly)
       if (bookkeeping !== undefined) {
         const excused = { ...anomaly, warning: bookkeeping }

@@ -22,6 +22,8 @@ export interface Anomaly {
   /** How the state after a failed operation differs from the one before it. */
   readonly remains?: readonly Difference[] | undefined
   readonly retry?: OperationFinding['retry']
+  /** True if `strict` has called this very difference a bug, so that it is never a warning. */
+  readonly isDeclaredBug?: boolean
   /** Set by `SeverityRules` if it is only a warning. */
   readonly warning?: readonly WarningReason[] | undefined
 }

@@ -6,6 +6,7 @@ import { coveredBy, pathOf, responsePath, serviceOf } from '../data/paths.ts'
 import type { Rules } from '../data/spec.ts'
 import type { Changes, TableChanges } from '../data/trial.ts'
 import { isTree } from '../data/values.ts'
+import { findReorderings } from './list-order.ts'
 import { type Masked, Masker, OriginIndex } from './masker.ts'
 import { type ComparedRow, referenceDifferences } from './references.ts'
 import { changedColumns, closest, fingerprintOf, rowNameOf, shownColumn, withoutCommonRows } from './rows.ts'
@@ -32,11 +33,14 @@ interface MaskedTable {
   readonly removed: readonly Row[]
   readonly added: readonly Row[]
   readonly times: readonly TimeUpdate<Row>[]
+  /** Like `removed` and `added`, but with the rows whose change the masks hide. */
+  readonly before: readonly Row[]
+  readonly after: readonly Row[]
 }
 
 /** Covers rounding to seconds, and versions such as `max(now, previous + 1)`. */
 export const MIN_SLACK_MS = 5000
-const UNCHANGED: MaskedTable = { key: [], removed: [], added: [], times: [] }
+const UNCHANGED: MaskedTable = { key: [], removed: [], added: [], times: [], before: [], after: [] }
 
 /** Compares states, leaving out what differs between correct runs. */
 export class Comparer {
@@ -82,6 +86,21 @@ export class Comparer {
     const excusedTables = new Set(differences.map(({ table }) => table))
     const [ourRows, theirRows] = [ours, theirs].map((tables) => this.comparedRows(tables, excusedTables))
     return [...differences, ...referenceDifferences(ourRows!, theirRows!)]
+  }
+
+  /** The lists that differ only in their order, which `differences` leaves out. */
+  reorderedLists(actual: Changes, serial: Changes): readonly Difference[] {
+    const [ourTables, theirTables] = [this.tablesOf(actual), this.tablesOf(serial)]
+    const reorderings = [...new Map([...theirTables, ...ourTables])].flatMap(([table, { key }]) => {
+      const ours = ourTables.get(table) ?? UNCHANGED
+      const theirs = theirTables.get(table) ?? UNCHANGED
+      return findReorderings(table, key, [...ours.after, ...theirs.before], [...theirs.after, ...ours.before])
+    })
+    return reorderings.filter((difference) => {
+      const path = pathOf(difference)
+      const isLeftOut = this.excuses.has(path) || this.excuses.has(difference.table)
+      return !isLeftOut || this.isStrict(path)
+    })
   }
 
   refreshedTimes(changes: Changes): readonly TimeUpdate[] {
@@ -158,7 +177,7 @@ export class Comparer {
     const [before, after] = [mask(removed), mask([...withoutRepeats.values()])]
     const [newRows, oldRows] = withoutCommonRows(after, before, MIN_SLACK_MS)
     const times = timeUpdatesOf(table, key, before, after)
-    return { key, removed: oldRows, added: newRows.filter((row) => !isIdle(row)), times }
+    return { key, removed: oldRows, added: newRows.filter((row) => !isIdle(row)), times, before, after }
   }
 
   private compareTable(table: string, ours: MaskedTable, theirs: MaskedTable, slackMs: number): FoundDifference[] {

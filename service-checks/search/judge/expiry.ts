@@ -7,6 +7,8 @@ import { type FoundDifference, numberIn } from './comparer.ts'
 /** How a state compares with that of one serial run. */
 export interface Match {
   readonly serial: TrialResult
+  /** The state as it was compared, which may lack the remains of a declared failure. */
+  readonly reading: Changes
   readonly differences: readonly FoundDifference[]
   readonly excused: readonly FoundDifference[]
 }

@@ -7,7 +7,7 @@ import type { Match } from './expiry.ts'
 import { isExpiredLease } from './leases.ts'
 import { judgeMockCalls } from './mocks.ts'
 import type { SerialRuns } from './serial-runs.ts'
-import { compareUncountedCalls } from './uncounted-calls.ts'
+import { listTolerated, passWithGuesses } from './tolerated.ts'
 
 export function judgeFault(result: TrialResult, serial: SerialRuns): Ruling {
   const { calls, changes, trial } = result
@@ -21,7 +21,15 @@ export function judgeFault(result: TrialResult, serial: SerialRuns): Ruling {
   const matches = serial.matches(result, allowed)
   const equal = matches.filter(({ differences }) => differences.length === 0)
   if (equal.length > 0) return judgeBesideData(result, equal, serial)
-  if (matches.some((match) => isExpiredLease(result, match, serial))) return {}
+  const withLease = matches.filter((match) => isExpiredLease(result, match, serial))
+  if (withLease.length > 0) {
+    const withoutLease = withLease.map((match) => ({
+      ...match,
+      differences: [],
+      excused: [...match.excused, ...match.differences],
+    }))
+    return passWithGuesses(result, withoutLease, serial)
+  }
 
   const nearest = matches[0]!
   const remains = serial.comparer.differences(changes, serial.untouched)
@@ -45,7 +53,7 @@ export function judgeFault(result: TrialResult, serial: SerialRuns): Ruling {
 function judgeBesideData(result: TrialResult, equal: readonly Match[], serial: SerialRuns): Ruling {
   const wrong = serial.expiry.findWrongKeys(result, equal)
   if (wrong === undefined) {
-    const guessed = compareUncountedCalls(result, equal, serial)
+    const guessed = listTolerated(result, equal, serial)
     return { anomaly: judgeMockCalls(result, equal, serial), excused: equal[0]!.excused, guessed }
   }
   const kind = wrong.differences.some(isOvershoot) ? 'repeated' : 'lost'
@@ -54,8 +62,10 @@ function judgeBesideData(result: TrialResult, equal: readonly Match[], serial: S
 
 /** A job that `setup` has left pending must end as it does without the fault. */
 export function judgePendingJob(result: TrialResult, serial: SerialRuns): Ruling {
-  const { serial: run, differences, excused } = serial.matches(result, serial.of())[0]!
-  if (differences.length === 0) return { excused }
+  const matches = serial.matches(result, serial.of())
+  const equal = matches.filter((match) => match.differences.length === 0)
+  const { serial: run, differences, excused } = matches[0]!
+  if (equal.length > 0) return { excused, guessed: listTolerated(result, equal, serial) }
   const isRepeated = differences.some((difference) => difference.isDuplicate === true || isOvershoot(difference))
   return { anomaly: { symptom: { kind: isRepeated ? 'repeated' : 'lost' }, result, serial: run, differences } }
 }

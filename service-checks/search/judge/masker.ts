@@ -30,6 +30,8 @@ export interface Masked {
   }[]
   /** The columns with a value that no twin run has explained. */
   readonly unexplained: readonly string[]
+  /** The masked items of each list as JSON, in the order that `value` has lost. */
+  readonly lists: readonly { readonly column: string; readonly items: readonly string[] }[]
 }
 
 type Opaque = Extract<Origin, { kind: 'opaque' }>
@@ -51,6 +53,7 @@ interface Found {
   readonly instants: Masked['instants'][number][]
   readonly names: Masked['names'][number][]
   readonly unexplained: string[]
+  readonly lists: Masked['lists'][number][]
 }
 
 /** Where a value is. `column` stops growing inside a list, which is compared as a whole. */
@@ -130,7 +133,7 @@ export class Masker {
   }
 
   mask(value: StoredRow | unknown, path: string): Masked {
-    const found: Found = { instants: [], names: [], unexplained: [] }
+    const found: Found = { instants: [], names: [], unexplained: [], lists: [] }
     const masked = this.maskValue(value, { path, column: '', isInList: false }, found)
     const shownInstants = [...found.instants]
     found.instants.sort((a, b) => (a.column === b.column ? a.ms - b.ms : a.column < b.column ? -1 : 1))
@@ -143,14 +146,18 @@ export class Masker {
     const value = decoded(given)
     if (!isTree(value)) return this.maskLeaf(value as Leaf, at, found)
     const inList = { ...at, isInList: true }
-    if (Array.isArray(value)) return maskList(value, found, (item) => this.maskValue(item, inList, found))
+    if (Array.isArray(value)) {
+      const { sorted, givenTexts } = maskList(value, found, (item) => this.maskValue(item, inList, found))
+      if (value.length > 1) found.lists.push({ column: at.column, items: givenTexts })
+      return sorted
+    }
     const entries = Object.entries(value)
     if (this.index.at(at.path)?.isMap === true) {
       const keys = { ...inList, path: keysPath(at.path) }
       return maskList(entries, found, ([key, item]) => [
         this.maskLeaf(key, keys, found),
         this.maskValue(item, inList, found),
-      ])
+      ]).sorted
     }
     const fields = entries
       .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -224,16 +231,21 @@ function fieldOf({ path, column, isInList }: Position, key: string): Position {
   return { path: `${path}.${key}`, column: isInList ? column : nested, isInList }
 }
 
-/** The order of a list often depends on a random id or on timing, so it is not compared. */
-function maskList<Item>(items: readonly Item[], found: Found, maskItem: (item: Item) => unknown): readonly unknown[] {
+/** The order of a list often depends on a random id or on timing, so only the guess `list order` compares it. */
+function maskList<Item>(
+  items: readonly Item[],
+  found: Found,
+  maskItem: (item: Item) => unknown,
+): { sorted: readonly unknown[]; givenTexts: readonly string[] } {
   const earlierCount = found.instants.length
   const masked = items.map((item) => {
     const value = maskItem(item)
     return { value, text: JSON.stringify(value) ?? '', instants: found.instants.splice(earlierCount) }
   })
+  const givenTexts = masked.map(({ text }) => text)
   masked.sort((a, b) => (a.text < b.text ? -1 : 1))
   for (const instant of masked.flatMap(({ instants }) => instants)) found.instants.push(instant)
-  return masked.map(({ value }) => value)
+  return { sorted: masked.map(({ value }) => value), givenTexts }
 }
 
 function withoutReplicas(text: string, { replicas }: PathOrigins): string {

@@ -10,7 +10,7 @@ import { guessOutcome } from './guesses.ts'
 import { judgeIssuedValues } from './issued-values.ts'
 import { judgeResponses } from './responses.ts'
 import type { SerialRuns } from './serial-runs.ts'
-import { compareUncountedCalls } from './uncounted-calls.ts'
+import { listTolerated } from './tolerated.ts'
 
 /** The status with which a service asks its client to retry, as after a serialization failure. */
 export const TRY_AGAIN = 503
@@ -51,7 +51,7 @@ export function judgeRace(result: TrialResult, serial: SerialRuns): Ruling {
     anomaly: ofResponses.anomaly ?? judgeIssuedValues(result, matchingRuns, serial),
     remark: ofResponses.remark,
     excused: equal[0]!.excused,
-    guessed: [...(ofResponses.guessed ?? []), ...compareUncountedCalls(result, equal, serial)],
+    guessed: [...(ofResponses.guessed ?? []), ...listTolerated(result, equal, serial)],
   }
 }
 
@@ -67,7 +67,7 @@ function judgeTwoSuccesses(result: TrialResult, match: Match, serial: SerialRuns
   return {
     remark: { kind, operations },
     excused: match.excused,
-    guessed: [guessOutcome(kind, operations[0]!, anomaly), ...compareUncountedCalls(result, [match], serial)],
+    guessed: [guessOutcome(kind, operations[0]!, anomaly), ...listTolerated(result, [match], serial)],
   }
 }
 

@@ -6,6 +6,7 @@ import type { Changes, TrialResult } from '../data/trial.ts'
 import { Comparer, type FoundDifference, MIN_SLACK_MS } from './comparer.ts'
 import { withoutDeclaredFailures } from './declared-failures.ts'
 import { ExpiryRule, type Match } from './expiry.ts'
+import { holdsTime } from './rows.ts'
 import { cellOf, type TimeUpdate } from './time-updates.ts'
 
 /** The options that the judge needs. */
@@ -47,9 +48,7 @@ export class SerialRuns {
 
   /** Compares a state of a trial with serial runs, and returns the closest first. */
   matches(result: TrialResult, candidates: readonly TrialResult[], changes = result.changes): readonly Match[] {
-    const { kind } = result.trial
-    const isFault = kind !== 'race' && kind !== 'serial'
-    const slackMs = isFault ? SETTLES_OF_SLACK_AFTER_FAULT * this.spec.settleMs : MIN_SLACK_MS
+    const slackMs = this.slackMsOf(result)
     const matches = this.readingsOf(result, changes).flatMap((reading) =>
       candidates.map((serial): Match => {
         const ordinary = this.comparer.allDifferences(reading, serial.changes, slackMs)
@@ -59,6 +58,7 @@ export class SerialRuns {
         const all = [...ordinary, ...lostTimes].map((one) => this.expiry.excuse(one, result, reading))
         return {
           serial,
+          reading,
           differences: all.filter(({ excuse }) => excuse === undefined).map((one) => this.withBefore(one, reading)),
           excused: all.filter(({ excuse }) => excuse !== undefined),
         }
@@ -70,6 +70,14 @@ export class SerialRuns {
       differences.filter(({ isLostTime }) => isLostTime !== true).length,
       excused.length,
     ])
+  }
+
+  /** The times that differ by more than the clock explains, and that `match` accepts only because a fault causes delays. */
+  shiftedTimes(result: TrialResult, match: Match): readonly FoundDifference[] {
+    if (this.slackMsOf(result) <= MIN_SLACK_MS) return []
+    const knownPaths = new Set([...match.differences, ...match.excused].map(pathOf))
+    const differences = this.comparer.differences(match.reading, match.serial.changes, MIN_SLACK_MS)
+    return differences.filter((one) => holdsTime(one.now) && !knownPaths.has(pathOf(one)))
   }
 
   /** Whether a state of a trial is that of one of these serial runs. */
@@ -93,6 +101,11 @@ export class SerialRuns {
       const cell = cellOf(update)
       return inOthers.every((cells) => cells.has(cell)) && !whileIdle.some((cells) => cells.has(cell))
     })
+  }
+
+  private slackMsOf({ trial: { kind } }: TrialResult): number {
+    const isFault = kind !== 'race' && kind !== 'serial'
+    return isFault ? SETTLES_OF_SLACK_AFTER_FAULT * this.spec.settleMs : MIN_SLACK_MS
   }
 
   /** The times that a race of two successful calls leaves as they were, although the serial run refreshes them. */

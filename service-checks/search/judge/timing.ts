@@ -7,6 +7,7 @@ import { isOvershoot, judgeFault } from './fault.ts'
 import { overlapsJob } from './overlap.ts'
 import { hasSameWinners } from './race.ts'
 import type { SerialRuns } from './serial-runs.ts'
+import { passWithGuesses } from './tolerated.ts'
 
 /** One call must have the same effect whether its background work comes early or late. */
 export function judgeDelay(result: TrialResult, serial: SerialRuns): Ruling {
@@ -20,6 +21,7 @@ export function judgeDelay(result: TrialResult, serial: SerialRuns): Ruling {
  * A call that races with a job must end as it does right before or after that job. A job need not be atomic, so if it
  * was interrupted, only this counts: the columns that the call changes, a row that it removes, an effect that both have,
  * and a call to another system. If the call was interrupted instead, all that either of them changes counts.
+ * The guess `interrupted job` shows the rest.
  */
 export function judgeBackground(result: TrialResult, serial: SerialRuns): Ruling {
   const { kind, operations } = result.trial
@@ -60,7 +62,9 @@ export function judgeBackground(result: TrialResult, serial: SerialRuns): Ruling
     serial: match.serial,
     differences: match.differences.filter((one) => counts(one) || isAlwaysWrong(one)),
   }))
-  if (matches.length === 0 || matches.some(({ differences }) => differences.length === 0)) return {}
+  if (matches.length === 0) return {}
+  const accepted = all.filter((_, index) => matches[index]!.differences.length === 0)
+  if (accepted.length > 0) return passWithGuesses(result, accepted, serial)
   const symptom = { kind: kind === 'delay' ? 'depends on schedule' : 'overwritten by background' } as const
   return { anomaly: { symptom, result, ...matches[0]! } }
 }
@@ -69,9 +73,11 @@ export function judgeBackground(result: TrialResult, serial: SerialRuns): Ruling
 export function judgeOrder(result: TrialResult, serial: SerialRuns): Ruling {
   const [a, b] = result.trial.operations as [string, string]
   if (a === b || ![a, b].every((label) => serial.spec.operations[label]!.isOrderFree)) return {}
-  const [nearest] = serial.matches(result, serial.of(b, a))
-  if (nearest === undefined || nearest.differences.length === 0) return {}
-  const { serial: run, differences } = nearest
+  const matches = serial.matches(result, serial.of(b, a))
+  if (matches.length === 0) return {}
+  const equal = matches.filter((match) => match.differences.length === 0)
+  if (equal.length > 0) return passWithGuesses(result, equal, serial)
+  const { serial: run, differences } = matches[0]!
   return { anomaly: { symptom: { kind: 'depends on order' }, result, serial: run, differences } }
 }
 

@@ -1,11 +1,15 @@
 /** Compares the calls that seem to have no effect. A gateway may well send a text message for a GET. */
-import type { Symptom } from '../../../checks/operation-results.ts'
+import type { UncountedReason } from '../../../checks/excuses.ts'
 import { distinct } from '../data/lists.ts'
 import { CALLS, coveredBy } from '../data/paths.ts'
 import type { TrialResult, UncountedCall } from '../data/trial.ts'
 import type { GuessedDifference } from './anomaly.ts'
 import type { Match } from './expiry.ts'
+import { chooseSymptom } from './guesses.ts'
 import type { SerialRuns } from './serial-runs.ts'
+
+/** With a key or a PUT, one call is a row of the table, and only its repetitions are uncounted. */
+const REPETITIONS: ReadonlySet<UncountedReason> = new Set(['idempotency key', 'mail key', 'overwriting call'])
 
 /** `equal` are the allowed serial runs that have the data of the trial. */
 export function compareUncountedCalls(
@@ -21,14 +25,13 @@ export function compareUncountedCalls(
     const expected = countIn(serial)
     if (equal.some((match) => countIn(match.serial) === actual)) return []
 
-    // With a key or a PUT, one call is a row of the table, and only its repetitions are uncounted.
-    const counted = reason === 'idempotency key' || reason === 'overwriting call' ? 1 : 0
+    const counted = REPETITIONS.has(reason) ? 1 : 0
     if (counted > 0 && actual < expected) return []
     const isRepeated = actual > expected && expected + counted > 0
     if (isRepeated && coveredBy(spec.atLeastOnce)(table)) return []
 
     const difference = { table, column: CALLS, now: String(actual + counted), serial: String(expected + counted) }
-    const symptom = chooseSymptom(result, isRepeated)
+    const symptom = chooseSymptom(spec, result, isRepeated)
     const differences = [difference]
     const remains = symptom.kind === 'half done' ? differences : undefined
     return { rule: reason, difference, otherwise: { symptom, result, serial, differences, remains } }
@@ -38,10 +41,4 @@ export function compareUncountedCalls(
 function listUncounted({ changes, mockSteps = [] }: TrialResult): readonly UncountedCall[] {
   const lookups = mockSteps.filter(({ isLookup }) => isLookup)
   return [...(changes.uncountedCalls ?? []), ...lookups.map(({ table }) => ({ table, reason: 'mock lookup' }) as const)]
-}
-
-function chooseSymptom({ trial, calls }: TrialResult, isRepeated: boolean): Symptom {
-  if (trial.kind === 'race') return { kind: 'no serial order' }
-  if (isRepeated) return { kind: 'repeated' }
-  return { kind: calls.some(({ outcome }) => outcome === 'ok') ? 'lost' : 'half done' }
 }

@@ -107,9 +107,11 @@ export function describeReceived(
   mails: readonly ReceivedMail[],
   ownKeyNames: readonly string[],
 ): Received {
-  const { effects, uncounted } = sortCalls(requests, ownKeyNames)
+  const sorted = [sortCalls(requests, ownKeyNames), sortMails(mails, ownKeyNames)]
+  const effects = sorted.flatMap((calls) => calls.effects)
+  const uncounted = sorted.flatMap((calls) => calls.uncounted)
   return {
-    tables: tabulateEffects(service, [...effects, ...mailEffects(mails, ownKeyNames)]),
+    tables: tabulateEffects(service, effects),
     uncountedCalls: uncounted.map(({ route, reason }) => ({ table: `${service}/${route}`, reason })),
   }
 }
@@ -122,9 +124,11 @@ export function joinReceived(all: readonly Received[]): Received {
 }
 
 /** Every mail counts, even with an old Message-ID, unless it has a header by which its provider deduplicates. */
-export function mailEffects(mails: readonly ReceivedMail[], ownKeyNames: readonly string[]): readonly FakeEffect[] {
+function sortMails(mails: readonly ReceivedMail[], ownKeyNames: readonly string[]): SortedCalls {
   const keyNames = new Set(ownKeyNames.map(normalized))
-  const isKey = (name: string): boolean => name.includes('idempoten') || keyNames.has(normalized(name))
+  const isDeclared = (name: string): boolean => keyNames.has(normalized(name))
+  const isKey = (name: string): boolean => name.includes('idempoten') || isDeclared(name)
+  const uncounted: SortedCalls['uncounted'][number][] = []
   const effects = new Map<string | number, FakeEffect>()
   for (const [index, { from, to, subject, text, html, headers, attachments }] of mails.entries()) {
     const keys = Object.entries(headers).filter(([name, value]) => isKey(name) && value !== '')
@@ -139,8 +143,9 @@ export function mailEffects(mails: readonly ReceivedMail[], ownKeyNames: readonl
       ...(files.length > 0 && { attachments: files }),
     }
     if (!effects.has(identity)) effects.set(identity, { route: MAILS, row })
+    else if (!keys.some(([name]) => isDeclared(name))) uncounted.push({ route: MAILS, reason: 'mail key' })
   }
-  return [...effects.values()]
+  return { effects: [...effects.values()], uncounted }
 }
 
 export function tabulateEffects(service: string, effects: readonly FakeEffect[]): Record<string, TableChanges> {

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { cpSync, symlinkSync } from 'node:fs'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { type AddressInfo, createServer as createTcpServer } from 'node:net'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { EXCUSE_EVIDENCE, type ExcuseId, isGuess } from '../../../checks/excuses.ts'
@@ -17,7 +17,7 @@ const PACKAGES = process.env['PETREL_TEST_SUITE_PACKAGES']
 const race = (route: string, rival = route) => `race: ${route} || ${rival}`
 /** Only simulation has workers and replicas. `recorded-cases.test.ts` has the services for those guesses. */
 const GUESSES = (Object.keys(EXCUSE_EVIDENCE) as ExcuseId[]).filter(
-  (id) => isGuess(id) && id !== 'job queue' && id !== 'per replica',
+  (id) => isGuess(id) && !['job queue', 'per replica', 'interrupted job'].includes(id),
 )
 
 interface Options {
@@ -25,6 +25,18 @@ interface Options {
   readonly rules?: object
   readonly packages?: string | undefined
   readonly flags?: readonly string[]
+}
+
+/** Starts an SMTP server that accepts every mail, and returns its port. */
+async function startMailServer(): Promise<number> {
+  const server = createTcpServer((socket) => {
+    socket.on('error', () => socket.destroy())
+    socket.on('data', (command) => socket.write(String(command).startsWith('DATA') ? '354 Go on\r\n' : '250 OK\r\n'))
+    socket.write('220 mail ESMTP\r\n')
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => void server.close())
+  return (server.address() as AddressInfo).port
 }
 
 describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
@@ -42,6 +54,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
       DATABASE_URL: `${postgres()}/postgres`,
       REDIS_URL: redis(),
       PROVIDER_URL: `http://127.0.0.1:${(provider.address() as AddressInfo).port}`,
+      MAIL_PORT: String(await startMailServer()),
       ...variables,
     })
   }

@@ -3,16 +3,21 @@ import type { TrialResult } from '../../../service-checks/search/data/trial.ts'
 import { describeGuess } from '../../../service-checks/search/explain/guesses.ts'
 import { findMildFault } from '../../../service-checks/search/explain/mild-faults.ts'
 import { missedSteps } from '../../../service-checks/search/explain/result.ts'
+import { SeverityRules } from '../../../service-checks/search/explain/severity.ts'
 import { SerialRuns } from '../../../service-checks/search/judge/serial-runs.ts'
-import { sortCalls } from '../../../service-checks/search/run/fake-effects.ts'
+import { describeReceived, sortCalls } from '../../../service-checks/search/run/fake-effects.ts'
 import {
+  cached,
   call,
   changesOf,
   insert,
+  iso,
   masksWith,
+  NOW,
   profileOf,
   recorded,
   remove,
+  SECOND,
   serial,
   specWith,
   type Tables,
@@ -22,26 +27,104 @@ import { judged } from './support/verdicts.ts'
 
 const PAID: Tables = { 'db/orders': update({ state: 'open' }, { state: 'paid' }) }
 
-function outcomeOf(result: TrialResult, references: TrialResult[], options = {}): string {
-  const { anomalies, guessed = [] } = judged(result, references, specWith(options))
+function outcomeOf(result: TrialResult, references: TrialResult[], options = {}, masks = masksWith()): string {
+  const { anomalies, guessed = [] } = judged(result, references, specWith(options), masks)
   return [...anomalies.map(({ symptom }) => symptom.kind), ...guessed.map(({ rule }) => `guess: ${rule}`)].join()
 }
 
-describe.each(['reading call', 'overwriting call', 'idempotency key', 'mock lookup'] as const)('a %s', (reason) => {
-  const made = (length: number) => ({
-    changes: changesOf(PAID, { uncountedCalls: Array.from({ length }, () => ({ table: 'bank/send', reason })) }),
+describe.each(['reading call', 'overwriting call', 'idempotency key', 'mail key', 'mock lookup'] as const)(
+  'a %s',
+  (reason) => {
+    const made = (length: number) => ({
+      changes: changesOf(PAID, { uncountedCalls: Array.from({ length }, () => ({ table: 'bank/send', reason })) }),
+    })
+
+    test.each([
+      [1, {}, ''],
+      [2, {}, `guess: ${reason}`],
+      [2, { strict: ['bank'] }, `guess: ${reason}`],
+      [2, { strict: ['bank/send.(calls)'] }, 'no serial order'],
+      [2, { ignore: ['bank/send.(calls)'] }, ''],
+      [2, { atLeastOnce: ['bank/send'] }, ''],
+    ])('that a race makes %i times, with %j: %s', (count, options, expected) => {
+      const references = [serial(['a', 'a'], PAID, made(1))]
+      expect(outcomeOf(recorded('race', ['a', 'a'], PAID, made(count)), references, options)).toBe(expected)
+    })
+  },
+)
+
+test.each([
+  ['x-idempotency-key', [], 1, [{ table: 'mail/mails', reason: 'mail key' }]],
+  ['x-idempotency-key', ['X-Idempotency-Key'], 1, []],
+  ['message-id', [], 2, []],
+])('two mails with one %s, and the declared keys %j', (header, declared, rowCount, uncounted) => {
+  const mail = { from: 'a', to: ['b'], subject: 'Hi', text: '', html: '', headers: { [header]: '7' }, attachments: [] }
+  const { tables, uncountedCalls } = describeReceived('mail', [], [mail, mail], declared)
+  expect([tables['mail/mails']!.added.length, uncountedCalls]).toEqual([rowCount, uncounted])
+})
+
+describe('the order of a list', () => {
+  const queues = (left: string, right = left): Tables => ({
+    'db/desks': update({ left: [], right: [] }, { left: [...left], right: [...right] }),
   })
+  const ORDERS = [serial(['a', 'b'], queues('ab')), serial(['b', 'a'], queues('ba'))]
+  const [LEFT, RIGHT] = ['desks.left.(order)', 'desks.right.(order)']
 
   test.each([
-    [1, {}, ''],
-    [2, {}, `guess: ${reason}`],
-    [2, { strict: ['bank'] }, `guess: ${reason}`],
-    [2, { strict: ['bank/send.(calls)'] }, 'no serial order'],
-    [2, { ignore: ['bank/send.(calls)'] }, ''],
-    [2, { atLeastOnce: ['bank/send'] }, ''],
-  ])('that a race makes %i times, with %j: %s', (count, options, expected) => {
-    const references = [serial(['a', 'a'], PAID, made(1))]
-    expect(outcomeOf(recorded('race', ['a', 'a'], PAID, made(count)), references, options)).toBe(expected)
+    ['ba', {}, ''],
+    ['ab', {}, 'guess: list order,guess: list order'],
+    ['ab', { strict: ['desks'] }, 'guess: list order,guess: list order'],
+    ['ab', { strict: [LEFT] }, 'guess: list order'],
+    ['ab', { strict: [LEFT, RIGHT] }, 'no serial order'],
+    ['ba', { strict: [LEFT, RIGHT] }, ''],
+    ['ab', { ignore: [LEFT] }, ''],
+    ['a', { ignore: [LEFT] }, 'no serial order'],
+  ])('that a race leaves as %s beside ba, with %j: %s', (left, options, expected) => {
+    expect(outcomeOf(recorded('race', ['a', 'b'], queues(left, 'ba')), ORDERS, options)).toBe(expected)
+  })
+
+  test('is shown if a fault loses nothing else', () => {
+    const reversed = { 'db/desks': update({ left: [1, 2] }, { left: [2, 1] }) }
+    expect(outcomeOf(recorded('lose', ['a']), [serial(['a'], reversed)])).toBe('guess: list order')
+  })
+
+  test('is an error with strict, even in a log', () => {
+    const logged = (...tags: string[]): Tables => ({ ...PAID, 'db/log': insert({ tags }) })
+    const references = [serial([]), serial(['a'], logged('x', 'y'))]
+    const spec = specWith({ strict: ['log.tags.(order)'] })
+    const unread = { logs: [{ table: 'db/log' }], sortKeys: [] }
+    const rules = new SeverityRules(new SerialRuns(spec, masksWith(), references), masksWith(), unread)
+    const { anomalies } = rules.grade(judged(recorded('lose', ['a'], logged('y', 'x')), references, spec))
+    expect(anomalies.map(({ warning }) => warning)).toEqual([undefined])
+  })
+})
+
+test.each([
+  [4, {}, ''],
+  [60, {}, 'guess: shifted time'],
+  [60, { strict: ['meters.until.(time)'] }, 'lost'],
+  [4, { strict: ['meters.until.(time)'] }, ''],
+  [60, { ignore: ['meters.until.(time)'] }, ''],
+  [600, { ignore: ['meters.until.(time)'] }, 'lost'],
+])('a time that a fault shifts by %i s, with %j: %s', (seconds, options, expected) => {
+  const until = (ms: number): Tables => ({ 'db/meters': update({ until: null }, { until: iso(ms) }) })
+  const masks = masksWith([{ path: 'db/meters.until', kind: 'time' }])
+  const result = recorded('lose', ['a'], until(NOW + seconds * SECOND))
+  expect(outcomeOf(result, [serial(['a'], until(NOW))], options, masks)).toBe(expected)
+})
+
+describe('a job that a call interrupts', () => {
+  const BILLED = { ...PAID, 'db/bills': insert({ cents: 500 }) }
+
+  test.each([
+    ['adds its row', {}, '', BILLED],
+    ['omits its row', {}, 'guess: interrupted job', PAID],
+    ['omits its row', { strict: ['bills'] }, 'guess: interrupted job', PAID],
+    ['omits its row', { strict: ['bills.(job)'] }, 'overwritten by background', PAID],
+    ['omits its row', { ignore: ['bills.(job)'] }, '', PAID],
+    ['leaves a key that expires', {}, 'guess: expires', { ...BILLED, 'cache/lock': cached('lock', '1') }],
+  ])('and that %s, with %j: %s', (_, options, expected, tables) => {
+    expect(outcomeOf(recorded('background', ['a'], tables), [serial(['a'], BILLED)], options)).toBe(expected)
   })
 })
 

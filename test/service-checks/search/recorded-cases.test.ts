@@ -32,3 +32,12 @@ test.each(['job queue', 'per replica'])('the report shows the bug that the guess
   const { report } = await judgeCase(`guessed/${rule.replace(' ', '-')}`, false)
   expect(reportText(report, PLAIN)).toContain(`Guess (${rule})`)
 })
+
+test('the report shows the bug that the guess "interrupted job" excuses, and fails with its option', async () => {
+  const { report } = await judgeCase('guessed/interrupted-job', false)
+  expect(report.verdict).toBe('ok')
+  expect(reportText(report, PLAIN)).toContain('Guess (interrupted job)')
+  const strict = report.result.operations.guesses!.map(({ path }) => path)
+  const settled = await judgeCase('guessed/interrupted-job', false, { strict })
+  expect([settled.report.verdict, settled.ids]).toEqual(['violated', ['race: save || background']])
+})

@@ -1,6 +1,6 @@
 // For each guess, a service with a real bug that the guess excuses. VARIANT is the id of the guess.
 import { mock, test } from 'node:test'
-import { callProvider, openRedis, serve, sql, variant } from './bugs/kit.mjs'
+import { callProvider, openRedis, sendMail, serve, sql, variant } from './bugs/kit.mjs'
 
 const redis = await openRedis()
 const readState = async () => (await sql('SELECT state FROM orders WHERE id = 7'))[0].state
@@ -52,6 +52,22 @@ const SERVICES = {
   'overwriting call': { 'POST /bonus': once(() => callProvider('PUT', '/credit/add', { cents: 500 })) },
   // This provider's clientToken is the account's credential.
   'idempotency key': { 'POST /pay': once(() => callProvider('POST', '/charges', { clientToken: 'shop', cents: 500 })) },
+  // This mail server knows no such header, so the supplier delivers twice.
+  'mail key': { 'POST /restock': once(() => sendMail('Subject: Send a pallet', 'X-Idempotency-Key: order-7')) },
+  // A resent statement takes a second turn, so a courier is passed over.
+  'list order': {
+    'POST /assign': async () => {
+      const rotate = () => sql("UPDATE orders SET state = 'assigned', couriers = (couriers - 0) || (couriers -> 0)")
+      await rotate().catch(rotate)
+    },
+  },
+  // A parking meter gives ten minutes for the price of five.
+  'shifted time': {
+    'POST /park': async () => {
+      const extend = () => sql("UPDATE orders SET billed_until = coalesce(billed_until, now()) + interval '5 minutes'")
+      await extend().catch(extend)
+    },
+  },
   // A courier comes for an order that was never marked.
   'mock lookup': {
     'POST /ship': async () => {
@@ -121,7 +137,8 @@ const SERVICES = {
 
 const routes = Object.entries(SERVICES[variant]).map(([name, work]) => [name, async () => (await work()) ?? [200, {}]])
 const call = await serve(
-  `CREATE TABLE orders (id int PRIMARY KEY, state text, turn int, billed_until timestamptz);
+  `CREATE TABLE orders (id int PRIMARY KEY, state text, turn int, billed_until timestamptz,
+     couriers jsonb DEFAULT '["ann", "bob", "eve"]');
    CREATE TABLE bills (id serial PRIMARY KEY, kind text, cents int);
    CREATE TABLE tasks (id serial PRIMARY KEY, kind text, shelf int)`,
   Object.fromEntries(routes),
