@@ -4,14 +4,14 @@ import { executeRun } from '../../../explore/run/run.ts'
 import { distriSearch, distriSearchRecovery } from '../../../scenarios/distrisearch.ts'
 import { distriSearchHealing } from '../../../scenarios/distrisearch-healing.ts'
 import { calmRun } from '../support/calm-run.ts'
-import { sample } from '../../support/extended.ts'
 
 const run = (seed: number, settings: object = {}) =>
   executeRun(distriSearch, planRun(distriSearch, seed, { ...distriSearch.defaults, ...settings }))
 
 describe('distrisearch', () => {
   test('finds and keeps every acknowledged file while nodes join, leave and fail', { timeout: 120_000 }, () => {
-    const results = sample([1, 2, 3, 4, 5, 6], 2).map((seed) => run(seed))
+    // The median below needs all seeds, because the faults of a single one can stop half of the operations.
+    const results = [1, 2, 3, 4, 5, 6].map((seed) => run(seed))
     expect(
       results.flatMap(({ seed, violations, reason }) => (violations.length > 0 ? [{ seed, violations, reason }] : [])),
     ).toEqual([])
