@@ -53,6 +53,17 @@ step() { # step NAME TIMEOUT_SECONDS COMMAND…: returns the command's status, s
   return "$status"
 }
 
+list_failed_tests() { # list_failed_tests REPORT: one line each, with the start of its error
+  node -e '
+    const report = JSON.parse(require("node:fs").readFileSync(process.argv[1], "utf8"))
+    for (const file of report.testResults)
+      for (const { status, fullName, failureMessages } of file.assertionResults) {
+        if (status !== "failed") continue
+        const [error] = String(failureMessages[0]).split("\n")
+        console.log(`${file.name} > ${fullName}: ${error}`)
+      }' "$1"
+}
+
 tests() { # tests NAME VITEST_ARGUMENT…: adds each test to the totals
   local name=$1 report="$work/report-$BASHPID.json" status=0 began=$SECONDS counts good bad
   shift
@@ -67,7 +78,8 @@ tests() { # tests NAME VITEST_ARGUMENT…: adds each test to the totals
   echo "tests: $good passed, $bad failed"
   passed=$((passed + good))
   failed=$((failed + bad))
-  if [ "$bad" -gt 0 ]; then failures+=("$bad of the $name"); fi
+  # The summary names each failed test, because a CI service may keep only the end of a long log.
+  if [ "$bad" -gt 0 ]; then mapfile -t -O "${#failures[@]}" failures < <(list_failed_tests "$report"); fi
   # A file that does not load fails the run without a failed test, and a run without tests proves nothing.
   if [ "$good" -eq 0 ] && [ "$status" -eq 0 ]; then status=1; fi
   if [ "$bad" -eq 0 ]; then record "$name, $((SECONDS - began)) s" "$status"; fi
