@@ -99,12 +99,15 @@ describe('masks for the cache', () => {
     ['2027-01-01T10:07:01.5Z', '2027-01-01 10:06:33.25+00'],
     ['V1StGXR8_Z5jdHi6B-myT', 'k3Jd9QpL0aZx7WmB2nYc4'],
     ['01MBQZXWVTSRQPNMKJHGFEDC42', '01MBQZY7K3D9A1X5T2B8R4W6E0'],
+    [`PART-${NOW_MS - 5}-iz81`, `PART-${NOW_MS - 900}-qwer`],
     ['http://127.0.0.1:4000', 'http://127.0.0.1:4001'],
     [token({ sub: ID }), token({ sub: OTHER_ID })],
   ])('%s equals %s', (one, other) => expect(mask(one)).toBe(mask(other)))
 
   test.each<[unknown, unknown]>([
     [50, 1],
+    [`PART-${NOW_MS}-iz81`, `SHELF-${NOW_MS}-iz81`],
+    ['9780141036144-new', '9780141036144-used'],
     [1_000_000_000, 1_000_000_001],
     ['4242424242424242', '4000000000000002'],
     ['plan_enterprise_yearly_2026', 'plan_enterprise_yearly_2027'],

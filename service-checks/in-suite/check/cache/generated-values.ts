@@ -20,6 +20,11 @@ const UNIX_TIME = /(?<![\d.])\d{10}(?:\d{3})?(?!\d)/g
  * away is rather an amount.
  */
 const MAX_UNIX_DISTANCE_MS = 400 * 24 * HOUR_MS
+/**
+ * The usual unique name in a test: `Date.now()`, followed by a piece of `Math.random().toString(36)`. That piece is too
+ * short to look random on its own.
+ */
+const UNIQUE_NAME = /(?<![\da-z.])(\d{13})[-_][\da-z]{3,13}(?![\w-])/gi
 /** A time this close ahead counts as the present, because a clock may round up. */
 const ROUNDING_MS = 2 * SECOND_MS
 const WEB_TOKEN = /\beyJ[\w-]+\.(eyJ[\w-]+)\.[\w-]*/g
@@ -70,6 +75,8 @@ function maskText(text: string, nowMs: number, generated: string[]): string {
     const ms = timeOf(digits, nowMs)
     return ms !== undefined && Math.abs(ms - nowMs) < MAX_UNIX_DISTANCE_MS ? maskTime(digits, ms, nowMs) : digits
   }
+  const maskUniqueName = (name: string, digits: string): string =>
+    Math.abs(Number(digits) - nowMs) < HOUR_MS ? hide(name) : name
   return text
     .replaceAll(WEB_TOKEN, (_token, payload: string) => Buffer.from(payload, 'base64url').toString())
     .replaceAll(LOOPBACK_PORT, '<port>')
@@ -78,6 +85,7 @@ function maskText(text: string, nowMs: number, generated: string[]): string {
     .replaceAll(PASSWORD_HASH, hide)
     .replaceAll(BASE64, hide)
     .replaceAll(UUID_OR_HEX, hide)
+    .replaceAll(UNIQUE_NAME, maskUniqueName)
     .replaceAll(LONG_WORD, (word) => (looksRandom(word) ? hide(word) : word))
     .replaceAll(UNIX_TIME, maskUnixTime)
 }
