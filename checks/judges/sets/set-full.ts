@@ -11,6 +11,8 @@ import type { Entry } from '../../linearizability/calls/entry.ts'
 import type { HistoryProperty } from '../../property.ts'
 import { doubled, lost, misread, stale, neverAdded } from './set-full-words.ts'
 import type { FollowUp } from '../../follow-up.ts'
+import { inWords } from '../../plain.ts'
+import type { Verdict } from '../../verdict.ts'
 
 export interface SetFullOptions extends JudgeOptions {
   /** Requires each read to contain every value known to be in the set when the read began. */
@@ -70,14 +72,24 @@ export function setFull(options: SetFullOptions = {}): HistoryProperty {
     action: 'read',
     kind: 'snapshot',
     isPremature: ({ shape }) => shape === 'lost value',
-    check: (workload, rounds) => {
-      // Each read takes its turn as the last, so that one complete replica cannot hide the loss of another.
-      const answered = rounds.at(-1)!.filter(({ outcome }) => outcome === 'ok')
-      const verdicts = answered.map((read) => judgeSetFull([...workload, read], options))
-      return verdicts.find(({ verdict }) => verdict !== 'ok') ?? verdicts[0] ?? judgeSetFull(workload, options)
-    },
+    check: (workload, rounds) => judgeFinalReads(workload, rounds.at(-1)!, options),
   }
   return { ...property, followUp }
+}
+
+/** Each read takes its turn as the last, so that one complete replica cannot hide the loss of another. */
+function judgeFinalReads(workload: History<any>, reads: History<any>, options: SetFullOptions): Verdict {
+  const answered = reads.filter(({ outcome }) => outcome === 'ok')
+  if (answered.length === 0) return judgeSetFull(workload, options)
+  const verdicts = answered.map((read) => judgeSetFull([...workload, read], options))
+  const problem = verdicts.find(({ verdict }) => verdict !== 'ok')
+  if (problem !== undefined) return problem
+
+  const heardReplicas = new Set(answered.map(({ input }) => inWords(input.replica)))
+  const silent = reads.find(({ outcome, input }) => outcome === 'info' && !heardReplicas.has(inWords(input.replica)))
+  if (silent === undefined) return verdicts[0]!
+  const reason = `${options.name ?? NAME}: ${inWords(silent.input.replica)} did not answer its final read`
+  return { verdict: 'unknown', steps: 0, reason }
 }
 
 /** Percentiles of how long after its confirmation each value was last missing from a read (0 if never). */

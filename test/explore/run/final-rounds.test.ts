@@ -56,6 +56,11 @@ test('setFull waits for a value that is still on its way, and fails one that nev
   expect(sweepOf(gossip({ properties: [setFull({ fresh: true })] }), 10).verdict).toBe('violated')
 })
 
+test('setFull does not excuse a missing value while a replica is silent', () => {
+  const { verdict, reason } = sweepOf(gossip({ properties: [setFull()] }, { mute: 'n3', everyMs: 20_000 }), 3)
+  expect([verdict, reason]).toEqual(['unknown', expect.stringContaining('"n3" did not answer its final read')])
+})
+
 test.each([
   ['enqueue', 'dequeue', totalQueue()],
   ['send', 'receive', exactlyOnce({ order: 'none' })],
