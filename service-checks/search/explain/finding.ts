@@ -8,6 +8,7 @@ import type {
   OperationFinding,
   RequestSummary,
   TrialDamage,
+  WarningReason,
 } from '../../../checks/operation-results.ts'
 import { omitQueueIndexes, parseRow, readJob } from '../../../reports/operations/queued-jobs.ts'
 import type { GroupFacts } from '../data/executor.ts'
@@ -40,7 +41,7 @@ export function groupFactsOf(
   const paths = unique(group.flatMap(({ differences }) => differences.map((one) => shortPath(spec, pathOf(one)))))
   const operations = unique(group.flatMap(({ result }) => namesIn(spec, result)))
   const damages = selectDistinctDamages(group.map((anomaly) => describeDamage(spec, anomaly)))
-  const repaired = group.filter(({ warning }) => warning?.some(({ kind }) => kind === 'retry repairs'))
+  const repaired = group.filter(({ warning }) => warning?.some(isRepairedByRetry))
   const repairedSteps = unique(repaired.flatMap(({ result }) => result.hit?.step ?? []))
   const isWarning = group.every(({ warning }) => warning !== undefined)
   const guesses = group.flatMap((anomaly) =>
@@ -181,4 +182,10 @@ function trialOf(spec: Spec, result: TrialResult): Omit<FindingTrial, 'calls'> {
     stallMs: kind === 'stall' ? STALL_MS : undefined,
     repeats: kind === 'leak' ? LEAK_REPEATS : undefined,
   }
+}
+
+/** A table that seems to be a log gives the first reason, and keeps the retry as its fallback. */
+function isRepairedByRetry(reason: WarningReason): boolean {
+  const fallbacks = 'otherwise' in reason ? (reason.otherwise ?? []) : []
+  return reason.kind === 'retry repairs' || fallbacks.some(isRepairedByRetry)
 }
