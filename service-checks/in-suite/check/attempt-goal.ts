@@ -1,6 +1,6 @@
 /** Tries the rivals, clocks and states of a goal, until one of them can be searched. */
 import type { Obstacle } from '../../../checks/suite-results.ts'
-import type { SavedState } from '../hub/requests.ts'
+import { hasOverlapped, type SavedState } from '../hub/requests.ts'
 import type { Sendable } from '../trials/calls.ts'
 import { type Attempt, type AttemptOptions, type Clock, NOT_APPLICABLE, type SharedKnowledge } from './attempt.ts'
 import { GoalSearch, isPlainPass } from './goal-search.ts'
@@ -44,7 +44,9 @@ export async function findRepeatObstacle(request: Sendable, options: AttemptOpti
   const [clock] = chooseClocks(goal, options.knowledge)
   const attempt = await new GoalSearch(goal, clock!, options).run(before, 'only repeat')
   if (attempt.isTooLate !== true) return undefined
-  return attempt.status === 'obstructed' ? attempt.obstacle : { kind: 'other steps' }
+  if (attempt.status === 'obstructed') return attempt.obstacle
+  // A request that has lost a race within its test takes other steps when it runs alone, however early it is repeated.
+  return hasOverlapped(request.original) ? undefined : { kind: 'other steps' }
 }
 
 function dependsOnServerClock({ requests }: Goal): boolean {

@@ -11,7 +11,7 @@ import { searchOperations } from '../../search/search.ts'
 import type { SavedState } from '../hub/requests.ts'
 import { bodyOf } from '../hub/requests.ts'
 import { obstacleOf } from '../hub/suite-process.ts'
-import { TrialDatabases } from '../trials/databases.ts'
+import { ANOTHER_DATABASE, TrialDatabases } from '../trials/databases.ts'
 import { type ConfirmedFinding, NeedsStoreClock, SuiteExecutor } from '../trials/executor.ts'
 import { gradeByAftermath } from './aftermath.ts'
 import {
@@ -101,10 +101,17 @@ export class GoalSearch {
       return { ...attempt, isTooLate: isPostponed && mayBeCausedByTest }
     } catch (error) {
       const obstacle = obstacleOf(error)
+      if (this.hasPassedRefusal(obstacle)) return NOT_APPLICABLE
       const isTooLate = isPostponed && !this.hasRepeated && CAUSED_BY_TEST.has(obstacle.kind)
       const skippedStep = obstacle.kind === 'memory' ? this.skippedStep : undefined
       return { status: 'obstructed', obstacle: { ...obstacle, skippedStep }, isTooLate }
     }
+  }
+
+  /** Whether a refused request has got further when it was repeated, as it does past a rate limit for one address. */
+  private hasPassedRefusal({ subject }: Obstacle): boolean {
+    const isRefusal = this.goal.requests.every(({ expectedStatus }) => expectedStatus !== undefined)
+    return isRefusal && !this.hasRepeated && subject === ANOTHER_DATABASE
   }
 
   private async prepare(state: SavedState): Promise<void> {

@@ -5,7 +5,7 @@ import { coveredBy, serviceOf } from '../../search/data/paths.ts'
 import type { TrialResult } from '../../search/data/trial.ts'
 import { forEachLeaf } from '../../search/data/values.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
-import type { ObservedRequest } from '../hub/requests.ts'
+import { hasOverlapped, type ObservedRequest } from '../hub/requests.ts'
 import type { Circumstances } from '../trials/executor.ts'
 import { comparesServerClock } from './original-steps.ts'
 
@@ -53,9 +53,9 @@ export async function findOtherValue(comparison: Comparison): Promise<string | u
 }
 
 /** Whether the changed rows are the whole effect of the request and nothing else, and follow from the rows before. */
-function isComparable({ mayWriteUnseen, writtenByOthers, before, taken }: ObservedRequest): boolean {
-  const hasOverlapped = [...before.keys()].some((database) => writtenByOthers.has(database))
-  return !mayWriteUnseen && !hasOverlapped && !taken.some(comparesServerClock)
+function isComparable(original: ObservedRequest): boolean {
+  const { mayWriteUnseen, taken } = original
+  return !mayWriteUnseen && !hasOverlapped(original) && !taken.some(comparesServerClock)
 }
 
 function chooseCircumstances(index: number, { beganAtMs, answeredAtMs }: ObservedRequest): Circumstances {

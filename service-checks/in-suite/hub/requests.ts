@@ -157,3 +157,8 @@ function rowsNotIn(table: TableImage | undefined, other: TableImage | undefined)
   const shared = new Set(other?.entries)
   return table?.entries.filter((entry) => !shared.has(entry)).flatMap(({ rows }) => rows) ?? []
 }
+
+/** Whether something else has written to a request's databases while it ran. */
+export function hasOverlapped({ before, writtenByOthers }: ObservedRequest): boolean {
+  return [...before.keys()].some((database) => writtenByOthers.has(database))
+}

@@ -15,6 +15,9 @@ interface Copy extends SavedDatabase {
   tracker?: CopyTracker
 }
 
+/** The subject of the obstacle that a trial meets in a database which its original request has not used. */
+export const ANOTHER_DATABASE = 'another database'
+
 /** Keeps the ids of a prepared state apart from those of the tests, and from those that trials issue. */
 const PREPARATION_ID_OFFSET = 5000 - ID_RANGES.firstId / 2
 
@@ -63,7 +66,7 @@ export class TrialDatabases {
   /** Throws for a database that has no copy in this state. */
   serviceOf(database: SuiteDatabase): string {
     const service = this.copies.get(database)?.service
-    if (service === undefined) throw new Obstructed('unrecorded call', 'another database')
+    if (service === undefined) throw new Obstructed('unrecorded call', ANOTHER_DATABASE)
     return service
   }
 

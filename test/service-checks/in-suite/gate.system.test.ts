@@ -120,6 +120,10 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     },
   )
 
+  test.each(['own-race', 'address-limit'])('passes %s, whose refusal does not recur, in one run', async (name) => {
+    expect(await check(`noise/${name}`, { flags: ['--json', '--no-rerun'] })).toMatchObject({ code: 0, obstacles: [] })
+  })
+
   test('puts a lost column before a lost time', async () => {
     const [first] = (await check('bugs/buried-loss')).record.findings
     expect(first!.text).toMatch(/Expected: profiles\.(?:city|phone)/)
