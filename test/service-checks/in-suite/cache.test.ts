@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os'
 import { runInNewContext } from 'node:vm'
 import fc from 'fast-check'
 import { describe, expect, test, vi } from 'vitest'
@@ -5,7 +6,8 @@ import { callOrRecall } from '../../../service-checks/agent/hashing/remembered.t
 import { markUnits, RAN_HOOK } from '../../../service-checks/agent/inputs/code-units.ts'
 import { InputLog } from '../../../service-checks/agent/inputs/input-log.ts'
 import { origins } from '../../../service-checks/agent/state.ts'
-import { maskGenerated } from '../../../service-checks/in-suite/check/cache/generated-values.ts'
+import { fingerprintGoal } from '../../../service-checks/in-suite/check/cache/fingerprint.ts'
+import { maskGenerated, maskTemporaryFolder } from '../../../service-checks/in-suite/check/cache/generated-values.ts'
 import type { Goal } from '../../../service-checks/in-suite/check/goals.ts'
 import { joinSummaries } from '../../../service-checks/in-suite/check/shards.ts'
 import { StoreClockWaits } from '../../../service-checks/in-suite/check/store-clock.ts'
@@ -19,7 +21,10 @@ const SOURCE =
   'function used() {\n  return 1\n}\nfunction unused() {\n  return 2\n}\nconst short = () => { return 3 }\nused()'
 const mark = (source: string, file = 'a.js') =>
   markUnits(`/app/${file}`, source, { root: '/app', marksFunctions: true })
-const tableOf = (rows: Record<string, unknown>[]) => ({ key: [], entries: [{ id: '', exact: '', rows }] })
+const tableOf = (rows: Record<string, unknown>[]) => ({
+  key: [],
+  entries: rows.map((row) => ({ id: '', exact: '', rows: [row] })),
+})
 
 describe('units of code', () => {
   test('report when they run, and keep every position', () => {
@@ -118,11 +123,31 @@ describe('masks for the cache', () => {
     [btoa('{"role":"admin","team":123}'), btoa('{"role":"guest","team":123}')],
   ])('%s differs from %s', (one, other) => expect(mask(one)).not.toBe(mask(other)))
 
+  test('hide the random end of a temporary folder, and of no other path', () => {
+    expect(maskTemporaryFolder(`${tmpdir()}/files-k3x9Qa`)).toBe(maskTemporaryFolder(`${tmpdir()}/files-PPab01`))
+    expect(maskTemporaryFolder('/srv/files-public')).toBe('/srv/files-public')
+  })
+
   test('never hide a small number beside any data', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.nat(1e6), (data, n) => void expect(mask([data, n])).not.toBe(mask([data, n + 1]))),
     )
   })
+})
+
+test('rows that look alike have one fingerprint in any order, which depends on what they refer to', () => {
+  const fingerprintOf = (...owners: string[]) => {
+    const users = tableOf([
+      { id: ID, name: 'ann' },
+      { id: OTHER_ID, name: 'bob' },
+    ])
+    const sessions = tableOf(owners.map((owner) => ({ id: crypto.randomUUID(), owner })))
+    const state = new Map([[{}, { image: { tables: new Map(Object.entries({ users, sessions })) } }]])
+    const request = { request: { headers: [], body: '' }, original: { calls: [], answeredAtMs: NOW_MS } }
+    return fingerprintGoal({ requests: [request], states: [state] } as unknown as Goal, undefined)
+  }
+  expect(fingerprintOf(ID, ID, OTHER_ID)).toBe(fingerprintOf(OTHER_ID, ID, ID))
+  expect(fingerprintOf(ID, ID, OTHER_ID)).not.toBe(fingerprintOf(OTHER_ID, OTHER_ID, ID))
 })
 
 test('a wrong guess is remembered for equal rows, but not for other values, references or tRPC callers', () => {

@@ -2,6 +2,8 @@
  * Masks what differs in every run of a suite: times and random values. A value that is not recognised only costs a new
  * check, so the patterns are narrow.
  */
+import { tmpdir } from 'node:os'
+import { dirname } from 'node:path'
 import { HOUR_MS, MINUTE_MS, SECOND_MS, timeOf } from '../../../search/data/instants.ts'
 import { decoded, isTree } from '../../../search/data/values.ts'
 
@@ -98,4 +100,9 @@ export function maskGenerated(data: unknown, nowMs: number): Masked {
   })
   const generated: string[] = []
   return { text: maskText(json, nowMs, generated), generated }
+}
+
+/** Masks the six characters that `mkdtemp` appends to a prefix such as `/tmp/uploads-`. */
+export function maskTemporaryFolder(path: string): string {
+  return dirname(path) === tmpdir() ? path.replace(/(?<=[-_])[\da-z]{6}$/i, '<random>') : path
 }

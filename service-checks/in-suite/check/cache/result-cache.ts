@@ -8,7 +8,7 @@ import { type Goal, listDatabases } from '../goals.ts'
 import { bodyOf } from '../../hub/requests.ts'
 import { FileHashes } from './file-hashes.ts'
 import { fingerprintGoal, hashText } from './fingerprint.ts'
-import { maskGenerated } from './generated-values.ts'
+import { maskGenerated, maskTemporaryFolder } from './generated-values.ts'
 
 /** What the hub knows of a goal before any trial. Each field is a hash. */
 export interface Situation {
@@ -126,7 +126,8 @@ export class ResultCache {
     process: AgentCaller,
   ): Promise<Pick<CacheEntry, 'hashes'> & { newInput: string | undefined }> {
     const { codeHash, variables, newInput } = await process.call('readInputs', inputs)
-    const portable = variables.map((values) => values.map((value) => value?.replaceAll(this.root, '')))
+    const withoutPaths = (value: string): string => maskTemporaryFolder(value.replaceAll(this.root, ''))
+    const portable = variables.map((values) => values.map((value) => value && withoutPaths(value)))
     const hashes = {
       code: codeHash,
       files: this.files.hashAll(inputs.files),
