@@ -337,6 +337,8 @@ class Run {
     longer.takeFindings()
     this.takeLateViolations(longer)
     this.followedUp.add(name)
+    // A later round might have found what the earlier ones have missed.
+    if (longer.isOverLimit()) return { verdict: 'unknown', steps: 0, reason: longer.unknown! }
     return rounds.conclude(name, first, (violation) => this.takenFrom(longer, violation))
   }
 

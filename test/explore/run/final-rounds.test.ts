@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { convergence, exactlyOnce, setFull, totalQueue } from '../../../checks/index.ts'
 import type { ScenarioDefinition } from '../../../explore/scenario/define-scenario.ts'
+import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { asking, smallStore, sweepOf } from '../support/small-store.ts'
 
 function gossip(more: Partial<ScenarioDefinition>, { everyMs = 300, deaf = '', mute = '' } = {}) {
@@ -59,6 +60,20 @@ test('setFull waits for a value that is still on its way, and fails one that nev
 test('setFull does not excuse a missing value while a replica is silent', () => {
   const { verdict, reason } = sweepOf(gossip({ properties: [setFull()] }, { mute: 'n3', everyMs: 20_000 }), 3)
   expect([verdict, reason]).toEqual(['unknown', expect.stringContaining('"n3" did not answer its final read')])
+})
+
+test('a missing value is unknown if the final reads exceed a limit of the run', () => {
+  const scenario = gossip({ properties: [setFull()] }, { deaf: 'n3' })
+  const limitedAfter = (limitMs: number): Scenario => ({
+    ...scenario,
+    topology: (...settings) => ({
+      ...scenario.topology(...settings),
+      limitExceeded: (nowMs) => (nowMs > limitMs ? 'too many messages' : undefined),
+    }),
+  })
+  const { verdict, reason } = sweepOf(limitedAfter(scenario.defaults.durationMs + 1000), 3)
+  expect([verdict, reason]).toEqual(['unknown', expect.stringContaining('too many messages')])
+  expect(sweepOf(limitedAfter(Infinity), 3).verdict).toBe('violated')
 })
 
 test.each([
