@@ -25,7 +25,7 @@ const TIERS = {
   // Deterministic but expensive: commands, the manual and the compiler in child processes, and long searches.
   slow: {},
   // Real sockets, clusters, services and browsers. These depend on the wall clock, so no other tier runs beside them.
-  // They often wait for a timer or a server, so it takes a third worker to keep two cores busy.
+  // System tests often wait for a timer or a server, so it takes a third worker to keep two cores busy.
   system: { maxWorkers: 3 },
   // System tests that run one at a time, because a stall changes their verdict or they share a server.
   'system-alone': { maxWorkers: 1 },

@@ -52,6 +52,8 @@ export interface Obstacle {
     | 'process ended'
   /** The server, file, package, response or source line that it concerns. */
   readonly subject?: string | undefined
+  /** For `unrecorded call`: true if the call is to a database that the test's own request has not used. */
+  readonly needsOtherDatabase?: boolean | undefined
   /** For `memory`: the first statement of the test's own request that its repetition has left out. */
   readonly skippedStep?: string | undefined
   /** Why pg_dump, which would have avoided the obstacle, could not copy the database. */
@@ -60,13 +62,24 @@ export interface Obstacle {
   readonly finding?: string | undefined
 }
 
+/** What a trial meets in a database that has no copy, because the test's own request has not used it. */
+export const OTHER_DATABASE: Obstacle = {
+  kind: 'unrecorded call',
+  subject: 'another database',
+  needsOtherDatabase: true,
+}
+
 /** Ends the check of a request. */
 export class Obstructed extends Error {
   readonly obstacle: Obstacle
 
-  constructor(kind: Obstacle['kind'], subject?: string, dumpFailure?: string) {
+  constructor(kind: Obstacle['kind'], subject?: string, details?: Omit<Obstacle, 'kind' | 'subject'>) {
     super(`${kind}: ${subject ?? ''}`)
-    this.obstacle = { kind, subject, dumpFailure }
+    this.obstacle = { kind, subject, ...details }
+  }
+
+  static by({ kind, subject, ...details }: Obstacle): Obstructed {
+    return new Obstructed(kind, subject, details)
   }
 }
 

@@ -19,7 +19,7 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
   'other values': (path) =>
     `it writes another value to ${path} when it is repeated on the same rows, so it depends on something that the copy lacks. If that value does not matter, add it to "ignore"`,
   'list order': (path) =>
-    `it reorders the items of ${path}, and Petrel does not compare their order. To check only the rest, add that to "ignore"`,
+    `it reorders the items of a list. Add "${path}.(order)" to "strict" if their order matters, or else to "ignore"`,
   'old server': (oldest) => `its server is older than ${oldest}, the oldest that Petrel supports`,
   'changed by trial': (name) => `${name} changed on the server during a trial. Undo that, and exclude the route`,
   pooler: (server) =>

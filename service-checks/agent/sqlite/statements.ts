@@ -1,4 +1,5 @@
 /** Runs a statement where it belongs, and reports it. It cannot wait for the hub, so the agent applies a trial's aim. */
+import { OTHER_DATABASE } from '../../../checks/suite-results.ts'
 import { sqlSteps } from '../../../stores/databases/sql/step-keys.ts'
 import type { StepRequest } from '../../../sim/protocols/steps.ts'
 import { SqliteText } from '../../../stores/databases/sqlite/text.ts'
@@ -73,12 +74,7 @@ function twinFor(connection: Connection): Native | undefined {
   const { copy } = connection.database
   const isUsable = connection.driver.isOpen(connection.original)
   if (state.isChecking && copy !== undefined && isUsable) return connection.twinAt(copy.path)
-  if (isInTrial() && isUsable)
-    guard(
-      state.isChecking
-        ? { kind: 'unrecorded call', subject: 'another database' }
-        : { kind: 'late write', subject: 'SQLite' },
-    )
+  if (isInTrial() && isUsable) guard(state.isChecking ? OTHER_DATABASE : { kind: 'late write', subject: 'SQLite' })
   return undefined
 }
 

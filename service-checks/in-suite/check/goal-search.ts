@@ -11,7 +11,7 @@ import { searchOperations } from '../../search/search.ts'
 import type { SavedState } from '../hub/requests.ts'
 import { bodyOf } from '../hub/requests.ts'
 import { obstacleOf } from '../hub/suite-process.ts'
-import { ANOTHER_DATABASE, TrialDatabases } from '../trials/databases.ts'
+import { TrialDatabases } from '../trials/databases.ts'
 import { type ConfirmedFinding, NeedsStoreClock, SuiteExecutor } from '../trials/executor.ts'
 import { gradeByAftermath } from './aftermath.ts'
 import {
@@ -24,11 +24,11 @@ import {
 } from './attempt.ts'
 import { findDoubt, isRepairable } from './doubts.ts'
 import { type Goal, listRoutes } from './goals.ts'
-import { findReorderedList } from './list-order.ts'
 import { cachedTable, counterInMemory } from './memory.ts'
 import { labelled, specFor } from './options.ts'
 import { findOmittedStep } from './original-steps.ts'
 import { findOtherValue } from './original-values.ts'
+import { findUnsettledReordering } from './reordering.ts'
 
 /**
  * The obstacles that a test can cause after its request, as by closing a pool, removing a stub or beginning a
@@ -109,9 +109,9 @@ export class GoalSearch {
   }
 
   /** Whether a refused request has got further when it was repeated, as it does past a rate limit for one address. */
-  private hasPassedRefusal({ subject }: Obstacle): boolean {
+  private hasPassedRefusal({ needsOtherDatabase }: Obstacle): boolean {
     const isRefusal = this.goal.requests.every(({ expectedStatus }) => expectedStatus !== undefined)
-    return isRefusal && !this.hasRepeated && subject === ANOTHER_DATABASE
+    return isRefusal && !this.hasRepeated && needsOtherDatabase === true
   }
 
   private async prepare(state: SavedState): Promise<void> {
@@ -226,7 +226,7 @@ export class GoalSearch {
       probe: (circumstances) => this.executor.probe(label, circumstances),
     })
     if (path !== undefined) this.obstacles.push({ kind: 'other values', subject: path })
-    const list = findReorderedList(repetition.changes.tables, this.spec.ignore)
+    const list = findUnsettledReordering(repetition.changes.tables, this.spec)
     if (list !== undefined) this.obstacles.push({ kind: 'list order', subject: list })
   }
 

@@ -1,5 +1,5 @@
 /** The copies on which the trials of one state run. */
-import { Obstructed } from '../../../checks/suite-results.ts'
+import { Obstructed, OTHER_DATABASE } from '../../../checks/suite-results.ts'
 import type { Ageing, CopyTracker } from '../../../stores/databases/data/ageing.ts'
 import type { DatabaseCopy, SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { ID_RANGES } from '../../search/data/masks.ts'
@@ -14,9 +14,6 @@ interface Copy extends SavedDatabase {
   image: SavedDatabase['image']
   tracker?: CopyTracker
 }
-
-/** The subject of the obstacle that a trial meets in a database which its original request has not used. */
-export const ANOTHER_DATABASE = 'another database'
 
 /** Keeps the ids of a prepared state apart from those of the tests, and from those that trials issue. */
 const PREPARATION_ID_OFFSET = 5000 - ID_RANGES.firstId / 2
@@ -66,7 +63,7 @@ export class TrialDatabases {
   /** Throws for a database that has no copy in this state. */
   serviceOf(database: SuiteDatabase): string {
     const service = this.copies.get(database)?.service
-    if (service === undefined) throw new Obstructed('unrecorded call', ANOTHER_DATABASE)
+    if (service === undefined) throw Obstructed.by(OTHER_DATABASE)
     return service
   }
 

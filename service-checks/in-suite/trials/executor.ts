@@ -164,7 +164,7 @@ export class SuiteExecutor implements Executor {
     const trial = this.trialFor({ idleMs: 0, trials: [] }, serialTrial(label))
     const result = await trial.execute()
     const [obstacle] = trial.traffic.obstacles
-    if (obstacle !== undefined) throw new Obstructed(obstacle.kind, obstacle.subject)
+    if (obstacle !== undefined) throw Obstructed.by(obstacle)
     this.usualRepeats = Math.max(this.usualRepeats, trial.traffic.log.mostRepeats(0))
     if (result.calls[0]!.outcome === 'ok') this.usualMockSteps.set(label, result.mockSteps)
     const times = { firstStepMs: result.steps[0]?.atMs ?? 0, durationMs: result.calls[0]!.durationMs }
@@ -277,7 +277,7 @@ export class SuiteExecutor implements Executor {
   /** A call that nobody answers is only a further fault. Anything else means that the trial has not run as planned. */
   private refuseIfUnsound({ trial, calls: [first] }: TrialResult, obstacles: readonly Obstacle[]): void {
     const obstacle = obstacles.find(({ kind }) => kind !== 'unrecorded call')
-    if (obstacle !== undefined) throw new Obstructed(obstacle.kind, obstacle.subject)
+    if (obstacle !== undefined) throw Obstructed.by(obstacle)
     const hasWorkedBefore = trial.kind === 'serial' && first !== undefined && this.options.requests.has(first.operation)
     if (hasWorkedBefore && first.outcome !== 'ok') throw new Obstructed('not repeatable', first.text)
   }

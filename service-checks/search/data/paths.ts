@@ -22,7 +22,7 @@ export const EXACT_TIME = '(time)'
 /** Follows a table or a column, in the path of what a job leaves there if it overlaps a call. */
 export const JOB = '(job)'
 
-/** Such a path names one aspect of the data, so that an option can settle a guess and change nothing else. */
+/** Whether a path names one aspect of the data. With such a path, an option settles a guess and changes nothing else. */
 export function namesAspect(path: string): boolean {
   return [CALLS, OUTCOME, ORDER, EXACT_TIME, JOB].some((aspect) => path.endsWith(aspect))
 }
@@ -52,6 +52,11 @@ export function coveredBy(entries: readonly string[]): (path: string) => boolean
 /** Like `coveredBy`, but without the paths below an entry. */
 export function namedBy(entries: readonly string[]): (path: string) => boolean {
   return matcherOf(entries, '$')
+}
+
+/** Whether an option asks to compare the order of the list at this path. */
+export function isOrderStrict(path: string, { strict }: Pick<Spec, 'strict'>): boolean {
+  return namedBy(strict.filter(namesAspect))(`${path}.${ORDER}`)
 }
 
 function matcherOf(entries: readonly string[], end: string): (path: string) => boolean {

@@ -8,7 +8,7 @@ import type { Match } from './expiry.ts'
 import { chooseSymptom } from './guesses.ts'
 import type { SerialRuns } from './serial-runs.ts'
 
-/** With a key or a PUT, one call is a row of the table, and only its repetitions are uncounted. */
+/** The reasons that leave out only the repetitions of a call. With a key or a PUT, one call is a row of the table. */
 const REPETITIONS: ReadonlySet<UncountedReason> = new Set(['idempotency key', 'mail key', 'overwriting call'])
 
 /** `equal` are the allowed serial runs that have the data of the trial. */

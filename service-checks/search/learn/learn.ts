@@ -2,7 +2,7 @@
 import type { UnknownReason } from '../../../checks/operation-results.ts'
 import { minus } from '../data/lists.ts'
 import { type Excuses, type Masks, NO_EXCUSES } from '../data/masks.ts'
-import { pathOf, shortPath } from '../data/paths.ts'
+import { isOrderStrict, pathOf, shortPath } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'
 import { type Preparation, serialTrial, type TrialResult } from '../data/trial.ts'
 import { Comparer } from '../judge/comparer.ts'
@@ -185,8 +185,11 @@ function withoutVisibleEffect(profile: Profile, masks: Masks): Extract<UnknownRe
   const { spec, idle, labels } = profile
   const comparer = new Comparer(spec, masks)
   return labels.flatMap((operation) => {
-    const effect = comparer.allDifferences(profile.single(operation).changes, idle.changes)
+    const { changes } = profile.single(operation)
+    const effect = comparer.allDifferences(changes, idle.changes)
     if (spec.operations[operation]!.isRead || effect.some(({ excuse }) => excuse === undefined)) return []
+    const reorderings = comparer.reorderedLists(changes, idle.changes)
+    if (reorderings.some((list) => isOrderStrict(pathOf(list), spec))) return []
     const [first] = effect
     return {
       kind: 'no effect',

@@ -78,6 +78,8 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     ['bugs/erasure-request', 'lost: POST /erasures'],
     ['bugs/deliveries', 'half done: POST /webhooks/paid'],
     ['bugs/deliveries', 'half done: POST /webhooks/paid', { VARIANT: 'count' }],
+    ['noise/address-limit', race('POST /login'), { VARIANT: 'racy' }],
+    ['noise/own-race', race('POST /seats/:id'), { VARIANT: 'racy' }],
     ['noise/orphan', 'half done: POST /lists', { SHOWN: 'now' }],
     ['noise/orphan', 'half done: POST /lists', { SHOWN: 'later' }],
     ['noise/full-patch', race('PATCH /payout')],
@@ -122,6 +124,14 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
 
   test.each(['own-race', 'address-limit'])('passes %s, whose refusal does not recur, in one run', async (name) => {
     expect(await check(`noise/${name}`, { flags: ['--json', '--no-rerun'] })).toMatchObject({ code: 0, obstacles: [] })
+  })
+
+  test('leaves a route that only reorders a list unknown, and checks it once `strict` names the order', async () => {
+    const { code, record } = await check('bugs/rota')
+    expect([code, record.problems.join()]).toEqual([2, expect.stringContaining('"db/rotas.members.(order)"')])
+    const rules = { strict: ['db/rotas.members.(order)'] }
+    expect(await check('bugs/rota', { rules })).toMatchObject({ code: 1, errors: [race('POST /turns')] })
+    expect(await check('bugs/rota', { rules, variables: { VARIANT: 'fixed' } })).toMatchObject({ code: 0 })
   })
 
   test('puts a lost column before a lost time', async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { findReorderedList } from '../../../service-checks/in-suite/check/list-order.ts'
 import { type Comparison, findOtherValue } from '../../../service-checks/in-suite/check/original-values.ts'
+import { findUnsettledReordering } from '../../../service-checks/in-suite/check/reordering.ts'
 import type { ObservedRequest } from '../../../service-checks/in-suite/hub/requests.ts'
 import type { Circumstances } from '../../../service-checks/in-suite/trials/executor.ts'
 import type { TrialResult } from '../../../service-checks/search/data/trial.ts'
@@ -56,11 +56,15 @@ test('ignored values, and rows that others may have written, are not compared', 
 })
 
 test.each([
-  [[2, 1], [], 'db/boards.cards'],
-  [[2, 1], ['boards.cards'], undefined],
-  [[1, 2], [], undefined],
-  [[2, 1, 3], [], undefined],
-])('a list that becomes %j, with %j ignored, is reordered at %s', (cards, ignore, path) => {
+  [[2, 1], {}, 'db/boards.cards'],
+  [[2, 1], { ignore: ['boards.cards'] }, undefined],
+  [[2, 1], { ignore: ['boards.cards.(order)'] }, undefined],
+  [[2, 1], { strict: ['boards.cards.(order)'] }, undefined],
+  [[2, 1], { strict: ['boards.lanes.(order)'] }, 'db/boards.cards'],
+  [[2, 1], { strict: ['boards.*'] }, 'db/boards.cards'],
+  [[1, 2], {}, undefined],
+  [[2, 1, 3], {}, undefined],
+])('a list that becomes %j, with the options %j, is reordered at %s', (cards, options, path) => {
   const boards = { key: ['id'], removed: [{ id: 1, cards: [1, 2] }], added: [{ id: 1, cards }] }
-  expect(findReorderedList({ 'db/boards': boards }, ignore)).toBe(path)
+  expect(findUnsettledReordering({ 'db/boards': boards }, { ignore: [], strict: [], ...options })).toBe(path)
 })

@@ -189,7 +189,7 @@ export class PostgresDatabase implements SuiteDatabase {
     } catch (dumpError) {
       await this.createFromTemplate(copy).catch((error: unknown) => {
         if (!(error instanceof Obstructed)) throw error
-        throw new Obstructed(error.obstacle.kind, error.obstacle.subject, (dumpError as Error).message)
+        throw Obstructed.by({ ...error.obstacle, dumpFailure: (dumpError as Error).message })
       })
     }
     await copy.open(this.query)

@@ -1,9 +1,17 @@
 // Correct. The second test makes its request lose a race, so that request is not refused when it runs alone.
+// If VARIANT is "racy", the route also counts its attempts, and two at once count as one.
 import { test } from 'node:test'
-import { serve, sql, transaction } from '../bugs/kit.mjs'
+import { serve, sql, transaction, variant } from '../bugs/kit.mjs'
 
-const call = await serve('CREATE TABLE seats (id int PRIMARY KEY, guest text); INSERT INTO seats VALUES (1), (2)', {
+const SCHEMA = `CREATE TABLE seats (id int PRIMARY KEY, guest text); INSERT INTO seats VALUES (1), (2);
+  CREATE TABLE demand (id int PRIMARY KEY, attempts int); INSERT INTO demand VALUES (1, 0)`
+
+const call = await serve(SCHEMA, {
   'POST /seats/:id': async ({ id, body }) => {
+    if (variant === 'racy') {
+      const [{ attempts }] = await sql('SELECT attempts FROM demand')
+      await sql('UPDATE demand SET attempts = $1', attempts + 1)
+    }
     const taken = await sql('UPDATE seats SET guest = $2 WHERE id = $1 AND guest IS NULL RETURNING 1', id, body.guest)
     if (taken.length > 0) return [204]
     const [holder] = await sql('SELECT guest FROM seats WHERE id = $1', id)
