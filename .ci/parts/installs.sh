@@ -1,4 +1,4 @@
-# The README's examples work after an install from the tarball, from a git URL and in a pnpm workspace
+# The README's examples and the five systems work after an install from the tarball, from a git URL and in a pnpm workspace
 local PATH=$PATH source
 pack && running_postgres || return 0
 local -x DATABASE_URL=$postgres_url/gift_cards_test
@@ -6,8 +6,9 @@ local -x DATABASE_URL=$postgres_url/gift_cards_test
 for source in "$tarball" "git+file://$root"; do
   cd "$(mktemp -d "$work/project-XXXXXX")"
   cp -r "$root/examples/tutorial/." .
-  step "install from $source" 900 npm install --silent --prefer-offline --save-dev "$source" @types/node@20 || continue
+  step "install from $source" 900 npm install --silent --prefer-offline --save-dev "$source" @types/node@20 vitest@4 || continue
   step "the README's examples" 1200 node "$root/.ci/installs/readme.mjs" || true
+  step 'the five systems' 1200 node "$root/.ci/installs/systems.mjs" || true
 done
 
 step 'install pnpm' 300 npm install --silent --prefix "$work/pnpm" pnpm@10 || return 0
@@ -17,5 +18,5 @@ cp -r "$root/examples/tutorial" "$work/workspace/packages/api"
 echo '{ "private": true }' >"$work/workspace/package.json"
 echo 'packages: [packages/*]' >"$work/workspace/pnpm-workspace.yaml"
 cd "$work/workspace/packages/api"
-step 'install in a pnpm workspace' 900 pnpm add --silent --store-dir "$work/pnpm/store" --save-dev "$tarball" @types/node@20 || return 0
+step 'install in a pnpm workspace' 900 pnpm add --silent --store-dir "$work/pnpm/store" --save-dev "$tarball" @types/node@20 vitest@4 || return 0
 step "the README's examples with pnpm" 1200 node "$root/.ci/installs/readme.mjs" pnpm || true
