@@ -13,7 +13,7 @@ async function usePipeline(name, size) {
   await petrel(`data ${name} ${size} --out ${name}-data`)
   await petrel(`compute ${name} --data ${name}-data --results ${name}-expected`)
   await petrel(`client ${name} --data ${name}-data --results ${name}-actual`)
-  await check(`diff -r ${name}-expected ${name}-actual`, { exitCode: 0, output: /^$/ })
+  await check(`diff -r ${name}-expected ${name}-actual/session_*`, { exitCode: 0, output: /^$/ })
 }
 
 async function useSearch(name) {
@@ -23,20 +23,18 @@ async function useSearch(name) {
   await petrel(`client ${name} search fulmar`, /birds\.txt/)
 }
 
-const USES = {
-  'raft-kv': useStore,
-  'dht-kv': useStore,
-  'coffee-shop': (name) => usePipeline(name, '--transactions 2000'),
-  'bike-rides': (name) => usePipeline(name, '--trips 2000'),
-  distrisearch: useSearch,
+const PIPELINE_IS_READY = /^(?=[^]*gateway +is up)(?=[^]*leads the monitors)/
+
+/** `ready` is what `petrel up` has printed once a client can connect. */
+const SYSTEMS = {
+  'raft-kv': { ready: /leads in term/, use: useStore },
+  'dht-kv': { ready: /^(?:[^]*?is a member of the ring){3}/, use: useStore },
+  'coffee-shop': { ready: PIPELINE_IS_READY, use: (name) => usePipeline(name, '--transactions 2000') },
+  'bike-rides': { ready: PIPELINE_IS_READY, use: (name) => usePipeline(name, '--trips 2000') },
+  distrisearch: { ready: /^(?=[^]*coordinates)(?:[^]*?is a member of the ring){3}/, use: useSearch },
 }
 
-for (const [name, use] of Object.entries(USES)) {
+for (const [name, { ready, use }] of Object.entries(SYSTEMS)) {
   await petrel(`run ${name} --runs 5`, /PASS/)
-  // A cluster that is ready prints a client's command as the next step.
-  await check(`npx petrel up ${name}`, {
-    output: /petrel client /,
-    runsUntilInterrupted: true,
-    meanwhile: () => use(name),
-  })
+  await check(`npx petrel up ${name}`, { output: ready, runsUntilInterrupted: true, meanwhile: () => use(name) })
 }
