@@ -137,11 +137,18 @@ export function onSearchTimer(node: SearchNode, id: number): void {
   for (const part of gathering.parts.filter(({ outcome }) => outcome === 'awaited')) {
     if (asksAgain && !isDoubtful(node.dht, part.member)) sendLook(node, gathering, part)
     else giveUp(node, [part])
-    // Two rounds are more likely to meet a slow reply than one, so they wait for it if no other replica is left.
-    if (gathering.round !== undefined) part.isLate = true
+    if (waitsForLateReplies(node, gathering)) part.isLate = true
   }
   if (isOver) conclude(node, gathering)
   else advance(node, gathering)
+}
+
+/**
+ * Whether a search waits for an overdue reply once no other replica is left. Otherwise a network whose round trips
+ * exceed `lookAgainMs` makes every answer incomplete. Nodes with neither feature keep the runs of their saved tokens.
+ */
+function waitsForLateReplies({ options }: SearchNode, { round }: Gathering): boolean {
+  return options.catchesUp || round !== undefined
 }
 
 /** Reassigns the sub-requests of a peer whose connection has broken. */

@@ -84,7 +84,7 @@ export interface Part {
   readonly shown: Map<string, string>
   /** Hits of a member that may be behind. They are used only if the result is incomplete anyway. */
   fallback?: readonly FoundFile[]
-  /** Set while a reply of a ranked search is overdue, but may still come. */
+  /** Set while its reply is overdue, but may still come. */
   isLate?: boolean
   /** Its reply in the counting round, with one item for each section. */
   counts?: readonly Statistics[] | 'unsupported'

@@ -21,15 +21,18 @@ interface Setup {
   /** The first member that is sent a message of this type never gets one. */
   readonly lostType?: string
   readonly replyDelayMs?: number
+  readonly catchesUp?: boolean
 }
 
 /** Returns the complete answer of each node, as paths and scores. */
-function rank(query: Partial<Search>, { nodes, files = PUBLIC, oldNodes = [], lostType, replyDelayMs }: Setup) {
+function rank(query: Partial<Search>, setup: Setup) {
+  const { nodes, files = PUBLIC, oldNodes = [], lostType, replyDelayMs, catchesUp = false } = setup
   const search: Search = { type: 'SEARCH', words: 'storm', limit: 5, ...query }
   const uploads = files.map((file) => [100, 'n1', file] as const)
   const searches = Array.from({ length: nodes }, (_, index) => [1_000, `n${index + 1}`, search] as const)
   const cluster = new SearchCluster(nodes, [...uploads, ...searches], { retryMs: 100 }, 1, Infinity, (id) => ({
     ranksGlobally: !oldNodes.includes(id),
+    catchesUp,
   }))
   let silent: string | undefined
   cluster.world.rule(({ to, message: { type } }) => {
@@ -62,6 +65,11 @@ test.each(['Look', 'Rank'])('the ranking stays the same if a member never gets i
 
 test('a search waits for late replies once it has asked every replica', () => {
   expect(rank({ isThorough: true }, { nodes: 7, replyDelayMs: 250 })).toEqual(rank({}, { nodes: 7 }))
+})
+
+test('a search without words, which takes one round, also waits for late replies', () => {
+  const query = { words: '', isThorough: true }
+  expect(rank(query, { nodes: 7, replyDelayMs: 250, catchesUp: true })).toEqual(rank(query, { nodes: 7 }))
 })
 
 test('scores do not depend on files that the user may not read', () => {
