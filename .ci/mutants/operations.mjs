@@ -10,7 +10,9 @@ const [MUTANTS, MIN_KILLED] = [100, 90]
 const TESTS = [
   'caches',
   'comparer',
+  'deletions',
   'excuses',
+  'guesses',
   'issued-values',
   'time-updates',
   'job-races',

@@ -4,6 +4,7 @@ import { describeGuess } from '../../../service-checks/search/explain/guesses.ts
 import { findMildFault } from '../../../service-checks/search/explain/mild-faults.ts'
 import { missedSteps } from '../../../service-checks/search/explain/result.ts'
 import { SeverityRules } from '../../../service-checks/search/explain/severity.ts'
+import { chooseSymptom } from '../../../service-checks/search/judge/guesses.ts'
 import { SerialRuns } from '../../../service-checks/search/judge/serial-runs.ts'
 import { describeReceived, sortCalls } from '../../../service-checks/search/run/fake-effects.ts'
 import {
@@ -53,6 +54,44 @@ describe.each(['reading call', 'overwriting call', 'idempotency key', 'mail key'
   },
 )
 
+describe('a GET to a provider', () => {
+  const made = (length: number, tables: Tables) => {
+    const uncountedCalls = Array.from({ length }, () => ({ table: 'bank/send', reason: 'reading call' as const }))
+    return { changes: changesOf(tables, { uncountedCalls }) }
+  }
+  const references = [serial(['a'], PAID, made(1, PAID))]
+
+  test.each([
+    [0, {}, 'guess: reading call'],
+    [0, { atLeastOnce: ['bank/send'] }, 'guess: reading call'],
+    [0, { strict: ['bank/send.(calls)'] }, 'lost'],
+    [2, { strict: ['bank/send.(calls)'] }, 'repeated'],
+  ])('that a successful call makes %i times after a fault, with %j: %s', (count, options, expected) => {
+    expect(outcomeOf(recorded('lose', ['a'], PAID, made(count, PAID)), references, options)).toBe(expected)
+  })
+
+  test('is what remains of a failed call, if strict names it', () => {
+    const spec = specWith({ strict: ['bank/send.(calls)'] })
+    const { anomalies } = judged(recorded('lose', ['a 500'], {}, made(1, {})), references, spec)
+    expect(anomalies).toMatchObject([{ symptom: { kind: 'half done' }, remains: [{ table: 'bank/send', now: '1' }] }])
+  })
+})
+
+test.each([
+  ['race', ['a', 'b'], 'no serial order'],
+  ['serial', ['a', 'b'], 'depends on order'],
+  ['background', ['a'], 'overwritten by background'],
+  ['lag', ['a'], 'stale read'],
+  ['delay', ['a'], 'depends on schedule'],
+  ['delay', ['a 500'], 'half done'],
+  ['lose', ['a'], 'lost'],
+  ['lose', [], 'lost'],
+  ['lose', ['a 500'], 'half done'],
+  ['retry', ['a 500', 'a'], 'lost'],
+] as const)('an overruled guess in a %s trial with the calls %j has the symptom "%s"', (kind, calls, expected) => {
+  expect(chooseSymptom(specWith(), recorded(kind, [...calls])).kind).toBe(expected)
+})
+
 test.each([
   ['x-idempotency-key', [], 1, [{ table: 'mail/mails', reason: 'mail key' }]],
   ['x-idempotency-key', ['X-Idempotency-Key'], 1, []],
@@ -86,6 +125,17 @@ describe('the order of a list', () => {
   test('is shown if a fault loses nothing else', () => {
     const reversed = { 'db/desks': update({ left: [1, 2] }, { left: [2, 1] }) }
     expect(outcomeOf(recorded('lose', ['a']), [serial(['a'], reversed)])).toBe('guess: list order')
+  })
+
+  test.each([
+    ['db/desks', [], ''],
+    ['db/desks.left', [], ''],
+    ['db/desks.right', [], 'guess: list order'],
+    ['db/desks.left', ['desks.left'], 'guess: list order'],
+  ])('beside an idle system that keeps changing %s, with %j strict: %s', (path, strict, expected) => {
+    const reversed = { 'db/desks': update({ left: [1, 2] }, { left: [2, 1] }) }
+    const masks = masksWith([], { paths: [{ path, reason: 'idle' }] })
+    expect(outcomeOf(recorded('lose', ['a']), [serial(['a'], reversed)], { strict }, masks)).toBe(expected)
   })
 
   test('is an error with strict, even in a log', () => {
@@ -145,6 +195,26 @@ test.each([
   const at = (last: number): Tables => ({ 'db/series': update({ last: 40 }, { last }) })
   const references = [serial([got(41)], at(41)), serial([got(41), got(42)], at(42))]
   expect(outcomeOf(recorded('race', [got(42), got(42)], at(42)), references)).toBe(expected)
+})
+
+describe('two equal responses with status 201 are only a guess', () => {
+  test.each([
+    ['if they show records', { items: [] }, (calls: number) => ({ last: 40 + calls })],
+    ['if the counter takes larger steps', {}, (calls: number) => ({ last: 40 + 5 * calls })],
+    ['if other data changes too', {}, (calls: number) => ({ last: 40 + calls, label: `call ${calls}` })],
+  ])('%s', (_, rest, rowAfter) => {
+    const got = (number: number) => call('a 201', { number, ...rest })
+    const after = (calls: number): Tables => ({ 'db/series': update({ last: 40, label: '' }, rowAfter(calls)) })
+    const references = [serial([got(41)], after(1)), serial([got(41), got(42)], after(2))]
+    expect(outcomeOf(recorded('race', [got(42), got(42)], after(2)), references)).toBe('guess: response differs')
+  })
+})
+
+test('two different responses are not two winners, although a counter has advanced', () => {
+  const got = (number: number) => call('a 201', { number })
+  const at = (last: number): Tables => ({ 'db/series': update({ last: 40 }, { last }) })
+  const references = [serial([got(41)], at(41)), serial([got(41), got(42)], at(42))]
+  expect(outcomeOf(recorded('race', [got(42), got(43)], at(42)), references)).toBe('guess: response differs')
 })
 
 test.each([
