@@ -24,7 +24,7 @@ const TIERS = {
   heavy: { isolate: false, execArgv: UNIT_V8_FLAGS },
   // Deterministic but expensive: commands, the manual and the compiler in child processes, and long searches.
   slow: {},
-  // Real sockets, clusters, services and browsers. These depend on the wall clock, so no other tier runs beside them.
+  // Real sockets, clusters, services and browsers. These depend on the wall clock, so no other tier competes with them.
   // System tests often wait for a timer or a server, so it takes a third worker to keep two cores busy.
   system: { maxWorkers: 3 },
   // System tests that run one at a time, because a stall changes their verdict or they share a server.
@@ -44,7 +44,8 @@ class LongestFirst extends BaseSequencer {
 }
 
 /** Only ends a test that hangs. A full-size sweep can take minutes on a busy machine. */
-const TIMEOUT_MS = process.env['PETREL_TEST_EXTENDED'] === '1' ? 900_000 : 180_000
+const BASE_TIMEOUT_MS = process.env['PETREL_TEST_EXTENDED'] === '1' ? 900_000 : 180_000
+const TIMEOUT_MS = BASE_TIMEOUT_MS * Number(process.env['PETREL_CI_TIMEOUT_FACTOR'] ?? 1)
 
 function selectFiles(tier: string): { include: string[]; exclude?: string[] } {
   if (tier !== 'unit') return { include: [`test/**/*.${tier}.test.ts`] }

@@ -19,10 +19,11 @@ failed=0
 failures=()
 skipped=()
 process_groups=()
+declare -A beside_pids=()
 
 clean_up() {
   local group
-  [ -z "${beside_pid:-}" ] || kill "$beside_pid" 2>/dev/null || true
+  [ "${#beside_pids[@]}" -eq 0 ] || kill "${beside_pids[@]}" 2>/dev/null || true
   for group in "${process_groups[@]}"; do kill -KILL -- "-$group" 2>/dev/null || true; done
   rm -rf "$work" || true
 }
@@ -85,26 +86,28 @@ tests() { # tests NAME VITEST_ARGUMENT…: adds each test to the totals
   if [ "$bad" -eq 0 ]; then record "$name, $((SECONDS - began)) s" "$status"; fi
 }
 
-start_beside() { # start_beside FUNCTION: runs it while the script goes on. `wait_beside` prints its output.
+start_beside() { # start_beside FUNCTION: runs it while the script goes on. `wait_beside FUNCTION` prints its output.
   (
-    passed=0 failed=0 failures=()
+    passed=0 failed=0 failures=() skipped=()
     "$1"
-    printf '%s\n' "$passed" "$failed" "${failures[@]}" >"$work/beside.totals"
-  ) >"$work/beside.log" 2>&1 &
-  beside_pid=$!
+    printf '%s\n' "$passed" "$failed" "${failures[@]}" >"$work/$1.totals"
+    [ "${#skipped[@]}" -eq 0 ] || printf '%s\n' "${skipped[@]}" >"$work/$1.skipped"
+  ) >"$work/$1.log" 2>&1 &
+  beside_pids[$1]=$!
 }
 
-wait_beside() {
+wait_beside() { # wait_beside FUNCTION
   local status=0 totals
-  wait "$beside_pid" || status=$?
-  beside_pid=
-  cat "$work/beside.log"
-  record 'the steps in the background have ended' "$status"
+  wait "${beside_pids[$1]}" || status=$?
+  unset "beside_pids[$1]"
+  cat "$work/$1.log"
+  record "$1 has ended" "$status"
   [ "$status" -eq 0 ] || return 0
-  mapfile -t totals <"$work/beside.totals"
+  mapfile -t totals <"$work/$1.totals"
   passed=$((passed + totals[0]))
   failed=$((failed + totals[1]))
   failures+=("${totals[@]:2}")
+  [ ! -f "$work/$1.skipped" ] || mapfile -t -O "${#skipped[@]}" skipped <"$work/$1.skipped"
 }
 
 pack() { # packs the current build once, and sets $tarball

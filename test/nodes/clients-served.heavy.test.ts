@@ -30,7 +30,7 @@ function whereAllDie(scenario: Scenario, seed: number, afterMs: number) {
   return executeRun(scenario, { ...plan, faults }).violations.find(({ property }) => property === SERVED)?.summary
 }
 
-describe('the property that clients are served during recovery', { timeout: 60_000 }, () => {
+describe('the property that clients are served during recovery', () => {
   test.each(sample(serving, 3))('is violated in $name when only the clients survive the fault phase', (scenario) => {
     const isViolated = (seed: number) => whereAllDie(scenario, seed, -1) !== undefined
     // Chord is checked only in the last tenth of a run, during which a waiting client may start no operation.

@@ -13,7 +13,7 @@ const run = (seed: number, bug?: string): RunResult =>
   executeRun(broker, planRun(broker, seed, { ...broker.defaults, ...(bug && { bug }) }, { strategy: 'mixed' }))
 
 describe('the broker scenario', () => {
-  test('keeps confirmed messages under faults and reaches every coverage property', { timeout: 120_000 }, () => {
+  test('keeps confirmed messages under faults and reaches every coverage property', () => {
     const results = sized([1, 2, 5], SEEDS).map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),

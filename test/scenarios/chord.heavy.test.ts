@@ -20,7 +20,7 @@ function faultFreeSuccessRate(seed: number, settings: Settings): number {
 }
 
 describe('chord', () => {
-  test('preserves its ring and data while nodes concurrently join, leave and crash', { timeout: 120_000 }, () => {
+  test('preserves its ring and data while nodes concurrently join, leave and crash', () => {
     const results = SEEDS.map((seed) => executeRun(chord, planRun(chord, seed, chord.defaults)))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
@@ -37,12 +37,12 @@ describe('chord', () => {
     )
   })
 
-  test('serves over 95% of reads and writes when nodes join and leave without faults', { timeout: 120_000 }, () => {
+  test('serves over 95% of reads and writes when nodes join and leave without faults', () => {
     for (const seed of SEEDS.slice(0, sized(2, 6)))
       expect(faultFreeSuccessRate(seed, chord.defaults)).toBeGreaterThan(0.95)
   })
 
-  test('works with 1, 3 and 20 nodes', { timeout: 120_000 }, () => {
+  test('works with 1, 3 and 20 nodes', () => {
     for (const nodes of [1, 3, 20]) {
       const settings = { ...chord.defaults, nodes, operations: 60, durationMs: 6_000 }
       expect(faultFreeSuccessRate(5, settings)).toBeGreaterThan(0.8)

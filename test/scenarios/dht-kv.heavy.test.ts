@@ -8,28 +8,24 @@ import { sample, sized } from '../support/extended.ts'
 const SEEDS = Array.from({ length: sized(4, 15) }, (_, seed) => seed + 1)
 
 describe('dht-kv', () => {
-  test(
-    'satisfies its properties while nodes join, leave and fail, and most operations succeed',
-    { timeout: 120_000 },
-    () => {
-      const results = SEEDS.map((seed) => executeRun(dhtKv, planRun(dhtKv, seed, dhtKv.defaults)))
-      expect(
-        results
-          .filter(({ verdict }) => verdict !== 'ok')
-          .map(({ seed, violations, reason }) => ({ seed, violations, reason })),
-      ).toEqual([])
-      const ok = results.map(({ operations }) => operations.ok).sort((one, other) => one - other)
-      expect(ok[ok.length >> 1]).toBeGreaterThanOrEqual(180)
-      const seen = new Set(results.flatMap(({ sometimes }) => Object.keys(sometimes)))
-      for (const name of [
-        'a member left',
-        'another view refused',
-        'quorums in several rings',
-        'siblings shown to a client',
-      ])
-        expect(seen).toContain(name)
-    },
-  )
+  test('satisfies its properties while nodes join, leave and fail, and most operations succeed', () => {
+    const results = SEEDS.map((seed) => executeRun(dhtKv, planRun(dhtKv, seed, dhtKv.defaults)))
+    expect(
+      results
+        .filter(({ verdict }) => verdict !== 'ok')
+        .map(({ seed, violations, reason }) => ({ seed, violations, reason })),
+    ).toEqual([])
+    const ok = results.map(({ operations }) => operations.ok).sort((one, other) => one - other)
+    expect(ok[ok.length >> 1]).toBeGreaterThanOrEqual(180)
+    const seen = new Set(results.flatMap(({ sometimes }) => Object.keys(sometimes)))
+    for (const name of [
+      'a member left',
+      'another view refused',
+      'quorums in several rings',
+      'siblings shown to a client',
+    ])
+      expect(seen).toContain(name)
+  })
 
   test('starts no operations near the end of a run, even from a client that was down for most of the fault phase', () => {
     const plan = planRun(dhtKv, 1, dhtKv.defaults)

@@ -9,7 +9,7 @@ import { EXTENDED, sized } from '../support/extended.ts'
 
 const OVERLAPS = shippedScenarios.filter(({ name }) => name.endsWith('-overlaps'))
 
-test.each(OVERLAPS)('$name passes, and a long sweep reaches every overlap', { timeout: 600_000 }, async ({ load }) => {
+test.each(OVERLAPS)('$name passes, and a long sweep reaches every overlap', async ({ load }) => {
   const scenario = await load()
   const merge = new SweepMerge(scenario, scenario.defaults)
   merge.add(sweepSeeds(scenario, { settings: scenario.defaults }, 1, sized(1, 200)))
@@ -18,7 +18,7 @@ test.each(OVERLAPS)('$name passes, and a long sweep reaches every overlap', { ti
   if (EXTENDED) expect(neverSeen).toEqual([])
 })
 
-test('a stage forgets a session whose last notice has reached the delivery limit', { timeout: 120_000 }, async () => {
+test('a stage forgets a session whose last notice has reached the delivery limit', async () => {
   const scenario = await OVERLAPS.find(({ name }) => name === 'bike-rides-overlaps')!.load()
   const merge = new SweepMerge(scenario, scenario.defaults)
   merge.add(sweepSeeds(scenario, { settings: scenario.defaults }, 0xd4, 1))

@@ -14,7 +14,7 @@ import { kv } from '../../../checks/models/kv.ts'
 const folder = process.env['PETREL_HISTORIES'] ?? ''
 
 describe.skipIf(folder === '')('recorded histories', () => {
-  test('get their expected verdicts', { timeout: 120_000 }, () => {
+  test('get their expected verdicts', () => {
     const [, ...rows] = readFileSync(join(folder, 'expected.tsv'), 'utf8').trim().split('\n')
     const expected = rows.map((row) => row.split('\t') as [string, string])
     const found = expected.map(([file]) => {

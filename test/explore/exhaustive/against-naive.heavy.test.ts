@@ -9,7 +9,7 @@ import { randomModel, READS_PEER } from './naive/random-model.ts'
 const MODELS = sized(60, 1_000)
 const MIN_STATES = sized(150, 300)
 
-test('verdicts, state counts and shortest paths equal those of a naive search', { timeout: 900_000 }, () => {
+test('verdicts, state counts and shortest paths equal those of a naive search', () => {
   const verdicts = new Set<boolean>()
   for (let seed = 1; seed <= MODELS; seed++) {
     const model = randomModel(independentStream(seed, 'model'))

@@ -17,7 +17,7 @@ const plans = SEEDS.map((seed) => {
 const runsWith = (belong: (one: Fault, other: Fault) => boolean): number =>
   plans.filter(({ faults }) => faults.some((one) => faults.some((other) => belong(one, other)))).length
 
-test.each(sample(shippedScenarios, 3))('$name passes under pairs of faults', { timeout: 120_000 }, async ({ load }) => {
+test.each(sample(shippedScenarios, 3))('$name passes under pairs of faults', async ({ load }) => {
   const scenario = await load()
   for (const seed of [1, 2])
     expect(executeRun(scenario, planRun(scenario, seed, scenario.defaults, { strategy: 'pairs' })).violations).toEqual(
@@ -69,19 +69,15 @@ describe('the pairs strategy', () => {
     expect(plans.filter((plan) => !isSurvivable(raftKv, plan))).toEqual([])
   })
 
-  test.runIf(EXTENDED)(
-    'finds planted bug R10 at least three times as often as the uniform strategy',
-    { timeout: 120_000 },
-    () => {
-      const [ofPairs, ofUniform] = (['pairs', 'uniform'] as const).map(
-        (strategy) =>
-          SEEDS.filter(
-            (seed) =>
-              executeRun(raftKv, planRun(raftKv, seed, { ...raftKv.defaults, bug: 'R10' }, { strategy })).verdict ===
-              'violated',
-          ).length,
-      )
-      expect(ofPairs).toBeGreaterThanOrEqual(3 * Math.max(1, ofUniform!))
-    },
-  )
+  test.runIf(EXTENDED)('finds planted bug R10 at least three times as often as the uniform strategy', () => {
+    const [ofPairs, ofUniform] = (['pairs', 'uniform'] as const).map(
+      (strategy) =>
+        SEEDS.filter(
+          (seed) =>
+            executeRun(raftKv, planRun(raftKv, seed, { ...raftKv.defaults, bug: 'R10' }, { strategy })).verdict ===
+            'violated',
+        ).length,
+    )
+    expect(ofPairs).toBeGreaterThanOrEqual(3 * Math.max(1, ofUniform!))
+  })
 })

@@ -17,18 +17,14 @@ function forgetEvents(state: DhtState, isForgotten: (author: string) => boolean)
   state.history = historyOf(events, byLogicalClock)
 }
 
-test(
-  'detects a node that fetches nothing after a ring change, even though handovers mask it',
-  { timeout: 60_000 },
-  () => {
-    const wantingNothing = mishearing((message: DhtMessage) =>
-      message.type === 'Offer' ? { ...message, digests: [], isLast: true } : message,
-    )
-    expect(firstViolation(dhtKv, wantingNothing)?.property).toBe('a node has fetched what it says it has')
-  },
-)
+test('detects a node that fetches nothing after a ring change, even though handovers mask it', () => {
+  const wantingNothing = mishearing((message: DhtMessage) =>
+    message.type === 'Offer' ? { ...message, digests: [], isLast: true } : message,
+  )
+  expect(firstViolation(dhtKv, wantingNothing)?.property).toBe('a node has fetched what it says it has')
+})
 
-describe('detects on restart a node that has lost durable state:', { timeout: 60_000 }, () => {
+describe('detects on restart a node that has lost durable state:', () => {
   test.each([
     ['forgotten an earlier start', (state: DhtState) => void Object.assign(state, { generation: 1 })],
     [
@@ -50,7 +46,7 @@ describe('detects on restart a node that has lost durable state:', { timeout: 60
   })
 })
 
-describe('immediately detects a node that', { timeout: 60_000 }, () => {
+describe('immediately detects a node that', () => {
   test.each([dhtKv, dhtKvOverlaps])(
     'counts a write that a replica acknowledged but did not store, in $name',
     (scenario) => {

@@ -56,7 +56,7 @@ describe('an upload', () => {
     expect(cluster.answers(END_MS + 500).map(({ status }) => status)).toEqual(asked.map(() => 200))
   })
 
-  test('is either stored intact or rejected, however late it finishes', { timeout: 120_000 }, () => {
+  test('is either stored intact or rejected, however late it finishes', () => {
     const stored = new Set<unknown>()
     fc.assert(
       fc.property(fc.integer({ min: 600, max: 2_600 }), (lateMs) => {

@@ -9,7 +9,7 @@ const planOf = (seed: number, settings: object = {}) =>
 const run = (seed: number, settings: object = {}) => executeRun(distriSearchCheckpoints, planOf(seed, settings))
 
 describe('checkpoints of DistriSearch', () => {
-  test('contain a consistent set of files while nodes join, leave and fail', { timeout: 120_000 }, () => {
+  test('contain a consistent set of files while nodes join, leave and fail', () => {
     const results = sized([1], [1, 2, 3, 4]).map((seed) => run(seed))
     expect(results.flatMap(({ violations }) => violations)).toEqual([])
     const taken = results.flatMap(({ history }) => history.filter(({ input }) => isCheckpoint(input)))

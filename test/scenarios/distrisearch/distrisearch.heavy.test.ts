@@ -9,7 +9,7 @@ const run = (seed: number, settings: object = {}) =>
   executeRun(distriSearch, planRun(distriSearch, seed, { ...distriSearch.defaults, ...settings }))
 
 describe('distrisearch', () => {
-  test('finds and keeps every acknowledged file while nodes join, leave and fail', { timeout: 120_000 }, () => {
+  test('finds and keeps every acknowledged file while nodes join, leave and fail', () => {
     // The median below needs all seeds, because the faults of a single one can stop half of the operations.
     const results = [1, 2, 3, 4, 5, 6].map((seed) => run(seed))
     expect(

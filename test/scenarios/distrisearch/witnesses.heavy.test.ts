@@ -16,7 +16,7 @@ const WITNESSES = [
 
 describe('planted bugs of DistriSearch', () => {
   for (const [bug, seed, property] of sample(WITNESSES, 1)) {
-    test(`${bug} violates "${property}"`, { timeout: 120_000 }, () => {
+    test(`${bug} violates "${property}"`, () => {
       const run = (settings: object) =>
         executeRun(
           distriSearch,

@@ -12,7 +12,7 @@ const run = (seed: number, bug?: string): RunResult =>
 /** With the last two seeds, the gateway loses its disk mid-session. */
 const SEEDS = [...Array.from({ length: sized(3, 20) }, (_, place) => place + 1), 51, 121]
 
-test('results are exact despite crashes, even when the gateway loses its disk', { timeout: 120_000 }, () => {
+test('results are exact despite crashes, even when the gateway loses its disk', () => {
   const results = SEEDS.map((seed) => run(seed))
   expect(
     results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),

@@ -17,7 +17,7 @@ const run = (seed: number, bug?: string): RunResult =>
   )
 
 describe('the coffee shop pipeline under crashes', () => {
-  test('delivers exact results exactly once and reaches every coverage property', { timeout: 120_000 }, () => {
+  test('delivers exact results exactly once and reaches every coverage property', () => {
     const results = sized([1, 2, 5, 16], SEEDS).map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),

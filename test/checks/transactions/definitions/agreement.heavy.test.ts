@@ -10,7 +10,8 @@ import { randomTransactions } from './random-transactions.ts'
 
 test.each(['list-append', 'rw-register'] as const)(
   'every isolation level agrees with its definition on small random %s histories',
-  { timeout: 120_000 + 20 * howMany(200) },
+  // The HISTORIES variable can ask for any number of histories.
+  { timeout: 0 },
   (workload) => {
     for (let seed = 0; seed < howMany(200); seed++) {
       const history = randomTransactions(diceOf(seed), workload)

@@ -26,7 +26,7 @@ test('commands run in sessions of their own, then wait, and then are refused', (
 
 const SEEDS = Array.from({ length: sized(20, 500) }, (_, index) => index + 1)
 
-test('clients that share a pool see a linearizable store under faults', { timeout: 300_000 }, () => {
+test('clients that share a pool see a linearizable store under faults', () => {
   for (const seed of SEEDS)
     expect(executeRun(pooledRaft, planRun(pooledRaft, seed, pooledRaft.defaults)).violations, `seed ${seed}`).toEqual(
       [],

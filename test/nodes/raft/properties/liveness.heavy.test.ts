@@ -42,7 +42,7 @@ describe('followers catch up', () => {
   })
 })
 
-test('detects a leader that waits forever for a new server while still serving clients', { timeout: 60_000 }, () => {
+test('detects a leader that waits forever for a new server while still serving clients', () => {
   const neverGivingUp = misjudging(({ leadership }: RaftState) => {
     if (leadership?.joining) leadership.joining.checkedRound = -1
   })

@@ -26,7 +26,7 @@ test('gated Raft properties give the same results as ungated ones', () => {
   for (let seed = 1; seed <= sized(3, 15); seed++) expect(findings(raftKv, seed)).toEqual(findings(ungated, seed))
 })
 
-test('gated Raft properties detect planted bugs at the same event as ungated ones', { timeout: 120_000 }, () => {
+test('gated Raft properties detect planted bugs at the same event as ungated ones', () => {
   for (const { id } of sample(raftKv.bugs ?? [], 14))
     for (let seed = 1; seed <= sized(1, 5); seed++)
       expect(findings(raftKv, seed, id)).toEqual(findings(ungated, seed, id))
