@@ -23,7 +23,8 @@ const TIERS = {
   // Unit tests that take over a CPU second a file: searches, sweeps and comparisons with brute force.
   heavy: { isolate: false, execArgv: UNIT_V8_FLAGS },
   // Deterministic but expensive: commands, the manual and the compiler in child processes, and long searches.
-  slow: {},
+  // A worker sleeps for a tenth to a quarter of its time, so it takes one more to keep the cores busy.
+  slow: { maxWorkers: availableParallelism() + 1 },
   // Real sockets, clusters, services and browsers. These depend on the wall clock, so no other tier competes with them.
   // System tests often wait for a timer or a server, so it takes a third worker to keep two cores busy.
   system: { maxWorkers: 3 },
