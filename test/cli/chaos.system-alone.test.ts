@@ -149,22 +149,11 @@ test.runIf(EXTENDED)('two-phase commit gets a verdict with the default settings'
   expect(JSON.parse(stdout)).toMatchObject({ verdict: 'ok' })
 })
 
-test.runIf(EXTENDED)(
-  "Raft's pool of sessions stays linearizable on real processes",
-  () => {
-    const config = join(ROOT, 'test/nodes/support/session-pool.config.ts')
-    const size = ['--clients', '12', '--operations', '600', '--duration', '15s', '--nemesis', 'kill', '--seed', '1']
-    const { stdout, stderr } = petrel(temporaryFolder(), [
-      'chaos',
-      'pooled-raft',
-      '--config',
-      config,
-      ...size,
-      '--json',
-    ])
-    const { failures, operations } = JSON.parse(stdout || stderr)
-    expect(failures).toEqual([])
-    expect(operations.ok).toBeGreaterThan(0)
-  },
-  120_000,
-)
+test.runIf(EXTENDED)("Raft's pool of sessions stays linearizable on real processes", () => {
+  const config = join(ROOT, 'test/nodes/support/session-pool.config.ts')
+  const size = ['--clients', '12', '--operations', '600', '--duration', '15s', '--nemesis', 'kill', '--seed', '1']
+  const { stdout, stderr } = petrel(temporaryFolder(), ['chaos', 'pooled-raft', '--config', config, ...size, '--json'])
+  const { failures, operations } = JSON.parse(stdout || stderr)
+  expect(failures).toEqual([])
+  expect(operations.ok).toBeGreaterThan(0)
+})
