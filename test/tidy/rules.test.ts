@@ -6,7 +6,7 @@ import { brokenLinks, missingPlaces } from './links.ts'
 import { forbiddenNames } from './names.ts'
 import { parse } from './source.ts'
 
-/** Checks that each rule of tidy.test.ts flags a bad sample and accepts a good one. */
+/** Checks that each rule of tidy.heavy.test.ts flags a bad sample and accepts a good one. */
 
 describe('forbidden imports', () => {
   test.each([

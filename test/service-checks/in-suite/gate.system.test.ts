@@ -15,7 +15,7 @@ import { PASSWORD, startPetrel, summaryOf } from './support.ts'
 
 const PACKAGES = process.env['PETREL_TEST_SUITE_PACKAGES']
 const race = (route: string, rival = route) => `race: ${route} || ${rival}`
-/** Only simulation has workers and replicas. `recorded-cases.test.ts` has the services for those guesses. */
+/** Only simulation has workers and replicas. `recorded-cases.heavy.test.ts` has the services for those guesses. */
 const GUESSES = (Object.keys(EXCUSE_EVIDENCE) as ExcuseId[]).filter(
   (id) => isGuess(id) && !['job queue', 'per replica', 'interrupted job'].includes(id),
 )
