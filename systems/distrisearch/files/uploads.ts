@@ -125,9 +125,17 @@ export class Uploads {
   }
 }
 
+/** Other requests create and remove uploads meanwhile, so a folder may still be empty, or already gone. */
 function isOld(folder: string): boolean {
-  const times = readdirSync(folder).map((name) => statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? 0)
-  return Date.now() - Math.max(0, ...times) > EXPIRES_AFTER_MS
+  try {
+    const files = readdirSync(folder).map((name) => join(folder, name))
+    const paths = files.length === 0 ? [folder] : files
+    const lastWriteMs = Math.max(...paths.map((path) => statSync(path).mtimeMs))
+    return Date.now() - lastWriteMs > EXPIRES_AFTER_MS
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false
+    throw error
+  }
 }
 
 function atMost(mostBytes: number): Transform {
