@@ -46,7 +46,7 @@ class LongestFirst extends BaseSequencer {
 
 /** Only ends a test that hangs. A full-size sweep can take minutes on a busy machine. */
 const BASE_TIMEOUT_MS = process.env['PETREL_TEST_EXTENDED'] === '1' ? 900_000 : 180_000
-const TIMEOUT_MS = BASE_TIMEOUT_MS * Number(process.env['PETREL_CI_TIMEOUT_FACTOR'] ?? 1)
+const TIMEOUT_MS = BASE_TIMEOUT_MS * Number(process.env['PETREL_CI_TIMEOUT_FACTOR'] || 1)
 
 function selectFiles(tier: string): { include: string[]; exclude?: string[] } {
   if (tier !== 'unit') return { include: [`test/**/*.${tier}.test.ts`] }
