@@ -141,16 +141,20 @@ class SweepDriver {
     const toEndMs = request.verify === true ? 2 * VERIFIED_TASK_MS : TO_END_MS
     const waits = range.timeLimitMs === undefined || this.runner.taskRuns !== undefined
     const timer = waits ? undefined : setTimeout(() => this.late.abort(), range.timeLimitMs! + toEndMs)
+    // The job's signal outlives this sweep, so the listener on it must be removed.
+    const ended = new AbortController()
+    const stopSignals = [this.job.signal, this.bailed.signal, this.late.signal]
+    const stopped = Promise.race(stopSignals.map((signal) => aborted(signal, ended.signal)))
     try {
-      return await this.driveOn()
+      return await this.driveOn(stopped)
     } finally {
       clearTimeout(timer)
+      ended.abort()
     }
   }
 
-  private async driveOn(): Promise<SweepMerge> {
+  private async driveOn(stopped: Promise<void>): Promise<SweepMerge> {
     const guided = this.job.request.strategy === 'guided'
-    const stopped = Promise.race([this.job.signal, this.bailed.signal, this.late.signal].map(aborted))
     if (this.job.scenario.search?.isFinite === true) {
       await this.finish()
       return this.merge

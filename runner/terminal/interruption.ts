@@ -60,11 +60,11 @@ export function endAsFirstProcess(): void {
     })
 }
 
-/** Resolves when the signal aborts. */
-export function aborted(signal: AbortSignal): Promise<void> {
+/** Resolves when the signal aborts. `until` removes the listener, after which the promise stays pending. */
+export function aborted(signal: AbortSignal, until?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) resolve()
-    signal.addEventListener('abort', () => resolve(), { once: true })
+    signal.addEventListener('abort', () => resolve(), { once: true, ...(until && { signal: until }) })
   })
 }
 

@@ -5,7 +5,7 @@ import { sweep } from '../../../runner/sweep/sweep.ts'
 import { perform, type Runner } from '../../../runner/sweep/task.ts'
 import { echo } from '../vitest/echo.ts'
 
-test('a guided sweep adds only one abort listener across epochs', async () => {
+test('a guided sweep of several epochs leaves no listener on the signal that later sweeps share', async () => {
   const scenario = echo({ defaults: { operations: 2, durationMs: 200 } })
   const runner: Runner = {
     parallel: 1,
@@ -24,5 +24,5 @@ test('a guided sweep adds only one abort listener across epochs', async () => {
     onProgress: () => {},
   })
   expect(merge.totals().runs).toBe(3 * EPOCH_RUNS)
-  expect(getEventListeners(signal, 'abort')).toHaveLength(1)
+  expect(getEventListeners(signal, 'abort')).toHaveLength(0)
 })
