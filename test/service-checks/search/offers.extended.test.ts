@@ -19,6 +19,12 @@ const DESCRIPTIONS: Record<string, object> = {
   'jobs/stored-schedule': { cron: '0/60 9 * * *' },
 }
 const CORRECT_SERVICES = /^correct\/|^values\/(?:coins|derived|jitter)$/
+/** A guess excuses the bug of each of these, so the check passes and its summary must name that guess. */
+const GUESSES: Record<string, string> = {
+  'guessed/interrupted-job': 'interrupted job',
+  'guessed/job-queue': 'job queue',
+  'guessed/per-replica': 'per replica',
+}
 const BEYOND_STATED_LIMITS = /\/(?:in-memory|short-login|stale-form|endless)$/
 
 test.runIf(HAS_DATABASES).for(CASES.sort())('the offered options work for %s', { timeout: 600_000 }, async (name) => {
@@ -28,6 +34,12 @@ test.runIf(HAS_DATABASES).for(CASES.sort())('the offered options work for %s', {
     const known = [...(options.known ?? []), ...(more.known ?? [])]
     return (await checkOnce({ ...options, ...more, known })).findings
   })
+  const guess = GUESSES[name]
+  if (guess !== undefined) {
+    const { summary } = await checkOnce(options)
+    expect(summary.operations?.guesses?.map(({ rule }) => rule)).toContain(guess)
+    return
+  }
   const mayPass = CORRECT_SERVICES.test(name) || BEYOND_STATED_LIMITS.test(name)
   expect(count > 0 || mayPass).toBe(true)
 })
