@@ -3,7 +3,7 @@ import { abandon, expire, request, settle, type RequestTimer } from '../../sim/m
 import type { ProcessChanged } from '../supervisor/messages.ts'
 import type { Ok } from './health/messages.ts'
 import type { Tally } from './messages/messages.ts'
-import type { Monitor, MonitorOptions, WatchedNode } from './state/monitor.ts'
+import type { Monitor, MonitorOptions, Watch, WatchedNode } from './state/monitor.ts'
 import { learn, oneMore, revivalsOf, settledNow, triesOf } from './state/tallies.ts'
 
 /** Starts health checks on a new leader. Recently restarted nodes get their full backoff delay. */
@@ -11,10 +11,20 @@ export function beginWatching(monitor: Monitor): void {
   const { options, state, ctx } = monitor
   for (const { node } of options.nodes) {
     if (node === ctx.self) continue
-    const notBeforeMs = ctx.now + backoffMs(options, triesOf(state.tallies, node))
-    state.watches.set(node, { failedAttempts: 0, ending: false, notBeforeMs, givenUp: false })
+    const tries = triesOf(state.tallies, node)
+    const notBeforeMs = ctx.now + backoffMs(options, tries)
+    const watch: Watch = { failedAttempts: 0, ending: false, notBeforeMs, givenUp: false }
+    // The previous leader may just have revived the node. Any other node may have started together with this monitor.
+    beginStartPeriod(options, watch, tries > 0 ? ctx.now : state.health.startedAtMs)
+    state.watches.set(node, watch)
   }
   check(monitor)
+}
+
+function beginStartPeriod({ startPeriodMs }: MonitorOptions, watch: Watch, startedMs: Millis): void {
+  if (startPeriodMs === undefined) return
+  watch.startingUntilMs = startedMs + startPeriodMs
+  watch.failedAttempts = 0
 }
 
 export function endWatching({ state, ctx }: Monitor): void {
@@ -40,9 +50,10 @@ export function onOk(monitor: Monitor, from: NodeId, { id, upMs }: Ok): void {
   const watch = state.watches.get(from)
   if (ping === undefined || watch === undefined) return
   watch.failedAttempts = 0
-  if (upMs < options.settledAfterMs || triesOf(state.tallies, from) === 0) return
   // The reply may be from a process that has since been replaced.
   if (ping.detail !== revivalsOf(state.tallies, from)) return
+  delete watch.startingUntilMs
+  if (upMs < options.settledAfterMs || triesOf(state.tallies, from) === 0) return
   // The node is stable, so reset its restart count.
   watch.givenUp = false
   record(monitor, settledNow(state.tallies, from))
@@ -52,7 +63,9 @@ export function onNoAnswer(monitor: Monitor, timer: RequestTimer): void {
   const { options, rules, state, ctx } = monitor
   const node = expire(state.pings, timer)?.to
   const watch = node === undefined ? undefined : state.watches.get(node)
-  if (node === undefined || watch === undefined || ++watch.failedAttempts < options.maxFailedAttempts) return
+  if (node === undefined || watch === undefined) return
+  const isStarting = ctx.now < (watch.startingUntilMs ?? -Infinity)
+  if (isStarting || ++watch.failedAttempts < options.maxFailedAttempts) return
   if (!rules.mayRevive(monitor, triesOf(state.tallies, node))) {
     if (!watch.givenUp) ctx.note('gives a node up', { node })
     watch.givenUp = true
@@ -80,10 +93,14 @@ export function endSuspect({ state, ctx }: Monitor, { node, supervisor }: Watche
 }
 
 export function onProcessChanged(monitor: Monitor, from: NodeId, { name, status }: ProcessChanged): void {
-  const dead = monitor.options.nodes.find(({ node, supervisor }) => node === name && supervisor === from)
-  if (status === 'stopped' && dead !== undefined && monitor.state.watches.get(name)?.ending === true) {
-    startAgain(monitor, dead)
-  }
+  const { options, state, ctx } = monitor
+  const watched = options.nodes.find(({ node, supervisor }) => node === name && supervisor === from)
+  const watch = state.watches.get(name)
+  if (watched === undefined || watch === undefined) return
+  if (status === 'stopped' && watch.ending) startAgain(monitor, watched)
+  // A supervisor also restarts a crashed process by itself.
+  else if (status === 'running') beginStartPeriod(options, watch, ctx.now)
+  else if (status === 'given up') delete watch.startingUntilMs
 }
 
 /** Restarts a node that is confirmed stopped, after persisting the new restart count. */
@@ -95,6 +112,7 @@ export function startAgain(monitor: Monitor, { node, supervisor }: WatchedNode):
   watch.ending = false
   watch.failedAttempts = 0
   watch.notBeforeMs = ctx.now + backoffMs(options, tries)
+  beginStartPeriod(options, watch, ctx.now)
   ctx.note('revives a node', { node, tries })
   ctx.send(supervisor, { type: 'StartProcess', name: node })
 }

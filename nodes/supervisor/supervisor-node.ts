@@ -7,10 +7,12 @@ import type { SupervisorMessage } from './messages.ts'
  *
  * @param supervisor The in-process service that manages the processes.
  * @param starts The processes to start immediately.
+ * @param watchers The machines to notify of changes in every process, whether they have asked about it or not.
  */
 export function supervisorNode(
   supervisor: NodeId,
   starts: readonly string[] = [],
+  watchers: readonly NodeId[] = [],
 ): Machine<Map<string, Set<NodeId>>, SupervisorMessage> {
   return {
     start: (ctx) => {
@@ -23,7 +25,8 @@ export function supervisorNode(
         askers.set(name, (askers.get(name) ?? new Set()).add(from))
         ctx.send(supervisor, message)
       } else if (from === supervisor) {
-        for (const asker of askers.get(name) ?? []) ctx.send(asker, message)
+        const recipients = new Set([...(askers.get(name) ?? []), ...watchers])
+        for (const recipient of recipients) ctx.send(recipient, message)
         if (message.status === 'unknown') askers.delete(name)
       }
     },

@@ -10,6 +10,7 @@ import { pipelineWorker } from '../../nodes/pipeline/worker/worker.ts'
 import type { AnyMachine, NodeId } from '../../sim/machine/machine.ts'
 import { rabbitMq } from '../../runtime/broker/rabbitmq.ts'
 import { dataDirectoryOf, type Layout } from '../cluster/layout.ts'
+import { START_PERIOD_MS } from '../cluster/start-period.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import type { PeerService } from '../../runtime/host/services.ts'
 import type { PipelineSystem } from './pipeline-system.ts'
@@ -91,7 +92,8 @@ export async function pipelineNode(
     const watchedNodes = nodes.map((node) => ({ node, supervisor: supervisorOf(deployment, node) }))
     return {
       ...common,
-      machine: () => monitor({ monitors, nodes: watchedNodes, ...monitorTimings(deployment) }),
+      machine: () =>
+        monitor({ monitors, nodes: watchedNodes, ...monitorTimings(deployment), startPeriodMs: START_PERIOD_MS }),
       protocol: monitorProtocol,
     }
   }

@@ -3,7 +3,7 @@ import { supervisorNode } from '../../nodes/supervisor/supervisor-node.ts'
 import { dataDirectoryOf, type Layout } from '../cluster/layout.ts'
 import { hostMachine, type HostedMachine, type HostOptions } from '../../runtime/host/host-machine.ts'
 import type { PeerService } from '../../runtime/host/services.ts'
-import { peersOf, type PipelineDeployment, tlsOf, clusterOf } from './deployment.ts'
+import { monitorsOf, peersOf, type PipelineDeployment, tlsOf, clusterOf } from './deployment.ts'
 
 const PROCESSES = 'processes'
 
@@ -27,7 +27,7 @@ export function supervisorOptions(
   return {
     self,
     ...tlsOf(layout, deployment),
-    machine: () => supervisorNode(PROCESSES),
+    machine: () => supervisorNode(PROCESSES, [], monitorsOf(deployment)),
     protocol: supervisorProtocol,
     services: { [PROCESSES]: processes },
     peers: peersOf(deployment),

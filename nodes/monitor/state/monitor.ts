@@ -35,6 +35,8 @@ export interface MonitorOptions {
   readonly settledAfterMs: Millis
   /** The initial and maximum delay between restarts. The delay doubles after each restart. */
   readonly backoffMs: readonly [first: Millis, longest: Millis]
+  /** Missed health checks of a starting node do not count for this long, or until it answers one. Default: none. */
+  readonly startPeriodMs?: Millis
 }
 
 export const defaultMonitorOptions: Omit<MonitorOptions, 'monitors' | 'nodes'> = {
@@ -85,6 +87,8 @@ export interface Watch {
   /** The earliest time of the next restart. */
   notBeforeMs: Millis
   givenUp: boolean
+  /** The end of the start period. Absent once the node has answered. */
+  startingUntilMs?: Millis
 }
 
 export interface MonitorState {
