@@ -56,6 +56,7 @@ export const stations: Entity<Station> = {
   read: (cells) => {
     const station = uncheckedStations.read(cells)
     if (isRefused(station)) return station
+    if (station.name === '') return 'name is missing'
     if (Math.abs(station.latitude ?? 0) > 90) return 'latitude is outside -90 to 90'
     return Math.abs(station.longitude ?? 0) > 180 ? 'longitude is outside -180 to 180' : station
   },

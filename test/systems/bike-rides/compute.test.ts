@@ -57,6 +57,17 @@ test('doubled_stations includes a station whose departures exactly doubled, matc
   expect((await computed(fewer)).answers['doubled_stations']).toEqual([])
 })
 
+test.each(['', ' ', 'NULL', '\u200b'])('stations named %j are rejected and counted, not merged', async (name) => {
+  const nameless = [2016, 2017].flatMap((year) => [1, 2].map((code) => `${code},${name},45.5,-73.5,${year}\n`))
+  const { answers, read } = await computed({
+    'montreal/weather.csv': `${WEATHER}2016-05-06,0,2016\n`,
+    'montreal/stations.csv': `${STATIONS}${nameless.join('')}3,Port,45.6,-73.6,2016\n`,
+    'montreal/trips.csv': TRIPS + trips('2016-05-05', 1, 2, '600') + trips('2017-05-05', 2, 1, '600', '600'),
+  })
+  expect(answers['doubled_stations']).toEqual([])
+  expect(read.get('stations')!.refused.get('name is missing')).toMatchObject({ count: 4 })
+})
+
 test('far_stations lists Montreal stations with an average trip over 6 km, including round trips', async () => {
   expect((await computed({ ...toronto, ...montreal })).answers['far_stations']).toEqual([
     ['Far', '6.005'],
