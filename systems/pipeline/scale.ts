@@ -68,6 +68,11 @@ export function parseScale(text: string): Scale {
     const [, name, digits] = /^(\w+)=(\d+)$/.exec(item.trim()) ?? []
     const kind = WORKER_KINDS.find((known) => known === name)
     const count = Number(digits)
+    if (name === 'group')
+      throw new UsageError(
+        'bad-option',
+        `--scale ${text}: each batch is grouped in the process that has filtered or joined it. Scale filter or join instead.`,
+      )
     if (kind === undefined || kind in scale || count < 1 || count > MAX_WORKERS)
       throw new UsageError(
         'bad-option',

@@ -45,6 +45,7 @@ test('setup changes the scale, and up keeps it', async () => {
 test.each([
   ['join=0', 'expected a list'],
   ['joiner=1', 'The kinds are'],
+  ['group=2', 'Scale filter or join instead'],
   ['filter=2', 'inside another stage'],
   ['join=1,aggregate=1 --workers 2', 'Remove --workers'],
 ])('--scale %s is refused', async (args, message) => {
