@@ -7,6 +7,7 @@ import { CLUSTER_HEADER } from '../net/known-cluster.ts'
 import type { PeerService, ServiceHost } from '../host/services.ts'
 import { listenError } from '../net/addresses/listen-error.ts'
 import { bodyOf, passOver, type BodyBytes } from './body.ts'
+import { hangUpSignal } from './hang-up.ts'
 import { closeWithError } from '../net/close-with-error.ts'
 import {
   type AnyRoute,
@@ -50,6 +51,11 @@ export interface HttpEdgeOptions {
   readonly routes: readonly AnyRoute[]
   /** Maps a message from the machine to a request id and a response. Returns undefined for other messages. */
   readonly answer: (message: Tagged) => { readonly id: number; readonly answer: HttpAnswer } | undefined
+  /**
+   * For a machine that queues requests: the message that tells it that a request's client has hung up or has timed out.
+   * The machine should drop the request if it has not started, and still reply.
+   */
+  readonly withdraw?: (id: number) => Tagged
   /** The allowed values of the Host header. Default: any. */
   readonly names?: readonly string[]
   /** Authenticates and authorizes a request before its body is read. By default, all requests are allowed. */
@@ -58,6 +64,9 @@ export interface HttpEdgeOptions {
   readonly pages?: Readonly<Record<string, HttpPage>>
   readonly limits?: Partial<HttpLimits>
 }
+
+/** The shortest wait that the header can express. An election or a full queue is often over by then. */
+const RETRY_AFTER_SECONDS = '1'
 
 interface Waiting {
   readonly response: ServerResponse
@@ -70,6 +79,7 @@ interface Waiting {
  *
  * The server itself responds with 400 (malformed), 403 (cross-site request), 404, 405, 408, 409 (meant for another
  * cluster), 413, 431, 503 (overloaded or stopping) and 504 (no reply in time). Error bodies are `{"error": "message"}`.
+ * Every 503 has a `Retry-After` header.
  */
 export class HttpEdge implements PeerService {
   private readonly options: HttpEdgeOptions
@@ -219,7 +229,19 @@ export class HttpEdge implements PeerService {
     if (!('type' in message)) return message
     this.wait(id, response)
     if (!this.deliver(message)) this.settle(id, unavailable('the node is shutting down'))
+    else if (this.options.withdraw !== undefined) this.withdrawOnHangUp(id, response)
     return undefined
+  }
+
+  private withdrawOnHangUp(id: number, response: ServerResponse): void {
+    const hungUp = hangUpSignal(response)
+    if (hungUp.aborted) this.withdraw(id)
+    else hungUp.addEventListener('abort', () => this.withdraw(id))
+  }
+
+  private withdraw(id: number): void {
+    const message = this.options.withdraw?.(id)
+    if (message !== undefined) this.deliver?.(message)
   }
 
   /** Checks the Host header, to prevent DNS rebinding attacks. */
@@ -228,7 +250,10 @@ export class HttpEdge implements PeerService {
   }
 
   private wait(id: number, response: ServerResponse): void {
-    const timeout = setTimeout(() => this.settle(id, problem(504, 'the request timed out')), this.limits.answerMs)
+    const timeout = setTimeout(() => {
+      this.settle(id, problem(504, 'the request timed out'))
+      this.withdraw(id)
+    }, this.limits.answerMs)
     this.waiting.set(id, { response, timeout })
     response.on('close', () => this.forget(id))
   }
@@ -287,7 +312,7 @@ function problem(status: number, error: string): HttpAnswer {
 }
 
 function unavailable(error: string): HttpAnswer {
-  return { ...problem(503, error), headers: { 'retry-after': '1' } }
+  return problem(503, error)
 }
 
 const PARSER_ERRORS: Readonly<Record<string, readonly [status: string, error: string]>> = {
@@ -323,6 +348,7 @@ function respond(response: ServerResponse, { status, body, headers = {} }: HttpA
     'content-type': contentType,
     'content-length': bytes.length,
     'x-content-type-options': 'nosniff',
+    ...(status === 503 && { 'retry-after': RETRY_AFTER_SECONDS }),
     ...ending,
     ...headers,
   })

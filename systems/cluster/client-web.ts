@@ -34,6 +34,7 @@ export function clientWeb(
     pages: { '/': web.page },
     limits: { answerMs: RESPONSE_TIMEOUT_MS, bodyBytes: MAX_BODY_BYTES },
     routes: web.routes.map((route) => ({ ...route, ask: (question: HttpQuestion) => ask(route, question) })),
+    withdraw: web.withdraw,
     answer: (message) => {
       const id = client.idOf(message)
       const asked = id === undefined ? undefined : waiting.get(id)

@@ -124,12 +124,10 @@ function itemsRequest({ after, limit, cut }: Readonly<Record<string, string>>): 
   }
 }
 
-const RETRY = { headers: { 'retry-after': '1' } }
-
 /** Converts a DHT answer to an HTTP response. Among concurrent values, every node picks the same one as `value`. */
 export function httpAnswer(answer: Answer): HttpAnswer {
   const { status, message, values, events, items, next, members, context, isComplete } = answer
-  if (status !== 200) return { status, body: { error: message }, ...(status === 503 ? RETRY : {}) }
+  if (status !== 200) return { status, body: { error: message } }
   if (events !== undefined) return { status, body: events }
   if (members !== undefined) return { status, body: { members, held: answer.held } }
   if (answer.copies !== undefined) return { status, body: { position: answer.position, copies: answer.copies } }

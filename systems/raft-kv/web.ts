@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { dictionaryPage } from './page/document.ts'
+import type { Withdraw } from '../../nodes/raft/clients/session-pool.ts'
 import type { HttpQuestion } from '../../runtime/http/routes.ts'
 import type { SystemWeb } from '../cluster/system/system.ts'
 
@@ -22,6 +23,7 @@ function withKey(words: (key: string, question: HttpQuestion) => readonly string
 /** Exposes the client's commands over HTTP. */
 export const raftKvWeb: SystemWeb = {
   page: dictionaryPage('raft-kv', PATH),
+  withdraw: (id): Withdraw => ({ type: 'Withdraw', id }),
   routes: [
     { method: 'GET', path: PATH, words: withKey((key) => ['get', key]), statusOfNo: 404 },
     {

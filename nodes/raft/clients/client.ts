@@ -55,6 +55,8 @@ export interface RaftClientState {
   readonly added: NodeId[]
 }
 
+export const DEFAULT_TIME_TO_RETRY_MS: Millis = 2_000
+
 type Configuration = Required<RaftClientConfiguration>
 type Ctx = ClientContext<RaftMessage, ClientTimer>
 
@@ -82,7 +84,7 @@ export function raftClient(
 function withDefaults(configuration: RaftClientConfiguration): Configuration {
   return {
     serverTimeoutMs: 150,
-    timeToRetryMs: 2_000,
+    timeToRetryMs: DEFAULT_TIME_TO_RETRY_MS,
     pauseMs: 30,
     readsFrom: 'leader',
     sessionTtlMs: Infinity,

@@ -239,6 +239,8 @@ export interface SystemClient<Parameters> {
 export interface SystemWeb {
   readonly page: HttpPage
   readonly routes: readonly WebRoute[]
+  /** The message that makes the client drop a request that has not started. */
+  readonly withdraw: (id: number) => Tagged
 }
 
 /** Maps an HTTP request to a client command or an error message. The outcome `failed` is 503, and `unknown` is 504. */

@@ -107,7 +107,7 @@ export class Sessions implements PeerService {
         ? unauthorized('log in first')
         : refused(403, `${caller.name} does not have permission to do this`)
     } catch (error) {
-      if (error instanceof Unavailable) return { ...refused(503, error.message), headers: { 'retry-after': '1' } }
+      if (error instanceof Unavailable) return refused(503, error.message)
       throw error
     }
   }

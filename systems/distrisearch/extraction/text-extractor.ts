@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
+import { Queue } from '../files/queue.ts'
 import type { ExtractedText } from './extracted-text.ts'
 
 export interface TextExtractorOptions {
@@ -17,7 +18,7 @@ export class TextExtractor {
   private readonly timeLimitMs: number
   private readonly memoryLimitMiB: number
   private worker: Worker | undefined
-  private last: Promise<unknown> = Promise.resolve()
+  private readonly queue = new Queue()
   private readonly closing = new AbortController()
 
   constructor({ timeLimitMs = 30_000, memoryLimitMiB = 512 }: TextExtractorOptions = {}) {
@@ -25,18 +26,15 @@ export class TextExtractor {
     this.memoryLimitMiB = memoryLimitMiB
   }
 
-  /** Never rejects. Failures are reported in `problem`. */
-  extract(path: string): Promise<ExtractedText> {
-    const text = this.last.then(() => this.inThread(path))
-    this.last = text
-    return text
+  /** Failures are reported in `problem`. Rejects only with `Dropped`, if the signal aborts while the file waits. */
+  extract(path: string, signal?: AbortSignal): Promise<ExtractedText> {
+    return this.queue.run(() => this.inThread(path), signal)
   }
 
   /** Pending files get the problem `interrupted`. */
   async close(): Promise<void> {
     this.closing.abort()
-    await this.last
-    await this.end()
+    await this.queue.run(() => this.end())
   }
 
   private async inThread(path: string): Promise<ExtractedText> {

@@ -13,6 +13,7 @@ import type { Consistency } from '../../../nodes/distrisearch/messages/requests.
 import type { TextExtractor } from '../extraction/text-extractor.ts'
 import type { Desk } from './desk.ts'
 import { Lane } from './lane.ts'
+import { Queue } from './queue.ts'
 import { insist, type Patience } from './patience.ts'
 import { findFile, spellingsOf } from './lookup.ts'
 import { newUploadId, yieldingUploadId, extractionOf } from './upload-id.ts'
@@ -64,19 +65,22 @@ export interface Stored {
   readonly problem?: string | undefined
 }
 
-/** Stores local files in the ring: first their chunks, then their metadata and text. */
+/**
+ * Stores local files in the ring: first their chunks, then their metadata and text. A write throws `Dropped` if the
+ * signal of its deadline aborts while it waits behind others.
+ */
 export class FileStore {
   private readonly desk: Pick<Desk, 'ask'>
+  private readonly lane = new Lane()
   private readonly extractor: TextExtractor
 
   private readonly log: Log
-  /** The last pending write of each file. */
-  private readonly writes = new Map<string, Promise<unknown>>()
+  /** The pending writes of each file. */
+  private readonly writes = new Map<string, Queue>()
 
-  constructor(desk: Desk, extractor: TextExtractor, log: Log) {
+  constructor(desk: Pick<Desk, 'ask'>, extractor: TextExtractor, log: Log) {
     this.log = log
-    const lane = new Lane()
-    this.desk = { ask: (request) => lane.pass(() => desk.ask(request)) }
+    this.desk = desk
     this.extractor = extractor
   }
 
@@ -84,8 +88,9 @@ export class FileStore {
    * Resolves once a quorum has the file (with eventual consistency, its chunks). Throws {@link NotStored} on failure.
    */
   async store(name: FileName, source: Source, deadline: Patience, options: WriteOptions = {}): Promise<Stored> {
-    await this.check(name, options)
-    const { text, ...extraction } = await this.extractor.extract(source.absolutePath)
+    await this.check(name, deadline, options)
+    const { text, ...extraction } = await this.extractor.extract(source.absolutePath, deadline.signal)
+    deadline.onProgress?.()
     const upload = newUploadId(extraction.problem)
     const pieces = await this.storeChunks(upload, source, deadline)
     const content: FileContent = { ...pieces, type: typeOf(name.path), modifiedMs: source.modifiedMs, text }
@@ -103,9 +108,9 @@ export class FileStore {
   }
 
   /** Where an upload goes: over the file that has this name in any spelling, or else under the name in NFC. */
-  async targetOf({ node, path }: FileName): Promise<FileName> {
+  async targetOf({ node, path }: FileName, deadline: Patience): Promise<FileName> {
     if (spellingsOf(path).length === 1) return { node, path }
-    return { node, path: (await this.current({ node, path }))?.path ?? path.normalize('NFC') }
+    return { node, path: (await this.current({ node, path }, deadline))?.path ?? path.normalize('NFC') }
   }
 
   /** Extracts the text again from a local copy, and stores it if it differs. A newer version is never replaced. */
@@ -124,18 +129,22 @@ export class FileStore {
       revision: file.revision + 1,
       content: { ...content, ...pieces, text: text || content.text },
     }
-    const answer = await insist(this.desk, { type: 'STORE FILE', file: version }, deadline)
+    const answer = await insist(this.inLane(deadline), { type: 'STORE FILE', file: version }, deadline)
     if (answer.status !== 200 && answer.status !== 409) throw new NotStored(answer)
   }
 
-  private async current(name: FileName): Promise<FileVersion | undefined> {
-    const answer = await findFile(this.desk, name)
+  private inLane({ signal }: Pick<Patience, 'signal'> = {}): Pick<Desk, 'ask'> {
+    return { ask: (request) => this.lane.pass(() => this.desk.ask(request), signal) }
+  }
+
+  private async current(name: FileName, deadline: Patience): Promise<FileVersion | undefined> {
+    const answer = await findFile(this.inLane(deadline), name)
     if (answer.status !== 200 && answer.status !== 404) throw new NotStored(answer)
     return answer.file
   }
 
-  private async check(name: FileName, { precondition }: WriteOptions): Promise<void> {
-    if (precondition === undefined || precondition((await this.current(name))?.content?.hash)) return
+  private async check(name: FileName, deadline: Patience, { precondition }: WriteOptions): Promise<void> {
+    if (precondition === undefined || precondition((await this.current(name, deadline))?.content?.hash)) return
     throw new NotStored({ status: 412, message: 'the file does not meet the If-Match or If-None-Match condition' })
   }
 
@@ -147,19 +156,24 @@ export class FileStore {
     options: WriteOptions,
   ): Promise<FileVersion> {
     const key = fileKey(file)
-    const written = Promise.allSettled([this.writes.get(key)]).then(() =>
-      this.publish(file, lastRevision, deadline, options),
-    )
-    this.writes.set(key, written)
-    void Promise.allSettled([written]).then(() => this.writes.get(key) === written && this.writes.delete(key))
-    if (options.consistency === 'eventual') {
+    const isEventual = options.consistency === 'eventual'
+    // An eventual write is accepted now, so it goes on after its client has left.
+    const own: Patience = isEventual ? { untilMs: deadline.untilMs } : deadline
+    const queue = this.writes.get(key) ?? new Queue()
+    this.writes.set(key, queue)
+    const written = queue
+      .run(() => this.publish(file, lastRevision, own, options), own.signal)
+      .finally(() => {
+        if (queue.isIdle && this.writes.get(key) === queue) this.writes.delete(key)
+      })
+    if (isEventual) {
       written.catch((error: Error) =>
         this.log.warn({ warning: 'write' }, `An eventual write of ${file.node}/${file.path} failed: ${error.message}`),
       )
       return { ...file, revision: lastRevision + 1 }
     }
     const version = await written
-    const confirmed = options.consistency === 'strong' ? await findFile(this.desk, file, 'strong') : undefined
+    const confirmed = options.consistency === 'strong' ? await findFile(this.inLane(), file, 'strong') : undefined
     if (confirmed?.status === 503)
       throw new NotStored({ status: 503, message: `written to a quorum, but ${confirmed.message}` })
     return version
@@ -175,9 +189,9 @@ export class FileStore {
     options: WriteOptions,
   ): Promise<FileVersion> {
     for (let revision = lastRevision + 1; ;) {
-      await this.check(file, options)
+      await this.check(file, deadline, options)
       const version: FileVersion = { ...file, revision }
-      const answer = await insist(this.desk, { type: 'STORE FILE', file: version }, deadline)
+      const answer = await insist(this.inLane(deadline), { type: 'STORE FILE', file: version }, deadline)
       if (answer.status === 200) return version
       if (answer.status !== 409 || answer.file === undefined) throw new NotStored(answer)
       revision = answer.file.revision + 1
@@ -206,7 +220,11 @@ export class FileStore {
         whole.update(bytes)
         const hash = createHash('sha256').update(bytes).digest('hex')
         pieces.push(hash)
-        const stored = this.storeChunk(upload, hash, bytes, deadline).finally(() => storing.delete(stored))
+        const stored: Promise<void> = this.storeChunk(upload, hash, bytes, deadline).then(
+          () => void storing.delete(stored),
+        )
+        // A chunk can fail while the next one is read. It stays in the set, so that the failure is not missed.
+        stored.catch(() => undefined)
         storing.add(stored)
         if (storing.size >= CONCURRENT_CHUNKS) await Promise.race(storing)
         if (bytes.length < PIECE_BYTES) break
@@ -220,8 +238,9 @@ export class FileStore {
   }
 
   private async storeChunk(upload: string, hash: string, bytes: Uint8Array, deadline: Patience): Promise<void> {
-    const answer = await insist(this.desk, { type: 'STORE PIECE', upload, hash, bytes }, deadline)
+    const answer = await insist(this.inLane(deadline), { type: 'STORE PIECE', upload, hash, bytes }, deadline)
     if (answer.status !== 200) throw new NotStored(answer)
+    deadline.onProgress?.()
   }
 }
 

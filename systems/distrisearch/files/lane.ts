@@ -1,4 +1,5 @@
 import type { Millis } from '../../../sim/machine/machine.ts'
+import { Queue } from './queue.ts'
 
 /** Slower responses indicate overloaded nodes. */
 const TARGET_LATENCY_MS: Millis = 600
@@ -13,21 +14,15 @@ const MAX_WIDTH = 64
  */
 export class Lane {
   private width = INITIAL_WIDTH
-  private inFlight = 0
   private narrowedMs = 0
-  private readonly waiting: (() => void)[] = []
+  private readonly queue = new Queue(() => Math.floor(this.width))
 
-  async pass<Answer>(request: () => Promise<Answer>): Promise<Answer> {
-    while (this.inFlight >= Math.floor(this.width)) await new Promise<void>((resolve) => this.waiting.push(resolve))
-    this.inFlight++
-    const startedMs = performance.now()
-    try {
-      return await request()
-    } finally {
-      this.inFlight--
-      this.adapt(startedMs)
-      for (let free = Math.floor(this.width) - this.inFlight; free > 0; free--) this.waiting.shift()?.()
-    }
+  /** Throws `Dropped` if the signal aborts while the request waits. */
+  pass<Answer>(request: () => Promise<Answer>, signal?: AbortSignal): Promise<Answer> {
+    return this.queue.run(() => {
+      const startedMs = performance.now()
+      return request().finally(() => this.adapt(startedMs))
+    }, signal)
   }
 
   private adapt(startedMs: number): void {

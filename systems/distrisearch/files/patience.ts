@@ -9,12 +9,37 @@ const LONGEST_WAIT_MS: Millis = 2_000
 /** A deadline for retries. */
 export interface Patience {
   readonly untilMs: Millis
+  /** Ends the retries, and drops work that is waiting in a queue. */
   readonly signal?: AbortSignal
+  /** Called whenever a part of a long write has been stored. */
+  readonly onProgress?: () => void
 }
 
 /** Creates a deadline `forMs` from now. */
 export function patience(forMs: Millis, signal?: AbortSignal): Patience {
   return { untilMs: performance.now() + forMs, ...(signal === undefined ? {} : { signal }) }
+}
+
+/**
+ * Runs a client's write. Its signal aborts when the client hangs up, or when the write has made no progress for `forMs`.
+ * A large file can take longer than that as a whole.
+ */
+export async function whileClientWaits<Result>(
+  forMs: Millis,
+  hungUp: AbortSignal | undefined,
+  write: (deadline: Patience) => Promise<Result>,
+): Promise<Result> {
+  const over = new AbortController()
+  const abort = (): void => over.abort()
+  const stalled = globalThis.setTimeout(abort, forMs)
+  if (hungUp?.aborted === true) abort()
+  hungUp?.addEventListener('abort', abort)
+  try {
+    return await write({ ...patience(forMs, over.signal), onProgress: () => void stalled.refresh() })
+  } finally {
+    clearTimeout(stalled)
+    hungUp?.removeEventListener('abort', abort)
+  }
 }
 
 /** Retries a request with exponential backoff while it fails with 503. The request must be idempotent. */

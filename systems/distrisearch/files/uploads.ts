@@ -6,7 +6,7 @@ import { type Readable, Transform } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import type { FileVersion } from '../../../nodes/distrisearch/files/version.ts'
 import { type FileStore, MOST_FILE_BYTES, NotStored, type Stored, type WriteOptions } from './file-store.ts'
-import { patience } from './patience.ts'
+import { whileClientWaits } from './patience.ts'
 import { makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
 
 /** The node name under which uploaded files are stored, whichever node received them. */
@@ -21,6 +21,10 @@ export interface Upload {
   readonly modifiedMs: number
   /** Null if the size is unknown until the request ends. */
   readonly sizeBytes: number | null
+}
+
+export interface UploadOptions extends WriteOptions {
+  readonly hungUp?: AbortSignal
 }
 
 /** The bytes received so far, and the stored file once the upload is complete. */
@@ -65,7 +69,7 @@ export class Uploads {
   }
 
   /** Appends the next part. Received bytes are kept even if the connection breaks. */
-  async take(id: string, offset: number, bytes: Readable, options?: WriteOptions): Promise<Progress> {
+  async take(id: string, offset: number, bytes: Readable, options?: UploadOptions): Promise<Progress> {
     if (this.busy.has(id)) throw new NotStored({ status: 409, message: 'another request is writing to this upload' })
     this.busy.add(id)
     try {
@@ -103,10 +107,12 @@ export class Uploads {
     id: string,
     { path, modifiedMs }: Upload,
     absolutePath: string,
-    options?: WriteOptions,
+    options?: UploadOptions,
   ): Promise<Progress> {
-    const name = await this.store.targetOf({ node: UPLOADS, path })
-    const stored = await this.store.store(name, { absolutePath, modifiedMs }, patience(STORE_TIMEOUT_MS), options)
+    const stored = await whileClientWaits(STORE_TIMEOUT_MS, options?.hungUp, async (deadline) => {
+      const name = await this.store.targetOf({ node: UPLOADS, path }, deadline)
+      return this.store.store(name, { absolutePath, modifiedMs }, deadline, options)
+    })
     await this.forget(id)
     this.onStored(stored.file)
     return { ...stored, received: stored.file.content!.sizeBytes }

@@ -8,7 +8,7 @@ export function found(body: unknown, status = 200): HttpAnswer {
 }
 
 export function refused(status: number, error: string): HttpAnswer {
-  return { status, body: { error }, headers: { ...NO_STORE, ...(status === 503 ? { 'retry-after': '1' } : {}) } }
+  return { status, body: { error }, headers: NO_STORE }
 }
 
 export function refusal({ status, message = 'the request failed' }: FileAnswer): HttpAnswer {

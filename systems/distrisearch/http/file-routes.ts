@@ -3,7 +3,9 @@ import type { Right } from '../../../runtime/http/policy.ts'
 import type { PublicFolders } from '../access/public-folders.ts'
 import type { Desk } from '../files/desk.ts'
 import { type FileStore, NotStored } from '../files/file-store.ts'
-import { insist, patience } from '../files/patience.ts'
+import { insist, patience, whileClientWaits } from '../files/patience.ts'
+import { Dropped } from '../files/queue.ts'
+import { hangUpSignal } from '../../../runtime/http/hang-up.ts'
 import { resourceOf } from '../files/resource-id.ts'
 import type { SearchMetrics } from '../metrics.ts'
 import type { SearchTracing } from '../tracing.ts'
@@ -113,11 +115,15 @@ async function remove(desk: Desk, store: FileStore, exchange: HttpExchange): Pro
   const isEventual = options.consistency === 'eventual'
   const answer = await findFile(desk, name, isEventual ? 'eventual' : 'quorum')
   if (answer.file === undefined) return refusal(answer)
+  const { path, revision } = answer.file
   try {
-    await store.remove({ ...name, path: answer.file.path }, answer.file.revision, patience(TIMEOUT_MS), options)
+    await whileClientWaits(TIMEOUT_MS, hangUpSignal(exchange.response), (deadline) =>
+      store.remove({ ...name, path }, revision, deadline, options),
+    )
     return found({ id: parameters['id'], ...name }, isEventual ? 202 : 200)
   } catch (error) {
     if (error instanceof NotStored) return refused(error.status, error.message)
+    if (error instanceof Dropped) return refused(503, error.message)
     throw error
   }
 }

@@ -1,6 +1,8 @@
 import { z } from 'zod'
 import type { HttpAnswer, HttpExchange, ServedRoute } from '../../../runtime/http/routes.ts'
 import { MOST_FILE_BYTES, NotStored, PIECE_BYTES } from '../files/file-store.ts'
+import { Dropped } from '../files/queue.ts'
+import { hangUpSignal } from '../../../runtime/http/hang-up.ts'
 import { pathProblem } from '../files/resource-id.ts'
 import { type Progress, type Uploads, UPLOADS } from '../files/uploads.ts'
 import { found, refused } from './answers.ts'
@@ -81,9 +83,11 @@ async function take(uploads: Uploads, exchange: HttpExchange, upload: string, of
   // This also removes the listener, which would otherwise accumulate on a reused connection.
   request.once('end', () => socket.setTimeout(0, close))
   try {
-    return shownProgress(await uploads.take(upload, offset, request, options), options.consistency === 'eventual')
+    const progress = await uploads.take(upload, offset, request, { ...options, hungUp: hangUpSignal(response) })
+    return shownProgress(progress, options.consistency === 'eventual')
   } catch (error) {
     if (error instanceof NotStored) return refused(error.status, error.message)
+    if (error instanceof Dropped) return refused(503, error.message)
     if ((error as NodeJS.ErrnoException).code === 'ENOSPC') return refused(507, 'the disk of this node is full')
     throw error
   }
