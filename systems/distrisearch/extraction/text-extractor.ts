@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
-import { Queue } from '../files/queue.ts'
+import { Queue } from '../../cluster/queue.ts'
 import type { ExtractedText } from './extracted-text.ts'
 
 export interface TextExtractorOptions {

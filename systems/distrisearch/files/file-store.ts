@@ -13,7 +13,7 @@ import type { Consistency } from '../../../nodes/distrisearch/messages/requests.
 import type { TextExtractor } from '../extraction/text-extractor.ts'
 import type { Desk } from './desk.ts'
 import { Lane } from './lane.ts'
-import { Queue } from './queue.ts'
+import { Queue } from '../../cluster/queue.ts'
 import { insist, type Patience } from './patience.ts'
 import { findFile, spellingsOf } from './lookup.ts'
 import { newUploadId, yieldingUploadId, extractionOf } from './upload-id.ts'

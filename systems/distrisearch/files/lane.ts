@@ -1,5 +1,5 @@
 import type { Millis } from '../../../sim/machine/machine.ts'
-import { Queue } from './queue.ts'
+import { Queue } from '../../cluster/queue.ts'
 
 /** Slower responses indicate overloaded nodes. */
 const TARGET_LATENCY_MS: Millis = 600

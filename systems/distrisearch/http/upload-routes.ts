@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { HttpAnswer, HttpExchange, ServedRoute } from '../../../runtime/http/routes.ts'
 import { MOST_FILE_BYTES, NotStored, PIECE_BYTES } from '../files/file-store.ts'
-import { Dropped } from '../files/queue.ts'
+import { Dropped } from '../../cluster/queue.ts'
 import { hangUpSignal } from '../../../runtime/http/hang-up.ts'
 import { pathProblem } from '../files/resource-id.ts'
 import { type Progress, type Uploads, UPLOADS } from '../files/uploads.ts'

@@ -6,7 +6,7 @@ import type { FileAnswer, FileRequest } from '../../../nodes/distrisearch/messag
 import { silentLog } from '../../../runtime/log/log.ts'
 import { FileStore, NotStored, PIECE_BYTES } from '../../../systems/distrisearch/files/file-store.ts'
 import { patience, whileClientWaits } from '../../../systems/distrisearch/files/patience.ts'
-import { Dropped } from '../../../systems/distrisearch/files/queue.ts'
+import { Dropped } from '../../../systems/cluster/queue.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
 const LANE_WIDTH = 16
