@@ -24,6 +24,7 @@ export interface RingDocument {
 }
 
 export interface RingWindow {
+  readonly location: { readonly origin: string }
   fetch(path: string, options: object): Promise<{ readonly status: number; json(): Promise<unknown> }>
   setTimeout(work: () => void, delayMs: number): unknown
 }

@@ -21,6 +21,8 @@ export class RingPage {
   /** The cursors of the item pages visited so far. The last one is the current page. */
   readonly after: string[] = ['']
   next: string | null = null
+  /** False if the browser came through a proxy or a published port, and so may not reach the nodes' own URLs. */
+  isDirect = false
   heardAt = ''
   /** The ring position of the searched key, or ''. */
   sought = ''
@@ -158,6 +160,8 @@ export class RingPage {
 
   memberRows(members: readonly ShownMember[]): readonly PageElement[] {
     const shares = this.drawing.sharesOf(members)
+    const spell = (url: string): string => url.replace('//localhost', '//127.0.0.1').replace(/:80$/, '')
+    this.isDirect = members.some(({ uri }) => spell(uri) === spell(this.window.location.origin))
     return members.map(({ name, uri, tokens, isSelf, isSuspected }, place) => {
       const dot = this.page.createElementNS('http://www.w3.org/2000/svg', 'svg')
       dot.setAttribute('viewBox', '0 0 10 10')
@@ -178,7 +182,7 @@ export class RingPage {
 
   /** Links to another node's page. Anything but an http:// URL is shown as plain text. */
   link(uri: string): PageElement {
-    if (!uri.startsWith('http://')) return this.make('span', uri)
+    if (!this.isDirect || !uri.startsWith('http://')) return this.make('span', uri)
     const link = this.make('a', uri)
     link.setAttribute('href', `${uri}/ui`)
     return link

@@ -105,6 +105,7 @@ interface PageResponse {
 
 export interface PageWindow {
   readonly location: {
+    readonly origin: string
     readonly search: string
     readonly pathname: string
     readonly hash: string

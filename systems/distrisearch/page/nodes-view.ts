@@ -91,7 +91,7 @@ export class NodesView {
     const news = this.nodes.size === 0 ? [] : this.changesOf(nodes)
     this.nodes = new Map(nodes.map((node) => [node.url, node]))
     const away = nodes.filter(({ status }) => status !== 'HEALTHY').length
-    const state = `${this.tools.count(nodes.length, 'node')}${away === 0 ? ', all healthy' : `, ${away} not answering`}`
+    const state = `${this.tools.count(nodes.length, 'node')}${away === 0 ? ', all healthy' : `, ${away} not healthy`}`
     this.tools.tell('state', state)
     this.tools.element('state').className = away === 0 ? 'well' : 'failed'
     if (news.length > 0) {
@@ -135,19 +135,23 @@ export class NodesView {
 
   rowOf({ name, url, role, status, isCoordinator, files, bytes }: ShownNode): PageElement {
     const { tools } = this
-    const words = { HEALTHY: 'well', DEGRADED: 'silent', DOWN: 'down' }[status]
     const called = tools.make('th', '', this.linkTo(url, role, name))
     called.setAttribute('scope', 'row')
     if (isCoordinator) called.append(tools.make('span', 'badge', 'coordinator'))
-    const state = tools.make('td', status === 'HEALTHY' ? 'well' : 'failed', words)
+    const state = tools.make('td', status === 'HEALTHY' ? 'well' : 'failed', status.toLowerCase())
     const held = [files.toLocaleString('en'), tools.size(bytes)].map((text) => tools.make('td', 'number', text))
     return tools.make('tr', '', called, state, ...held)
   }
 
-  /** Links to another node's page, which is useful if this node fails. Workers serve no page. */
+  /**
+   * Links to another node's page, which is useful if this node fails. Workers serve no page. A browser that came through
+   * a gateway, a proxy or a published port may not reach the nodes' own URLs.
+   */
   linkTo(url: string, role: string, name: string): PageElement {
     const words = this.tools.name(name)
-    if (role === 'WORKER' || !/^https?:\/\//.test(url)) return words
+    const spell = (own: string): string => own.replace('//localhost', '//127.0.0.1').replace(/:443$/, '')
+    const isDirect = [...this.nodes.keys()].some((own) => spell(own) === spell(this.tools.window.location.origin))
+    if (!isDirect || role === 'WORKER' || !/^https?:\/\//.test(url)) return words
     const link = this.tools.make('a', '', words)
     link.setAttribute('href', url)
     return link

@@ -252,7 +252,7 @@ describe.skipIf(!hasBrowser)(`the DistriSearch web page in ${browser}`, { timeou
     const called = await text(page, `#nodes [href="${nodes[2]!.url}"]`)
     await nodes[2]!.node.kill()
     await shows(page, '#news', new RegExp(`${called}.* is down`))
-    await shows(page, '#state', /1 not answering$/)
+    await shows(page, '#state', /1 not healthy$/)
     await finds(page, 'gull.txt')
     await nodes[0]!.node.kill()
     await shows(page, '#state', /^This node is not responding/)
