@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs a command beside a private Podman engine, with base images made from this machine's programs.
-# Usage, as root: container-engine.sh FOLDER COMMAND…   `docker` and `docker-compose` must be on the PATH.
+# Usage, as root: container-engine.sh FOLDER COMMAND…   `docker` and `docker-compose` must be on the PATH,
+# and with PETREL_TEST_EXTENDED also `prometheus`.
 # Bridges, firewall rules, mounts and processes are in new namespaces, so they all end with the command.
 set -euo pipefail
 [ "$$" = 1 ] || exec unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$@"
@@ -19,7 +20,11 @@ export ENGINE_SOCKET=$engine/engine.sock DOCKER_HOST=unix://$engine/engine.sock 
 # Podman has no BuildKit.
 export DOCKER_BUILDKIT=0
 export NODE_IMAGE=localhost/base DOCKER_CLI_IMAGE=localhost/docker-cli RABBITMQ_IMAGE=localhost/rabbitmq
+export PROMETHEUS_IMAGE=localhost/prometheus GRAFANA_IMAGE=localhost/grafana
 unset DOCKER_CONTEXT
+# The printed commands say `docker compose`.
+mkdir -p "$DOCKER_CONFIG/cli-plugins"
+ln -s "$(type -P docker-compose)" "$DOCKER_CONFIG/cli-plugins"
 
 # crun refuses hybrid cgroups, and Podman's default limits can exceed the host's.
 cat >"$CONTAINERS_CONF" <<END
@@ -62,6 +67,13 @@ import_image() { # import_image ROOT NAME OPTION…
 }
 
 add_programs "$engine/base" node cp chmod chown find ln
+# The folders and owners of node:24-slim, in which the user node can write only to its home and the temporary folders.
+install -d -m 755 "$engine"/base/{home,media,mnt,opt,run,srv,var}
+install -d -m 700 "$engine/base/root"
+install -d -m 1777 "$engine/base/var/tmp"
+install -d -m 755 -o 1000 -g 1000 "$engine/base/home/node"
+printf 'root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/home/node:/bin/sh\n' >"$engine/base/etc/passwd"
+printf 'root:x:0:\nnode:x:1000:\n' >"$engine/base/etc/group"
 # Unlike the official one, this docker command is linked dynamically.
 add_libraries "$engine/base" "$(type -P docker)"
 import_image "$engine/base" "$NODE_IMAGE"
@@ -76,6 +88,16 @@ if [ -n "${PETREL_TEST_EXTENDED:-}" ]; then
   echo 'rabbitmq:x:999:999::/var/lib/rabbitmq:/bin/sh' >"$rabbit/etc/passwd"
   install -d -o 999 -g 999 "$rabbit"/var/{lib,log}/rabbitmq
   import_image "$rabbit" "$RABBITMQ_IMAGE" --change 'CMD ["rabbitmq-server"]' --change 'ENV HOME=/var/lib/rabbitmq'
+
+  add_programs "$engine/prometheus" prometheus
+  install -d -o 65534 -g 65534 "$engine/prometheus/prometheus"
+  import_image "$engine/prometheus" "$PROMETHEUS_IMAGE" --change 'USER 65534:65534' --change 'ENTRYPOINT ["prometheus"]'
+
+  # Neither Debian nor conda-forge has Grafana.
+  add_programs "$engine/grafana" node
+  cp "$(dirname "$0")/grafana-stand-in.mjs" "$engine/grafana"
+  install -d -o 472 "$engine/grafana/var/lib/grafana"
+  import_image "$engine/grafana" "$GRAFANA_IMAGE" --change 'USER 472' --change 'ENTRYPOINT ["node","/grafana-stand-in.mjs"]'
 fi
 
 podman system service --time 0 "$DOCKER_HOST" 2> >(grep -v systemd >&2) &

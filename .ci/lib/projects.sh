@@ -32,9 +32,9 @@ containers() { # the generated Compose projects, on a private engine
   dpkg -s "${packages[@]}" &>/dev/null || from_debian "${packages[@]}" || return 0
   pack && from_conda compose docker-compose docker-cli || return 0
   step 'install the package for containers' 600 npm install --silent --prefer-offline --prefix "$user" "$tarball" rabbitmq-client@5 || return 0
-  step 'the systems in containers' 1800 env "PATH=$work/compose/bin:$PATH" "PETREL_TEST_PACKAGE=$user/node_modules/petrel" \
+  step 'the systems in containers' 3600 env "PATH=$work/compose/bin:$PATH" "PETREL_TEST_PACKAGE=$user/node_modules/petrel" \
     bash "$root/.ci/lib/container-engine.sh" "$work" \
-    node "$root/node_modules/vitest/vitest.mjs" run --root "$root" --reporter=verbose test/systems/compose/engine.extended.test.ts || true
+    node "$root/node_modules/vitest/vitest.mjs" run --root "$root" --reporter=verbose --project extended test/systems/compose || true
 }
 
 aws_examples() {

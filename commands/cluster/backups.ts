@@ -1,5 +1,11 @@
 import { attempt, NotDone } from '../../systems/cluster/attempt.ts'
-import { type BackupEntry, type BackupSummary, readBackup, writeBackup } from '../../systems/cluster/backup-file.ts'
+import {
+  type BackupEntry,
+  type BackupSummary,
+  readBackup,
+  storeBackup,
+  writeBackup,
+} from '../../systems/cluster/backup-file.ts'
 import { configuredHere, isSetUp, NODE_NAME, rawParameters } from '../../systems/cluster/configuration.ts'
 import { dataDirectoryOf, type Layout } from '../../systems/cluster/layout.ts'
 import { ownUrl } from '../../systems/cluster/node-by-itself.ts'
@@ -17,8 +23,12 @@ import { schemaWords } from '../../runtime/schema-words.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { fetchUntil } from '../../systems/cluster/deadline.ts'
+import { checkedFetch } from '../../systems/cluster/other-cluster.ts'
+import { isInsideContainer } from '../../systems/compose/inside.ts'
+import { readPublished, runsInContainers, throughPublishedPorts } from '../../systems/compose/published.ts'
+import { describeRecoveryInContainers, describeRestoreInContainers } from './container-advice.ts'
 
-const DEFAULT_RETRY_MS = 30_000
+export const DEFAULT_RETRY_MS = 30_000
 
 interface Source {
   readonly layout: Layout
@@ -40,23 +50,34 @@ export function backupWork(
   source: Source,
   [action = '', ...args]: readonly string[],
 ): ((deadline: AbortSignal) => Promise<Shown>) | string | undefined {
-  const { system } = source
+  const { layout, system } = source
   if (!hasBackupFiles(system)) return undefined
   const [first = '', second = ''] = args
-  if (action === 'restore')
-    return `A backup is restored into a new cluster: petrel setup ${system.name} --restore FILE --directory NEW.`
-  if (action === 'recover' && system.membership === 'fixed')
-    return args.length === 2 && NODE_NAME.test(first)
-      ? () => attempt(() => recover(source, first, second))
-      : 'Usage: recover SERVER FILE.'
+  if (action === 'restore') {
+    const compose = runsInContainers(layout) || isInsideContainer() ? ' --compose' : ''
+    return `A backup is restored into a new cluster: petrel setup ${system.name}${compose} --restore FILE --directory NEW.`
+  }
+  if (action === 'recover' && system.membership === 'fixed') {
+    if (args.length !== 2 || !NODE_NAME.test(first)) return 'Usage: recover SERVER FILE.'
+    // The data folder on the host has only the initial disks.
+    if (runsInContainers(layout)) return describeRecoveryInContainers(layout, system.name, first, second)
+    return () => attempt(() => recover(source, first, second))
+  }
   if (action !== 'backup' && action !== 'verify') return undefined
   if (args.length !== 1) return `Usage: ${action} FILE.`
   return (deadline) =>
     attempt(async () =>
-      action === 'verify'
-        ? verified(first, await readBackup(first, system.name))
-        : save(source, first, await contentsOf(source, deadline)),
+      action === 'verify' ? verified(first, await readBackup(first, system.name)) : backUp(source, first, deadline),
     )
+}
+
+async function backUp(source: Source, file: string, deadline: AbortSignal): Promise<Shown> {
+  const { layout, system, cluster, timeoutMs = DEFAULT_RETRY_MS } = source
+  const api = system.membership === 'fixed' ? readPublished(layout)?.[0] : undefined
+  if (api === undefined) return save(source, file, await contentsOf(source, deadline))
+  const { downloadBackup } = await import('../../systems/raft-kv/backup-over-http.ts')
+  const content = downloadBackup(fetchUntil(checkedFetch(fetch, cluster), deadline), nodeUrl(api, 'http'), timeoutMs)
+  return verified(file, await storeBackup(file, system.name, content))
 }
 
 /** Whether a request reads only files, and must therefore work with a damaged configuration. */
@@ -74,7 +95,8 @@ async function contentsOf(source: Source, deadline: AbortSignal): Promise<Conten
   const nodes = address === undefined ? nodesHere(layout, system) : []
   const oneUrl = address === undefined ? ownUrl(system) : nodeUrl(address, system.scheme)
   const urls = nodes.length > 0 ? nodes.map(({ url }) => url) : [oneUrl]
-  const fetch = fetchUntil(operatorFetch(system, layout.keyFile, cluster), deadline)
+  const fetchAsOperator = throughPublishedPorts(layout, system, operatorFetch(system, layout.keyFile, cluster))
+  const fetch = fetchUntil(fetchAsOperator, deadline)
   const views = await Promise.all(urls.map((url) => membersAt(fetch, url)))
   if (cluster?.hasAdmitted === false && cluster.foreign.size > 0) throw new NotDone('no node of this cluster responds')
   // A restored ring has other nodes, so they all get the largest number of tokens.
@@ -90,11 +112,11 @@ async function save({ layout, system }: Source, file: string, { entries, tokens 
 }
 
 function verified(file: string, { keys, startedAt }: BackupSummary): Shown {
-  return {
-    outcome: 'yes',
-    text: `${file} is a verified backup of ${plural(keys, 'key')}, started at ${startedAt}.`,
-    document: { file, keys, startedAt },
-  }
+  const contents = `${plural(keys, 'key')}, started at ${startedAt}`
+  const text = isInsideContainer()
+    ? `${file} in this container holds ${contents}. It is a backup only once petrel client has checked it on the host.`
+    : `${file} is a verified backup of ${contents}.`
+  return { outcome: 'yes', text, document: { file, keys, startedAt } }
 }
 
 async function recover(source: Source, server: string, file: string): Promise<Shown> {
@@ -131,10 +153,16 @@ export async function withBackup(
   system: AnySystem,
   file: string | undefined,
   options: SetUpOptions,
+  inContainers = false,
 ): Promise<SetUpOptions & { readonly restoredKeys?: number }> {
   if (file === undefined) return options
   if (!hasBackupFiles(system))
-    throw new UsageError('other-option', `Restore a checkpoint with petrel up ${system.name} --restore FOLDER.`)
+    throw new UsageError(
+      'other-option',
+      inContainers
+        ? `Repeat this command without --restore. ${describeRestoreInContainers(layout, system.name, file)}`
+        : `Restore a checkpoint with petrel up ${system.name} --restore FOLDER.`,
+    )
   if (!isUnused(layout))
     throw new UsageError('not-empty', `${layout.directory} already holds a cluster. Restore into another --directory.`)
   const entries: BackupEntry[] = []

@@ -9,6 +9,9 @@ import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
 import { print, warn } from '../../runner/terminal/output.ts'
 import { addressTaken } from './run-node.ts'
 import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
+import { isInsideContainer } from '../../systems/compose/inside.ts'
+import { backupRoute } from '../../systems/raft-kv/backup-over-http.ts'
+import { DEFAULT_RETRY_MS } from './backups.ts'
 
 /** Serves the web page and HTTP API of a system's client until interrupted. Returns the exit code. */
 export async function clientPage(
@@ -20,7 +23,9 @@ export async function clientPage(
   const { client, name } = options.system
   if (client.web === undefined) throw new UsageError('no-page', `--http is not supported by the ${name} client.`)
   const interruption = listenForInterruption(['SIGINT', 'SIGTERM', 'SIGHUP'])
-  const edge = clientWeb(client, client.web, listen, allowedHosts)
+  // A backup lists every key, which the API otherwise does not. Only containers need this way to the host.
+  const backupRoutes = isInsideContainer() ? [backupRoute(options, DEFAULT_RETRY_MS)] : []
+  const edge = clientWeb(client, client.web, listen, allowedHosts, backupRoutes)
   const session = await open({ ...options, services: { page: edge } }, listen)
   try {
     print(`${name} is at http://${formatAddress(edge.address!)}/ until Ctrl-C.`)

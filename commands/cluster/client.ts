@@ -19,7 +19,8 @@ import { readClient } from '../../systems/cluster/configuration.ts'
 import { knownClusterOf, refusalOf, withForeign } from '../../systems/cluster/other-cluster.ts'
 import { backupWork, isOffline } from './backups.ts'
 import { describeSilent, runWithDeadline } from '../../systems/cluster/deadline.ts'
-import { refuseContainers } from '../../systems/compose/published.ts'
+import { refuseContainers, runsInContainers } from '../../systems/compose/published.ts'
+import { warnIfSavedInContainer } from './container-advice.ts'
 
 export interface ClientOptions {
   readonly directory?: string
@@ -43,6 +44,7 @@ const DEFAULT_TIMEOUT_MS = 30_000
 export async function clientCommand(name: string, words: readonly string[], options: ClientOptions): Promise<number> {
   const layout = layoutOf(options.directory ?? defaultDirectory(name))
   const system = withTlsScheme(await systemOf(name), tlsFor(layout).tls !== undefined)
+  warnIfSavedInContainer(words)
   if (system.membership === 'open') {
     const address = options.address === undefined ? undefined : addressIn(options.address)
     const hasDirectory = options.directory !== undefined
@@ -55,9 +57,10 @@ export async function clientCommand(name: string, words: readonly string[], opti
       address,
     })
   }
-  if (words[0] !== 'verify') refuseContainers(layout, ['exec', 'n1', 'petrel', 'client', name, ...words])
   const cluster = isOffline(words) ? undefined : knownClusterOf(layout)
   const place = { layout, system, client: options.name, timeoutMs: options.timeout, cluster }
+  const backup = backupWork(place, words)
+  if (backup === undefined) refuseContainers(layout, ['exec', 'n1', 'petrel', 'client', name, ...words])
   if (options.http !== undefined) {
     if (words.length > 0)
       throw new UsageError('bad-request', `--http cannot be combined with a request ("${words.join(' ')}").`)
@@ -70,10 +73,9 @@ export async function clientCommand(name: string, words: readonly string[], opti
     throw new UsageError('no-request', `--json requires a request, such as petrel client ${name} get KEY --json.`)
   }
   // These need no session, and `verify` and `recover` must work without a configuration.
-  const backup = backupWork(place, words)
   if (typeof backup === 'function') {
     const diagnose = async (): Promise<string | undefined> =>
-      isOffline(words) ? undefined : diagnoseInNewSession(place)
+      isOffline(words) || runsInContainers(layout) ? undefined : diagnoseInNewSession(place)
     const shown = await exitingOnSignals(() =>
       runWithDeadline({ timeoutMs: place.timeoutMs, diagnose, say: warn }, backup),
     )

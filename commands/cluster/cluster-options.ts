@@ -186,6 +186,12 @@ function addSetup(program: Command): void {
         'addresses',
       ]),
     )
+    .option('--monitoring', 'With --compose, add Prometheus, and Grafana with a dashboard')
+    .option(
+      '--folder <folder>',
+      'distrisearch: with --compose, mount this folder read-only and index its files; repeat it for further nodes',
+      (folder: string, earlier: readonly string[] = []) => [...earlier, folder],
+    )
     .option('--rabbitmq', `${PIPELINES}: with --compose, use a RabbitMQ container as the broker`)
     .option(
       '--revive-containers',
@@ -197,7 +203,7 @@ function addSetup(program: Command): void {
   const own = ['rabbitmq', 'reviveContainers', ...addDeploymentOptions(setup)]
   setup.action(async (system, options, command) => {
     const pipeline = pipelineFor(system, command, {
-      shared: ['directory', 'host', 'basePort', 'tls', 'force', 'json', 'compose'],
+      shared: ['directory', 'host', 'basePort', 'tls', 'force', 'json', 'compose', 'monitoring'],
       own,
     })
     await end(

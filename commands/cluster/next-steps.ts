@@ -4,11 +4,13 @@ import { quoted } from '../../reports/text/quoted.ts'
 import { nodeUrl } from '../../runtime/net/addresses/node-url.ts'
 import { defaultDirectory, type Layout } from '../../systems/cluster/layout.ts'
 import { nodesHere } from '../../systems/cluster/ring/node-files.ts'
-import type { AnySystem } from '../../systems/cluster/system/system.ts'
+import { type AnySystem, hasBackupFiles } from '../../systems/cluster/system/system.ts'
 import { composeCommandOf, readPublished, runsInContainers } from '../../systems/compose/published.ts'
 
 export function describeClusterUse(layout: Layout, system: AnySystem): string {
-  return describeSteps(layout, clusterSteps(layout, system))
+  const backup = hasBackupFiles(system) ? `backup ${system.name}.backup` : `checkpoint ${system.name}-backup`
+  const backupSteps = runsInContainers(layout) ? [clientCommandOf(layout, system.name, backup)] : []
+  return describeSteps(layout, [...clusterSteps(layout, system), ...backupSteps])
 }
 
 export function describePipelineUse(layout: Layout, system: string): string {
@@ -34,14 +36,18 @@ function clusterSteps(layout: Layout, system: AnySystem): readonly string[] {
   return [client('set bird petrel') + pageHint]
 }
 
-function clientCommandOf({ directory }: Layout, system: string, request: string): string {
+export function startCommandOf(layout: Layout): string {
+  return `${composeCommandOf(layout)} up --build --wait`
+}
+
+export function clientCommandOf({ directory }: Layout, system: string, request: string): string {
   const isDefault = directory === resolve(defaultDirectory(system))
   return `petrel client ${system} ${request}${isDefault ? '' : ` --directory ${quoted(directory)}`}`
 }
 
 function describeSteps(layout: Layout, steps: readonly string[]): string {
   const lines = runsInContainers(layout)
-    ? ['Next:', `${composeCommandOf(layout)} up --build --wait`, ...steps]
+    ? ['Next:', startCommandOf(layout), ...steps]
     : ['Next, in another terminal:', ...steps]
   return lines.join('\n  ')
 }

@@ -65,8 +65,6 @@ export async function ringClient(
   }
   const backup = backupWork({ layout, system, client: '', timeoutMs: timeout, address, cluster }, words)
   if (typeof backup === 'string') throw new UsageError('bad-request', backup)
-  const inContainer = ['exec', 'n1', 'petrel', 'client', system.name, ...words]
-  if (backup !== undefined && !isOffline(words) && address === undefined) refuseContainers(layout, inContainer)
   if (backup !== undefined) return finish(backup)
   const createOperator = (signal: AbortSignal): RingOperator =>
     new RingOperator({
@@ -81,7 +79,7 @@ export async function ringClient(
   const own = wantsCertificate
     ? () => clientCertificate(layout)
     : system.client?.workOf(words, (result) => show(withForeign(result, known), words, json))
-  if (own === undefined) refuseContainers(layout, inContainer)
+  if (own === undefined) refuseContainers(layout, ['exec', 'n1', 'petrel', 'client', system.name, ...words])
   if (own === undefined) return finish((deadline) => workOf(system, layout, words, createOperator(deadline), address))
   if (address !== undefined)
     return finish((deadline) => own([nodeUrl(address, system.scheme)], givenKeyFile, cluster, deadline))

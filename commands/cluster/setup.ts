@@ -18,8 +18,10 @@ import { readPublished } from '../../systems/compose/published.ts'
 import { usesTls, withTlsScheme } from '../../systems/cluster/tls.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { describeClusterUse } from './next-steps.ts'
+import { describeGrafana, type MonitoringFlags, planGrafana } from './monitoring.ts'
+import { foldersToMount } from './watched-folder.ts'
 
-export interface SetupOptions {
+export interface SetupOptions extends MonitoringFlags {
   readonly servers?: number
   readonly clients?: number
   readonly directory?: string
@@ -28,7 +30,7 @@ export interface SetupOptions {
   readonly addresses?: string
   readonly tokens?: number
   readonly replicas?: number
-  readonly compose?: boolean
+  readonly folder?: readonly string[]
   readonly force?: boolean
   readonly tls?: boolean
   readonly restore?: string
@@ -49,21 +51,30 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
           servers: options.servers ?? system.defaults.servers,
           hosts: options.host ?? ['127.0.0.1'],
           basePort: options.basePort ?? readPublished(layout)?.[0]?.port,
+          sparePorts: options.monitoring === true ? 1 : 0,
         })
       : readAddresses(options.addresses)
+  const folders = foldersToMount(layout, system, options, Object.keys(onHost).length)
+  const grafana = planGrafana(options, Object.values(onHost).at(-1)!)
   const addresses = compose ? containerAddresses(onHost) : onHost
-  const { restoredKeys, ...wanted } = await withBackup(layout, system, options.restore, {
-    addresses,
-    clients: options.clients ?? system.defaults.clients,
-    ...openSetUp(system, options),
-    force: options.force === true,
-    tls: options.tls,
-  })
+  const { restoredKeys, ...wanted } = await withBackup(
+    layout,
+    system,
+    options.restore,
+    {
+      addresses,
+      clients: options.clients ?? system.defaults.clients,
+      ...openSetUp(system, options),
+      force: options.force === true,
+      tls: options.tls,
+    },
+    compose,
+  )
   const { servers, clients, withoutDisk } = await exitingOnSignals(async () =>
     // A signal cannot interrupt this synchronous call, so the directory is never left half written.
     setUp(layout, system, wanted),
   )
-  if (compose) writeProject(layout, clusterPlan(system, onHost))
+  if (compose) writeProject(layout, clusterPlan(system, onHost, folders), grafana)
   if (options.json === true) {
     const places = Object.fromEntries(Object.entries(addresses).map(([id, at]) => [id, formatAddress(at)]))
     printJson({
@@ -75,6 +86,7 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
       withoutDisk,
       restoredKeys,
       published: readPublished(layout)?.map(formatAddress),
+      grafana: grafana && formatAddress(grafana),
     })
   } else {
     print(
@@ -84,6 +96,8 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
         `  clients: ${clients.join(', ') || 'none'}; parameters: ${layout.parametersFile}`,
         ...withoutDisk.map((id) => `  ${id} has no disk here, and will not start without one`),
         ...(restoredKeys === undefined ? [] : [`  restored ${plural(restoredKeys, 'key')} from ${options.restore}`]),
+        ...folders.map((folder, index) => `  ${servers[index]} watches ${folder}`),
+        ...describeGrafana(layout, grafana),
         compose
           ? describeClusterUse(layout, withTlsScheme(system, usesTls(layout)))
           : describeNextStep(name, layout.directory, Object.values(addresses)),

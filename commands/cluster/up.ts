@@ -15,7 +15,7 @@ import { aborted, listenForInterruption } from '../../runner/terminal/interrupti
 import { endWithoutReaders, print, warn } from '../../runner/terminal/output.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { systemOf } from '../../systems/index.ts'
-import type { AnySystem } from '../../systems/cluster/system/system.ts'
+import { type AnySystem, hasBackupFiles } from '../../systems/cluster/system/system.ts'
 import { lockUp } from './lock-up.ts'
 import { tellLoginLink } from './login-link.ts'
 import { type TlsOptions, tlsWishes } from './tls-options.ts'
@@ -30,7 +30,8 @@ import { refuseFolder } from './watched-folder.ts'
 import { changeWords, tell, tellLine, tellLog, type Words } from './server-lines.ts'
 import { usesTls, withTlsScheme } from '../../systems/cluster/tls.ts'
 import { serversWithData } from '../../systems/cluster/setup/founders.ts'
-import { refuseContainers } from '../../systems/compose/published.ts'
+import { refuseContainers, runsInContainers } from '../../systems/compose/published.ts'
+import { describeRestoreInContainers } from './container-advice.ts'
 import { describeClusterUse } from './next-steps.ts'
 
 export interface UpOptions extends Omit<TlsOptions, 'clientListen'> {
@@ -55,6 +56,8 @@ export interface UpOptions extends Omit<TlsOptions, 'clientListen'> {
 export async function upCommand(name: string, options: UpOptions): Promise<number> {
   const bundled = await systemOf(name)
   const layout = layoutOf(options.directory ?? defaultDirectory(name))
+  if (options.restore !== undefined && runsInContainers(layout) && !hasBackupFiles(bundled))
+    throw new UsageError('in-containers', describeRestoreInContainers(layout, name, options.restore))
   refuseContainers(layout, ['up'])
   const system = systemAt(layout, options.bug === undefined ? bundled : await bundled.withBugs(), options)
   refuseFolder(

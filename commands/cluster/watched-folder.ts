@@ -1,5 +1,9 @@
-import { statSync } from 'node:fs'
+import { existsSync, realpathSync, statSync } from 'node:fs'
+import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
 import { UsageError } from '../../explore/usage-error.ts'
+import { warn } from '../../runner/terminal/output.ts'
+import type { Layout } from '../../systems/cluster/layout.ts'
+import { CONTAINER_USER_ID } from '../../systems/compose/image.ts'
 import type { AnySystem, NodeRole } from '../../systems/cluster/system/system.ts'
 
 interface FolderOptions {
@@ -29,4 +33,46 @@ export function refuseFolder(
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true) return
   if (dataDirectories.some((directory) => system.hasWatched!(directory, folder))) return
   throw new UsageError('no-folder', `--folder ${folder}: there is no such folder.`)
+}
+
+/** Checks the folders of `setup --compose --folder`, and returns their real paths. */
+export function foldersToMount(
+  layout: Layout,
+  system: AnySystem,
+  { folder: folders = [], compose }: { readonly folder?: readonly string[]; readonly compose?: boolean },
+  nodes: number,
+): readonly string[] {
+  for (const folder of folders) refuseFolder(system, { folder }, [])
+  if (folders.length > 0 && compose !== true)
+    throw new UsageError('bad-option', `--folder needs --compose. Without containers, pass it to petrel up.`)
+  if (folders.length > nodes)
+    throw new UsageError('bad-option', `A node watches one folder. Add --nodes ${folders.length}.`)
+  return folders.map((folder) => {
+    const path = realpathSync(folder)
+    if (contains(path, realPathOf(layout.configuration)))
+      throw new UsageError(
+        'bad-folder',
+        `--folder ${folder} contains the cluster key, which every user could then download. Choose a --directory outside it.`,
+      )
+    if (!isReadableInContainers(path))
+      warn(`The nodes run as user ${CONTAINER_USER_ID}, who may not be allowed to read ${folder}.`)
+    return path
+  })
+}
+
+function contains(folder: string, path: string): boolean {
+  const way = relative(folder, path)
+  return way.split(sep)[0] !== '..' && !isAbsolute(way)
+}
+
+/** Resolves the links in a path whose end need not exist yet. */
+function realPathOf(path: string): string {
+  return existsSync(path) ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path))
+}
+
+/** On other platforms the engine runs in a virtual machine, which maps the owners. */
+function isReadableInContainers(folder: string): boolean {
+  const { uid, gid, mode } = statSync(folder)
+  const readAndEnter = uid === CONTAINER_USER_ID ? 0o500 : gid === CONTAINER_USER_ID ? 0o050 : 0o005
+  return process.platform !== 'linux' || (mode & readAndEnter) === readAndEnter
 }

@@ -1,4 +1,5 @@
 import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
+import type { Address } from '../../sim/machine/machine.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Layout } from '../../systems/cluster/layout.ts'
 import {
@@ -11,10 +12,10 @@ import { writeProject } from '../../systems/compose/project.ts'
 import { readPublished } from '../../systems/compose/published.ts'
 import { DEFAULT_GATEWAY, type PipelineDeployment } from '../../systems/pipeline/deployment.ts'
 import { brokerAt } from '../../systems/pipeline/node.ts'
+import { type MonitoringFlags, planGrafana } from '../cluster/monitoring.ts'
 import { BROKER_VARIABLE } from './broker-url.ts'
 
-export interface ContainerFlags {
-  readonly compose?: boolean
+export interface ContainerFlags extends MonitoringFlags {
   readonly rabbitmq?: boolean
   readonly reviveContainers?: boolean
   readonly monitors?: number
@@ -61,6 +62,10 @@ export function writeContainers(
 ): void {
   if (flags.rabbitmq === true) createRabbitMqAccount(layout)
   if (url !== undefined) writeBrokerUrl(layout, url)
-  const port = flags.basePort ?? readPublished(layout)?.[0]?.port ?? DEFAULT_GATEWAY.port
-  writeProject(layout, pipelinePlan(layout, system, deployment, { ...DEFAULT_GATEWAY, port }))
+  const gateway = publishedGateway(layout, flags)
+  writeProject(layout, pipelinePlan(layout, system, deployment, gateway), planGrafana(flags, gateway))
+}
+
+export function publishedGateway(layout: Layout, { basePort }: ContainerFlags): Address {
+  return { ...DEFAULT_GATEWAY, port: basePort ?? readPublished(layout)?.[0]?.port ?? DEFAULT_GATEWAY.port }
 }

@@ -24,7 +24,8 @@ import { chooseClusterId } from '../../systems/cluster/setup/cluster-id.ts'
 import { inContainers } from '../../systems/compose/pipeline-plan.ts'
 import { refuseOtherKind } from '../../systems/compose/project.ts'
 import { readPublished } from '../../systems/compose/published.ts'
-import { checkContainerFlags, type ContainerFlags, writeContainers } from './set-up-containers.ts'
+import { checkContainerFlags, type ContainerFlags, publishedGateway, writeContainers } from './set-up-containers.ts'
+import { describeGrafana, planGrafana } from '../cluster/monitoring.ts'
 import { describePipelineUse } from '../cluster/next-steps.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
@@ -71,6 +72,7 @@ export async function pipelineSetupCommand(entry: PipelineEntry, flags: SetupFla
   const url = brokerUrl(flags)
   if (url !== undefined) await brokerAt(url)
   await checkContainerFlags(layout, flags, url)
+  const grafana = planGrafana(flags, publishedGateway(layout, flags))
   const containerMonitors = flags.reviveContainers === true ? before?.monitors || DEFAULT_MONITORS : 0
   const wanted = compose ? { monitors: containerMonitors, ...flags } : flags
   const merged = await withFlags(entry, before, wanted, url !== undefined || flags.rabbitmq === true)
@@ -88,12 +90,14 @@ export async function pipelineSetupCommand(entry: PipelineEntry, flags: SetupFla
       directory: layout.directory,
       servers: Object.fromEntries(servers),
       published: readPublished(layout)?.map(formatAddress),
+      grafana: grafana && formatAddress(grafana),
     })
   else
     print(
       [
         `${entry.name} is set up in ${layout.directory}`,
         ...servers.map(([id, address]) => `  ${id.padEnd(13)} ${address}`),
+        ...describeGrafana(layout, grafana),
         compose ? describePipelineUse(layout, entry.name) : describeStart(layout, entry.name, deployment),
       ].join('\n'),
     )

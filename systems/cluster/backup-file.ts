@@ -29,35 +29,43 @@ const entrySchema = z.tuple([z.string(), z.string()], z.string())
 export type BackupHeader = z.infer<typeof headerSchema>
 export type BackupSummary = BackupHeader & { readonly keys: number }
 
-/**
- * Writes JSON lines: a header, one array per key, and a trailer with the SHA-256 of the lines before it. The file gets
- * its name only after it has been synced, read back and verified.
- */
-export async function writeBackup(
-  file: string,
+/** The lines of a backup: a header, one JSON array per key, and a trailer with the SHA-256 of the lines before it. */
+export async function* backupLines(
   header: BackupHeader,
   entries: AsyncIterable<BackupEntry> | Iterable<BackupEntry>,
-): Promise<BackupSummary> {
-  if (existsSync(file)) throw new UsageError('bad-backup', `${file} already exists. Choose another name.`)
-  const temporary = `${file}.${process.pid}.partial`
+): AsyncGenerator<string> {
   const hash = createHash('sha256')
   const lineOf = (value: object): string => {
     const line = `${JSON.stringify(value)}\n`
     hash.update(line)
     return line
   }
+  yield lineOf({ format: FORMAT, version: VERSION, ...header })
+  for await (const entry of entries) yield lineOf(entry)
+  yield `${JSON.stringify({ sha256: hash.digest('hex') })}\n`
+}
+
+export function writeBackup(
+  file: string,
+  header: BackupHeader,
+  entries: AsyncIterable<BackupEntry> | Iterable<BackupEntry>,
+): Promise<BackupSummary> {
+  return storeBackup(file, header.system, backupLines(header, entries))
+}
+
+/** The file gets its name only after it has been synced, read back and verified. */
+export async function storeBackup(
+  file: string,
+  system: string,
+  content: AsyncIterable<string | Uint8Array>,
+): Promise<BackupSummary> {
+  if (existsSync(file)) throw new UsageError('bad-backup', `${file} already exists. Choose another name.`)
+  const temporary = `${file}.${process.pid}.partial`
   const cancelRemoval = removeAtExit([temporary])
   try {
     removeAbandoned(file)
-    await pipeline(
-      async function* () {
-        yield lineOf({ format: FORMAT, version: VERSION, ...header })
-        for await (const entry of entries) yield lineOf(entry)
-        yield `${JSON.stringify({ sha256: hash.digest('hex') })}\n`
-      },
-      createWriteStream(temporary, { fd: openSync(temporary, 'w', 0o600), flush: true }),
-    )
-    const summary = await readBackup(temporary, header.system)
+    await pipeline(content, createWriteStream(temporary, { fd: openSync(temporary, 'w', 0o600), flush: true }))
+    const summary = await readBackup(temporary, system)
     renameSync(temporary, file)
     syncWayToNow(file)
     return summary

@@ -1,16 +1,29 @@
 import type { Address } from '../../sim/machine/machine.ts'
 import type { PeerService } from '../../runtime/host/services.ts'
-import { HttpEdge, type HttpEdgeOptions } from '../../runtime/http/http-edge.ts'
+import { HttpEdge } from '../../runtime/http/http-edge.ts'
+import { ANYBODY } from '../../runtime/http/policy.ts'
+import type { AnyRoute, HttpAnswer } from '../../runtime/http/routes.ts'
 import type { StreamListener, StreamTransport } from '../../runtime/net/streams/stream-transport.ts'
+import type { NodeEdge } from './system/system.ts'
 
-/** A separate port for clients. It serves neither node-to-node streams nor internal routes. */
+/** The status is that of the other internal routes, which do not exist on this port. */
+const NEEDS_KEY: HttpAnswer = { status: 404, body: { error: 'on this port, that request needs the cluster key' } }
+
+/** A separate port for clients. It serves no node-to-node streams, and no internal routes except `forKeyHolder`. */
 export function clientPort(
   address: Address,
-  edge: Omit<HttpEdgeOptions, 'listen'>,
+  { forKeyHolder, ...edge }: NodeEdge,
   listen: StreamTransport['listen'],
 ): PeerService {
-  const routes = edge.routes.filter(({ right = 'internal:unnamed' }) => !right.startsWith('internal:'))
-  const http = new HttpEdge({ ...edge, routes })
+  const needsKey = ({ right }: AnyRoute): boolean => forKeyHolder !== undefined && right === forKeyHolder.right
+  const http = new HttpEdge({
+    ...edge,
+    routes: edge.routes.filter((route) => !isInternal(route) || needsKey(route)),
+    admit: async (request, route, response) => {
+      if (needsKey(route) && !(await forKeyHolder!.isSigned(request))) return NEEDS_KEY
+      return edge.admit?.(request, route, response) ?? ANYBODY
+    },
+  })
   let listener: StreamListener | undefined
   return {
     attach: (host) => http.attach(host),
@@ -23,4 +36,8 @@ export function clientPort(
       await Promise.all([listener?.close(), http.stop()])
     },
   }
+}
+
+function isInternal({ right = 'internal:unnamed' }: AnyRoute): boolean {
+  return right.startsWith('internal:')
 }

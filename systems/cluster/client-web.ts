@@ -1,6 +1,6 @@
 import type { Address, Tagged } from '../../sim/machine/machine.ts'
 import { HttpEdge } from '../../runtime/http/http-edge.ts'
-import type { HttpAnswer, HttpQuestion } from '../../runtime/http/routes.ts'
+import type { HttpAnswer, HttpQuestion, ServedRoute } from '../../runtime/http/routes.ts'
 import type { ClientRequest, Shown, SystemClient, SystemWeb, WebRoute } from './system/system.ts'
 import { acceptedNames } from './host-names.ts'
 
@@ -19,6 +19,7 @@ export function clientWeb(
   web: SystemWeb,
   listen: Address,
   allowedHosts?: readonly string[],
+  otherRoutes: readonly ServedRoute[] = [],
 ): HttpEdge {
   const waiting = new Map<number, PendingRequest>()
   const ask = (route: WebRoute, question: HttpQuestion): Tagged | HttpAnswer => {
@@ -33,7 +34,10 @@ export function clientWeb(
     ...acceptedNames([listen], allowedHosts),
     pages: { '/': web.page },
     limits: { answerMs: RESPONSE_TIMEOUT_MS, bodyBytes: MAX_BODY_BYTES },
-    routes: web.routes.map((route) => ({ ...route, ask: (question: HttpQuestion) => ask(route, question) })),
+    routes: [
+      ...web.routes.map((route) => ({ ...route, ask: (question: HttpQuestion) => ask(route, question) })),
+      ...otherRoutes,
+    ],
     withdraw: web.withdraw,
     answer: (message) => {
       const id = client.idOf(message)

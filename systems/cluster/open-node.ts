@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import type { Address } from '../../sim/machine/machine.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import type { PeerServices } from '../../runtime/host/services.ts'
-import { HttpEdge, type HttpEdgeOptions } from '../../runtime/http/http-edge.ts'
+import { HttpEdge } from '../../runtime/http/http-edge.ts'
 import { sharedPort } from '../../runtime/http/shared-port.ts'
 import { silentLog } from '../../runtime/log/log.ts'
 import { addressOfUrl } from '../../runtime/net/addresses/node-url.ts'
-import type { OpenNodeConfiguration, OpenSystem } from './system/system.ts'
+import type { NodeEdge, OpenNodeConfiguration, OpenSystem } from './system/system.ts'
 import { nodeTransport } from '../../runtime/tls/node-transport.ts'
 import { clientPort } from './client-port.ts'
 import { type ServerWishes, tapFor } from './server-wishes.ts'
@@ -82,7 +82,7 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, options: Ser
 function listenerOptions(
   { scheme, access }: OpenSystem,
   node: OpenNode & { readonly keyFile: string },
-  edge: Omit<HttpEdgeOptions, 'listen'>,
+  edge: NodeEdge,
   services: PeerServices | undefined,
   { certificate: forClients, clientListen, allowedHosts, log = silentLog }: ServerWishes,
 ): Pick<HostOptions, 'services' | 'streams'> {

@@ -4,12 +4,14 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { packageRoot } from '../../runner/project/version.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
+import { CONTAINER_VARIABLE } from './inside.ts'
 
 export const IMAGE_FOLDER = 'image'
 export const NODE_IMAGE = 'node:24-slim'
-export const DOCKER_CLI_IMAGE = 'docker:cli'
+export const DOCKER_CLI_IMAGE = 'docker:29-cli'
 /** The user `node` of the official images. As a number, it also works in other images. */
-export const CONTAINER_USER = '1000:1000'
+export const CONTAINER_USER_ID = 1000
+export const CONTAINER_USER: string = `${CONTAINER_USER_ID}:${CONTAINER_USER_ID}`
 export const WORKING_DIRECTORY = '/srv'
 
 /** Types and source maps are much of the packages' size, and are never loaded. */
@@ -44,6 +46,7 @@ function dockerfile(hasDockerCli: boolean): string {
     'FROM $NODE_IMAGE',
     ...(hasDockerCli ? ['COPY --from=docker-cli /usr/local/bin/docker /usr/local/bin/docker'] : []),
     'RUN ln -s /opt/petrel/bin/petrel.js /usr/local/bin/petrel',
+    `ENV ${CONTAINER_VARIABLE}=1`,
     `USER ${CONTAINER_USER}`,
     `WORKDIR ${WORKING_DIRECTORY}`,
     'ENTRYPOINT ["node", "/opt/petrel/bin/petrel.js"]',

@@ -1,6 +1,6 @@
 /** The containers of a data pipeline. */
 import { randomBytes } from 'node:crypto'
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { nodeLabel } from '../../runtime/supervisor/container-peer.ts'
 import type { Address, NodeId } from '../../sim/machine/machine.ts'
@@ -17,25 +17,37 @@ import { placed } from '../pipeline/placement.ts'
 import {
   type ComposePlan,
   containerPath,
-  healthCheck,
   NODE_PORT,
   nodeService,
   type PetrelService,
   projectNameOf,
 } from './project.ts'
+import { composeFileOf } from './published.ts'
+import { healthCheck, LOGGING } from './service.ts'
 
 const BROKER_URL_FILE = 'broker.url'
 const RABBITMQ_ACCOUNT_FILE = 'rabbitmq.env'
 
+/** The newest series that the broker's client is tested with. */
+const RABBITMQ_IMAGE = 'rabbitmq:4.2'
+
 const RABBITMQ_SERVICE = {
-  image: '${RABBITMQ_IMAGE:-rabbitmq:4}',
   // RabbitMQ stores its data under its host name, which would otherwise change with the container.
   hostname: 'rabbitmq',
   user: 'rabbitmq',
   restart: 'unless-stopped',
+  logging: LOGGING,
   env_file: `configuration/${RABBITMQ_ACCOUNT_FILE}`,
   volumes: ['rabbitmq:/var/lib/rabbitmq'],
   healthcheck: healthCheck(['rabbitmq-diagnostics', '-q', 'check_running']),
+}
+
+/** A project keeps the image that it has. RabbitMQ cannot open a volume that a newer series has used. */
+function rabbitMqService(layout: Layout): object {
+  const file = composeFileOf(layout)
+  const before = existsSync(file) ? readFileSync(file, 'utf8') : ''
+  const [, image = RABBITMQ_IMAGE] = /\$\{RABBITMQ_IMAGE:-([^}]+)\}/.exec(before) ?? []
+  return { image: `\${RABBITMQ_IMAGE:-${image}}`, ...RABBITMQ_SERVICE }
 }
 
 /** Nodes find each other by the names of their services. */
@@ -87,7 +99,7 @@ export function pipelinePlan(
   return {
     system,
     services: hasMonitors ? [...services, supervisorService(system, project, nodes)] : services,
-    otherServices: hasRabbitMqContainer(layout) ? { rabbitmq: RABBITMQ_SERVICE } : {},
+    otherServices: hasRabbitMqContainer(layout) ? { rabbitmq: rabbitMqService(layout) } : {},
     optionalPackages: usesRabbitMq ? ['rabbitmq-client'] : [],
     hasDockerCli: hasMonitors,
   }

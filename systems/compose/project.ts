@@ -17,7 +17,9 @@ import {
   WORKING_DIRECTORY,
   writeImage,
 } from './image.ts'
+import { MONITORING_NETWORK, writeMonitoring } from './monitoring/monitoring.ts'
 import { composeFileOf, runsInContainers, writePublished } from './published.ts'
+import { healthCheck, LOGGING, UNPRIVILEGED } from './service.ts'
 
 /** Every container has an address of its own, so all nodes use the same ports. */
 export const NODE_PORT = 7101
@@ -30,11 +32,13 @@ const INIT = 'init'
 export interface PetrelService {
   readonly name: NodeId
   readonly command: readonly string[]
-  readonly healthUrl: string
-  readonly hasData: boolean
+  /** Where a service that is not a node reports its health. Nodes have `/readyz` beside their metrics. */
+  readonly healthUrl?: string
+  /** The service's name on the nodes' network, if its own name also stands for another network. */
+  readonly internalName?: string
   readonly published?: { readonly address: Address; readonly containerPort: number } | undefined
   readonly startsAfter?: readonly string[]
-  readonly mounts?: readonly string[]
+  readonly mounts?: readonly (string | object)[]
   /** Compose attributes that replace the defaults. */
   readonly attributes?: object
 }
@@ -43,6 +47,8 @@ export interface ComposePlan extends ImageOptions {
   readonly system: string
   readonly services: readonly PetrelService[]
   readonly networks?: object
+  /** The network on which the nodes reach each other. Default: Compose's own. */
+  readonly nodeNetwork?: string
   /** Services with other images. Each gets a volume of its own name. */
   readonly otherServices?: Readonly<Record<string, object>>
 }
@@ -60,12 +66,16 @@ export function projectNameOf({ idFile }: Layout, system: string): string {
 }
 
 export function nodeService(system: string, name: NodeId, nodeArguments: readonly string[]): PetrelService {
-  return {
-    name,
-    command: ['node', system, ...nodeArguments, '--metrics', String(STATUS_PORT)],
-    healthUrl: `http://127.0.0.1:${STATUS_PORT}/readyz`,
-    hasData: true,
-  }
+  return { name, command: ['node', system, ...nodeArguments] }
+}
+
+function isNode({ healthUrl }: PetrelService): boolean {
+  return healthUrl === undefined
+}
+
+/** Metrics have no authentication. They listen on loopback or, for Prometheus, on the nodes' network and no other. */
+function statusAddressOf({ name, internalName = name }: PetrelService, isMonitored: boolean): string {
+  return formatAddress({ host: isMonitored ? internalName : '127.0.0.1', port: STATUS_PORT })
 }
 
 /** A cluster cannot move into or out of containers, because its data would stay behind. Nor are other files replaced. */
@@ -80,30 +90,49 @@ export function refuseOtherKind(layout: Layout, wantsContainers: boolean): void 
     throw new UsageError('already-set-up', `${taken} was not written with --compose. Use another --directory.`)
 }
 
-export function writeProject(layout: Layout, plan: ComposePlan): void {
+/** @param grafana where Grafana is published, if the project has monitoring */
+export function writeProject(layout: Layout, plan: ComposePlan, grafana?: Address): void {
   const addresses = plan.services.flatMap(({ published }) => published?.address ?? [])
+  const document = composeDocument(
+    layout,
+    grafana ? withMonitoring(layout, plan, grafana) : plan,
+    grafana !== undefined,
+  )
   writePublished(layout, addresses)
   const ignoreFile = join(layout.directory, '.gitignore')
   if (!existsSync(ignoreFile)) writeFileSync(ignoreFile, `/configuration\n/data\n/${IMAGE_FOLDER}/petrel\n`)
   writeImage(join(layout.directory, IMAGE_FOLDER), plan)
   const header = '# Written by petrel setup --compose. Put your own changes in compose.override.yaml.\n'
   // YAML 1.1 quotes the restart policy "no", which some parsers would read as false.
-  const yaml = stringify(composeDocument(layout, plan), { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 })
+  const yaml = stringify(document, { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 })
   writeFileSync(composeFileOf(layout), header + yaml)
 }
 
-function composeDocument(layout: Layout, plan: ComposePlan): object {
+function withMonitoring(layout: Layout, plan: ComposePlan, grafana: Address): ComposePlan {
+  const { system, nodeNetwork = 'default' } = plan
+  const targets = new Map(plan.services.filter(isNode).map((node) => [node.name, statusAddressOf(node, true)]))
+  const services = writeMonitoring(layout, { system, targets, nodeNetwork, grafana })
+  return {
+    ...plan,
+    networks: { ...plan.networks, [MONITORING_NETWORK]: {} },
+    otherServices: { ...plan.otherServices, ...services },
+  }
+}
+
+function composeDocument(layout: Layout, plan: ComposePlan, isMonitored: boolean): object {
   const { system, services, networks, otherServices = {} } = plan
   const project = projectNameOf(layout, system)
   const image = `localhost/${project}`
-  const nodes = services.filter(({ hasData }) => hasData).map(({ name }) => name)
+  const nodes = services.filter(isNode).map(({ name }) => name)
   const volumes = ['configuration', ...nodes, ...Object.keys(otherServices)]
   return {
     name: project,
     services: {
       [INIT]: { image, ...initService(plan, nodes, existsSync(layout.data)) },
       ...otherServices,
-      ...Object.fromEntries(services.map((service) => [service.name, { image, ...attributesOf(system, service) }])),
+      ...Object.fromEntries(
+        services.map((service) => [service.name, { image, ...attributesOf(system, service, isMonitored) }]),
+      ),
     },
     networks,
     volumes: Object.fromEntries(volumes.map((volume) => [volume, {}])),
@@ -143,36 +172,33 @@ function initService({ system, hasDockerCli }: ComposePlan, nodes: readonly Node
     pull_policy: 'never',
     user: '0:0',
     network_mode: 'none',
+    logging: LOGGING,
     working_dir: containerPath(system),
     entrypoint: ['sh', '-ec', script.join('\n')],
     volumes: [...folders.map((folder) => `./${folder}:/setup/${folder}:ro`), ...volumesOf(system, nodes)],
   }
 }
 
-function attributesOf(system: string, service: PetrelService): object {
-  const { name, command, healthUrl, hasData, published, startsAfter = [], mounts = [] } = service
+function attributesOf(system: string, service: PetrelService, isMonitored: boolean): object {
+  const status = statusAddressOf(service, isMonitored)
+  const { name, command, healthUrl = `http://${status}/readyz`, published, startsAfter = [], mounts = [] } = service
   return {
     pull_policy: 'never',
-    command,
+    command: isNode(service) ? [...command, '--metrics', status] : command,
     hostname: name,
     // As process 1, Node would ignore SIGTERM until it has installed its handler.
     init: true,
     restart: 'unless-stopped',
-    cap_drop: ['ALL'],
-    security_opt: ['no-new-privileges'],
+    ...UNPRIVILEGED,
+    logging: LOGGING,
     depends_on: {
       [INIT]: { condition: 'service_completed_successfully' },
       ...Object.fromEntries(startsAfter.map((other) => [other, { condition: 'service_started' }])),
     },
-    volumes: [...volumesOf(system, hasData ? [name] : []), ...mounts],
+    volumes: [...volumesOf(system, isNode(service) ? [name] : []), ...mounts],
     ports: published && [`${formatAddress(published.address)}:${published.containerPort}`],
     // The script has no spaces, because Podman 4 splits the arguments of a health check at them.
     healthcheck: healthCheck(['node', '-e', `fetch('${healthUrl}').then(({ok})=>process.exit(ok?0:1))`]),
     ...service.attributes,
   }
-}
-
-/** Each check starts a process, so they are infrequent. The start period allows for a long journal. */
-export function healthCheck(command: readonly string[]): object {
-  return { test: ['CMD', ...command], interval: '10s', timeout: '10s', start_period: '60s' }
 }

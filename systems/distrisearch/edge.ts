@@ -14,7 +14,7 @@ import { Desk } from './files/desk.ts'
 import { FileStore } from './files/file-store.ts'
 import { Uploads } from './files/uploads.ts'
 import { accountRoutes } from './http/account-routes.ts'
-import { checkpointRoutes } from './http/checkpoint-routes.ts'
+import { CHECKPOINT_RIGHT, checkpointRoutes } from './http/checkpoint-routes.ts'
 import { fileRoutes } from './http/file-routes.ts'
 import { healthRoutes, whyNotReady } from './http/health-routes.ts'
 import { nodeRoutes, ringAnswer, ringRoutes } from './http/node-routes.ts'
@@ -68,6 +68,8 @@ export function searchEdge(
     admit: (request, route, response) => sessions.admit(request, route, response),
     routes: [...served, rpcRoute(served), ...(role === 'gateway' ? [] : ringRoutes), ...healthRoutes(desk)],
     ...(role === 'worker' ? {} : { pages: { '/': searchPage } }),
+    // In containers, the host reaches only the gateway's port for clients.
+    forKeyHolder: { right: CHECKPOINT_RIGHT, isSigned: (request) => sessions.isSignedWithKey(request) },
     answer: ringAnswer,
     limits: {
       answerMs: 2 * REQUEST_TIMEOUT + SLACK_MS,

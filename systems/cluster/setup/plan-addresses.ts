@@ -17,12 +17,14 @@ export interface AddressOptions {
   readonly hosts: readonly string[]
   /** The first of the consecutive ports on each host. Default: the start of a free block. */
   readonly basePort?: number | undefined
+  /** How many more ports the free block has after those of the servers. */
+  readonly sparePorts?: number
 }
 
 /** Assigns an address to each server: `n1` gets the first port of the first host, and so on. */
-export async function planAddresses({ servers, hosts, basePort }: AddressOptions): Promise<Addresses> {
+export async function planAddresses({ servers, hosts, basePort, sparePorts = 0 }: AddressOptions): Promise<Addresses> {
   const perHost = Math.ceil(servers / hosts.length)
-  const first = basePort ?? (await freeBlock(perHost, hosts))
+  const first = basePort ?? (await freeBlock(perHost + sparePorts, hosts))
   if (first + perHost - 1 > LAST_PORT) {
     throw new UsageError(
       'bad-port',

@@ -1,3 +1,4 @@
+import type { IncomingMessage } from 'node:http'
 import type { Address, AnyMachine, Millis, NodeId, PlainData, Tagged } from '../../../sim/machine/machine.ts'
 import type { Protocol, Schema } from '../../../sim/machine/protocol.ts'
 import type { NodeScheme } from '../../../runtime/net/addresses/node-url.ts'
@@ -5,6 +6,7 @@ import type { KnownCluster } from '../../../runtime/net/known-cluster.ts'
 import type { HostLimits } from '../../../runtime/net/limits.ts'
 import type { PeerServices } from '../../../runtime/host/services.ts'
 import type { HttpEdgeOptions } from '../../../runtime/http/http-edge.ts'
+import type { Right } from '../../../runtime/http/policy.ts'
 import type { Log } from '../../../runtime/log/log.ts'
 import type { Fetch } from '../../../runtime/tls/node-fetch.ts'
 import type { HttpMethod, HttpPage, HttpQuestion, HttpRoute } from '../../../runtime/http/routes.ts'
@@ -97,6 +99,8 @@ export interface NodeEnvironment {
 /** A node's HTTP API, and the peer services that support it. */
 export interface NodeEdge extends Omit<HttpEdgeOptions, 'listen'> {
   readonly services?: PeerServices
+  /** The internal routes that the port for clients also serves, but only to requests signed with the cluster key. */
+  readonly forKeyHolder?: { readonly right: Right; readonly isSigned: (request: IncomingMessage) => Promise<boolean> }
 }
 
 export interface OpenSystemClient {

@@ -112,6 +112,13 @@ export class Sessions implements PeerService {
     }
   }
 
+  /** True only for the holder of the cluster key. An administrator's login is not enough. */
+  async isSignedWithKey(request: IncomingMessage): Promise<boolean> {
+    const token = tokenIn(request.headers)
+    const claims = token === undefined ? undefined : await readToken(this.key, SESSION, token)
+    return claims !== undefined && isKeyRequest(claims)
+  }
+
   /** Whether the login that a request was admitted with is still valid. Throws if no quorum can say. */
   async isStillValid(request: IncomingMessage): Promise<boolean> {
     const claims = this.admitted.get(request)

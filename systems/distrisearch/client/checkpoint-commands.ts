@@ -67,10 +67,9 @@ class Totals {
 export function saveCheckpoint(path: string): Work {
   const folder = new CheckpointFolder(path)
   return async (client) => {
-    const { checkpoint, cluster } = await client.json<{ checkpoint: number; cluster?: string }>('/api/checkpoints', {
-      method: 'POST',
-      isPreparation: true,
-    })
+    const { checkpoint, cluster } = await client
+      .json<{ checkpoint: number; cluster?: string }>('/api/checkpoints', { method: 'POST', isPreparation: true })
+      .catch(explainMissingRoute)
     const route = `/api/checkpoints/${checkpoint}`
     const totals = new Totals()
     async function* fetchFiles(): AsyncIterable<FileVersion> {
@@ -220,7 +219,9 @@ async function restoreFile(
   const file = { ...saved, upload: yieldingUploadId(saved.upload) }
   await forEachChunk(file, async (piece, hash) => {
     const body = (await folder.piece(hash)) as NonNullable<RequestInit['body']>
-    await client.json(`/api/restored/pieces/${piece}`, { method: 'PUT', body, isPreparation: true })
+    await client
+      .json(`/api/restored/pieces/${piece}`, { method: 'PUT', body, isPreparation: true })
+      .catch(explainMissingRoute)
   })
   const url = `/api/restored/files?overwrite=${overwrite}&undelete=${undelete}`
   const { isRestored, isDeleted } = await client.json<{ isRestored: boolean; isDeleted?: boolean }>(url, {
@@ -228,6 +229,14 @@ async function restoreFile(
     body: JSON.stringify(file),
   })
   return isRestored ? 'restored' : isDeleted === true ? 'deleted' : 'changed'
+}
+
+/** Workers have no backup routes, and neither has the port for clients of release 0.7. */
+function explainMissingRoute(error: unknown): never {
+  if (!(error instanceof NotDone) || error.outcome !== 'no') throw error
+  throw new NotDone(
+    `this address serves no backups (${error.message}). Upgrade older containers: repeat their petrel setup with --force`,
+  )
 }
 
 function existingFolder(path: string): CheckpointFolder {

@@ -12,6 +12,8 @@ import { auditAs } from '../access/audit.ts'
 import { extractionOf } from '../files/upload-id.ts'
 import { EXTRACTOR_VERSION } from '../extraction/extracted-text.ts'
 
+export const CHECKPOINT_RIGHT = 'internal:checkpoints'
+
 /** Long enough for the ring to finish a membership change or to notice a dead node. */
 const TIMEOUT_MS = 20_000
 /** Fits a file's extracted text and its list of chunks. */
@@ -20,7 +22,7 @@ const MAX_PIECE_BYTES = 8 << 20
 
 /** Administrator routes for taking a point-in-time checkpoint and restoring files from it. */
 export function checkpointRoutes(desk: Desk, records: Records, reindexer: Reindexer): readonly ServedRoute[] {
-  const right = 'internal:checkpoints'
+  const right = CHECKPOINT_RIGHT
   const piece = ':upload/:hash'
   return [
     { method: 'POST', path: '/api/checkpoints', right, serve: () => take(desk, records).catch(shownUnavailable) },

@@ -1,20 +1,59 @@
+/** Tests that use this run only inside .ci/lib/container-engine.sh, so that they never touch another engine. */
 import { execFile } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished } from 'vitest'
 import { ROOT } from '../../support/compiler.ts'
+import { EXTENDED } from '../../support/extended.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { type Running, running } from '../cluster/support/running.ts'
 
-const PACKAGE = process.env['PETREL_TEST_PACKAGE'] ?? ROOT
+export const PACKAGE = process.env['PETREL_TEST_PACKAGE'] ?? ROOT
+export const HAS_ENGINE = process.env['PETREL_TEST_CONTAINERS'] === '1'
+export const RUNS_ALL = HAS_ENGINE && EXTENDED
+export const LONG = { timeout: 900_000 }
+export const PATIENT = { timeout: 120_000, interval: 250 }
 /** Ends only a command that hangs. */
 const COMMAND_TIMEOUT_MS = 240_000
 
-/** A system in containers. Commands resolve to their output, and reject unless they exit with 0. */
-export interface Deployed {
+/** A user's terminal. Commands resolve to their output, and reject unless they exit with 0. */
+export interface Terminal {
   readonly folder: string
+  readonly code: string
+  readonly environment: NodeJS.ProcessEnv
+  readonly run: (program: string, ...args: string[]) => Promise<string>
+  readonly shell: (line: string) => Promise<string>
+  /** Runs a command that must be refused, and returns its message. */
+  readonly refusal: (line: string) => Promise<string>
+}
+
+/** @param code the package that provides the command `petrel` */
+export function openTerminal(code = PACKAGE, folder = temporaryFolder()): Terminal {
+  const bin = temporaryFolder()
+  writeFileSync(join(bin, 'petrel'), `#!/bin/sh\nexec node '${code}/dist/cli.js' "$@"\n`, { mode: 0o755 })
+  const environment = { ...process.env, PATH: `${bin}:${process.env['PATH']}`, HOME: folder, NO_COLOR: '1' }
+  const run: Terminal['run'] = async (program, ...args) => {
+    const options = { cwd: folder, env: environment, timeout: COMMAND_TIMEOUT_MS, maxBuffer: Infinity }
+    const { stdout } = await promisify(execFile)(program, args, options)
+    return stdout.trim()
+  }
+  const shell: Terminal['shell'] = (line) => run('sh', '-c', line)
+  return { folder, code, environment, run, shell, refusal: (line) => shell(`${line} 2>&1; [ $? = 64 ]`) }
+}
+
+/** The indented commands in a message. */
+export function commandsIn(message: string): readonly string[] {
+  return [...message.matchAll(/^ {2}((?:petrel|docker|curl|mkdir) .*)$/gm)].map(([, command]) => command!)
+}
+
+/** A system in containers. */
+export interface Deployed extends Terminal {
+  readonly directory: string
   /** The first published address. */
   readonly address: string
+  /** The output of `petrel setup`. */
+  readonly printed: string
   readonly petrel: (command: string, ...args: string[]) => Promise<string>
   readonly startClient: (...args: string[]) => Running
   readonly compose: (...args: string[]) => Promise<string>
@@ -23,30 +62,31 @@ export interface Deployed {
   readonly recreate: () => Promise<void>
 }
 
-export async function deploy(system: string, ...flags: string[]): Promise<Deployed> {
-  const folder = temporaryFolder()
-  const run = async (program: string, ...args: string[]): Promise<string> => {
-    const options = { cwd: folder, timeout: COMMAND_TIMEOUT_MS, maxBuffer: Infinity }
-    const { stdout } = await promisify(execFile)(program, args, options)
-    return stdout.trim()
-  }
-  const petrel: Deployed['petrel'] = (command, ...args) =>
-    run(process.execPath, join(PACKAGE, 'dist/cli.js'), command, system, ...args)
+export function deploy(system: string, ...flags: string[]): Promise<Deployed> {
+  return deployBy(openTerminal(), ['petrel setup', system, '--compose', ...flags].join(' '))
+}
+
+/** Runs a setup command, and the command that it prints to start the containers. */
+export async function deployBy(terminal: Terminal, setupCommand: string): Promise<Deployed> {
+  const { folder, code, run, shell } = terminal
+  const printed = await shell(setupCommand)
+  const [, system = '', directory = ''] = /^(\S+) is set up in (.*)$/m.exec(printed)!
   const compose: Deployed['compose'] = (...args) =>
-    run('docker-compose', '--progress', 'quiet', '-f', `petrel-data/${system}/compose.yaml`, ...args)
-  const { published } = JSON.parse(await petrel('setup', '--compose', '--json', ...flags))
+    run('docker', 'compose', '--progress', 'quiet', '-f', join(directory, 'compose.yaml'), ...args)
   onTestFinished(async ({ task }) => {
     if (task.result?.state === 'fail') process.stderr.write(await compose('logs', '--tail', '15'))
     await compose('down', '--volumes')
   }, COMMAND_TIMEOUT_MS)
-  await compose('up', '--build', '--wait')
+  await shell(commandsIn(printed)[0]!)
   return {
-    folder,
-    address: published[0],
-    petrel,
+    ...terminal,
+    directory,
+    address: await run('head', '-n', '1', join(directory, 'published-addresses')),
+    printed,
+    petrel: (command, ...args) => run('petrel', command, system, ...args),
     compose,
     docker: (...args) => run('docker', ...args),
-    startClient: (...args) => running(['client', system, ...args], folder, {}, PACKAGE),
+    startClient: (...args) => running(['client', system, ...args], folder, {}, code),
     recreate: async () => {
       await compose('down')
       expect(await compose('ps', '--all', '--quiet')).toBe('')

@@ -1,19 +1,10 @@
-/** These tests run only inside .ci/lib/container-engine.sh, so that they never touch another engine. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
 import { searchAccess } from '../../../systems/distrisearch/access/operator.ts'
-import { resourceId } from '../../../systems/distrisearch/files/resource-id.ts'
 import { EXTENDED } from '../../support/extended.ts'
-import { fetchOnce } from '../../support/fetch-once.ts'
-import { deploy, type Deployed } from './deployed.ts'
-
-const HAS_ENGINE = process.env['PETREL_TEST_CONTAINERS'] === '1'
-const RUNS_ALL = HAS_ENGINE && EXTENDED
-const LONG = { timeout: 600_000 }
-const PATIENT = { timeout: 120_000, interval: 250 }
-const WRITES_PER_PHASE = 20
+import { deploy, type Deployed, HAS_ENGINE, LONG, PATIENT, RUNS_ALL } from './deployed.ts'
+import { expectKeys, type Store, STORES, underLoad } from './stores.ts'
 
 function filesIn(folder: string): Record<string, string> {
   return Object.fromEntries(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'utf8')]))
@@ -39,35 +30,12 @@ async function expectRightAnswers(site: Deployed, results: string, fault: () => 
   expect(filesIn(join(site.folder, results, session))).toEqual(filesIn(join(site.folder, 'expected')))
 }
 
-/** Kills a container while keys are written, recreates all containers, and returns the acknowledged keys. */
-async function writeThroughFaults(
-  site: Deployed,
-  victim: string,
-  write: (key: string) => Promise<Response>,
-): Promise<readonly string[]> {
-  const acknowledged: string[] = []
-  const over = new AbortController()
-  const writers = ['a', 'b', 'c'].map(async (writer) => {
-    for (let serial = 0; !over.signal.aborted; serial++) {
-      const key = `${writer}${serial}`
-      const response = await write(key).catch(() => undefined)
-      if (response?.ok === true) acknowledged.push(key)
-      await setTimeout(100)
-    }
-  })
-  const moreWrites = async (): Promise<void> => {
-    await expect.poll(() => acknowledged.length, PATIENT).toBeGreaterThan(acknowledged.length + WRITES_PER_PHASE)
-  }
-  try {
-    await moreWrites()
-    await site.compose('kill', victim)
-    await moreWrites()
-  } finally {
-    over.abort()
-    await Promise.all(writers)
-  }
+/** Kills a container while keys are written, recreates all containers, and reads the acknowledged keys. */
+async function expectNoLoss(site: Deployed, store: Store, victim: string): Promise<readonly string[]> {
+  const { all } = await underLoad(store, () => site.compose('kill', victim))
   await site.recreate()
-  return acknowledged
+  await expectKeys(store, all)
+  return all
 }
 
 test.runIf(HAS_ENGINE)('coffee-shop: a monitor revives a killed worker, and the answers stay right', LONG, async () => {
@@ -105,14 +73,10 @@ test.runIf(RUNS_ALL)(
   LONG,
   async () => {
     const site = await deploy('raft-kv', '--nodes', '3')
-    const urlOf = (key: string): string => `http://${site.address}/api/value?key=${key}`
     const { leader } = JSON.parse(
       await site.compose('exec', '-T', 'n1', 'petrel', 'client', 'raft-kv', 'leader', '--json'),
     )
-    const keys = await writeThroughFaults(site, leader, (key) =>
-      fetchOnce(urlOf(key), { method: 'PUT', body: JSON.stringify({ value: key }) }),
-    )
-    for (const key of keys) expect(await (await fetchOnce(urlOf(key))).json()).toMatchObject({ value: key })
+    await expectNoLoss(site, STORES['raft-kv'](site), leader)
 
     const { volumes } = JSON.parse(await site.compose('config', '--format', 'json'))
     await site.compose('down')
@@ -125,11 +89,8 @@ test.runIf(RUNS_ALL)(
 
 test.runIf(RUNS_ALL)('dht-kv keeps acknowledged writes', LONG, async () => {
   const site = await deploy('dht-kv')
-  const ask = (request: object): Promise<Response> =>
-    fetchOnce(`http://${site.address}`, { method: 'POST', body: JSON.stringify(request) })
   expect(await site.petrel('client', 'set', 'bird', 'petrel')).toBe('ok')
-  const keys = await writeThroughFaults(site, 'n2', (key) => ask({ type: 'PUT', key, value: key }))
-  for (const key of keys) expect(await (await ask({ type: 'GET', key })).json()).toMatchObject({ value: key })
+  await expectNoLoss(site, STORES['dht-kv'](site), 'n2')
 })
 
 test.runIf(RUNS_ALL)('distrisearch gives a first login, and keeps acknowledged uploads', LONG, async () => {
@@ -139,12 +100,6 @@ test.runIf(RUNS_ALL)('distrisearch gives a first login, and keeps acknowledged u
   const [page, link] = (await site.petrel('client', 'login')).split('/#login=')
   expect(page).toBe(url)
   expect((await ask(`${url}/api/auth/login`, { method: 'POST', body: JSON.stringify({ link }) })).status).toBe(200)
-  const words = await writeThroughFaults(site, 'n1', (word) =>
-    ask(`${url}/api/files?path=${word}.txt`, { method: 'PUT', body: word }),
-  )
-  for (const word of words) {
-    const id = resourceId({ node: 'uploads', path: `${word}.txt` })
-    expect(await (await ask(`${url}/api/files/${id}/download`)).text()).toBe(word)
-  }
+  const words = await expectNoLoss(site, STORES.distrisearch(site), 'n1')
   expect(await site.petrel('client', 'search', words[0]!)).toContain(`${words[0]}.txt`)
 })

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { chmodSync, existsSync, readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
@@ -58,6 +58,15 @@ test.each([
   ['coffee-shop --compose --revive-containers --monitors 0', 'at least one monitor', {}],
   ['coffee-shop --compose --broker amqp://localhost:1', 'Containers cannot reach', {}],
   ['raft-kv --compose --revive-containers', 'does not apply', {}],
+  ['raft-kv --monitoring', 'needs --compose', {}],
+  ['coffee-shop --monitoring', 'needs --compose', {}],
+  ['coffee-shop --compose --monitoring --base-port 65535', 'No port is left', {}],
+  ['distrisearch --folder .', 'needs --compose', {}],
+  ['distrisearch --compose --folder missing', 'no such folder', {}],
+  ['distrisearch --compose --folder .', 'contains the cluster key', {}],
+  ['distrisearch --compose --nodes 1 --folder a --folder b', '--nodes 2', { 'a/1': '', 'b/1': '' }],
+  ['distrisearch --compose --restore saved', 'petrel client distrisearch restore saved', {}],
+  ['dht-kv --compose --folder .', 'does not apply', {}],
   ['raft-kv --compose --clients 0', 'needs a client', {}],
   ['dht-kv --compose --force', 'was not written with --compose', { 'compose.yaml': 'services: {}' }],
 ])('setup %s is refused and writes nothing', async (words, advice, files) => {
@@ -65,4 +74,55 @@ test.each([
   const outcome = await petrelInProcess(folder, `setup ${words} --directory .`.split(' '))
   expect(outcome).toMatchObject({ status: 64, stderr: expect.stringContaining(advice) })
   expect(existsSync(join(folder, 'configuration'))).toBe(false)
+})
+
+test('images are pinned and logs are limited, but an existing RabbitMQ is never downgraded', async () => {
+  const folder = temporaryFolder()
+  const words = 'coffee-shop --rabbitmq --revive-containers --monitoring'
+  const text = await setUp(folder, words)
+  const images = text.match(/(?<=_IMAGE:-)[^}]+/g)!
+  expect(images).toContain('rabbitmq:4.2')
+  expect(images.filter((image) => !/:v?\d/.test(image))).toEqual([])
+  for (const service of Object.values(parse(text).services))
+    expect(service).toMatchObject({ logging: { options: { 'max-size': '10m' } } })
+
+  writeFileSync(join(folder, 'compose.yaml'), text.replace('rabbitmq:4.2', 'rabbitmq:4'))
+  expect(await setUp(folder, `${words} --force`)).toContain('RABBITMQ_IMAGE:-rabbitmq:4}')
+})
+
+test('monitoring publishes only Grafana, keeps its password, and has metrics on the internal network', async () => {
+  const folder = temporaryFolder()
+  const accountFile = join(folder, 'configuration/grafana.env')
+  const text = await setUp(folder, 'distrisearch --monitoring --base-port 7555')
+  const { gateway, prometheus, grafana } = parse(text).services
+  expect(grafana).toMatchObject({ ports: ['127.0.0.1:${GRAFANA_PORT:-7558}:3000'], networks: ['monitoring_network'] })
+  expect(prometheus).not.toHaveProperty('ports')
+  expect(gateway.command.slice(-2)).toEqual(['--metrics', 'gateway-internal:9101'])
+  const [password] = /(?<=PASSWORD=)\w{32}/.exec(readFileSync(accountFile, 'utf8'))!
+  expect(text).not.toContain(password)
+  expect(statSync(accountFile).mode & 0o077).toBe(0)
+  await setUp(folder, 'distrisearch --monitoring --force')
+  expect(readFileSync(accountFile, 'utf8')).toContain(password)
+  expect(parse(await setUp(folder, 'distrisearch --force')).services.gateway.command.at(-1)).toBe('127.0.0.1:9101')
+})
+
+test('a folder is mounted read-only, at a path that changes with the folder', async () => {
+  const [one, other] = [temporaryFolder(), temporaryFolder()]
+  for (const folder of [one, other]) chmodSync(folder, 0o755)
+  const { n1, n2 } = parse(await setUp(temporaryFolder(), `distrisearch --folder ${one} --folder ${other}`)).services
+  const mount = n1.volumes.at(-1)
+  expect(mount).toMatchObject({ source: realpathSync(one), read_only: true })
+  expect(n1.command.join(' ')).toContain(`--folder ${mount.target}`)
+  expect(n2.volumes.at(-1).target).not.toBe(mount.target)
+})
+
+test.each([
+  ['raft-kv', 'client raft-kv restore FILE', 'petrel setup raft-kv --compose --restore FILE'],
+  ['raft-kv', 'client raft-kv recover n1 FILE', 'cp n1:/srv/petrel-data/raft-kv/data/n1'],
+  ['distrisearch', 'up distrisearch --restore saved', 'petrel client distrisearch restore saved'],
+])('for %s in containers, %s advises what works there', async (system, words, advice) => {
+  const folder = temporaryFolder()
+  await setUp(folder, system)
+  const outcome = await petrelInProcess(folder, `${words} --directory .`.split(' '))
+  expect(outcome).toMatchObject({ status: 64, stderr: expect.stringContaining(advice) })
 })

@@ -6,13 +6,15 @@ import { nodeByItself } from '../../../systems/cluster/node-by-itself.ts'
 import { hostMachine } from '../../../runtime/host/host-machine.ts'
 import { reservePorts } from '../../support/ports.ts'
 import { dhtKvSystem } from '../../../systems/dht-kv/system.ts'
-import { searchAccess } from '../../../systems/distrisearch/access/operator.ts'
+import { clusterFetch } from '../../../runtime/tls/node-fetch.ts'
+import { signToken } from '../../../systems/distrisearch/auth/tokens.ts'
+import { searchAccess, SESSION } from '../../../systems/distrisearch/access/operator.ts'
 import { distriSearchSystem } from '../../../systems/distrisearch/system.ts'
 import { authorityOf, certify } from '../../../runtime/tls/authority.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { saidToStream } from '../../runtime/tls/support/said-to-stream.ts'
 
-test('the client port serves neither peer streams nor administrative routes', async () => {
+test('the client port serves neither peer streams nor administrative routes, but checkpoints for the key holder', async () => {
   const [port, clientPort] = (await reservePorts(2)) as [number, number]
   const data = join(temporaryFolder(), 'node')
   const clientListen = { host: '127.0.0.1', port: clientPort }
@@ -25,6 +27,12 @@ test('the client port serves neither peer streams nor administrative routes', as
   const statusOf = async (at: number, path: string) => (await ask(`https://127.0.0.1:${at}${path}`)).status
   expect([await statusOf(port, '/api/auth/session'), await statusOf(port, '/ring')]).toEqual([200, 200])
   expect([await statusOf(clientPort, '/api/auth/session'), await statusOf(clientPort, '/ring')]).toEqual([200, 404])
+  const checkpoints = `https://127.0.0.1:${clientPort}/api/checkpoints/none/files`
+  const login = await signToken(keyIn(keyFile), SESSION, 3_600, { sub: 'ada', username: 'ada', roles: ['admin'] })
+  const asAdministrator = await clusterFetch(keyFile)(checkpoints, { headers: { authorization: `Bearer ${login}` } })
+  expect(await asAdministrator.text()).toContain('needs the cluster key')
+  expect(await (await clusterFetch(keyFile)(checkpoints)).text()).toContain('needs the cluster key')
+  expect(await (await ask(checkpoints)).text()).toContain('there is no such checkpoint')
   const member = await certify(await authorityOf(keyIn(keyFile)), `https://127.0.0.1:${port}`, ['localhost'])
   expect(await saidToStream(port, member)).toBe('')
   expect(await saidToStream(clientPort, member)).toContain('malformed HTTP request')
