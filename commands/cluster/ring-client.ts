@@ -51,8 +51,11 @@ export async function ringClient(
     if (isContacted) return `${nodeUrl(address, system.scheme)} has not finished the request`
     const [urls, keyFile] = nodesToAsk(layout, system)
     const silent = await findSilentNodes(fetchUntil(operatorFetch(system, keyFile, known), ended), urls, withinMs)
-    const names = new Map(nodesHere(layout, system).map(({ url, node }) => [url, node]))
-    return describeSilent(silent.map((url) => names.get(url) ?? url))
+    const nodes = nodesHere(layout, system)
+    const names = new Map(nodes.map(({ url, node }) => [url, node]))
+    // Without a gateway, each container also has a published address.
+    if (system.hasRoles !== true) for (const [index, { node }] of nodes.entries()) names.set(urls[index]!, node)
+    return describeSilent([...new Set(silent.map((url) => names.get(url) ?? url))])
   }
   const finish = async (work: (deadline: AbortSignal) => Promise<Shown>): Promise<number> => {
     const isEndless = system.client?.isEndless?.(words) === true
