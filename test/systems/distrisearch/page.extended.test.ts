@@ -10,7 +10,7 @@ import type { NodeRole } from '../../../systems/cluster/system/system.ts'
 import { browser, hasBrowser } from '../../cli/support/browser.ts'
 import { type BrowserPage, openPage } from '../../support/browser-session.ts'
 import { temporaryFolder, writeFiles } from '../../support/temp-folder.ts'
-import { searchRing, type SearchRingNode } from '../support/search-ring.ts'
+import { gatewayOf, searchRing, type SearchRingNode } from '../support/search-ring.ts'
 
 const HOSTILE = '<img src=x onerror="document.title=1">.txt'
 
@@ -242,6 +242,13 @@ describe.skipIf(!hasBrowser)(`the DistriSearch web page in ${browser}`, { timeou
     expect(offsets).toEqual(['0', '8388608', '16777216'])
     const saved = await page.saved(() => page.click('#hits .name'))
     expect(saved.bytes.equals(bytes)).toBe(true)
+  })
+
+  test('links to no node when it is served by a gateway, and has one word for health', async () => {
+    const page = await openPage(await gatewayOf(await searchRing(1)))
+    await shows(page, '#state', /^1 node, all healthy$/)
+    await shows(page, '#nodes .well', /^healthy$/)
+    expect(await page.evaluate("document.querySelectorAll('#nodes a').length")).toBe(0)
   })
 
   test('reports a failed peer and its own unresponsive node', async () => {
