@@ -8,9 +8,11 @@ import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { documentsOf } from './support/documents.ts'
 import { interfaceOf } from './support/interface.ts'
+import { makeAsync } from './support/make-async.ts'
 import { makeBackups } from './support/make-backups.ts'
 import { makeDhtKv, makeRaftKv, makeRecording } from './support/make-clusters.ts'
 import { makeDeclarations } from './support/make-declarations.ts'
+import { makeExcuses } from './support/make-excuses.ts'
 import { makeHistories, makePrograms, makeSweeps, makeTokens, readTokens } from './support/make-files.ts'
 import { makeJourneys } from './support/make-journeys.ts'
 import { makeLab } from './support/make-lab.ts'
@@ -20,7 +22,8 @@ import { makeProject } from './support/make-project.ts'
 import { makeRegister } from './support/make-register.ts'
 import { makeSearch } from './support/make-search.ts'
 import { makeServices } from './support/make-services.ts'
-import { makeSuite } from './support/make-suite.ts'
+import { makeSuite, makeSuiteFlags } from './support/make-suite.ts'
+import { MODEL_CHECKS, type ModelCheck, runModelCheck } from './support/model-checks.ts'
 import { buildAt } from './support/petrel.ts'
 
 const [, , root, name, ...databaseUrls] = process.argv
@@ -46,7 +49,14 @@ makeProject(build, folder)
 makeServices(build, folder)
 makeOperations(build, folder)
 makeJourneys(build, folder, databaseUrls)
-makeSuite(buildAt(build.root, { DATABASE_URL: databaseUrls.find((url) => url.startsWith('postgres:')) }), folder)
+const withPostgres = buildAt(build.root, { DATABASE_URL: databaseUrls.find((url) => url.startsWith('postgres:')) })
+makeSuite(withPostgres, folder)
+keep('suite-flags.json', makeSuiteFlags(withPostgres, folder))
+makeExcuses(build, folder)
+makeAsync(build, folder)
+const checks: Record<string, ModelCheck> = {}
+for (const args of MODEL_CHECKS) checks[args] = await runModelCheck(build, folder, args)
+keep('model-checks.json', checks)
 await makeRegister(build, folder)
 makeDeclarations(build, folder)
 await makeBackups(build, folder)
