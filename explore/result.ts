@@ -10,6 +10,7 @@ import type { Scheduling } from '../sim/machine/choices.ts'
 import type { Facts, ScriptPlan } from './scenario/directed-search.ts'
 import type { SimulationSummary } from './coverage.ts'
 import type { HistoryExplanation } from './explain/explanation.ts'
+import type { DeploymentOption, StepCoverage } from './scenario/survey.ts'
 
 /** Everything that determines a run, as plain data. The same plan and code always produce the same run. */
 export interface RunPlan {
@@ -91,6 +92,9 @@ export interface RunResult {
   readonly unchecked?: readonly string[] | undefined
   /** What a run of async nodes did not exercise. */
   readonly gaps?: readonly string[] | undefined
+  /** The kinds of step that its async nodes have, and whether each met a fault. */
+  readonly steps?: readonly StepCoverage[] | undefined
+  readonly unsetOptions?: SweepSummary['unsetOptions']
   /** How the simulation of programs differed from production. A script test has these among its facts. */
   readonly notices?: readonly string[] | undefined
   /** The notes that the fault model names and that no node wrote. */
@@ -215,6 +219,10 @@ export interface SweepSummary {
   readonly warnings?: readonly string[] | undefined
   /** What a script test exercised. */
   readonly coverage?: SimulationSummary | undefined
+  /** For async nodes: each kind of step, and in how many runs of all passes it met a fault. */
+  readonly steps?: readonly StepCoverage[] | undefined
+  /** For async nodes with a server: the options about its deployment that the scenario does not set. */
+  readonly unsetOptions?: readonly DeploymentOption[] | undefined
   readonly firstSeed: number
   readonly runs: number
   readonly events: number

@@ -4,7 +4,10 @@ type Thrown = Readonly<Record<string, unknown>>
 const MAX_CAUSES = 10
 const PROGRAMMING_ERROR = /^(?:Type|Reference|Range|Syntax|URI|Eval|Usage)Error$/
 const FATAL_CODE = /^(?:ERR_ASSERTION|ERR_PETREL_\w+|(?:ERR_)?MODULE_NOT_FOUND)$/
-const NETWORK_CODE = /^(?:E(?!RR_)[A-Z_]+|UND_ERR_(?!INVALID)\w+|HPE_\w+|ABORT_ERR)$/
+/** The `errno` codes that faults of the network and of the disk cause. */
+const FAULT_ERRNO =
+  /^E(?:CONN(?:ABORTED|REFUSED|RESET)|(?:HOST|NET)(?:DOWN|UNREACH)|NETRESET|NOTCONN|(?:SOCKET)?TIMEDOUT|TIMEOUT|PIPE|PROTO|ADDRNOTAVAIL|AI_AGAIN|NOTFOUND|SERVFAIL|CANCEL+ED|IO|NOSPC)$/
+const NETWORK_CODE = /^(?:UND_ERR_(?!INVALID)\w+|HPE_\w+|ABORT_ERR)$/
 const NOT_A_FAULT = /^(?:ENOTFOUND|ENOENT|EACCES|EEXIST|EINVAL|EISDIR|ENOTDIR|ER_\w+|UND_ERR_INVALID\w+)$/
 /** How database, broker and gRPC clients report a lost connection or a timeout. */
 const DISCONNECTED =
@@ -66,7 +69,8 @@ function isFatal(error: Thrown): boolean {
 }
 
 function isNetworkError({ name, code, message }: Thrown): boolean {
-  if (name === 'AbortError' || name === 'TimeoutError' || NETWORK_CODE.test(String(code))) return true
+  if (name === 'AbortError' || name === 'TimeoutError') return true
+  if (FAULT_ERRNO.test(String(code)) || NETWORK_CODE.test(String(code))) return true
   return (name === 'SyntaxError' ? TRUNCATED_JSON : FETCH_FAILURE).test(String(message))
 }
 

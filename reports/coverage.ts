@@ -36,7 +36,7 @@ export function noteLines(summary: Pick<SimulationSummary, 'known' | 'notes'>, s
   return sectionLines({ known, note: summary.notes }, style)
 }
 
-function sectionLines(sections: Readonly<Record<string, readonly string[]>>, style: Style): readonly string[] {
+export function sectionLines(sections: Readonly<Record<string, readonly string[]>>, style: Style): readonly string[] {
   return Object.entries(sections).flatMap(([label, rows]) => {
     const isLong = rows.length > MAX_ROWS + 1 && label !== 'note'
     return (isLong ? [...rows.slice(0, MAX_ROWS), `and ${rows.length - MAX_ROWS} more`] : rows).flatMap((row, index) =>

@@ -11,6 +11,7 @@ import { coverageLines } from './coverage.ts'
 import { undeclaredLines } from './undeclared.ts'
 import { countPassRuns, LATER_PASSES, type LaterPass } from '../explore/sweep/later-passes.ts'
 import { failingPass } from './failure/story.ts'
+import { stepCoverageLines } from './step-coverage.ts'
 
 /**
  * The text summary of a sweep: its size, injected faults, coverage and verdict. Fits the style's width, except for a
@@ -32,6 +33,7 @@ export function sweepSummary(
       .map((line) => heading(line, style)),
     metricLines(summary, style),
     summary.coverage ? coverageLines(summary.coverage, style) : faultTable(summary.faults, style),
+    stepCoverageLines(summary, style),
     sometimesLines(summary, style),
     LATER_PASSES.flatMap((pass) => laterPassLines(summary, pass, style)),
     failureLines(summary, style, recap.length > 0),

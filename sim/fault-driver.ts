@@ -10,6 +10,8 @@ import { isTabFault } from './faults/tab-faults.ts'
 import { Tabs } from './process/tabs.ts'
 import { FaultApplier } from './fault-applier.ts'
 import type { FaultHost } from './fault-host.ts'
+import { AimedFaults } from './traffic/aimed-faults.ts'
+import type { Step } from './traffic/step.ts'
 
 /** The delay before a node that is down restarts in the recovery phase. */
 const RECOVERY_RESTART_MS = 20
@@ -23,6 +25,9 @@ export class FaultDriver {
   private readonly active = new Set<Fault>()
   private readonly applier: FaultApplier
   private readonly moments: Moments
+  private readonly aimed: AimedFaults
+  /** The step of each aimed fault that is about to begin. */
+  private readonly struckSteps = new Map<Fault, Step>()
   private readonly limiter: DownLimiter | undefined
   /** The triggered faults that have fired, with their actual times and nodes. */
   readonly cameAbout: Fault[] = []
@@ -37,6 +42,7 @@ export class FaultDriver {
     this.calmAtMs = calmAtMs ?? Infinity
     this.applier = new FaultApplier(host, this.tabs, this.active, this.calmAtMs)
     this.moments = new Moments(plan)
+    this.aimed = new AimedFaults(plan)
     for (const fault of plan) if ('message' in fault) host.network.target(fault)
     const { protocol, downLimit } = host.options
     this.limiter = downLimit && new DownLimiter(downLimit, this.statusOf.bind(this))
@@ -74,7 +80,7 @@ export class FaultDriver {
   schedule(): void {
     const { queue } = this.host
     for (const fault of this.plan) {
-      if ('message' in fault || fault.kind === 'choice' || fault.when?.occurrence !== undefined) continue
+      if ('message' in fault || fault.kind === 'choice' || (fault.when?.occurrence ?? fault.aim) !== undefined) continue
       queue.pushFault(Math.round(fault.atMs * 1000), fault)
     }
     if (this.calmAtMs < Infinity) queue.pushCalm(Math.round(this.calmAtMs * 1000))
@@ -95,6 +101,22 @@ export class FaultDriver {
     }
   }
 
+  /** Starts the faults that are aimed at this step. */
+  reached(step: Step): void {
+    for (const { fault, pinned, isImmediate } of this.aimed.reached(step, this.host.nowUs)) {
+      if (fault.atMs >= this.calmAtMs) continue
+      this.cameAbout.push(pinned)
+      this.struckSteps.set(fault, step)
+      if (isImmediate) this.begin(fault)
+      else this.host.queue.pushFault(Math.round(fault.atMs * 1000), fault)
+    }
+  }
+
+  /** The faults that have begun and not ended. */
+  listActive(): Iterable<Fault> {
+    return this.active
+  }
+
   inject(fault: Omit<Fault, 'id' | 'atMs'>): void {
     this.begin({ ...fault, id: this.nextInjected++, atMs: this.host.nowUs / 1000 } as Fault)
   }
@@ -113,7 +135,9 @@ export class FaultDriver {
       this.active.add(fault)
       this.scheduleEnd(fault)
     }
-    this.applier.apply(fault, node!, true)
+    const step = this.struckSteps.get(fault)
+    for (const observer of this.host.traffic?.observers ?? []) observer.faultBegan?.(fault, step)
+    this.applier.apply(fault, node!, true, step)
   }
 
   private resolveTarget(fault: Fault): Fault | undefined {

@@ -7,6 +7,7 @@ import type { RestartPolicy, SimulatedNode, NodeSpec } from './node/node.ts'
 import type { StartRequest } from './process/processes.ts'
 import type { DownLimit } from './faults/down-limit.ts'
 import type { TabHost } from './process/tabs.ts'
+import type { Traffic } from './traffic/traffic.ts'
 
 export type FaultOf<Kind extends Fault['kind']> = Extract<Fault, { readonly kind: Kind }>
 
@@ -19,7 +20,8 @@ export interface FaultHost extends TabHost {
   readonly nodes: readonly SimulatedNode[]
   readonly network: Network
   readonly streams: { reset(from: SimulatedNode, to: SimulatedNode): boolean; linksChanged(): void }
-  readonly kernels: { readonly connections: Pick<Connections, 'reset' | 'dropIdle'> }
+  readonly kernels: { readonly connections: Pick<Connections, 'reset' | 'cut' | 'dropIdle'> }
+  readonly traffic?: Pick<Traffic, 'apply' | 'observers'> | undefined
   readonly delivery: { unclogged(): void; onSend: ((from: SimulatedNode, type: string) => void) | undefined }
   readonly options: {
     readonly protocol: object

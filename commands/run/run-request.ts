@@ -9,6 +9,7 @@ import { unknownName } from '../../runner/terminal/suggest.ts'
 import type { SweepRange } from '../../runner/sweep/sweep.ts'
 import type { RunOptions } from './run-options.ts'
 import { MIN_RUNS_FOR_LATER_PASSES } from '../../explore/sweep/later-passes.ts'
+import { describeUnfitStrategy } from '../../explore/plan/planners.ts'
 
 const DEFAULT_RUNS = 1000
 /** A fixed default, so that everyone who runs the same code gets the same results. */
@@ -94,6 +95,8 @@ export function requestOf(scenario: Scenario, options: Omit<RunOptions, 'shard' 
       'bad-option',
       `--nodes does not apply to ${scenario.name}. Use --clients, or the count of a role.`,
     )
+  const unfit = describeUnfitStrategy(scenario, strategy)
+  if (unfit !== undefined) throw new UsageError('bad-option', unfit)
   if (options.runs === Infinity && scenario.search === undefined)
     throw new UsageError(
       'bad-option',

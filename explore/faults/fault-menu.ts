@@ -14,6 +14,13 @@ export function offeredKinds({
   return FAULT_KINDS.filter((kind) => offered.includes(kind))
 }
 
+/** The general kinds that may be generated, and those that the fault model or `nemesis` lists beyond them. */
+export function allowedKinds(subject: Pick<PlanSubject, 'nemesis' | 'menu'>): readonly FaultKind[] {
+  const { kinds = [], without = [] } = subject.menu
+  const listed = subject.nemesis ?? kinds.filter((kind) => !without.includes(kind))
+  return [...offeredKinds(subject), ...listed]
+}
+
 /** Removes the nodes that the fault model exempts from faults. */
 export function withoutSpared(subject: PlanSubject): PlanSubject {
   const { sparedRoles } = subject.menu

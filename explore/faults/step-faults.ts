@@ -1,9 +1,9 @@
-/** Faults that are aimed at one step of a program or an async node. Random times rarely hit such short windows. */
+/** Faults that are aimed at one step of a program. Random times rarely hit such short windows. */
 import type { Fault, FaultKind } from '../../sim/faults/faults.ts'
 import type { Millis, NodeId, Random } from '../../sim/machine/machine.ts'
 import { type PlanSubject, toMicros, type Unnumbered } from './draft.ts'
 import { hitsSparedDatabase } from './draw-database-faults.ts'
-import { applyFaultModel, fitsFaultModel, offeredKinds, withoutSpared } from './fault-menu.ts'
+import { allowedKinds, applyFaultModel, fitsFaultModel, withoutSpared } from './fault-menu.ts'
 
 /** A node sends `peer` data or a request that changes something, or starts a sync after hearing from `peer`. */
 export interface Step {
@@ -120,32 +120,10 @@ const MOVES: Readonly<Record<Step['kind'], readonly Move[]>> = {
   ],
 }
 
-/** The node's connections go silent, but new ones work. */
-const changeNetwork: Move = ({ node, others, beforeMs, forMs }) => [
-  { kind: 'idle-drop', from: [node], to: others, idleMs: 0, atMs: beforeMs, forMs },
-]
-
-/** A device loses its network, moves to another, is cut off without noticing, or sleeps. */
-const OUTAGES: readonly Move[] = [disconnect, disconnect, disconnect, changeNetwork, changeNetwork, cutOff, pause]
-
 /** Draws the faults of one move at a step. Empty if the fault model allows none. */
 export function drawStepFaults(step: Step, subject: PlanSubject, random: Random): readonly Unnumbered[] {
+  const { node, peer, atMs } = step
   const forMs = Math.round(random.pick(SCALES_MS) * (1 + random.float()))
-  return drawMove(MOVES[step.kind], step, forMs, subject, random)
-}
-
-/** Draws an outage of the step's node. Empty if the fault model allows none. */
-export function drawOutage(step: Step, forMs: Millis, subject: PlanSubject, random: Random): readonly Unnumbered[] {
-  return drawMove(OUTAGES, step, forMs, subject, random)
-}
-
-function drawMove(
-  moves: readonly Move[],
-  { node, peer, atMs }: Step,
-  forMs: Millis,
-  subject: PlanSubject,
-  random: Random,
-): readonly Unnumbered[] {
   const exposed = withoutSpared(subject)
   const target: Target = {
     node,
@@ -163,15 +141,8 @@ function drawMove(
     (entry.kind !== 'partition' || entry.groups.every((group) => group.length > 0)) &&
     fitsFaultModel(entry as Fault, subject) &&
     !hitsSparedDatabase(entry, subject)
-  const choices = moves
+  const choices = MOVES[step.kind]
     .map((move) => applyFaultModel(move(target), exposed))
     .filter((entries) => entries.length > 0 && entries.every(isAllowed))
   return choices.length === 0 ? [] : random.pick(choices)
-}
-
-/** The general kinds that may be generated, and those that the fault model or `nemesis` lists beyond them. */
-export function allowedKinds(subject: PlanSubject): readonly FaultKind[] {
-  const { kinds = [], without = [] } = subject.menu
-  const listed = subject.nemesis ?? kinds.filter((kind) => !without.includes(kind))
-  return [...offeredKinds(subject), ...listed]
 }

@@ -37,25 +37,33 @@ export function renameNodes(faults: readonly Fault[], names: Renaming): readonly
     })
   const sparing = (fault: Fault): Fault =>
     fault.when?.spares === undefined ? fault : { ...fault, when: { ...fault.when, spares: namesOf(fault.when.spares) } }
-  return faults.map(sparing).flatMap((fault): readonly Fault[] => {
-    if (fault.kind === 'spawn') return [fault]
-    if ('node' in fault) {
-      const node = nameOf(fault.node)
-      return node === undefined ? [] : [{ ...fault, node }]
-    }
-    if ('message' in fault) {
-      const [from, to] = [nameOf(fault.message.from), nameOf(fault.message.to)]
-      return from === undefined || to === undefined ? [] : [{ ...fault, message: { ...fault.message, from, to } }]
-    }
-    if (fault.kind === 'partition') {
-      const groups = fault.groups.map(namesOf).filter((group) => group.length > 0)
-      return groups.length > 1 ? [{ ...fault, groups }] : []
-    }
-    const sides: { from?: readonly NodeId[]; to?: readonly NodeId[] } = {}
-    if (fault.from !== undefined) sides.from = namesOf(fault.from)
-    if (fault.to !== undefined) sides.to = namesOf(fault.to)
-    return sides.from?.length === 0 || sides.to?.length === 0 ? [] : [{ ...fault, ...sides } as Fault]
-  })
+  const aiming = (fault: Fault): readonly Fault[] => {
+    if (fault.aim?.node === undefined) return [fault]
+    const node = nameOf(fault.aim.node)
+    return node === undefined ? [] : [{ ...fault, aim: { ...fault.aim, node } }]
+  }
+  return faults
+    .map(sparing)
+    .flatMap(aiming)
+    .flatMap((fault): readonly Fault[] => {
+      if (fault.kind === 'spawn') return [fault]
+      if ('node' in fault) {
+        const node = nameOf(fault.node)
+        return node === undefined ? [] : [{ ...fault, node }]
+      }
+      if ('message' in fault) {
+        const [from, to] = [nameOf(fault.message.from), nameOf(fault.message.to)]
+        return from === undefined || to === undefined ? [] : [{ ...fault, message: { ...fault.message, from, to } }]
+      }
+      if (fault.kind === 'partition') {
+        const groups = fault.groups.map(namesOf).filter((group) => group.length > 0)
+        return groups.length > 1 ? [{ ...fault, groups }] : []
+      }
+      const sides: { from?: readonly NodeId[]; to?: readonly NodeId[] } = {}
+      if (fault.from !== undefined) sides.from = namesOf(fault.from)
+      if (fault.to !== undefined) sides.to = namesOf(fault.to)
+      return sides.from?.length === 0 || sides.to?.length === 0 ? [] : [{ ...fault, ...sides } as Fault]
+    })
 }
 
 /** Renames the nodes in operations, and drops the operations that mention a removed node. */

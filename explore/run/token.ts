@@ -9,6 +9,7 @@ import { checkScenario } from '../scenario/checked-scenario.ts'
 import { describeDatabases, programsOf } from '../plan/programs.ts'
 import type { RunPlan } from '../result.ts'
 import type { NetworkOptions, PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
+import { CONNECTION_FAULT_KINDS } from '../../sim/faults/connection-faults.ts'
 
 /**
  * A replay token encodes a run in one line: `v2.SCENARIO.SEED.PAYLOAD`. The payload holds what the scenario and seed do
@@ -23,6 +24,8 @@ import type { NetworkOptions, PlannedOperation, Scenario, Settings } from '../sc
  *
  * Version 5 is written if a fault selects messages. Earlier releases would ignore the selector and replay another run.
  * Its payload names the version that the run would otherwise have.
+ *
+ * Version 6 is written, in the same way, if a run of async nodes has final actions or a fault that 0.7 would misread.
  */
 
 /** The contents of a replay token, apart from the scenario and seed. */
@@ -71,7 +74,7 @@ interface Payload {
   readonly k: readonly [every: number, ...hashes: readonly number[]]
   readonly f?: string
   readonly w?: true
-  /** In version 5: the version that decides how the run is replayed. */
+  /** From version 5 on: the version that decides how the run is replayed. */
   readonly v?: RunVersion
   /** The databases. */
   readonly b?: string
@@ -124,9 +127,9 @@ export function writeToken(scenario: Scenario, content: TokenContent): string {
   const { plan } = content
   const databases = describeDatabases(scenario)
   const runVersion = versionOf(scenario, plan)
-  const version = selectsMessages(plan) ? 'v5' : runVersion
+  const version = hasAsyncFeatures(scenario, plan) ? 'v6' : selectsMessages(plan) ? 'v5' : runVersion
   const payload: Payload = {
-    ...(version === 'v5' && { v: runVersion }),
+    ...(version !== runVersion && { v: runVersion }),
     c: content.code,
     h: content.traceHash,
     k: [content.checkpoints.every, ...content.checkpoints.hashes],
@@ -157,6 +160,13 @@ function selectsMessages({ faults, forks = [] }: RunPlan): boolean {
   return [...faults, ...injected].some((fault) => selectorOf(fault) !== undefined)
 }
 
+function hasAsyncFeatures({ asyncNodes }: Scenario, { faults, operations }: RunPlan): boolean {
+  const isNew = (fault: Fault): boolean =>
+    ['aim', 'delivers', 'evenBusy'].some((field) => field in fault) ||
+    CONNECTION_FAULT_KINDS.some((kind) => kind === fault.kind)
+  return faults.some(isNew) || (asyncNodes !== undefined && operations.some(({ isFinal }) => isFinal === true))
+}
+
 function versionOf(scenario: Scenario, { relatedStreams, scheduling, seed, settings, script }: RunPlan): RunVersion {
   if (script !== undefined) return 'v4'
   if (relatedStreams === true) return 'v1'
@@ -173,7 +183,7 @@ export function scenarioOfToken(token: string): string {
 export function readToken(scenario: Scenario, token: string): TokenContent {
   const { version: format, seed, payload } = split(token)
   const value = unpack(payload)
-  const version = format === 'v5' ? (value.v ?? 'v2') : format
+  const version = format === 'v5' || format === 'v6' ? (value.v ?? 'v2') : format
   const origin: Origin = { seed, settings: value.s, ...(version === 'v1' ? { relatedStreams: true } : {}) }
   const operations = restoreOperations(scenario, origin, value)
   const [every, ...hashes] = value.k
@@ -215,8 +225,10 @@ export function changedDatabases(scenario: Scenario, { databases }: TokenContent
 
 type RunVersion = 'v1' | 'v2' | 'v3' | 'v4'
 
+const VERSIONS = ['v1', 'v2', 'v3', 'v4', 'v5', 'v6'] as const
+
 interface Parts {
-  readonly version: RunVersion | 'v5'
+  readonly version: (typeof VERSIONS)[number]
   readonly scenario: string
   readonly seed: number
   readonly payload: string
@@ -231,14 +243,15 @@ function split(token: string): Parts {
       'this is not a replay token. A token looks like v2.raft-kv.5eed1f.kQ4x…; copy the whole line that follows "petrel replay"',
     )
   }
-  if (version !== 'v1' && version !== 'v2' && version !== 'v3' && version !== 'v4' && version !== 'v5')
+  const known = VERSIONS.find((one) => one === version)
+  if (known === undefined)
     throw new TokenError(
-      `this token has format ${version}, but this release reads v1 to v5. Install the Petrel release that created it`,
+      `this token has format ${version}, but this release reads v1 to ${VERSIONS.at(-1)}. Install the Petrel release that created it`,
     )
   const seed = /^[0-9a-f]{1,14}$/.test(seedHex) ? Number.parseInt(seedHex, 16) : Number.NaN
   if (!Number.isSafeInteger(seed))
     throw new TokenError(`the token's seed "${seedHex}" is not a hexadecimal number: copy the token again`)
-  return { version, scenario, seed, payload }
+  return { version: known, scenario, seed, payload }
 }
 
 function unpack(text: string): Payload {

@@ -20,5 +20,6 @@ export const NODE_FAULTS = [
   'clock-jump',
   'deploy',
   'dns-failure',
+  'dead-connection',
   ...TAB_FAULT_KINDS,
 ] as const satisfies readonly FaultKind[]

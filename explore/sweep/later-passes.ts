@@ -1,12 +1,13 @@
 import type { FaultKind } from '../../sim/faults/faults.ts'
-import { offeredKinds } from '../faults/fault-menu.ts'
-import { programsOf } from '../plan/programs.ts'
+import { allowedKinds, offeredKinds } from '../faults/fault-menu.ts'
+import { kindOf, type ScenarioKind } from '../plan/planners.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { subjectOf } from '../scenario/topology.ts'
 import type { LaterStrategy } from '../strategies/names.ts'
 import type { SweepRequest, SweepTotals } from './sweep.ts'
 import { STEP_FAULT_KINDS } from '../faults/step-faults.ts'
 import { hasFailovers } from '../plan/failover-plan.ts'
+import { mergeSteps } from './step-coverage.ts'
 
 /**
  * A sweep that names no strategy and finds nothing runs its seeds again with other strategies. Each is a pass of its own,
@@ -54,23 +55,43 @@ export function endsSweep({ failures, diverged }: Pick<SweepTotals, 'failures' |
 
 /** The passes that suit the scenario and may follow the first. */
 export function chooseLaterPasses(scenario: Scenario, request: SweepRequest, first: SweepTotals): readonly LaterPass[] {
-  const { settings, nemesis } = request
-  if (scenario.scripted === true || scenario.search !== undefined) return []
+  const { settings } = request
+  if (scenario.scripted === true) return []
   if (endsSweep(first) || first.messages === 0) return []
   // Harsher faults show nothing more about a system that never answers.
   if (first.verdict === 'unknown' && settings.operations > 0 && first.operations.ok === 0) return []
-  const kinds = SAMPLED_SEEDS.flatMap((seed) =>
-    offeredKinds({ menu: subjectOf(scenario, seed, settings).menu, nemesis }),
-  )
-  if (programsOf(scenario, 1, settings).length > 0) {
-    if (!kinds.some((kind) => STEP_FAULT_KINDS.includes(kind))) return []
-    // The third pass repeats each run three times to plan it, which is too slow for whole programs.
-    return LATER_PASSES.filter(
-      ({ strategy }) => strategy === 'messages' || (strategy === 'aftermath' && scenario.asyncNodes !== undefined),
-    )
-  }
+  const strategies = LATER_STRATEGIES_OF[kindOf(scenario, 1, settings)](scenario, request)
+  return LATER_PASSES.filter(({ strategy }) => strategies.includes(strategy))
+}
+
+function listOfferedKinds(scenario: Scenario, { settings, nemesis }: SweepRequest): readonly FaultKind[] {
+  return SAMPLED_SEEDS.flatMap((seed) => offeredKinds({ menu: subjectOf(scenario, seed, settings).menu, nemesis }))
+}
+
+function chooseForMachines(scenario: Scenario, request: SweepRequest): readonly LaterStrategy[] {
+  const kinds = listOfferedKinds(scenario, request)
   const allowed = LATER_PASSES.filter(({ needs }) => kinds.some((kind) => needs.includes(kind)))
-  return allowed.filter(({ strategy }) => strategy !== 'failovers' || hasFailovers(scenario, settings))
+  const strategies = allowed.map(({ strategy }) => strategy)
+  return strategies.filter((strategy) => strategy !== 'failovers' || hasFailovers(scenario, request.settings))
+}
+
+/** The third pass repeats each run to plan it, which is too slow for whole programs. */
+function chooseForPrograms(scenario: Scenario, request: SweepRequest): readonly LaterStrategy[] {
+  return listOfferedKinds(scenario, request).some((kind) => STEP_FAULT_KINDS.includes(kind)) ? ['messages'] : []
+}
+
+function chooseForAsyncNodes(scenario: Scenario, { settings, nemesis }: SweepRequest): readonly LaterStrategy[] {
+  return allowedKinds({ menu: subjectOf(scenario, 1, settings).menu, nemesis }).length > 0
+    ? ['messages', 'aftermath']
+    : []
+}
+
+const LATER_STRATEGIES_OF: Readonly<Record<ScenarioKind, typeof chooseForMachines>> = {
+  script: () => [],
+  machines: chooseForMachines,
+  programs: chooseForPrograms,
+  'async nodes': chooseForAsyncNodes,
+  tabs: chooseForAsyncNodes,
 }
 
 /**
@@ -84,6 +105,7 @@ export function addLaterPass(before: SweepTotals, pass: LaterPass, totals: Sweep
     ...before,
     failures,
     diverged,
+    ...(totals.steps && { steps: mergeSteps(before.steps ?? [], totals.steps) }),
     [field]: { strategy, runs, events, messages, virtualMs, wallMs, traceHash, operations, faults, unknown },
   }
   if (failures.length > 0) return { ...combined, verdict: 'violated', reason: undefined, warnings: undefined }

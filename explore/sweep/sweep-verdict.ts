@@ -7,9 +7,14 @@ import type { Coverage } from '../coverage.ts'
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import { subjectOf } from '../scenario/topology.ts'
 import { describeMissingFaults, describeMissingNote, MIN_CONCLUSIVE_RUNS } from './fault-evidence.ts'
+import { allowedKinds } from '../faults/fault-menu.ts'
+import { describeUntestedTraffic } from './step-coverage.ts'
 
 /** The totals that decide the verdict of a sweep without violations. */
-export interface Evidence extends Pick<SweepSummary, 'firstSeed' | 'runs' | 'unknown' | 'unknownNodes' | 'faults'> {
+export interface Evidence extends Pick<
+  SweepSummary,
+  'firstSeed' | 'runs' | 'unknown' | 'unknownNodes' | 'faults' | 'steps'
+> {
   readonly nemesis?: readonly FaultKind[] | undefined
   readonly unknownReason: string | undefined
   readonly medianOk: number
@@ -49,7 +54,8 @@ export function verdictWithoutViolations(
       : (commonGap(evidence) ??
         tooFewSuccesses(scenario, settings, evidence) ??
         untested(settings, evidence) ??
-        missingFaults(scenario, settings, evidence))
+        missingFaults(scenario, settings, evidence) ??
+        untestedTraffic(scenario, settings, evidence))
   if (gap !== undefined)
     return { verdict: 'unknown', reason: [`no evidence: ${gap}`, ...likelyCauses(evidence)].join(' ') }
   const warnings = [
@@ -91,6 +97,12 @@ function missingFaults(scenario: Scenario, settings: Settings, totals: FaultTota
   if (runs < MIN_CONCLUSIVE_RUNS || scenario.scripted === true) return undefined
   const { menu } = subjectOf(scenario, firstSeed, settings)
   return describeMissingFaults({ menu, nemesis, runs, effects: Object.keys(faults) })
+}
+
+function untestedTraffic(scenario: Scenario, settings: Settings, evidence: Evidence): string | undefined {
+  const { runs, firstSeed, nemesis, steps } = evidence
+  if (runs < MIN_CONCLUSIVE_RUNS || steps === undefined) return undefined
+  return describeUntestedTraffic(steps, allowedKinds({ menu: subjectOf(scenario, firstSeed, settings).menu, nemesis }))
 }
 
 function missingNotes(evidence: Evidence): readonly string[] {

@@ -15,6 +15,7 @@ import { type Observation, observationsOf, ObservationTally } from './observatio
 import { type EarlyGap, findEarlyGap, verdictWithoutViolations } from './sweep-verdict.ts'
 import type { Facts } from '../scenario/directed-search.ts'
 import { Coverage } from '../coverage.ts'
+import { mergeSteps } from './step-coverage.ts'
 
 /** The options of a sweep, as plain data that can be sent to a worker. */
 export interface SweepRequest extends PlanChoice {
@@ -73,6 +74,8 @@ export interface SweepPart {
   readonly diverged: readonly DivergedSeed[]
   /** The coverage of each run in seed order, for guided search. */
   readonly shown?: readonly Shown[] | undefined
+  readonly steps?: SweepSummary['steps']
+  readonly unsetOptions?: SweepSummary['unsetOptions']
   /** What the runs of a script test exercised. */
   readonly facts?: Facts | undefined
   /** The result of a check of operations or journeys that has ended. */
@@ -137,6 +140,8 @@ export class Tally {
   private readonly observations = new ObservationTally()
   private readonly facts = new Map<string, number>()
   private check: CheckResult | undefined
+  private steps: SweepPart['steps']
+  private unsetOptions: SweepPart['unsetOptions']
   private lesson: unknown
   private unknown = 0
   private unknownReason: string | undefined
@@ -173,6 +178,8 @@ export class Tally {
     this.lesson = part.lesson
     if (part.facts !== undefined) this.addFacts(part.facts)
     if (part.check !== undefined) this.addCheck(part.check)
+    if (part.steps !== undefined) this.steps = mergeSteps(this.steps ?? [], part.steps)
+    this.unsetOptions ??= part.unsetOptions
     this.runs += part.runs
     this.events += part.events
     this.messages += part.messages
@@ -233,6 +240,7 @@ export class Tally {
       ...(this.metrics.size === 0 ? {} : { metrics: Object.fromEntries(this.metrics) }),
       ...(this.facts.size === 0 ? {} : { facts: sorted(this.facts) }),
       ...(this.check === undefined ? {} : { check: this.check }),
+      ...(this.steps === undefined ? {} : { steps: this.steps, unsetOptions: this.unsetOptions }),
       ...(this.lesson === undefined ? {} : { lesson: this.lesson }),
       ...(this.shown.length === 0 ? {} : { shown: this.shown }),
     }

@@ -53,6 +53,13 @@ export class Layout {
     return this.listMembers({ clients }).filter(({ role }) => hasActions(role))
   }
 
+  indexOfClient(id: NodeId, settings: Settings): number {
+    return Math.max(
+      0,
+      this.listClients(settings).findIndex((member) => member.id === id),
+    )
+  }
+
   /** Shrinking may remove a client or give an action to one of another role. A node of the right role then stands in. */
   assign(settings: Settings): (operation: PlannedOperation) => NodeId | undefined {
     const members = this.listMembers(settings)

@@ -6,7 +6,7 @@ import { setImmediate, setTimeout } from 'node:timers'
 import { running } from './current.ts'
 import { refusal } from './errors.ts'
 import { intercept } from './intercept.ts'
-import { fileURLToPath } from 'node:url'
+import { fileURLToPath, URL } from 'node:url'
 
 /** Marks an instance of one of Node's socket classes whose handle is simulated. */
 export const SIMULATED = Symbol('simulated')

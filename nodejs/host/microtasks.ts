@@ -1,6 +1,7 @@
 import process from 'node:process'
 import timers from 'node:timers'
 import { UsageError } from '../../explore/usage-error.ts'
+import { withoutDom } from './dom-environment.ts'
 
 // Fake timers replace both the global function and the module's.
 const { setImmediate } = timers
@@ -32,7 +33,7 @@ export async function outsidePromises<Result>(work: () => Result): Promise<Resul
   return await new Promise((resolve, reject) => {
     setImmediate(() => {
       try {
-        resolve(work())
+        resolve(withoutDom(work))
       } catch (error) {
         reject(error as Error)
       }

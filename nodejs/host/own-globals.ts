@@ -1,31 +1,54 @@
-import { dateArguments } from './realm/time-zone.ts'
+import { runInNewContext } from 'node:vm'
+import { setDateConstructor, withHostDate } from './dates.ts'
+import { inline } from './guards.ts'
 
 type Globals = Record<string, unknown>
+export type Scope = typeof globalThis
 
 /** The globals of the running inline program, if any. */
 let programGlobals: Globals | undefined
 
 /**
  * Returns a function that runs code with a program's globals in place of the host's. Inline clients need this because
- * they have no realm of their own.
+ * they have no realm of their own. `scopes` are the global objects of the realms in which their code was written.
  */
-export function amongOurs(globals: object, random: () => number, scope = globalThis): (work: () => void) => void {
-  for (const owner of new Set([globalThis, scope])) for (const name of Object.keys(globals)) share(owner, name)
+export function amongOurs(
+  globals: Globals,
+  random: () => number,
+  scopes: readonly Scope[],
+): (work: () => void) => void {
+  for (const owner of new Set([globalThis, ...scopes])) for (const name of Object.keys(globals)) share(owner, name)
+  const programDate = globals['Date'] as DateConstructor
   return (work) => {
-    const { random: hostRandom } = scope.Math
-    const { nextTick } = scope.process
-    programGlobals = globals as Globals
-    scope.Math.random = random
-    // Jest gives a test file a copy of `process`.
-    scope.process.nextTick = process.nextTick
+    const restores = scopes.map((scope) => enterScope(scope, random))
+    const hostDate = setDateConstructor(programDate)
+    programGlobals = globals
     try {
       work()
     } finally {
-      scope.Math.random = hostRandom
-      scope.process.nextTick = nextTick
       programGlobals = undefined
+      setDateConstructor(hostDate)
+      for (const restore of restores) restore()
     }
   }
+}
+
+/** Returns a function that undoes the changes. */
+function enterScope({ Math: math, process: scopeProcess }: Scope, random: () => number): () => void {
+  const { random: hostRandom } = math
+  const { nextTick } = scopeProcess
+  math.random = random
+  // Jest gives a test file a copy of `process`.
+  scopeProcess.nextTick = process.nextTick
+  return () => {
+    math.random = hostRandom
+    scopeProcess.nextTick = nextTick
+  }
+}
+
+/** The global object of the realm in which a function was written. Under jest, that is the test file's sandbox. */
+export function globalScopeOf(code: object): Scope {
+  return (code.constructor.constructor as FunctionConstructor)('return globalThis')() as Scope
 }
 
 const hostMathRandom = Math.random
@@ -37,11 +60,22 @@ export function withHostGlobals<Result>(work: () => Result): Result {
   programGlobals = undefined
   Math.random = hostMathRandom
   try {
-    return work()
+    return withHostDate(work)
   } finally {
     programGlobals = globals
     Math.random = random
   }
+}
+
+/** Jest gives a test file its own copies of these. */
+const OWN_IN_SANDBOX = new Set(['global', 'process'])
+let languageNames: ReadonlySet<string> | undefined
+
+/** Makes a test file's sandbox show Node's globals, and the further `names`, as the running async node has them. */
+export function mirrorGlobals(sandbox: Scope, names: readonly string[]): void {
+  languageNames ??= new Set(runInNewContext('Object.getOwnPropertyNames(globalThis)') as string[])
+  for (const name of [...Object.getOwnPropertyNames(globalThis), ...names])
+    if (!languageNames.has(name) && !OWN_IN_SANDBOX.has(name)) share(sandbox, name)
 }
 
 const shared = new WeakSet<() => unknown>()
@@ -54,8 +88,10 @@ function share(scope: object, name: string): void {
   let original: PropertyDescriptor = Object.getOwnPropertyDescriptor(scope, name) ?? { value: undefined }
   // Check the getter itself, because other code may have redefined the global since.
   if (original.get !== undefined && shared.has(original.get)) return
+  const isMirror = scope !== globalThis
   const get = (): unknown => {
     if (programGlobals !== undefined && name in programGlobals) return programGlobals[name]
+    if (isMirror && programGlobals !== undefined && inline.kind === 'async node') return Reflect.get(globalThis, name)
     return original.get === undefined ? (original.value as unknown) : (original.get.call(scope) as unknown)
   }
   const set = (value: unknown): void => {
@@ -64,24 +100,6 @@ function share(scope: object, name: string): void {
     else original.set.call(scope, value)
   }
   shared.add(get)
-  Object.defineProperty(scope, name, { get, set, enumerable: original.enumerable === true, configurable: true })
-}
-
-/** The real `Date`, saved because a test runner's fake timers replace the global one. */
-const Real = Date
-
-/** A `Date` class that reads the given clock. */
-export function dateBy(wallClock: () => number): DateConstructor {
-  const now = (): number => Math.floor(wallClock())
-  const simulated: DateConstructor = new Proxy(Real, {
-    apply: () => new Real(now()).toString(),
-    construct: (target, parts, newTarget) =>
-      Reflect.construct(
-        target,
-        parts.length === 0 ? [now()] : dateArguments(parts),
-        newTarget === simulated ? target : newTarget,
-      ) as object,
-    get: (target, name) => (name === 'now' ? now : (Reflect.get(target, name) as unknown)),
-  })
-  return simulated
+  // A window of jsdom refuses this for `window`, `document`, `location` and `top`.
+  Reflect.defineProperty(scope, name, { get, set, enumerable: original.enumerable === true, configurable: true })
 }

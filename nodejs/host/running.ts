@@ -1,11 +1,12 @@
 import crypto from 'node:crypto'
 import process from 'node:process'
+import { inspect, type InspectOptions } from 'node:util'
 import { isNativeError } from 'node:util/types'
 import { mustBeFunction } from './arguments.ts'
 import { running, type Running, setRunning } from './current.ts'
 import { formTakers, type FormTakers } from './forms.ts'
 import { guardSockets } from './guards.ts'
-import { intercept } from './intercept.ts'
+import { type AnyFunction, intercept } from './intercept.ts'
 import { adoptResultsOfSharedClasses } from './realm/adopt.ts'
 import { localize } from './realm/locale.ts'
 import { swapSettings } from './settings.ts'
@@ -148,6 +149,13 @@ function simulateEventTimestamps(): void {
     return known.get(this)!
   }
   Object.defineProperty(Event.prototype, 'timeStamp', { ...real, get })
+  // Node prints the private field, and not the result of the getter.
+  const print = Reflect.get(Event.prototype, inspect.custom) as AnyFunction
+  Reflect.set(Event.prototype, inspect.custom, function (this: Event, depth: number, options: InspectOptions): unknown {
+    if (running === undefined || depth < 0) return print.call(this, depth, options)
+    const { type, defaultPrevented, cancelable, timeStamp } = this
+    return `${this.constructor.name} ${inspect({ type, defaultPrevented, cancelable, timeStamp }, options)}`
+  })
 }
 
 /** Newer versions of Node stream a blob with real immediates, which never fire during a run. */

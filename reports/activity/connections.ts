@@ -3,6 +3,8 @@ import type { TraceNote } from '../../sim/events/trace.ts'
 import type { KernelEvent, SourceLine } from '../../sim/machine/kernel.ts'
 import type { Side } from '../../sim/protocols/decoder.ts'
 import type { Position } from './step.ts'
+import { GATEWAY_NOTES } from '../../sim/traffic/gateway.ts'
+import { DEATH_NOTE } from '../../sim/traffic/traffic.ts'
 
 /** The point at which a stream had reached the offset `end`. */
 export interface Progress {
@@ -37,6 +39,8 @@ export interface Connection extends Record<Side, Endpoint> {
   readonly source: SourceLine | undefined
   readonly waits: LockWait[]
   isEstablished: boolean
+  /** Whether its path has died without telling either end. */
+  isDead?: true
 }
 
 interface GatewayNote {
@@ -113,12 +117,12 @@ export class ConnectionTable {
     else if (event.kind === 'ended') own.ended ??= { at, reason: 'end' }
   }
 
-  /** An injected error takes the place of what the client has not yet received. */
-  private answeredByGateway(note: GatewayNote | undefined, at: Position): boolean {
+  /** An injected error takes the place of what the client has not yet received. A close comes after that. */
+  private answeredByGateway(note: GatewayNote | undefined, at: Position, replaces: boolean): boolean {
     const [connection] = this.sockets.get(`${note?.client} ${note?.socket}`) ?? []
     if (connection === undefined) return false
     const { sent } = connection.server
-    const offset = connection.client.received.at(-1)?.end ?? 0
+    const offset = (replaces ? connection.client.received : sent).at(-1)?.end ?? 0
     while ((sent.at(-1)?.end ?? 0) > offset) sent.pop()
     sent.push({ at, from: 'server', source: undefined, bytes: note!.bytes, end: offset + note!.bytes.length })
     return true
@@ -129,9 +133,10 @@ export class ConnectionTable {
       for (const endpoint of [client, server]) if (endpoint.node === node) endpoint.ended ??= { at, reason }
   }
 
-  /** Returns false unless this is a database's note about one of its connections. */
+  /** Returns false unless this is a note of a database or of the network about a connection. */
   noted(node: string, { event, detail }: TraceNote, at: Position): boolean {
-    if (event === 'gateway response') return this.answeredByGateway(detail as unknown as GatewayNote, at)
+    if (event === GATEWAY_NOTES.response || event === GATEWAY_NOTES.close)
+      return this.answeredByGateway(detail as unknown as GatewayNote, at, event === GATEWAY_NOTES.response)
     const { socket, blockedBy = [], lock, bytes } = (detail ?? {}) as DatabaseNote
     const find = (number: number | undefined) => this.sockets.get(`${node} ${number}`)?.[0]
     const connection = find(socket)
@@ -140,6 +145,7 @@ export class ConnectionTable {
       connection.waits.push({ at, lock, blockedBy: blockedBy.flatMap((one) => find(one) ?? []) })
     else if (event === 'reply lost' && bytes !== undefined)
       this.called({ call: 'send', node, socket: socket!, bytes }, at)
+    else if (event === DEATH_NOTE) connection.isDead = true
     else if (event === 'request lost') connection.server.received.pop()
     else return false
     return true

@@ -8,7 +8,7 @@ const CAUSES: Readonly<Record<ConnectionLoss['cause'], string>> = {
   closed: 'it closed its end, and the close has not been received',
   'timed out': 'its end timed out',
   reset: 'its end was reset',
-  'idle drop': 'a firewall dropped the idle connection and told neither end',
+  'idle drop': 'a firewall dropped the connection, or the network changed, and neither end was told',
 }
 
 /** Says who holds each half-open connection, since when and why. The connections of a pool share one entry. */

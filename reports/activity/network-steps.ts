@@ -109,6 +109,7 @@ function transferOf(connection: Connection, { from, start, end }: Part, noun: st
 
 /** Undefined if the data could still arrive. A sender's kernel keeps transmitting after an ordinary close. */
 function lossReason(connection: Connection, from: Side, sent: Position): string | undefined {
+  if (connection.isDead === true) return 'dead connection'
   const { node, ended } = connection[PEER[from]]
   const sender = connection[from]
   if (sender.ended?.reason === 'crash' && sender.ended.at.order < (ended?.at.order ?? Infinity))

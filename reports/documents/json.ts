@@ -66,6 +66,8 @@ interface SweepFields {
   readonly reason?: string
   readonly warnings?: SweepSummary['warnings']
   readonly coverage?: SweepSummary['coverage']
+  readonly steps?: SweepSummary['steps']
+  readonly unsetOptions?: SweepSummary['unsetOptions']
   readonly firstSeed: string
   readonly runs: number
   readonly events: number

@@ -65,7 +65,9 @@ function asyncSections(story: Story, activity: Activity, style: Style): Sections
   const { steps } = activity
   const trace = activity.trace.asyncNodes!
   const because = [...story.violation.because, ...describeCarriers(steps, trace)]
-  const explained = { ...story, violation: { ...story.violation, because, nodes: undefined } }
+  // The list of actions has the one that a built-in check blames.
+  const operations = trace.subject === undefined ? story.violation.operations : []
+  const explained = { ...story, violation: { ...story.violation, because, operations, nodes: undefined } }
   return [
     [
       ...headLines(story, style),

@@ -99,6 +99,11 @@ export const sweepPartSchema: z.ZodType<SweepPart> = z.looseObject({
     .array(z.object({ kind: z.enum(OBSERVATION_KINDS), key: sentence, example: sentence, seed, count, runs: count }))
     .max(MAX_ITEMS)
     .optional(),
+  steps: z
+    .array(z.object({ name: sentence, isTraffic: z.boolean(), runsWithFault: count }))
+    .max(MAX_ITEMS)
+    .optional(),
+  unsetOptions: z.array(z.enum(['gateway', 'maxSilenceMs'])).optional(),
   facts: z.record(z.string(), count).optional(),
   check: checkResultSchema.optional(),
   unknownNodes: counts.optional(),

@@ -24,6 +24,7 @@ import { coverageLines } from '../../reports/coverage.ts'
 import { plural } from '../../reports/text/words.ts'
 import { undeclaredLines, withUndeclared } from '../../reports/undeclared.ts'
 import { bodyHookFor, failIfUnawaited } from './runner-state.ts'
+import { describePass } from '../../reports/step-coverage.ts'
 
 export interface Job {
   readonly scenario: Scenario
@@ -107,6 +108,8 @@ export async function conclude(
   if (coverage?.undeclared !== undefined) warn(undeclaredLines(coverage, style).join('\n'))
   if (coverage !== undefined && options.onSummary === undefined)
     warn([safe(`${scenario.name} passed ${plural(runs, 'run')}`, style), ...lines].join('\n'))
+  const tried = describePass(summary, style)
+  if (tried !== undefined) warn(tried)
   for (const warning of warnings) warn(safe(`${scenario.name}: warning: ${warning}`, style))
 }
 

@@ -23,6 +23,7 @@ import { styleFor } from '../terminal/style-for.ts'
 import { watchProjectFiles } from './watch-mode.ts'
 import { replayIfRequested } from './replay-test.ts'
 import { programsOf } from '../../explore/plan/programs.ts'
+import { describePass } from '../../reports/step-coverage.ts'
 
 export { faultPlans } from '../../explore/plan/arbitraries.ts'
 export type { FaultPlanConstraints } from '../../explore/plan/arbitraries.ts'
@@ -104,6 +105,8 @@ async function judge(
     failure && (await (await import('./report.ts')).writePage(scenario, storyOfTest(failure, summary, code, site)))
   const message = failureMessage(summary, single, code, site, reportPath)
   if (message !== undefined) throw new SimulationFailure(message, site)
+  const tried = describePass(summary, styleFor({}))
+  if (tried !== undefined) warn(tried)
   for (const warning of summary.reason === undefined ? (summary.warnings ?? []) : [summary.reason])
     warn(safe(`${scenario.name}: ${warning}`, styleFor({})))
 }

@@ -3,6 +3,7 @@ import type { Flow } from '../../sim/delivery/connection.ts'
 import { Kind } from '../../sim/events/trace.ts'
 import type { Fault, FaultNow } from '../../sim/faults/faults.ts'
 import { mix, mixText } from '../../sim/random/mix.ts'
+import { answerWithError } from '../../sim/traffic/gateway.ts'
 import type { World } from '../../sim/world.ts'
 import { TEST_NODE } from './test-node.ts'
 
@@ -103,14 +104,8 @@ export class Injector {
   answer(flow: Flow, status: number): void {
     const { world } = this
     const client = flow.from.id > 0 ? flow.from : flow.to
-    const text = `${STATUS_CODES[status] ?? 'Error'} (injected)`
-    const body = JSON.stringify({ error: text })
-    const retry = status === 429 ? 'retry-after: 1\r\n' : ''
-    const head = `HTTP/1.1 ${status} ${text}\r\ncontent-type: application/json\r\ncontent-length: ${body.length}\r\n`
-    const bytes = new TextEncoder().encode(`${head}${retry}connection: close\r\n\r\n${body}`)
-    world.note(world.node(TEST_NODE), 'gateway response', { client: client.node.id, socket: client.id, bytes })
-    world.count('http-error')
-    world.kernels.connections.answerInstead(client, bytes)
+    const statusText = STATUS_CODES[status] ?? 'Error'
+    answerWithError(world, world.node(TEST_NODE), client, { status, statusText, format: 'json' })
   }
 
   private record(given: FaultNow): number {

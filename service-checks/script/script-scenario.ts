@@ -1,6 +1,7 @@
 import type { ClusterView, HistoryProperty } from '../../checks/property.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { UsageError } from '../../explore/usage-error.ts'
+import { globalScopeOf } from '../../nodejs/host/own-globals.ts'
 import { specOf } from '../../nodejs/program-options.ts'
 import { toMs } from './duration.ts'
 import { BODY_PROPERTY } from './failures.ts'
@@ -86,9 +87,4 @@ export function scriptScenario(
       }
     },
   }
-}
-
-/** Jest runs a test file in a context of its own. The `Function` constructor of that context leads to its globals. */
-function globalScopeOf(body: object): typeof globalThis {
-  return (body.constructor.constructor as FunctionConstructor)('return globalThis')() as typeof globalThis
 }

@@ -80,6 +80,8 @@ export interface Flow {
   lastActiveUs: number
   /** Set once a middlebox has forgotten the connection: it discards packets until then, and rejects them afterwards. */
   droppedUntilUs: number | undefined
+  /** Set once the path has died. Nothing arrives, and each end finds out only by a timeout. */
+  isDead?: true
   /** The number of the queued event that will deliver the next segment, or 0 if there is none. */
   awaited: number
   /** When the flow stalled on a blocked link, or −1 if it is not stalled. */
@@ -215,4 +217,19 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
     at += part.length
   }
   return whole
+}
+
+/** Drops the end of the unread data. Of more than one byte, some stays and some goes, whatever the share. */
+export function keepShare(flow: Flow, share: number): void {
+  let room = Math.min(flow.bytes - 1, Math.max(1, Math.floor(flow.bytes * share)))
+  const kept: Segment[] = []
+  flow.bytes = 0
+  for (const segment of flow.segments) {
+    if (room <= 0) break
+    segment.bytes = segment.bytes.subarray(0, room)
+    room -= segment.bytes.length
+    flow.bytes += segment.bytes.length
+    kept.push(segment)
+  }
+  flow.segments = kept
 }

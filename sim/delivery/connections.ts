@@ -7,6 +7,7 @@ import {
   dropUnbuffered,
   type Flow,
   type KeepAlive,
+  keepShare,
   legacyReadSize,
   MOST_UNREAD_BYTES,
   newFlow,
@@ -94,7 +95,7 @@ export class Connections {
     return port === undefined ? ports.size > 0 : ports.has(port)
   }
 
-  connect(node: Endpoint, { socket: id, port: wanted, ownPort, by }: ConnectCall, to: Endpoint, cause: number): void {
+  connect(node: Endpoint, { socket: id, port: wanted, ownPort, by }: ConnectCall, to: Endpoint, cause: number): Socket {
     const port = this.host.director?.onlyPortOf?.(to) ?? wanted
     const socket: Socket = { node, id, port, fromPort: ownPort, isOpen: true, flows: undefined }
     this.tableOf(node).sockets.set(id, socket)
@@ -103,12 +104,13 @@ export class Connections {
     this.attempts.set(pair, count)
     const attempt: Attempt = { socket, to, by, key: mix(pair, count), beganUs: this.host.nowUs, tries: 0 }
     this.sendSyn(attempt, this.host.nowUs, cause)
+    return socket
   }
 
   /** `waits` is true if the writer needs a `drained` event before it continues. */
   write(node: Endpoint, id: number, bytes: Uint8Array, waits: boolean, cause: number): void {
-    const out = this.socketOf(node, id)?.flows?.out
-    if (out === undefined || out.isEnded) return
+    const out = this.outgoingFlow(node, id)
+    if (out === undefined) return
     const rewrite = this.host.director?.rewrite
     const sent = rewrite === undefined ? bytes : rewrite(out, bytes)
     if (sent === undefined) return
@@ -140,6 +142,16 @@ export class Connections {
     if (socket?.flows === undefined) return
     socket.keepAlive = idleMs > 0 ? { ...probes, idleUs: idleMs * 1000, unanswered: 0 } : undefined
     if (socket.keepAlive !== undefined) this.probe(socket, socket.keepAlive, cause)
+  }
+
+  /** The direction in which a socket writes, unless it has ended. */
+  outgoingFlow(node: Endpoint, id: number): Flow | undefined {
+    const out = this.socketOf(node, id)?.flows?.out
+    return out?.isEnded === false ? out : undefined
+  }
+
+  socketsOf(node: Endpoint): readonly Socket[] {
+    return [...this.tableOf(node).sockets.values()]
   }
 
   /** How many bytes the other end has not read yet. */
@@ -205,7 +217,7 @@ export class Connections {
 
   private wake(flow: Flow, atUs: number, cause: number): void {
     flow.awaited = ++this.wakes
-    this.lastDueUs = Math.max(this.lastDueUs, atUs)
+    if (flow.isDead !== true) this.lastDueUs = Math.max(this.lastDueUs, atUs)
     this.push(atUs, flow.from.node, flow.to.node, { task: 'arrive', flow }, cause, flow.awaited)
   }
 
@@ -279,7 +291,7 @@ export class Connections {
       return true
     }
     const isClogged = this.network.isClogged(from.node, to.node)
-    if (!isClogged && !this.isCut(from.node, to.node)) {
+    if (!isClogged && flow.isDead !== true && !this.isCut(from.node, to.node)) {
       flow.stalledSinceUs = -1
       return false
     }
@@ -316,10 +328,11 @@ export class Connections {
       this.push(atUs, socket.node, undefined, { task: 'probe', socket, keepAlive }, cause)
     // Linux does not probe while it has data to retransmit.
     const dueUs = (out.segments.length > 0 ? nowUs : Math.max(out.lastActiveUs, into.lastActiveUs)) + keepAlive.idleUs
+    const isDiscarded = out.isDead === true || nowUs < (out.droppedUntilUs ?? 0)
     if (dueUs > nowUs) {
       keepAlive.unanswered = 0
       again(dueUs)
-    } else if (nowUs < (out.droppedUntilUs ?? 0) || this.isCut(socket.node, peer) || this.isCut(peer, socket.node)) {
+    } else if (isDiscarded || this.isCut(socket.node, peer) || this.isCut(peer, socket.node)) {
       const { idleUs, intervalMs, count, userTimeoutMs } = keepAlive
       const sent = keepAlive.unanswered++
       const continues = userTimeoutMs ? sent === 0 || idleUs / 1000 + sent * intervalMs < userTimeoutMs : sent < count
@@ -335,9 +348,11 @@ export class Connections {
   }
 
   /** A middlebox forgets the idle connections between two nodes, and tells neither end. True if there were any. */
-  dropIdle(from: Endpoint, to: Endpoint, idleUs: number, silentUntilUs: number): boolean {
-    const isIdle = (flow: Flow): boolean =>
-      flow.droppedUntilUs === undefined && flow.segments.length === 0 && flow.lastActiveUs + idleUs <= this.host.nowUs
+  dropIdle(from: Endpoint, to: Endpoint, idleUs: number, silentUntilUs: number, evenBusy = false): boolean {
+    const isIdle = ({ droppedUntilUs, isDead, segments, lastActiveUs }: Flow): boolean =>
+      droppedUntilUs === undefined &&
+      isDead !== true &&
+      (evenBusy || (segments.length === 0 && lastActiveUs + idleUs <= this.host.nowUs))
     const dropped = [...this.tableOf(from).sockets.values()].flatMap(({ flows }) =>
       flows?.out.to.node.index === to.index && isIdle(flows.out) && isIdle(flows.into) ? [flows.out, flows.into] : [],
     )
@@ -346,6 +361,14 @@ export class Connections {
       this.recordLoss(flow.to, 'idle drop')
     }
     return dropped.length > 0
+  }
+
+  /** The path of a connection dies, and tells neither end. */
+  kill({ flows }: Socket): void {
+    for (const flow of [flows!.out, flows!.into]) {
+      flow.isDead = true
+      this.recordLoss(flow.to, 'idle drop')
+    }
   }
 
   // ── Closing ──────────────────────────────────────────────────────────────────────────────────────────────────
@@ -382,11 +405,11 @@ export class Connections {
   }
 
   /** Resets all connections between two nodes, as a middlebox might. Returns true if there were any. */
-  reset(from: Endpoint, to: Endpoint): boolean {
+  reset(from: Endpoint, to: Endpoint, deliveredShare = 0): boolean {
     const broken = [...this.tableOf(from).sockets.values()].flatMap(({ flows }) =>
       flows?.out.to.node.index === to.index && !(flows.out.isEnded && flows.into.isEnded) ? [flows.out] : [],
     )
-    for (const flow of broken) this.break(flow)
+    for (const flow of broken) this.cut(flow, deliveredShare)
     return broken.length > 0
   }
 
@@ -402,13 +425,32 @@ export class Connections {
 
   /** Discards what is in flight, resets the server's end, and sends the client these bytes before the end of the stream. */
   answerInstead(client: Socket, bytes: Uint8Array): void {
+    this.empty(client.flows!.into)
+    this.endWith(client, bytes)
+  }
+
+  /** Like `answerInstead`, but what the server has already written arrives first. */
+  endWith(client: Socket, bytes: Uint8Array): void {
     const { out, into } = client.flows!
-    for (const flow of [out, into]) this.empty(flow)
+    this.empty(out)
     out.isEnded = true
     into.isEnded = false
-    this.put(into, 'data', 0, bytes)
+    into.segments = into.segments.filter(({ kind }) => kind === 'data')
+    if (bytes.length > 0) this.put(into, 'data', 0, bytes)
     this.end(into, 'end', 0)
     if (out.to.isOpen) this.fail(out.to, client.node, 'ECONNRESET', 0, 0)
+  }
+
+  /** Resets a connection. The receiver of `flow` first gets a share of the data in flight. */
+  cut(flow: Flow, deliveredShare: number): void {
+    const { from, to } = flow
+    if (deliveredShare === 0 || flow.bytes < 2) return this.break(flow)
+    keepShare(flow, deliveredShare)
+    flow.isEnded = false
+    this.end(flow, 'reset', 0)
+    this.empty(from.flows!.into)
+    from.flows!.into.isEnded = true
+    if (from.isOpen) this.fail(from, to.node, 'ECONNRESET', 0, 0)
   }
 
   break({ from, to }: Flow): void {

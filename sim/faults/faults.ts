@@ -1,6 +1,8 @@
 import type { ChoiceType } from '../machine/choices.ts'
 import type { Millis, NodeId } from '../machine/machine.ts'
+import { CONNECTION_FAULT_KINDS, type ConnectionFault } from './connection-faults.ts'
 import { DATABASE_FAULT_KINDS, type DatabaseFault } from './database-faults.ts'
+import type { StepAim } from './step-aims.ts'
 import { TAB_FAULT_KINDS, type TabFault } from './tab-faults.ts'
 
 /**
@@ -73,6 +75,8 @@ export type LinkFault =
       readonly atMs: Millis
       readonly from?: readonly NodeId[]
       readonly to?: readonly NodeId[]
+      /** The share of the TCP data in flight from `from` that still arrives, which cuts a write. Default: none. */
+      readonly delivers?: number
     }
   /** Flips a bit in the encoded message before it is decoded. */
   | ({ readonly kind: 'corruption'; readonly probability: number } & Links & Lasting)
@@ -169,7 +173,13 @@ export type ProgramFault =
    * A firewall forgets the TCP connections that have been idle for `idleMs`, and tells neither end. It discards their
    * packets while the fault lasts, and answers them with a reset afterwards.
    */
-  | ({ readonly kind: 'idle-drop'; readonly idleMs: Millis } & Links & Lasting)
+  | ({
+      readonly kind: 'idle-drop'
+      readonly idleMs: Millis
+      /** Also forgets the connections that have data in flight, as a change of network does. */
+      readonly evenBusy?: boolean
+    } & Links &
+      Lasting)
 
 /** A scheduling choice that a failure needs, listed among the faults. Only reports use `atMs` and `racesWith`. */
 export interface ChoiceFault {
@@ -216,7 +226,7 @@ export interface Moment {
   readonly spares?: readonly NodeId[]
 }
 
-/** In a fault with `when`, a placeholder for the node that wrote the note. */
+/** A placeholder for the node that wrote the note of a fault's `when`, or that took the step of its `aim`. */
 export const NOTED: NodeId = '@noted'
 
 /** A trigger that the simulator emits when a file is renamed. The file's contents may not be durable yet. */
@@ -231,6 +241,7 @@ export type Fault = (
   | ProgramFault
   | DatabaseFault
   | TabFault
+  | ConnectionFault
   | ChoiceFault
 ) & {
   /** The fault's number in the original plan, which shrinking preserves. */
@@ -242,6 +253,8 @@ export type Fault = (
    * the node that last wrote the note. If there is no such note, the fault is skipped.
    */
   readonly when?: Moment
+  /** For async nodes: the step for which the fault waits. If none comes in the fault phase, the fault is skipped. */
+  readonly aim?: StepAim
 }
 
 export type FaultKind = Fault['kind']
@@ -292,6 +305,7 @@ export const NEMESIS_KINDS = [
   ...PROGRAM_FAULT_KINDS,
   ...DATABASE_FAULT_KINDS,
   ...TAB_FAULT_KINDS,
+  ...CONNECTION_FAULT_KINDS,
   'members',
 ] as const satisfies readonly FaultKind[]
 

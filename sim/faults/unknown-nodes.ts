@@ -23,7 +23,7 @@ export function rejectUnknownNodes(
   isKnown: (id: NodeId) => boolean,
 ): void {
   for (const id of [...namedIn(fault), ...(fault.when?.spares ?? [])]) {
-    const isAwaited = id === NOTED && fault.when !== undefined
+    const isAwaited = id === NOTED && (fault.when ?? fault.aim) !== undefined
     if (!isAwaited && !isKnown(id)) throw noSuchNode(id, nodes, `the fault ${fault.kind}`)
   }
 }

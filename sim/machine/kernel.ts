@@ -132,6 +132,8 @@ export interface SourceLine {
 
 /** A process that listens on this port accepts connections on every port that has no listener of its own. */
 export const ANY_PORT = 0
+/** The port of `node.mesh`. It is reserved and `fetch` refuses it, so a node can have both a mesh and a server. */
+export const MESH_PORT = 1
 
 /** A network interface. Only the host itself can reach `loopback`. */
 export type Interface = 'loopback' | 'network'

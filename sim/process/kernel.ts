@@ -29,6 +29,12 @@ export interface KernelHost {
   readonly hash: TraceHash
   readonly scheduler: Scheduler
   readonly director: Director | undefined
+  readonly traffic?:
+    | {
+        called(node: SimulatedNode, call: KernelCall): void
+        connect(node: SimulatedNode, call: Extract<KernelCall, { call: 'connect' }>, cause: number): void
+      }
+    | undefined
   readonly delivery: { messages: number; forkOfSegment(number: number): MessageFate | undefined }
   readonly processes: {
     stop(node: SimulatedNode, reason: string): void
@@ -77,7 +83,9 @@ export class Kernels {
   /** Executes a system call when its turn in the handler's output comes. */
   perform(node: SimulatedNode, call: KernelCall, cause: number): void {
     const { connections, director } = this
+    const { traffic } = this.host
     this.observer?.called(node, call)
+    traffic?.called(node, call)
     switch (call.call) {
       case 'sync-file':
         this.beginSync(node, call.request, cause)
@@ -94,7 +102,9 @@ export class Kernels {
         connections.stopListening(node, call.port)
         break
       case 'connect':
-        connections.connect(node, call, this.host.find(director?.route(node, call.to, call.port) ?? call.to)!, cause)
+        if (traffic !== undefined) traffic.connect(node, call, cause)
+        else
+          connections.connect(node, call, this.host.find(director?.route(node, call.to, call.port) ?? call.to)!, cause)
         break
       case 'write':
         connections.write(node, call.socket, call.bytes, call.waits, cause)

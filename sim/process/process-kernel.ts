@@ -19,6 +19,7 @@ import { OutputKind, type SimulatedNode } from '../node/node.ts'
 import type { IoCapture } from './io-capture.ts'
 import type { SecretVariables } from './secret-variables.ts'
 import type { TabStatus } from '../faults/tab-faults.ts'
+import type { CallSite } from './call-site.ts'
 
 /** A system call, as stored in a handler's output. */
 export type KernelCall =
@@ -54,6 +55,13 @@ export interface KernelCaller {
         readonly randomMaskOf?: ((node: SimulatedNode) => number) | undefined
       }
     | undefined
+  readonly traffic?:
+    | {
+        readonly aliases: ReadonlyMap<string, readonly NodeId[]>
+        readonly sites: WeakMap<object, CallSite>
+        reach(step: { type: 'browser' | 'action'; name: string; node: SimulatedNode; site: CallSite | undefined }): void
+      }
+    | undefined
   readonly nodes: readonly SimulatedNode[]
   readonly hash: { readonly events: number }
   readonly kernels: {
@@ -77,6 +85,8 @@ export interface KernelCaller {
 /** The kernel as one incarnation sees it. */
 export class ProcessKernel implements Kernel {
   readonly choices: Choices
+  /** Set by an async node: finds the code that is making a call. `bytes` are those of a write. */
+  findSite?: ((bytes?: Uint8Array) => CallSite | undefined) | undefined
   private readonly host: KernelCaller
   private readonly node: SimulatedNode
   /** Bytes written to each socket during the current event, which have not been sent yet. */
@@ -90,7 +100,8 @@ export class ProcessKernel implements Kernel {
   }
 
   hosts(): readonly NodeId[] {
-    return [...this.host.nodes.map(({ id }) => id), ...(this.host.director?.aliases ?? [])]
+    const { nodes, director, traffic } = this.host
+    return [...nodes.map(({ id }) => id), ...(director?.aliases ?? traffic?.aliases.keys() ?? [])]
   }
 
   randomMask(): number {
@@ -250,6 +261,18 @@ export class ProcessKernel implements Kernel {
     this.host.faultDriver.noted(this.node, note)
   }
 
+  /** Reports a step that is no system call, and starts the faults that are aimed at it. */
+  reach(type: 'browser' | 'action', name: string): void {
+    const site = type === 'browser' ? this.findSite?.() : undefined
+    this.host.traffic?.reach({ type, name, node: this.node, site })
+  }
+
+  /** Remembers where a system call or a datagram was made, until its turn in the handler's output comes. */
+  locate(output: object, bytes?: Uint8Array): void {
+    const site = this.findSite?.(bytes)
+    if (site !== undefined) this.host.traffic?.sites.set(output, site)
+  }
+
   /** Returns the source line of the row: the given one, or else that of the running code. */
   traceBrowserCall(title: string, preview?: () => string, given?: SourceLine): SourceLine | undefined {
     const { io } = this.host
@@ -263,6 +286,8 @@ export class ProcessKernel implements Kernel {
     if (call.call === 'write')
       io?.requested(this.node.id, call, { call: 'send', socket: call.socket, bytes: call.bytes })
     else if (call.call === 'connect' || call.call === 'close') io?.requested(this.node.id, call, call)
+    if (call.call === 'write') this.locate(call, call.bytes)
+    else if (call.call === 'connect' || call.call === 'sync-file') this.locate(call)
     this.host.emit(this.node, OutputKind.kernel, call)
   }
 }

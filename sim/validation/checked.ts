@@ -45,10 +45,10 @@ export function wholeFrom(least: number): Check {
   return fits(`an integer of at least ${least}`, (value) => Number.isSafeInteger(value) && (value as number) >= least)
 }
 
-export function oneOf(names: readonly string[]): Check {
+export function oneOf(names: readonly (string | number)[]): Check {
   return (value) => {
     if (names.includes(value as string)) return undefined
-    const meant = typeof value === 'string' ? nearest(value, names) : undefined
+    const meant = typeof value === 'string' ? nearest(value, names.map(String)) : undefined
     return { at: '', words: `is ${shown(value)}${question(meant)}; it must be one of: ${names.join(', ')}` }
   }
 }

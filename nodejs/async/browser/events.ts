@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events'
+import { nodeGlobals } from '../../host/dom-environment.ts'
 
 /** Creates a target that, like a browser's, takes any number of listeners without a warning. */
 export function createEventTarget(): EventTarget {
@@ -45,7 +46,7 @@ interface StorageEventInit {
   readonly storageArea?: unknown
 }
 
-export class StorageEvent extends Event {
+export class StorageEvent extends nodeGlobals.Event {
   constructor(type: string, init: StorageEventInit | null = {}) {
     requireArguments([...arguments], 1)
     super(type, init ?? {})

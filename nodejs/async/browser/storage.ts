@@ -1,4 +1,5 @@
 /** The `Storage` interface, whose items are also its properties. */
+import { nodeGlobals } from '../../host/dom-environment.ts'
 import { requireArguments } from './events.ts'
 import type { PagePipes } from './pipes.ts'
 import type { StorageArea, StorageWrite } from './storage-areas.ts'
@@ -6,7 +7,7 @@ import type { StorageArea, StorageWrite } from './storage-areas.ts'
 /** Chromium's quota for the keys and values of one area, in UTF-16 code units. */
 const QUOTA = 5 * 1024 * 1024
 
-export class QuotaExceededError extends DOMException {
+export class QuotaExceededError extends nodeGlobals.DOMException {
   readonly quota = null
   readonly requested = null
 

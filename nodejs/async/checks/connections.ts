@@ -1,6 +1,6 @@
 /** Compares how a client uses the network after the faults with how its role uses it without faults. */
 import type { Millis, NodeId } from '../../../sim/machine/machine.ts'
-import type { Usage } from './connection-log.ts'
+import type { Usage } from '../run/connection-log.ts'
 import type { Finding } from './finding.ts'
 
 export type Symptom = 'loops' | 'leaks' | 'disconnected' | 'silent'
@@ -11,11 +11,16 @@ export const PERIOD_MS = 60_000
 const LOOP_FACTOR = 3
 /** Fewer attempts than this in a period are neither a loop nor polling. */
 const MIN_REPEATS = 3
+/** One late request may be a retry. A second one is polling. */
+const MIN_POLLS = 2
+/** A client that polls more often than this does not wait between its requests. */
+const MIN_POLL_INTERVAL_MS = 200
 
 /** `usual` has the usage of each node of the role, over a period of the same length without faults. */
-export function findSymptom(usage: Usage, usual: readonly Usage[]): Symptom | undefined {
+export function findSymptom(usage: Usage, usual: readonly Usage[], periodMs: Millis): Symptom | undefined {
   if (usual.length === 0) return undefined
-  if (usage.attempts >= LOOP_FACTOR * maxOf(usual, 'attempts') + MIN_REPEATS) return 'loops'
+  const polls = hasFallenBack(usage, usual) ? countPatientPolls(usage, periodMs) : 0
+  if (usage.attempts - polls >= LOOP_FACTOR * maxOf(usual, 'attempts') + MIN_REPEATS) return 'loops'
   return findLastingSymptom(usage, usual)
 }
 
@@ -25,9 +30,19 @@ export function findLastingSymptom(usage: Usage, usual: readonly Usage[]): Sympt
   if (usage.parallel > Math.max(1, maxOf(usual, 'parallel'))) return 'leaks'
   // A client that renews its connection periodically can be between two of them.
   const isRenewing = usage.attempts > 0 && maxOf(usual, 'attempts') > 0
-  if (usage.standing === 0 && !isRenewing && usual.every(({ standing }) => standing > 0)) return 'disconnected'
+  const isAway = usage.standing === 0 && !isRenewing && !hasFallenBack(usage, usual)
+  if (isAway && usual.every(({ standing }) => standing > 0)) return 'disconnected'
   const usuallyPolls = usual.every(({ attempts }) => attempts >= MIN_REPEATS)
   return usuallyPolls && usage.open === 0 && usage.attempts === 0 ? 'silent' : undefined
+}
+
+/** Whether the client polls successfully in place of a standing connection that it has lost. */
+export function hasFallenBack({ standing, polls }: Usage, usual: readonly Usage[]): boolean {
+  return polls >= MIN_POLLS && usual.every((one) => standing < one.standing)
+}
+
+export function countPatientPolls({ polls }: Usage, periodMs: Millis): number {
+  return Math.min(polls, periodMs / MIN_POLL_INTERVAL_MS)
 }
 
 /** Whether the attempts of a short period could be part of a loop, so that the run must continue. */

@@ -9,7 +9,7 @@ export function listGaps(
   baseline: Baseline,
   finalTexts: readonly string[],
 ): readonly string[] {
-  const { roles, exactlyOnce, always, properties } = state.definition
+  const { roles, exactlyOnce, always, eventually, properties } = state.definition
   const actions = [...state.actions.values()]
   const gaps: string[] = []
   if (baseline.error !== undefined)
@@ -20,7 +20,7 @@ export function listGaps(
     gaps.push(
       'the replicas agreed without sending a message. Connect them with node.mesh, node.send, WebSocket or fetch.',
     )
-  const hasOwnCheck = (exactlyOnce ?? always ?? properties) !== undefined
+  const hasOwnCheck = (exactlyOnce ?? always ?? eventually ?? properties) !== undefined
   if (finalTexts.length === 1 && !hasOwnCheck)
     gaps.push(
       'only one node has read, so there was no other value to compare it with. Give its role a count, or remove read.',

@@ -1,16 +1,16 @@
-import type { PlannedOperation } from '../../../explore/scenario/scenario.ts'
 import type { Millis } from '../../../sim/machine/machine.ts'
 import type { World } from '../../../sim/world.ts'
 import { hasActions } from '../definition.ts'
-import type { PlannedAction } from '../layout.ts'
-import type { RunInput } from '../run/nodes.ts'
 import type { NodeProcess, RunState } from '../run/process.ts'
-import { measureUsage, type UsageByRole } from './baseline.ts'
-import { ConnectionLog } from './connection-log.ts'
+import type { ActingAgain } from './acting-again.ts'
+import type { ConnectionLog } from '../run/connection-log.ts'
+import type { UsageByRole } from './quiet-run.ts'
 import {
+  countPatientPolls,
   describeSymptom,
   findLastingSymptom,
   findSymptom,
+  hasFallenBack,
   mayBeLooping,
   PERIOD_MS,
   type Symptom,
@@ -24,19 +24,24 @@ const PROBE_AFTER_MS = 30_000
 
 /** Checks that clients neither loop, leak connections nor stay away after the faults. */
 export class ConnectionRecovery {
-  private readonly input: RunInput
+  private readonly actingAgain: ActingAgain
   private readonly state: RunState
   private readonly world: World
   private readonly idleUsage: UsageByRole
   private readonly log: ConnectionLog
   private probedAtMs = Infinity
 
-  constructor(input: RunInput, state: RunState, world: World, idleUsage: UsageByRole) {
-    this.input = input
+  constructor(state: RunState, world: World, idleUsage: UsageByRole, actingAgain: ActingAgain) {
+    this.actingAgain = actingAgain
     this.state = state
     this.world = world
     this.idleUsage = idleUsage
-    this.log = new ConnectionLog(world)
+    this.log = state.log
+  }
+
+  /** The latest period, over which attempts are counted. The reconnects just after the faults are no loop. */
+  get periodMs(): Millis {
+    return Math.min(PERIOD_MS, this.recoveryMs / 2)
   }
 
   /** Call this only while the replicas agree, because the actions that it may add could repair a divergence. */
@@ -44,7 +49,7 @@ export class ConnectionRecovery {
     const processes = [...this.state.processes.values()]
     const symptoms = processes.map((process) => this.suspect(process))
     const disconnected = processes.filter((_, index) => symptoms[index] === 'disconnected')
-    const waitMs = Math.min(PROBE_AFTER_MS, (this.input.definition.maxRecoveryMs ?? Infinity) / 2)
+    const waitMs = Math.min(PROBE_AFTER_MS, (this.state.definition.maxRecoveryMs ?? Infinity) / 2)
     const isDue = this.probedAtMs === Infinity && this.recoveryMs >= waitMs
     if (isDue && disconnected.length > 0)
       this.probe(disconnected.every(({ role }) => hasActions(role)) ? disconnected : processes)
@@ -52,15 +57,12 @@ export class ConnectionRecovery {
   }
 
   /** Compares with the same actions without faults, since actions may open and close connections themselves. */
-  judge(): Finding | undefined {
-    const { world } = this
-    // The reconnects just after the faults are no loop.
-    const periodMs = Math.min(PERIOD_MS, this.recoveryMs / 2)
-    const withoutFaults = measureUsage(this.input, world.options.seed, world.nowMs, periodMs)
+  judge(withoutFaults: UsageByRole): Finding | undefined {
+    const { periodMs } = this
     for (const process of this.state.processes.values()) {
       const usage = this.log.measure(process.id, periodMs)
       const usual = withoutFaults.get(process.role.name) ?? []
-      const symptom = this.unlessOnDemand(process, findSymptom(usage, usual))
+      const symptom = this.unlessOnDemand(process, findSymptom(usage, usual, periodMs))
       if (symptom !== undefined) return describeSymptom(symptom, process.id, usage, usual, periodMs)
     }
     return undefined
@@ -78,8 +80,10 @@ export class ConnectionRecovery {
 
   private suspect(process: NodeProcess): Symptom | undefined {
     const usual = this.idleUsage.get(process.role.name) ?? []
-    if (mayBeLooping(this.log.measure(process.id, RECENT_MS).attempts, RECENT_MS, usual)) return 'loops'
-    const usage = this.log.measure(process.id, Math.min(PERIOD_MS, this.recoveryMs / 2))
+    const usage = this.log.measure(process.id, this.periodMs)
+    const recent = this.log.measure(process.id, RECENT_MS)
+    const polls = hasFallenBack(usage, usual) ? countPatientPolls(recent, RECENT_MS) : 0
+    if (mayBeLooping(recent.attempts - polls, RECENT_MS, usual)) return 'loops'
     return this.unlessOnDemand(process, findLastingSymptom(usage, usual))
   }
 
@@ -91,14 +95,6 @@ export class ConnectionRecovery {
   /** Has each node perform each of its actions once, to find out whether it connects on demand. */
   private probe(processes: readonly NodeProcess[]): void {
     this.probedAtMs = this.world.nowMs
-    let lastId = this.input.operations.reduce((max, { id }) => Math.max(max, id), 0)
-    for (const process of processes) {
-      const operations = Object.keys(process.role.actions ?? {}).map((action): PlannedOperation => {
-        const id = ++lastId
-        const input: PlannedAction = { role: process.role.name, action, seed: id }
-        return { id, client: 0, atMs: this.probedAtMs, input }
-      })
-      process.addActions(operations)
-    }
+    for (const process of processes) this.actingAgain.begin(process, Object.keys(process.role.actions ?? {}))
   }
 }

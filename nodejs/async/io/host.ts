@@ -4,10 +4,12 @@ import { Addresses } from '../../builtins/sockets/addresses.ts'
 import { running } from '../../host/current.ts'
 import { codedError } from '../../host/errors.ts'
 import type { Program } from '../../host/program.ts'
+import type { ProcessKernel } from '../../../sim/process/process-kernel.ts'
 
 /** What the sockets, the server and the storage of one process have in common. */
 export class IoHost {
   readonly program: Program
+  readonly kernel: ProcessKernel
   readonly id: NodeId
   readonly addresses: Addresses
   /** Collects binary payloads for the scenario's `decode`. Undefined unless the run is traced. */
@@ -19,9 +21,15 @@ export class IoHost {
 
   constructor(program: Program, payloads: Uint8Array[] | undefined) {
     this.program = program
+    this.kernel = program.ctx.kernel as ProcessKernel
     this.id = program.ctx.self
     this.addresses = new Addresses(program)
     this.payloads = payloads
+  }
+
+  /** The time since the run began, whatever the node's clock says. */
+  get elapsedMs(): number {
+    return this.kernel.elapsedMs
   }
 
   /** Throws unless this process is handling an event. */

@@ -1,11 +1,10 @@
+import { MESH_PORT } from '../../../sim/machine/kernel.ts'
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import type { IoHost } from './host.ts'
 import { Link } from './link.ts'
 import { startServer } from './server.ts'
 import { RoleSocket } from './sockets.ts'
 
-/** A reserved port that `fetch` refuses, so that a node can have both a mesh and a server. */
-export const MESH_PORT = 1
 /** These are short, so that a mesh is usually whole again before the planned end of a run. */
 const REDIAL_MS = { first: 100, max: 1600 }
 const KEEP_ALIVE_MS = 1000

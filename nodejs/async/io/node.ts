@@ -3,14 +3,17 @@ import { decodeData, encodeData } from '../data.ts'
 import type { AsyncNode, NodeNote } from '../types.ts'
 import { fatal, type IoHost } from './host.ts'
 import { Link } from './link.ts'
-import { joinMesh, MESH_PORT } from './mesh.ts'
+import { joinMesh } from './mesh.ts'
 import { type Handlers, startServer } from './server.ts'
 import { parseSocketUrl, RoleSocket } from './sockets.ts'
 import { JournalStorage } from './storage.ts'
+import { MESH_PORT } from '../../../sim/machine/kernel.ts'
+import { TYPE_FIELD } from '../../../sim/traffic/message-names.ts'
 
 export interface NodeOptions extends Pick<Handlers, 'isExpected'> {
   /** The nodes of the same role, in order. They include this node unless it is the newcomer. */
   readonly members: readonly NodeId[]
+  readonly aliases: ReadonlyMap<string, readonly NodeId[]>
   /** The notes of all nodes of the run. */
   readonly notes: NodeNote[]
 }
@@ -20,11 +23,8 @@ export interface Datagram extends Tagged {
   readonly encoded?: string
 }
 
-/** The field that names the kind of a message, in JSON or in JSON within a string. It only steers faults and labels rows. */
-const TYPE_FIELD = /"(?:type|method|kind)\\?":\\?"([\w.:/-]{1,30})\\?"/
-
 /** Creates the argument of `start`, during the node's turn. Its methods also work when they are detached from it. */
-export function createNode(host: IoHost, { members, notes, isExpected }: NodeOptions): AsyncNode {
+export function createNode(host: IoHost, { members, notes, aliases, isExpected }: NodeOptions): AsyncNode {
   const { id, program } = host
   const handlers: Handlers = { isExpected }
   const mustBeFirstCall = (name: string, isRepeated: boolean): void => {
@@ -39,7 +39,11 @@ export function createNode(host: IoHost, { members, notes, isExpected }: NodeOpt
       host.guard()
       const encoded = encodeData(data, 'The message')
       const datagram: Datagram = { type: TYPE_FIELD.exec(encoded)?.[1] ?? 'message', encoded }
-      program.ctx.send(host.resolve(to), datagram)
+      const receiver = host.resolve(to)
+      if (aliases.has(receiver))
+        throw fatal('ERR_PETREL_UNKNOWN_HOST', `A gateway forwards no datagrams. Send to one node of "${to}" instead.`)
+      host.kernel.locate(datagram)
+      program.ctx.send(receiver, datagram)
     },
     onMessage: (listener) => {
       const earlier = program.onDatagram

@@ -1,6 +1,7 @@
 /** The two interfaces to a link: the global `WebSocket`, and the socket of `node.connect`, `listen` and `mesh`. */
 import { EventEmitter, getEventListeners } from 'node:events'
 import { isAnyArrayBuffer } from 'node:util/types'
+import { nodeGlobals } from '../../host/dom-environment.ts'
 import { decodeData, encodeData } from '../data.ts'
 import type { NodeSocket } from '../types.ts'
 import { CloseCode, Opcode } from './frames.ts'
@@ -13,7 +14,7 @@ type Listener = (...items: never[]) => unknown
 const APPLICATION_CODES = { min: 3000, max: 4999 }
 const MAX_REASON_BYTES = 123
 
-class CloseEvent extends Event {
+class CloseEvent extends nodeGlobals.Event {
   readonly code: number
   readonly reason: string
   readonly wasClean: boolean
@@ -27,7 +28,7 @@ class CloseEvent extends Event {
 }
 
 /** The events and attributes that both interfaces have. */
-class BaseSocket extends EventTarget {
+class BaseSocket extends nodeGlobals.EventTarget {
   binaryType = 'blob'
   /** The kernel takes all data at once. */
   readonly bufferedAmount = 0

@@ -1,15 +1,17 @@
 import crypto from 'node:crypto'
+import { forwardSavedDate } from '../../host/dates.ts'
 import { inline } from '../../host/guards.ts'
 import { type AnyFunction, intercept } from '../../host/intercept.ts'
 
 /**
- * Libraries save `Math.random`, `Date.now` and `getRandomValues` when they are imported. After this call, what they save
+ * Libraries save `Math.random`, `Date` and `getRandomValues` when they are imported. After this call, what they save
  * follows the async node that is running. At any other time it does what it did before.
  */
 export function forwardSavedFunctions(): void {
   const webCrypto = Object.getPrototypeOf(crypto.webcrypto) as object
   forward(() => Math, 'random')
   forward(() => Date, 'now')
+  forwardSavedDate()
   forward(() => webCrypto, 'getRandomValues')
   forward(() => webCrypto, 'randomUUID')
 }

@@ -1,4 +1,4 @@
-import type { NodeId, PlainData } from '../../../sim/machine/machine.ts'
+import type { Millis, NodeId, PlainData } from '../../../sim/machine/machine.ts'
 import { independentStream } from '../../../sim/random/random.ts'
 import { messageOf } from '../../client-errors.ts'
 import type { Program } from '../../host/program.ts'
@@ -17,12 +17,19 @@ export interface ActionRecord extends PlannedAction {
   readonly uniques: string[]
   /** Unlike the history, this follows an action beyond its timeout. */
   status: 'running' | 'finished' | 'failed' | 'skipped'
+  readonly startMs: Millis
+  /** Has no excuse if the error has failed the run. */
+  failure?: { readonly message: string; readonly excuse: Excuse | undefined }
 }
+
+/** Why an error does not fail the run. */
+export type Excuse = 'fault' | 'mayFail'
 
 export interface ActionContext {
   readonly program: Program
   readonly timeoutMs: number
-  readonly isExpected: (error: unknown) => boolean
+  /** `sinceMs` is when the work that has thrown began. */
+  readonly findExcuse: (error: unknown, sinceMs: Millis) => Excuse | undefined
 }
 
 /** Unwinds an action that has nothing to pick from. */
@@ -64,9 +71,11 @@ export function performAction(
       end(() => history.ok(record.id, (decodeData(encodeIfPlain(output) ?? 'null') ?? null) as PlainData))
     }
     const fail = (error: unknown): void => {
-      const isSkipped = error instanceof Skipped
-      if (!isSkipped && !context.isExpected(error)) program.crash(error)
-      record.status = isSkipped ? 'skipped' : 'failed'
+      record.status = error instanceof Skipped ? 'skipped' : 'failed'
+      if (record.status === 'failed' && !program.hasEnded) {
+        record.failure = { message: messageOf(error), excuse: context.findExcuse(error, record.startMs) }
+        if (record.failure.excuse === undefined) program.crash(error)
+      }
       end(() => history.info(record.id, messageOf(error)))
     }
     const timeOut = (): void => end(() => history.info(record.id, `no result within ${timeoutMs} ms`))
@@ -97,8 +106,13 @@ function createDraw(record: ActionRecord, setInput: (input: object) => void): Dr
         `draw.integer(${min}, ${max}) needs two integers, the smaller first. To skip the action when there is no choice, use draw.pick.`,
       )
     },
-    chance: (probability) => log(random.chance(probability)),
+    chance: (probability) => {
+      if (probability >= 0 && probability <= 1) return log(random.chance(probability))
+      throw fatal('ERR_PETREL_BAD_DRAW', `draw.chance(${probability}) needs a probability from 0 to 1, such as 0.5.`)
+    },
     pick: (items) => {
+      if (typeof items?.length !== 'number')
+        throw fatal('ERR_PETREL_BAD_DRAW', 'draw.pick needs an array. For a Set or a Map, write draw.pick([...items]).')
       if (items.length > 0) return log(random.pick(items))
       record.status = 'skipped'
       throw new Skipped('there was nothing to pick')

@@ -30,5 +30,5 @@ test('the seed of a version 1 token now draws different operations and gives a v
 })
 
 test('a token of a later version is refused', () => {
-  expect(() => readToken(raftKv, token.replace('v1', 'v6'))).toThrow('this release reads v1 to v5')
+  expect(() => readToken(raftKv, token.replace('v1', 'v7'))).toThrow('this release reads v1 to v6')
 })

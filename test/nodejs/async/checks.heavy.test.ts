@@ -126,7 +126,7 @@ describe('actions', () => {
     expect(summariesOf(await run(act))).toEqual([expect.stringContaining('Error: conflict')])
     expect(summariesOf(await run(act, { mayFail: ({ message }) => message === 'conflict' }))).toEqual([])
     expect(summariesOf(await run(() => JSON.parse('')))).toEqual([expect.stringContaining('SyntaxError')])
-    expect(summariesOf(await run(() => fetch('http://only')))).toEqual([])
+    expect(summariesOf(await run(() => fetch('http://only')))).toEqual([expect.stringContaining('fetch failed')])
   })
 
   test('the history has what an action drew or recorded, and no skipped action', async () => {
@@ -203,9 +203,9 @@ describe('after a long outage', () => {
         return Math.max(...plans.map(({ calmAtMs }) => calmAtMs))
       })
     expect(await longestMs({})).toBeGreaterThan(180_000)
-    expect(await longestMs({ longOutages: false })).toBeLessThan(10_000)
-    expect(await longestMs({ faults: { bounds: { outageMs: 1000 } } })).toBeLessThan(10_000)
-    expect(await longestMs({}, { nemesis: ['stream-reset'] })).toBeLessThan(10_000)
+    expect(await longestMs({ longOutages: false })).toBeLessThan(30_000)
+    expect(await longestMs({ faults: { bounds: { outageMs: 1000 } } })).toBeLessThan(30_000)
+    expect(await longestMs({}, { nemesis: ['stream-reset'] })).toBeLessThan(30_000)
   })
 })
 

@@ -31,7 +31,7 @@ test('workers and shards give the same runs as one thread', () => {
 })
 
 test('a shrunk failure replays in the command, the corpus and vitest', () => {
-  const [token] = /v3\.lossy\.\S+/.exec(petrel(folder, ['run', 'lossy', '--bail', '--jobs', '1']).stdout)
+  const [token] = /v\d\.lossy\.\S+/.exec(petrel(folder, ['run', 'lossy', '--bail', '--jobs', '1']).stdout)
   expect(petrel(folder, ['replay', token])).toMatchObject({ status: 1, stdout: expect.stringContaining('ACTIONS') })
   expect(petrel(folder, ['corpus', 'add', token]).status).toBe(0)
   expect(petrel(folder, ['corpus', 'run']).stdout).toContain('replicas converge')
@@ -81,7 +81,7 @@ test('a failed test prints a replay command that needs no entry in the configura
   const { VITEST: _inside, ...env } = process.env
   const options = { cwd: folder, encoding: 'utf8', env }
   const { stderr } = spawnSync(process.execPath, [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run'], options)
-  expect(stderr).toMatch(/PETREL_REPLAY=v3\.lossy\.\S+ npx vitest run/)
+  expect(stderr).toMatch(/PETREL_REPLAY=v\d\.lossy\.\S+ npx vitest run/)
 })
 
 test('a scenario that cannot be prepared does not stop another of its configuration', () => {

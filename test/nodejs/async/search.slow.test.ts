@@ -27,16 +27,38 @@ test.each([
   expect(shrunk.plan.calmAtMs).toBeLessThan(3000)
 })
 
+test('a repeated order shrinks to one action and one lost response within 20 replays', async () => {
+  const shop = role({
+    start(node) {
+      const orders = []
+      node.serve(async (request) => Response.json(orders.push(await request.text())))
+      return orders
+    },
+    read: (orders) => orders,
+  })
+  const post = (body) => fetch('http://shop/orders', { method: 'POST', body })
+  const order = (id) => post(id).catch(() => post(id))
+  const customer = role({ start: () => ({}), actions: { order: (_, draw) => order(draw.unique()) } })
+  const scenario = define({ shop, customer }, { actions: 30, exactlyOnce: (orders) => orders })
+  for (const seed of [1, 20, 40, 60]) {
+    const [{ shrunk }] = (await simulate(scenario, { seed, runs: 50 }, 'test')).failures
+    expect(shrunk.plan.faults).toMatchObject([{ kind: 'stream-reset', aim: { name: 'POST /orders' } }])
+    expect(shrunk.plan.operations).toHaveLength(1)
+    expect(shrunk.replays).toBeLessThanOrEqual(20)
+  }
+})
+
 test('the correct system passes all three passes', async () => {
   const summary = await sweep(todoScenario(petrel), sized(100, 1000))
   expect(summary).toMatchObject({ verdict: 'ok', secondPass: { unknown: 0 }, thirdPass: { unknown: 0 } })
 })
 
 test('the first screen has the action, the values, the fault, and the messages with their lines', async () => {
-  const report = reportOf(await sweep(todoScenario(petrel, 'does not resend'), 100))
+  const options = { runs: 100, nemesis: ['stream-reset'] }
+  const report = reportOf(await simulate(todoScenario(petrel, 'does not resend'), options, 'test'))
   const screen = report.split('\n').slice(0, 24).join('\n')
   expect(screen).toMatch(/ACTIONS.*\n.*device\d add\("v\d"\) +-> device\d = \["v\d"\]; server = \[\]/)
-  expect(screen).toMatch(/connections reset[^]*connects again[^]*\{"type":"state","items":\[\]\}/)
+  expect(screen).toMatch(/connection reset[^]*connects again[^]*\{"type":"state","items":\[\]\}/)
   expect(screen).toMatch(/todo\.mjs:\d+/)
 })
 

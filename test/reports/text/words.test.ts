@@ -81,6 +81,9 @@ const DESCRIPTIONS: {
   offline: [{ node: 'tab1', atMs: 0, forMs: 100 }, 'the browser of tab1 is offline for 100 ms'],
   'dns-failure': [{ atMs: 0, node: 'n1', forMs: 200 }, 'DNS lookups of n1 fail for 200 ms'],
   'idle-drop': [{ atMs: 0, idleMs: 100, forMs: 200 }, 'connections idle for 100 ms silently dropped for 200 ms'],
+  'http-error': [{ atMs: 0, forMs: 0, status: 502, from: ['n1'], to: ['n2'] }, 'the gateway answers with 502 n1 -> n2'],
+  'clean-close': [{ atMs: 0, code: 1012, from: ['n1'], to: ['n2'] }, 'the gateway closes with code 1012 n1 -> n2'],
+  'dead-connection': [{ atMs: 0, node: 'n1' }, 'the connections of n1 die without a reset'],
   'commit-disconnect': [
     { atMs: 0, node: 'db', forMs: Infinity, side: 'after' },
     'a connection to db breaks just after the next commit',

@@ -1,5 +1,6 @@
 import type { Transform } from 'node:stream'
 import type zlib from 'node:zlib'
+import { nodeGlobals } from '../../../host/dom-environment.ts'
 import { type Connections, isLoopback } from './connections.ts'
 import {
   type Asked,
@@ -25,7 +26,7 @@ interface Dispatched {
   readonly body: AsyncIterable<Uint8Array> | null
 }
 
-const { fetch: real } = globalThis
+const { fetch: real } = nodeGlobals
 
 /** Runs Node's `fetch` over simulated connections. `answer` is the first response, if the fast path already has it. */
 export async function nodeFetch(

@@ -1,6 +1,9 @@
+import { nodeGlobals } from '../../../host/dom-environment.ts'
 import { adopt } from '../../../host/realm/adopt.ts'
 import type { Head } from './exchange.ts'
 import type { HeldAnswer } from './held-answer.ts'
+
+const { Response, Headers } = nodeGlobals
 
 /** The headers of a fetched response are immutable. */
 const IMMUTABLE = Object.fromEntries(['append', 'delete', 'set'].map((name) => [name, { value: refuse }]))

@@ -19,7 +19,7 @@ test('a correct election passes under all four faults of tabs, and its runs repe
 test('a failure shrinks to one freeze, replays, and names the lock and the key with their lines', () => {
   const found = petrel(folder, ['run', 'steals', '--bail', '--nemesis', 'freeze,reload', '--jobs', '1']).stdout
   expect(found).toMatch(/FAULTS +1 of \d+ kept[^]*tab\d is frozen/)
-  const { status, stdout } = petrel(folder, ['replay', /v3\.steals\.\S+/.exec(found)[0]])
+  const { status, stdout } = petrel(folder, ['replay', /v\d\.steals\.\S+/.exec(found)[0]])
   expect(status).toBe(1)
   expect(stdout).toMatch(/steals the lock "leader"\s+petrel\.config\.mjs:13/)
   expect(stdout).toMatch(/writes localStorage beatAtMs = \d+\s+petrel\.config\.mjs:10/)

@@ -1,0 +1,162 @@
+/** The kinds of run that the search of async nodes makes. Each adds faults to a plan that has none. */
+import type { Fault } from '../../../sim/faults/faults.ts'
+import type { Millis, Random } from '../../../sim/machine/machine.ts'
+import { toMicros } from '../../faults/draft.ts'
+import type { RunPlan } from '../../result.ts'
+import { lastEffectMs, moveRecovery } from '../recovery-time.ts'
+import { type Aimer, lastStartMs, type Occurrence, type Target } from './aimer.ts'
+import { listTimedActions } from './final-actions.ts'
+import { OUTAGES } from './moves.ts'
+
+export interface AimedInput {
+  readonly aimer: Aimer
+  readonly quiet: RunPlan
+  /** How many runs of this kind a sweep from seed 1 has made before. */
+  readonly index: number
+  readonly random: Random
+}
+
+/** Undefined if the scenario has no step or no fault for this kind of run. */
+export type AimedPlanner = (input: AimedInput) => RunPlan | undefined
+
+/** Few faults, because each reconnect can repair what an earlier fault has broken. */
+const COMBINED_COUNTS = [2, 2, 3, 3, 5] as const
+/** Clients usually retry or reconnect within this time of a fault's end. */
+const RETRY_WITHIN_MS = 3000
+/** The steps of a recovery that a later fault lets pass. */
+const FOLLOW_UP_SKIPS = [0, 0, 0, 1, 2] as const
+/** Steps that only a recovery has are unknown to the survey, so this share of the later faults takes any name. */
+const CHANCE_OF_ANY_NAME = 0.5
+
+/** Tries the targets one after another, each alone. */
+export const planSingle: AimedPlanner = ({ aimer, quiet, index, random }) => {
+  if (aimer.targets.length === 0) return undefined
+  const draft = new AimedDraft(aimer, quiet, random)
+  draft.add(aimer.targets[index % aimer.targets.length]!)
+  return draft.finish()
+}
+
+export const planCombination: AimedPlanner = ({ aimer, quiet, random }) => {
+  if (aimer.targets.length === 0) return undefined
+  const draft = new AimedDraft(aimer, quiet, random)
+  for (let left = random.pick(COMBINED_COUNTS); left > 0; left--) draft.add(pickTarget(aimer, random))
+  return draft.finish()
+}
+
+/** Aims each of `length` moves at the recovery from the one before. */
+export function planChain(length: number): AimedPlanner {
+  return ({ aimer, quiet, random }) => {
+    if (aimer.targets.length === 0) return undefined
+    const draft = new AimedDraft(aimer, quiet, random)
+    draft.add(pickTarget(aimer, random))
+    for (let count = 1; count < length; count++) draft.followUp()
+    return draft.finish()
+  }
+}
+
+/** Takes one node away for longer than the program's timers. */
+export const planOutage: AimedPlanner = ({ aimer, quiet, index, random }) => {
+  const { outagesMs } = aimer.survey
+  const lists = OUTAGES.map((move) => aimer.listTargets(move)).filter(({ length }) => length > 0)
+  if (outagesMs.length === 0 || lists.length === 0) return undefined
+  const draft = new AimedDraft(aimer, quiet, random)
+  draft.add(random.pick(lists[index % lists.length]!), random.pick([outagesMs[0]!, ...outagesMs]))
+  return draft.finish()
+}
+
+/**
+ * The users leave, and act again when tokens and sessions have expired. Their tabs may be frozen meanwhile. Nodes that
+ * are too busy to simulate for so long are all suspended.
+ */
+export const planAbsence: AimedPlanner = ({ aimer, quiet, index, random }) => {
+  const { idlePeriodsMs, affordableMs } = aimer.survey
+  if (idlePeriodsMs.length === 0) return undefined
+  const actions = listTimedActions(quiet)
+  const returnMs = 1 + (actions.length === 0 ? quiet.calmAtMs / 2 : random.pick(actions).atMs)
+  const leaveMs = Math.ceil(random.chance(0.5) ? returnMs - 1 : random.float() * (returnMs - 1))
+  const longMs = Math.min(idlePeriodsMs[index % idlePeriodsMs.length]!, aimer.subject.menu.bounds?.outageMs ?? Infinity)
+  const suspend = (kind: 'freeze' | 'pause', node: string): Fault => ({
+    id: 0,
+    kind,
+    node,
+    atMs: leaveMs,
+    forMs: longMs,
+  })
+  const frozen = aimer.subject.nodes.map(({ id }) => suspend('freeze', id)).filter((one) => aimer.allowsFault(one))
+  const paused = aimer.subject.nodes.map(({ id }) => suspend('pause', id)).filter((one) => aimer.allowsFault(one))
+  if (frozen.length + paused.length === 0) return undefined
+  const othersPaused = paused.filter((pause) => !frozen.some((one) => nodeOf(one) === nodeOf(pause)))
+  const suspended = longMs > affordableMs ? [...frozen, ...othersPaused] : random.pick([frozen, []])
+  const draft = new AimedDraft(aimer, insertGap(quiet, leaveMs, longMs), random)
+  for (const fault of suspended) draft.addTimed(fault)
+  if (aimer.targets.length > 0 && random.chance(0.5)) draft.addAtAnyStep({ fromMs: leaveMs + longMs })
+  return draft.finish()
+}
+
+function nodeOf(fault: Fault): string | undefined {
+  return 'node' in fault ? fault.node : undefined
+}
+
+/** Targets of early tiers are likelier. */
+function pickTarget({ targets }: Aimer, random: Random): Target {
+  return targets[random.integer(0, random.integer(0, targets.length - 1))]!
+}
+
+/** Moves all that comes from `atMs` on to later. */
+function insertGap(plan: RunPlan, atMs: Millis, forMs: Millis): RunPlan {
+  return { ...moveRecovery({ ...plan, calmAtMs: atMs }, atMs + forMs), calmAtMs: Math.max(atMs, plan.calmAtMs) + forMs }
+}
+
+/** A plan under construction. Its fault phase grows to fit the faults. */
+class AimedDraft {
+  private readonly aimer: Aimer
+  private readonly plan: RunPlan
+  private readonly random: Random
+  private readonly faults: Fault[] = []
+  /** When the latest move should have ended. */
+  private lastEndMs = 0
+  private calmAtMs: Millis
+
+  constructor(aimer: Aimer, quiet: RunPlan, random: Random) {
+    this.aimer = aimer
+    this.random = random
+    this.calmAtMs = Math.max(quiet.calmAtMs, lastStartMs(listTimedActions(quiet)) + 1)
+    this.plan = { ...quiet, calmAtMs: this.calmAtMs }
+  }
+
+  add(target: Target, forMs = this.aimer.drawLengthMs(this.random)): void {
+    this.aim(target, this.aimer.drawOccurrence(target.kind, listTimedActions(this.plan), this.random), forMs)
+  }
+
+  followUp(): void {
+    const { id, atMs } = this.faults.at(-1)!
+    this.addAtAnyStep({ fromMs: atMs, afterFault: id })
+  }
+
+  /** Aims a move at one of the first steps that come once the given time or fault has passed. */
+  addAtAnyStep(from: Pick<Occurrence, 'fromMs' | 'afterFault'>): void {
+    const { aimer, random } = this
+    const { kind, move } = pickTarget(aimer, random)
+    const { name: _name, site: _site, ...anyName } = kind.aim
+    const target = { move, kind: random.chance(CHANCE_OF_ANY_NAME) ? { ...kind, aim: anyName } : kind }
+    const dueMs = Math.max(from.fromMs, this.lastEndMs) + RETRY_WITHIN_MS
+    this.aim(target, { ...from, skip: random.pick(FOLLOW_UP_SKIPS), dueMs }, aimer.drawLengthMs(random))
+  }
+
+  addTimed(fault: Fault): void {
+    this.faults.push({ ...fault, id: this.faults.length + 1 })
+  }
+
+  finish(): RunPlan {
+    const faults = [...this.faults].sort((a, b) => a.atMs - b.atMs)
+    return moveRecovery({ ...this.plan, faults }, toMicros(this.calmAtMs))
+  }
+
+  private aim(target: Target, occurrence: Occurrence, forMs: Millis): void {
+    const added = this.aimer.aim(target, occurrence, forMs, this.faults.length + 1, this.random)
+    this.faults.push(...added)
+    this.lastEndMs = Math.max(...added.map((fault) => lastEffectMs({ ...fault, atMs: occurrence.dueMs })))
+    // A step that comes late is also repeated late, and the run must last until then.
+    this.calmAtMs = Math.max(this.calmAtMs, this.lastEndMs, occurrence.dueMs + target.kind.lagMs)
+  }
+}

@@ -1,0 +1,36 @@
+import type { SweepSummary } from '../explore/result.ts'
+import type { DeploymentOption } from '../explore/scenario/survey.ts'
+import { sectionLines } from './coverage.ts'
+import type { Style } from './text/style.ts'
+import { count, plural } from './text/words.ts'
+import { safe } from './text/text.ts'
+
+const UNTRIED_WITHOUT: Readonly<Record<DeploymentOption, string>> = {
+  gateway: 'errors of a proxy (gateway)',
+  maxSilenceMs: 'dead connections (maxSilenceMs)',
+}
+
+/** What a sweep of async nodes has tried, and what not. Empty if it has failed. */
+export function stepCoverageLines(
+  { steps = [], unsetOptions = [], verdict }: SweepSummary,
+  style: Style,
+): readonly string[] {
+  if (steps.length === 0 || verdict === 'violated') return []
+  const untried = steps.filter(({ runsWithFault }) => runsWithFault === 0)
+  const sections = {
+    tried: [`${count(steps.length - untried.length)} of ${plural(steps.length, 'kind')} of step met a fault`],
+    'no fault at': untried.map(({ name }) => name),
+    'not set': unsetOptions.length === 0 ? [] : [unsetOptions.map((name) => UNTRIED_WITHOUT[name]).join(', ')],
+  }
+  return sectionLines(sections, style)
+}
+
+/** What a test prints when it has passed. Undefined unless its scenario has steps. */
+export function describePass(summary: SweepSummary, style: Style): string | undefined {
+  const lines = stepCoverageLines(summary, style)
+  const { scenario, runs, secondPass, thirdPass } = summary
+  const allRuns = runs + (secondPass?.runs ?? 0) + (thirdPass?.runs ?? 0)
+  return lines.length === 0
+    ? undefined
+    : [safe(`${scenario} passed ${plural(allRuns, 'run')}`, style), ...lines].join('\n')
+}

@@ -1,0 +1,60 @@
+import type { Millis, NodeId } from '../machine/machine.ts'
+
+/**
+ * - `message`: a WebSocket message, a part of a streamed response, or data of another protocol.
+ * - `write`: a sync of a file.
+ * - `browser`: a tab's use of storage, locks or channels.
+ * - `action`: the start of an action.
+ */
+export const STEP_TYPES = [
+  'connect',
+  'request',
+  'response',
+  'message',
+  'datagram',
+  'write',
+  'browser',
+  'action',
+] as const
+
+export type StepType = (typeof STEP_TYPES)[number]
+
+/**
+ * Makes a fault of async nodes wait, from its `atMs` on, for a step that has all the given fields. The step's node
+ * replaces `NOTED`, and its link is the default of `from` and `to`. A fault of connections affects only the step's own.
+ */
+export interface StepAim {
+  readonly type: StepType
+  /** What the step is called without its data, such as `POST /orders/:id`. A response has the name of its request. */
+  readonly name?: string
+  /** The number of its call site, in the order in which a run without faults reaches them. */
+  readonly site?: number
+  readonly role?: string
+  readonly peerRole?: string
+  readonly node?: NodeId
+  /** How many such steps pass first. */
+  readonly skip?: number
+  /** The id of a fault that must have begun before steps count. */
+  readonly afterFault?: number
+  /** Makes `NOTED` stand for the node that the step is sent to. */
+  readonly atPeer?: boolean
+  /** How long after the step the fault begins. */
+  readonly delayMs?: Millis
+}
+
+const WORDS: Readonly<Record<StepType, (name: string) => string>> = {
+  connect: () => 'a connection',
+  request: (name) => name,
+  response: (name) => `the response to ${name}`,
+  message: (name) => (name === '' ? 'a message' : `the message "${name}"`),
+  datagram: (name) => (name === '' ? 'a datagram' : `the datagram "${name}"`),
+  write: () => 'a write to the disk',
+  browser: (name) => name,
+  action: (name) => `the action ${name}`,
+}
+
+/** For example `the response to POST /orders`. */
+export function stepWords({ type, name }: Pick<StepAim, 'type' | 'name'>): string {
+  const isNamed = name !== undefined || type === 'connect' || type === 'write'
+  return isNamed ? WORDS[type](name ?? '') : `any ${type}`
+}
