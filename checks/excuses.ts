@@ -68,7 +68,7 @@ export function isGuess(id: ExcuseId | 'recorded' | 'job' | undefined): id is Gu
   return EXCUSE_EVIDENCE[id as ExcuseId] === 'guessed'
 }
 
-/** A difference that only a guess keeps from being an error. It has no stored text, which might be a credential. */
+/** A difference that only a guess keeps from being an error. Of stored texts it has only plain words, since others might be credentials. */
 export interface Guess {
   readonly rule: GuessId
   /** The routes or operations of its trial. */
@@ -79,4 +79,6 @@ export interface Guess {
   readonly change: 'extra' | 'missing' | 'other'
   /** Set if a number differs. */
   readonly numbers?: { readonly now: number; readonly serial: number } | undefined
+  /** Otherwise what the trial and a serial run have, for people. A side that has nothing is undefined. */
+  readonly values?: { readonly now: string | undefined; readonly serial: string | undefined } | undefined
 }

@@ -43,6 +43,7 @@ export interface SourceLocation {
  * - `read`, `write`: steps that overlap in a race without such a read.
  * - `committed`, `missing`, `repeated`: what took effect under a fault, what never did, and what did once more.
  * - `caught error`, `rolled back`: a statement whose error was swallowed, and the COMMIT that therefore stored nothing.
+ *   A COMMIT that the server has refused is itself a `caught error`.
  * - `empty transaction`: the BEGIN of a transaction that had no statement.
  */
 export type CauseRole =
@@ -76,6 +77,8 @@ export interface CauseStep {
   readonly statement?: Statement | undefined
   readonly source?: SourceLocation | undefined
   readonly library?: DataLibrary | undefined
+  /** True for a write that was committed by itself, while its request had a transaction open on another connection. */
+  readonly bypassesTransaction?: boolean | undefined
   /** Set if the step adds a job to a queue of BullMQ. */
   readonly job?: { readonly queue: string; readonly name: string } | undefined
   /** Where the timeline has it. `position` counts equal requests in that event. Undefined if it was never sent. */
@@ -99,6 +102,12 @@ export interface ColumnValue {
 export interface UniqueIndex {
   readonly columns: readonly string[]
   readonly where: readonly ColumnValue[]
+}
+
+/** A unique index that the application has created, and that the tests have dropped since. */
+export interface DroppedIndex {
+  readonly table: string
+  readonly columns: readonly string[]
 }
 
 /** What is known about the data of a stale read. */
@@ -132,6 +141,12 @@ export interface ContestedData {
   readonly debits?: readonly string[] | undefined
   /** The index that enforces what the read has looked for, if it holds in every serial state that was seen. */
   readonly index?: UniqueIndex | undefined
+  /** Takes the place of `index` if the trials cannot show whether the application allows several such rows. */
+  readonly possibleIndex?: UniqueIndex | undefined
+  /** Takes the place of `index` if the rows are the items of a list. These columns name its parent. */
+  readonly parentKey?: readonly string[] | undefined
+  /** Those of `columns` whose value, as a driver returns it, may not equal the stored one: times and JSON. */
+  readonly inexactColumns?: readonly string[] | undefined
   /** Set if the read fetches a row of this other table together with a list of rows, of which there may be none. */
   readonly parent?: { readonly table: string; readonly key: readonly string[] } | undefined
 }
@@ -164,8 +179,12 @@ export type Remedy =
       readonly columns: readonly string[]
       readonly debits?: readonly string[] | undefined
     } & RemedyOnRow)
-  /** `isOnRow` is false if the read has no single row that could be locked. */
-  | ({ readonly kind: 'row-lock'; readonly isOnRow: boolean } & RemedyOnRow)
+  /** `isOnRow` is false if the read has no single row that could be locked. `parentKey` then names a list's parent. */
+  | ({
+      readonly kind: 'row-lock'
+      readonly isOnRow: boolean
+      readonly parentKey?: readonly string[] | undefined
+    } & RemedyOnRow)
   | ({
       readonly kind: 'conditional-update'
       readonly verb: 'update' | 'delete'
@@ -190,6 +209,8 @@ export type Remedy =
       readonly isRolledBack?: boolean | undefined
       /** The response, such as `401`, into which the code has turned an error although the writes took effect. */
       readonly refusal?: string | undefined
+      /** True if the server has refused the COMMIT in a race, without any fault. */
+      readonly isConflict?: boolean | undefined
     }
   | { readonly kind: 'lock-order'; readonly tables: readonly string[] }
   | {
@@ -198,6 +219,10 @@ export type Remedy =
       readonly isAcknowledged: boolean
       /** True if the code has a transaction, but the writes are not in it. */
       readonly hasEmptyTransaction?: boolean | undefined
+      /** The tables that are written on another connection while the request's transaction is open. */
+      readonly bypassingTables?: readonly string[] | undefined
+      /** True for MongoDB, where a standalone server refuses transactions. */
+      readonly needsReplicaSet?: boolean | undefined
     }
   /** `tables` get the same write twice, and `calls` are sent twice. */
   | { readonly kind: 'idempotency-key'; readonly tables: readonly string[]; readonly calls: readonly string[] }

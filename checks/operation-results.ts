@@ -3,7 +3,7 @@
  * options do: `orders`, `orders.status` or `bank/POST /charges`.
  */
 import type { Guess } from './excuses.ts'
-import type { Cause, Damage, Remedy, SourceLocation } from './finding-cause.ts'
+import type { Cause, Damage, DroppedIndex, Remedy, SourceLocation } from './finding-cause.ts'
 import type { FindingJourney } from './journey-results.ts'
 
 /** The kinds of finding, worst first. */
@@ -290,6 +290,8 @@ export interface OperationFinding {
   readonly known: readonly string[]
   /** The mocks that the finding's requests have called. A mocked lock, for one, explains a race. */
   readonly mocks?: readonly { readonly name: string; readonly source?: string | undefined }[] | undefined
+  /** The indexes that might have rejected the extra rows of a race, had the tests not dropped them. */
+  readonly droppedIndexes?: readonly DroppedIndex[] | undefined
   /** Set if a job may repair the damage, which leaves the verdict unknown. `source` is the line that schedules it. */
   readonly doubt?: { readonly source?: string | undefined } | undefined
   /** Set by `checkJourneys`. */
@@ -308,6 +310,11 @@ export function differsOnlyInTimes({ differences }: { readonly differences: read
 /** A time cell is a masked column whose JSON is only a time that follows the clock. */
 export function isTimeCell(json = ''): boolean {
   return /^"<time[^>]*>"$/.test(json)
+}
+
+/** Like `isTimeCell`, but also for a date with a time of day that is not masked. */
+export function isAnyTime(json = ''): boolean {
+  return isTimeCell(json) || /^"\d{4}-\d\d-\d\d[T ]\d\d:\d\d[\d:.+Z-]*"$/.test(json)
 }
 
 /** Every failure fails its check, except a warning that `failOn` lets pass. */

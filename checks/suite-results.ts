@@ -1,4 +1,5 @@
 /** What `petrel test` finds beyond the result of its check. `reports/suite` turns it into sentences. */
+import type { DroppedIndex } from './finding-cause.ts'
 
 /**
  * The size of the largest database that is checked. Petrel keeps its rows in memory, at several times their size on
@@ -43,6 +44,7 @@ export interface Obstacle {
     | 'server clock'
     | 'other steps'
     | 'memory'
+    | 'unawaited write'
     | 'late write'
     | 'callback'
     | 'timer'
@@ -130,6 +132,11 @@ export interface SuiteOutcome {
   readonly laterCalls?: readonly string[] | undefined
   /** How many further searches of a route or a pair `--thorough` would try. */
   readonly skippedSearches?: number | undefined
+  /** How many searches of two requests were left for `--thorough`, to bound the cost. */
+  readonly skippedPairs?: number | undefined
+  /** The routes that use the other rows of a table, and were not raced on two of its rows. */
+  readonly withoutSiblings?: readonly string[] | undefined
+  readonly droppedIndexes?: readonly DroppedIndex[] | undefined
   /** The patterns in the options that match no route of the tests. */
   readonly unmatchedPatterns?: readonly string[] | undefined
 }

@@ -9,7 +9,7 @@ import { print } from '../../runner/terminal/output.ts'
 import { writeReport } from '../../runner/terminal/output-file.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 import { joinSummaries } from '../../service-checks/in-suite/check/shards.ts'
-import { sortedBy, unique } from '../../service-checks/search/data/lists.ts'
+import { distinct, sortedBy, unique } from '../../service-checks/search/data/lists.ts'
 import { renderChecks } from '../findings/findings.ts'
 import type { FindingsOptions } from '../findings/findings-options.ts'
 import { unseal } from './exported-data.ts'
@@ -61,7 +61,13 @@ function joinChecks(paths: readonly string[]): FinishedCheck {
     ...first,
     options,
     summary: joinSummaries(checks.map(({ summary }) => summary)),
-    outcome: { ...worst!, laterCalls: unique(outcomes.flatMap(({ laterCalls = [] }) => laterCalls)) },
+    outcome: {
+      ...worst!,
+      laterCalls: unique(outcomes.flatMap(({ laterCalls = [] }) => laterCalls)),
+      skippedPairs: outcomes.reduce((sum, { skippedPairs = 0 }) => sum + skippedPairs, 0),
+      withoutSiblings: unique(outcomes.flatMap(({ withoutSiblings = [] }) => withoutSiblings)).sort(),
+      droppedIndexes: distinct(outcomes.flatMap(({ droppedIndexes = [] }) => droppedIndexes)),
+    },
   }
 }
 

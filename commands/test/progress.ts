@@ -8,6 +8,7 @@ import type { CacheMiss } from '../../service-checks/in-suite/check/cache/result
 import type { Attempt } from '../../service-checks/in-suite/check/attempt.ts'
 import type { Progress } from '../../service-checks/in-suite/check/scheduler.ts'
 import type { RerunReason } from './reruns.ts'
+import type { TimeLeft } from './time-left.ts'
 
 /** How often a log shows that a slow route is still being checked. */
 const LOG_INTERVAL_MS = 10_000
@@ -32,6 +33,15 @@ function describeMiss(miss: CacheMiss | undefined): string {
   return ` (${miss.changed === 'new input' ? `${miss.name} is new` : CHANGES[miss.changed]})`
 }
 
+/** Beyond this, an estimate is given in minutes. */
+const MAX_SECONDS = 90
+
+function describeTimeLeft({ routes, leftMs }: TimeLeft): string {
+  const seconds = Math.ceil(leftMs / 1000)
+  const duration = seconds > MAX_SECONDS ? `${Math.round(seconds / 60)} min` : `${seconds} s`
+  return `about ${duration} left for ${plural(routes, 'more route')}`
+}
+
 interface OpenCheck {
   readonly beganMs: number
   runs: number
@@ -41,6 +51,9 @@ interface OpenCheck {
 /** A line for each finished check, and on a terminal one for the current check. */
 export class SuiteProgress implements Progress {
   trials = 0
+  estimate: () => TimeLeft | undefined = () => undefined
+  private timeLeft: TimeLeft | undefined
+  private lastEstimateMs = -Infinity
   /** The checks in progress, by their titles. */
   private readonly checks = new Map<string, OpenCheck>()
   private wrongGuesses = 0
@@ -54,13 +67,15 @@ export class SuiteProgress implements Progress {
     this.checks.set(title, check)
     check.runs++
     this.trials++
+    if (check.runs === 1) this.updateEstimate()
     if (!check.isNamedAsSlow && performance.now() - check.beganMs >= SLOW_CHECK_MS) {
       check.isNamedAsSlow = true
       this.line.clear()
       this.say(`${title} is slow to check. To check it separately, use --exclude here and --route in another job`)
     }
     const text = `checking ${title}: run ${check.runs}`
-    this.line.draw((style, columns) => printable(text, style).slice(0, columns))
+    const timeLeft = this.timeLeft === undefined ? '' : `, ${describeTimeLeft(this.timeLeft)}`
+    this.line.draw((style, columns) => printable(text + timeLeft, style).slice(0, columns))
     if (!process.stderr.isTTY && performance.now() - this.lastLineMs >= LOG_INTERVAL_MS) this.say(text)
   }
 
@@ -90,6 +105,15 @@ export class SuiteProgress implements Progress {
   announceRerun(reason: RerunReason, skippedFiles: number): void {
     this.say(RERUN_REASONS[reason] + (skippedFiles === 0 ? '' : `, skipping ${plural(skippedFiles, 'test file')}`))
     this.say('this repeats every other program in the command, whose calls Petrel cannot see. --no-rerun forbids that')
+  }
+
+  /** A terminal has the estimate in its progress line. */
+  private updateEstimate(): void {
+    this.timeLeft = this.estimate()
+    const isDue = performance.now() - this.lastEstimateMs >= LOG_INTERVAL_MS
+    if (this.timeLeft === undefined || process.stderr.isTTY || !isDue) return
+    this.lastEstimateMs = performance.now()
+    this.say(describeTimeLeft(this.timeLeft))
   }
 
   say(text: string): void {

@@ -48,12 +48,20 @@ function readRules(): SuiteRules {
 
 /** The baseline lists the check under the file `definedIn`. */
 export function rulesFor(
-  { route, exclude = [], name, failOn, trials, shard, thorough }: TestOptions,
+  { route, exclude = [], name, failOn, trials, shard, thorough, finding }: TestOptions,
   definedIn: string,
 ): SuiteRules {
   const rules = { ...readRules(), ...(failOn && { failOn }) }
   return withAccepted(
-    { ...rules, trials, shard, isThorough: thorough, routes: route, exclude: [...(rules.exclude ?? []), ...exclude] },
+    {
+      ...rules,
+      trials,
+      shard,
+      isThorough: thorough,
+      isReplay: finding !== undefined,
+      routes: route,
+      exclude: [...(rules.exclude ?? []), ...exclude],
+    },
     name,
     definedIn,
   )

@@ -44,7 +44,7 @@ export function addTest(program: Command): Command {
     .addOption(
       new Option('--trials <kind>', 'Try only this kind').choices(['races', 'faults'] satisfies TrialSelection[]),
     )
-    .option('--thorough', 'Also search further requests of each route and pair')
+    .option('--thorough', 'Search all pairs, and further requests of each route')
     .option('--parallel', 'Let the runner use its workers; findings may then vary')
     .option('--cache', 'Reuse the results that no change can have affected')
     .option('--shard <index/total>', 'Check one part of the routes, e.g. 1/4; petrel merge joins the parts', parseShard)

@@ -18,6 +18,7 @@ import { readRouteCosts, saveRouteCosts } from './route-costs.ts'
 import { rulesFor } from './rules.ts'
 import { type Ending, type RunOptions, runSuite, runWithoutAgent, type SuiteRun } from './run-suite.ts'
 import type { TestOptions } from './test-options.ts'
+import { estimateTimeLeft } from './time-left.ts'
 
 /** Each further run gets past one route that disturbs the tests. The run after these has no trials. */
 const MAX_RUNS_WITH_TRIALS = 3
@@ -64,6 +65,7 @@ export async function testCommand(command: readonly string[], options: TestOptio
     Object.fromEntries(forecast),
     () => performance.now() - beganMs,
   )
+  progress.estimate = () => estimateTimeLeft(ledger, budget)
   const outcome = await runUntilDecided(command, {
     ...options,
     ledger,
@@ -187,6 +189,9 @@ async function runUntilDecided(
     testFiles: runs[0]!.fileResults.size,
     rerunPreventedBy,
     skippedSearches: ledger.repeatedSearches.skipped.size,
+    skippedPairs: ledger.skippedPairs,
+    withoutSiblings: ledger.routesWithoutSiblingRace.map((route) => ledger.secrets.redact(route)),
+    droppedIndexes: [...ledger.droppedIndexes.values()],
     wasStuck: runs.some((run) => run.wasStuck),
     laterCalls: [...new Set(runs.flatMap((run) => [...run.laterCalls]))].map((call) => ledger.secrets.redact(call)),
     unmatchedPatterns: findUnmatchedPatterns(ledger.rules, ledger.seenRoutes),

@@ -6,6 +6,8 @@ import type { CheckReport } from './report.ts'
 
 export interface GuessEntry {
   readonly title: string
+  /** Takes the place of all the rest in a compact report. */
+  readonly summary: string
   readonly facts: readonly string[]
   readonly offers: readonly Offer[]
 }
@@ -55,6 +57,7 @@ export function describeGuesses(report: CheckReport): readonly GuessEntry[] {
     const paths = [...new Set(guesses.map(({ path }) => path))].sort()
     const example = guesses.find(({ trigger }) => trigger === 'race') ?? guesses[0]!
     return {
+      summary: `Guess (${rule}): ${describeExample(example)}.`,
       title: `Guess (${rule}): ${assumption}.`,
       facts: [`In: ${routes.join(', ')}`, `Example: ${describeExample(example)}.`],
       offers: [
@@ -65,7 +68,13 @@ export function describeGuesses(report: CheckReport): readonly GuessEntry[] {
   })
 }
 
-function describeExample({ trigger, operations, path, change, numbers }: Guess): string {
-  const difference = numbers === undefined ? CHANGES[change] : `is ${numbers.now} instead of ${numbers.serial}`
-  return `after a ${trigger} in ${operations.join(' || ')}, ${path} ${difference}`
+function describeExample(guess: Guess): string {
+  return `after a ${guess.trigger} in ${guess.operations.join(' || ')}, ${guess.path} ${describeDifference(guess)}`
+}
+
+function describeDifference({ change, numbers, values }: Guess): string {
+  const { now, serial } = numbers ?? values ?? {}
+  if (now !== undefined && serial !== undefined && now !== serial) return `is ${now} instead of ${serial}`
+  const value = now ?? serial
+  return value === undefined ? CHANGES[change] : `${CHANGES[change]}: ${value}`
 }

@@ -49,6 +49,8 @@ export interface CheckReport extends CheckText {
   /** The path of the manual's recipes, from the place where the report is read. */
   readonly recipes?: string | undefined
   readonly optionSyntax?: OptionSyntax | undefined
+  /** True if the terminal opens with a list of the errors, and explains only the first ones. */
+  readonly listsErrors?: boolean | undefined
 }
 
 export const VERDICT_WORDS = { ok: 'PASS', violated: 'FAIL', unknown: 'UNKNOWN' } as const

@@ -10,6 +10,7 @@ import { colours, type Style } from '../text/style.ts'
 import { wrap } from '../text/text.ts'
 import { plural } from '../text/words.ts'
 import { withUndeclared } from '../undeclared.ts'
+import { summarizeError } from './error-list.ts'
 import { describeGuesses, type GuessEntry } from './guesses.ts'
 import { allNotesOf, type CheckFailure, type CheckReport, reportTitle, VERDICT_WORDS } from './report.ts'
 import { type RouteOutcome, routeRows, severityOf, totalsOf } from './routes.ts'
@@ -20,6 +21,11 @@ export interface TextOptions {
   readonly verboseSwitch?: string
 }
 
+/** A reader judges a report by its first errors, and each takes a screen. */
+const MAX_EXPLAINED_ERRORS = 3
+/** After a list of errors, a longer table keeps only the routes that have gaps. */
+const MAX_ROWS_AFTER_LIST = 8
+const MAX_WARNINGS_AFTER_LIST = 3
 const INDENT = '   '
 const LABEL_WIDTH = 'Operations'.length
 /** A longer name pushes only its own row to the right. */
@@ -46,7 +52,7 @@ export function findingLines(
   const width = FINDING_COLUMNS - INDENT.length
   const wrapped = (line: string): readonly string[] => wrap(shown(line, style), width, 2)
   const paint = colours(style)[MARKS[parts.severity].colour]
-  return paragraphs([
+  const lines = paragraphs([
     wrapped(`${SEVERITY_LABELS[parts.severity]} ${parts.headline}`).map((line) => paint(line)),
     explanationLines(parts, options.recipes ?? RECIPES, width, style),
     [
@@ -56,6 +62,7 @@ export function findingLines(
       ...parts.offers.map(({ sentence, code }) => shown(`${sentence} ${code}`, { ...style, unicode: true })),
     ],
   ])
+  return parts.isCompact ? lines.filter((line) => line !== '') : lines
 }
 
 function warningLine(finding: OperationFinding, style: Style): string {
@@ -64,21 +71,47 @@ function warningLine(finding: OperationFinding, style: Style): string {
   return `${colours(style).yellow(SEVERITY_LABELS.warning)} ${shown(`${warningText(finding)}${where}.`, style)}`
 }
 
+function listErrors({ listsErrors, failures }: CheckReport): readonly CheckFailure[] {
+  return listsErrors === true ? failures.filter((failure) => severityOf(failure) === 'error') : []
+}
+
+/** With several errors, everything else gives way to them. */
+function isCompactReport(report: CheckReport, isVerbose: boolean): boolean {
+  return !isVerbose && listErrors(report).length >= MAX_EXPLAINED_ERRORS
+}
+
+function errorListLines(report: CheckReport, style: Style, isVerbose: boolean): readonly string[] {
+  const errors = listErrors(report)
+  const lines = errors.map((failure) => {
+    const number = colours(style).red(`#${report.failures.indexOf(failure) + 1}`)
+    return ` ${number} ${shown(summarizeError(failure), style)}`
+  })
+  if (isVerbose || errors.length <= MAX_EXPLAINED_ERRORS) return lines
+  return [...lines, ` The first ${MAX_EXPLAINED_ERRORS} follow. --verbose and the HTML report explain all.`]
+}
+
 function findingBlocks(report: CheckReport, style: Style, isVerbose: boolean): readonly (readonly string[])[] {
   const { failures } = report
   // Whatever fails a check is explained, so warnings are if they are all that does.
   const hasErrors = failures.some((failure) => severityOf(failure) === 'error')
   const isShort = (failure: CheckFailure): boolean =>
     !isVerbose && severityOf(failure) === 'warning' && (hasErrors || !failsCheck(failure.violation.finding))
+  const isCompact = isCompactReport(report, isVerbose)
   const block = (failure: CheckFailure): readonly string[] => {
     const { property, finding } = failure.violation
     const lines = isShort(failure)
       ? [warningLine(finding!, style)]
-      : findingLines(failure, style, { ...report, isBrief: !isVerbose })
+      : findingLines(failure, style, { ...report, isBrief: !isVerbose, isCompact })
     const title = colours(style).bold(shown(`${failures.indexOf(failure) + 1}. ${property}`, style))
+    if (isCompact && isShort(failure)) return [`${title} - ${lines[0]}`]
     return [title, ...lines.map((line) => line && INDENT + line)]
   }
-  return [...failures.filter((one) => !isShort(one)).map(block), failures.filter(isShort).flatMap(block)]
+  const onlyListed = isVerbose ? [] : listErrors(report).slice(MAX_EXPLAINED_ERRORS)
+  const explained = failures.filter((one) => !isShort(one) && !onlyListed.includes(one))
+  const warnings = failures.filter(isShort)
+  const named = isCompact ? warnings.slice(0, MAX_WARNINGS_AFTER_LIST) : warnings
+  const more = warnings.length > named.length ? [`and ${plural(warnings.length - named.length, 'more warning')}`] : []
+  return [...explained.map(block), [...named.flatMap(block), ...more]]
 }
 
 function guessLines({ title, facts, offers }: GuessEntry, style: Style): readonly string[] {
@@ -90,8 +123,17 @@ function guessLines({ title, facts, offers }: GuessEntry, style: Style): readonl
   ]
 }
 
+function guessBlocks(report: CheckReport, style: Style, isVerbose: boolean): readonly (readonly string[])[] {
+  const entries = describeGuesses(report)
+  const refersToVerbose = !isVerbose && listErrors(report).length > MAX_EXPLAINED_ERRORS
+  if (!refersToVerbose) return entries.map((entry) => guessLines(entry, style))
+  return [entries.map(({ summary }) => shown(summary, style))]
+}
+
 function tableLines(report: CheckReport, style: Style, isVerbose: boolean): readonly string[] {
-  const rows = routeRows(report).filter(({ outcome }) => isVerbose || outcome !== 'excluded')
+  const allRows = routeRows(report).filter(({ outcome }) => isVerbose || outcome !== 'excluded')
+  const isShortened = isCompactReport(report, isVerbose) && allRows.length > MAX_ROWS_AFTER_LIST
+  const rows = isShortened ? allRows.filter(({ gaps }) => gaps.length > 0) : allRows
   const nameWidth = Math.min(MAX_NAME_WIDTH, Math.max(0, ...rows.map(({ name }) => shown(name, style).length)))
   return rows.flatMap(({ name, outcome, isReused, races, faults, findings, gaps }) => {
     const { unicode, ascii, colour } = MARKS[outcome]
@@ -121,8 +163,9 @@ export function reportBody(report: CheckReport, style: Style, options: TextOptio
   const unobserved = result.operations.omissions.flatMap((one) => (one.kind === 'memory' ? one.service : []))
   const namesUnobserved = report.verdict === 'ok' && !isVerbose && unobserved.length > 0
   return paragraphs([
+    errorListLines(report, style, isVerbose),
     ...findingBlocks(report, style, isVerbose),
-    ...describeGuesses(report).map((entry) => guessLines(entry, style)),
+    ...guessBlocks(report, style, isVerbose),
     isVerbose ? noteLines({ known: result.operations.known, notes }, style) : [],
     tableLines(report, style, isVerbose),
     [

@@ -1,6 +1,7 @@
 /** Words what a serial run gives and what the trial gave, as Expected and Received. */
-import type { CallSummary, OperationFinding } from '../../checks/operation-results.ts'
+import { type CallSummary, isAnyTime, type OperationFinding } from '../../checks/operation-results.ts'
 import { omitQueueIndexes } from './queued-jobs.ts'
+import { clip } from '../text/text.ts'
 import { plural } from '../text/words.ts'
 import { brief, describeRemainder, pathText, sidesOf, type Sides } from './differences.ts'
 
@@ -9,7 +10,8 @@ export interface Comparison {
   readonly received: readonly string[]
 }
 
-const TIME = /^"<time[^>]*>"$/
+/** Fits one line, with its label and a count. */
+const COMPACT_ROW_LENGTH = 56
 
 type ShownDifference = OperationFinding['differences'][number]
 
@@ -23,8 +25,10 @@ interface Entry extends Sides {
  * Returns what a finding shows as expected and received. Beyond `maxDifferences`, each further table still gets one
  * entry, and the remaining paths are named.
  */
-export function comparisonOf(finding: OperationFinding, maxDifferences: number): Comparison {
-  const entries = listEntries(omitQueueIndexes(finding.differences))
+export function comparisonOf(finding: OperationFinding, maxDifferences: number, isCompact = false): Comparison {
+  const entries = listEntries(omitQueueIndexes(finding.differences)).map((entry) =>
+    isCompact ? clipRow(entry) : entry,
+  )
   const isFirstOfTable = (entry: Entry): boolean =>
     entry === entries.find(({ difference }) => difference.table === entry.difference.table)
   const shown = entries.filter(
@@ -33,7 +37,7 @@ export function comparisonOf(finding: OperationFinding, maxDifferences: number):
   const responses = ofResponses(finding)
   // After a refusal, the differences themselves are what remains.
   const changes = finding.symptom.kind === 'half done' ? finding.remainingChanges : []
-  const remainders = [...new Set(changes?.map(describeRemainder))]
+  const remainders = [...new Set(sortByRelevance(changes ?? []).map(describeRemainder))]
   return {
     expected: [...new Set([...responses, ...shown].map(({ expected }) => expected))],
     received: [
@@ -45,13 +49,26 @@ export function comparisonOf(finding: OperationFinding, maxDifferences: number):
   }
 }
 
-function rankDifference({ isMinor, now = '', serial = '' }: ShownDifference): number {
-  return isMinor === true ? 2 : Number(TIME.test(now) && TIME.test(serial))
+/** It matters more that a row is missing or extra than what it holds. */
+function clipRow(entry: Entry): Entry {
+  if (entry.difference.column !== undefined) return entry
+  const [expected, received] = [entry.expected, entry.received].map((text) => clip(text, COMPACT_ROW_LENGTH, '…'))
+  return { ...entry, expected: expected!, received: received! }
+}
+
+function rankDifference({ isMinor, now, serial }: ShownDifference): number {
+  if (isMinor === true) return 2
+  return Number(isAnyTime(now) || isAnyTime(serial))
+}
+
+/** Times come after other data, because they often differ only as a consequence. Logs come last. */
+export function sortByRelevance(differences: readonly ShownDifference[]): readonly ShownDifference[] {
+  return [...differences].sort((a, b) => rankDifference(a) - rankDifference(b))
 }
 
 function listEntries(differences: readonly ShownDifference[]): readonly Entry[] {
   const entries = new Map<string, Entry>()
-  for (const difference of [...differences].sort((a, b) => rankDifference(a) - rankDifference(b))) {
+  for (const difference of sortByRelevance(differences)) {
     const sides = sidesOf(difference)
     const key = JSON.stringify(sides)
     entries.set(key, { ...sides, difference, times: 1 + (entries.get(key)?.times ?? 0) })

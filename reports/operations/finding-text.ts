@@ -24,7 +24,7 @@ export function paragraphs(blocks: readonly (readonly string[])[]): readonly str
 
 /** What went wrong, with which requests, why, where, and how to fix it. */
 export function explanationLines(parts: FindingParts, recipes: string, width: number, style: Style): readonly string[] {
-  const { comparison, requests, lanes, location, fixes, advice } = parts
+  const { comparison, requests, lanes, location, fixes, advice, isCompact = false } = parts
   const { green, red } = colours(style)
   const wrapped = (text: string): readonly string[] => wrap(shown(text, style), width, 3)
   const side = (label: string, texts: readonly string[], paint: (text: string) => string): readonly string[] =>
@@ -34,8 +34,10 @@ export function explanationLines(parts: FindingParts, recipes: string, width: nu
   return paragraphs([
     [...side('Expected: ', comparison.expected, green), ...side('Received: ', comparison.received, red)],
     requests.flatMap(wrapped),
-    lanes === undefined ? [] : laneLines(lanes, width, style),
-    location === undefined ? [] : frameLines(location, width, style),
+    lanes === undefined ? [] : laneLines(lanes, width, style, isCompact),
+    location === undefined
+      ? []
+      : frameLines(isCompact ? { ...location, before: [], after: [] } : location, width, style),
     [...fixLines(fixes, recipes, width, style), ...advice.flatMap(wrapped)],
   ])
 }

@@ -15,6 +15,7 @@ import { journeyLines } from '../journeys/finding.ts'
 import { comparisonOf } from './comparison.ts'
 import { brief, describeJob, withoutCredentials } from './differences.ts'
 import { offersOf } from './hints.ts'
+import { describeIndexes } from './index-advice.ts'
 import { describeOtherDamage } from './other-damage.ts'
 import { patternOf } from './patterns.ts'
 import { crashText, literal } from './words.ts'
@@ -205,17 +206,12 @@ export function otherRoutesLine(finding: OperationFinding): readonly string[] {
 }
 
 /** What to do, where no remedy says it. */
-export function adviceLines({
-  symptom,
-  trial,
-  retry,
-  mocks = [],
-  doubt,
-  related,
-}: OperationFinding): readonly string[] {
+export function adviceLines(finding: OperationFinding): readonly string[] {
+  const { symptom, trial, retry, mocks = [], doubt, related } = finding
   const [repairedStep] = related.repairedSteps ?? []
   const mockNames = mocks.map(({ name, source }) => (source === undefined ? name : `${name} (${source})`))
   const all = [
+    ...describeIndexes(finding),
     doubt !== undefined &&
       `Not certain: ${doubt.source === undefined ? 'a timer' : `the job scheduled at ${doubt.source}`} may repair this later. If it does not, set "timersRepair": false.`,
     mocks.length > 0 &&
@@ -230,7 +226,9 @@ export function adviceLines({
     symptom.kind === 'stale read' &&
       'Read from the primary here, or wait until pg_last_wal_replay_lsn() on the replica has reached the write.',
     trial.holdsCommit === true &&
-      'A statement does not see what another has yet to commit. Add a unique constraint, or take a lock in an earlier statement of the same transaction.',
+      'A statement does not see what another has yet to commit. Take a lock in an earlier statement of the same transaction, or add a unique constraint if the rows may never repeat.',
+    symptom.kind === 'depends on schedule' &&
+      'If the request does not await this write, await it before the next statement and the response.',
     trial.status !== undefined &&
       'Check the status of the response, and treat 429 and 5xx like a lost connection. fetch does not throw for them.',
     trial.kind === 'replicas' &&

@@ -88,7 +88,7 @@ function widthOf(text: string): number {
   return text.length + (text.match(WIDE)?.filter(({ length }) => length === 1).length ?? 0)
 }
 
-export function laneLines({ titles, cells }: Lanes, width: number, style: Style): readonly string[] {
+export function laneLines({ titles, cells }: Lanes, width: number, style: Style, isCompact = false): readonly string[] {
   const [glyphs, colour] = [glyphsOf(style), colours(style)]
   const laneWidth = Math.floor((width - 3) / 2)
   const fitted = (text: string, maxLines: number): readonly string[] => {
@@ -109,12 +109,12 @@ export function laneLines({ titles, cells }: Lanes, width: number, style: Style)
   const body = cells.flatMap(({ lane, title, place, text, reply }) => {
     const heads = [title, ...(place === undefined ? [] : [printable(place, style)])]
     return [
-      ...(heads.join(', ').length <= laneWidth ? [heads.join(', ')] : heads).map((head) =>
+      ...(isCompact || heads.join(', ').length <= laneWidth ? [heads.join(', ')] : heads).map((head) =>
         row(lane, head, colour.bold),
       ),
       ...[
-        ...fitted(text, MAX_LINES_OF_TEXT),
-        ...(reply === undefined ? [] : fitted(`${glyphs.arrow} ${reply}`, 2)),
+        ...fitted(text, isCompact ? 1 : MAX_LINES_OF_TEXT),
+        ...(reply === undefined ? [] : fitted(`${glyphs.arrow} ${reply}`, isCompact ? 1 : 2)),
       ].map((line) => row(lane, line)),
     ]
   })

@@ -41,7 +41,7 @@ function translateFix(remedy: Remedy, snippets: LibrarySnippets, store: Statemen
     const error = `the error with ${snippets.isDuplicate(DUPLICATE_TESTS[store]!)}`
     return { ...fix, ...uniqueConstraint(remedy, error, snippets.execute) }
   }
-  if (remedy.kind === 'one-transaction') {
+  if (remedy.kind === 'one-transaction' && remedy.bypassingTables === undefined) {
     const notes = [snippets.joining, ...fix.notes]
     const special = store === 'sqlite' ? snippets.sqliteTransaction : undefined
     if (special !== undefined) return { ...fix, code: special.code, notes: [special.note, ...notes] }

@@ -180,7 +180,7 @@ export const LIBRARY_SNIPPETS: Readonly<Record<DataLibrary, LibrarySnippets>> = 
     delete: ({ entity, where }) => `const { deletedCount: count } = await ${entity}.deleteOne({ ${where} })`,
     transaction: 'await mongoose.connection.transaction(async (tx) => { ... })',
     joining:
-      'Pass { session: tx } to every query in it, as in Model.create([document], { session: tx }). The callback can run again, so load and change documents within it. MongoDB needs a replica set for this.',
+      'Pass { session: tx } to every query in it, as in Model.create([document], { session: tx }). The callback can run again, so load and change documents within it.',
     isDuplicate: (testCode) => testCode('error.code'),
   },
 }

@@ -50,6 +50,8 @@ const TEXTS: Readonly<Record<Obstacle['kind'], (subject: string | undefined) => 
   'not repeatable': (response) =>
     `it gets ${response} when it is repeated on the same rows. It depends on memory, such as a rate limit or a used-up mock. ${SIMULATE}`,
   memory: (path) => `it keeps state in memory${path ? ` (${path})` : ''}, which cannot be restored. ${SIMULATE}`,
+  'unawaited write': (step) =>
+    `its effect varies between runs on the same rows, and ${step} overlaps another of its statements. Await each before the next`,
   'late write': (step) => `it writes late, on a timer or thread that Petrel cannot follow (${step}). ${SIMULATE}`,
   callback: (step) =>
     `it continues in a callback after a synchronous statement (${step}), and only a promise can be held there. ${SIMULATE}`,

@@ -1,6 +1,7 @@
 /** Words the damage of a cause that Expected and Received leave out, so that accepting a finding accepts nothing unseen. */
 import type { OperationFinding, TrialDamage } from '../../checks/operation-results.ts'
-import { identifyDamage, sidesOf } from './differences.ts'
+import { sortByRelevance } from './comparison.ts'
+import { identifyDamage, pathText, sidesOf } from './differences.ts'
 
 export function describeOtherDamage(finding: OperationFinding): readonly string[] {
   const shownDamages = new Set(finding.differences.map(identifyDamage))
@@ -12,7 +13,7 @@ export function describeOtherDamage(finding: OperationFinding): readonly string[
       shownSymptoms.add(damage.symptom)
       lines.push(`${label}: ${describeResponses(damage)}`)
     }
-    for (const difference of damage.differences) {
+    for (const difference of sortByRelevance(damage.differences)) {
       if (shownDamages.has(identifyDamage(difference))) continue
       shownDamages.add(identifyDamage(difference))
       const { expected, received } = sidesOf(difference)
@@ -20,6 +21,13 @@ export function describeOtherDamage(finding: OperationFinding): readonly string[
     }
   }
   return lines
+}
+
+export function nameOtherDamage({ differences, related: { damages = [] } }: OperationFinding): readonly string[] {
+  const shownPaths = new Set(differences.map(pathText))
+  const paths = sortByRelevance(damages.flatMap((damage) => damage.differences)).map(pathText)
+  const others = [...new Set(paths)].filter((path) => !shownPaths.has(path))
+  return others.length === 0 ? [] : [`Also damages: ${others.join(', ')}`]
 }
 
 function describeResponses({ symptom, responses }: TrialDamage): string {

@@ -1,5 +1,5 @@
 /** Divides a finding into the parts that the terminal and the pages lay out. */
-import type { CauseRole, SourceLocation } from '../../checks/finding-cause.ts'
+import type { CauseRole, CauseStep, SourceLocation } from '../../checks/finding-cause.ts'
 import type { OperationFinding, Severity } from '../../checks/operation-results.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import { type Comparison, comparisonOf } from './comparison.ts'
@@ -7,7 +7,8 @@ import { adviceLines, detailLines, otherRoutesLine, requestLines, sentenceOf } f
 import { type Offer, offersOf, type OptionSyntax } from './hints.ts'
 import { type Lanes, lanesOf } from './lanes.ts'
 import { describeFixes } from './library-fixes.ts'
-import { describeOtherDamage } from './other-damage.ts'
+import { describeOtherDamage, nameOtherDamage } from './other-damage.ts'
+import { listBypassingWrites } from './patterns.ts'
 import type { Fix } from './remedy-words.ts'
 
 export interface FindingParts {
@@ -24,11 +25,14 @@ export interface FindingParts {
   readonly advice: readonly string[]
   readonly context: readonly string[]
   readonly offers: readonly Offer[]
+  readonly isCompact?: boolean
 }
 
 export interface PartOptions {
   /** Leaves out the alternative fixes, most differences and the details of the trial. */
   readonly isBrief?: boolean | undefined
+  /** Also cuts long statements and values, and only names the damage of other trials. */
+  readonly isCompact?: boolean | undefined
   readonly optionSyntax?: OptionSyntax | undefined
 }
 
@@ -51,7 +55,7 @@ export function partsOf(
   { property: id, summary, because, finding }: Violation,
   options: PartOptions = {},
 ): FindingParts {
-  const { isBrief = false } = options
+  const { isBrief = false, isCompact = false } = options
   if (finding === undefined) {
     const comparison = { expected: [], received: [] }
     const none = { comparison, requests: [], lanes: undefined, location: undefined, fixes: [], advice: [], offers: [] }
@@ -62,25 +66,36 @@ export function partsOf(
     id,
     severity: finding.severity ?? 'error',
     headline: sentenceOf(finding),
-    comparison: comparisonOf(finding, MAX_DIFFERENCES[isBrief ? 'brief' : 'full']),
+    comparison: comparisonOf(finding, MAX_DIFFERENCES[isBrief ? 'brief' : 'full'], isCompact),
     requests: requestLines(finding),
     lanes: lanesOf(finding),
     location: locationOf(finding),
     fixes: isBrief ? fixes.slice(0, 1) : fixes,
     advice: adviceLines(finding),
-    context: [...describeOtherDamage(finding), ...otherRoutesLine(finding), ...(isBrief ? [] : detailLines(finding))],
+    context: [
+      ...(isCompact ? nameOtherDamage(finding) : describeOtherDamage(finding)),
+      ...otherRoutesLine(finding),
+      ...(isBrief ? [] : detailLines(finding)),
+    ],
     offers: offersOf(finding, options.optionSyntax, isBrief),
+    isCompact,
   }
 }
 
-export function locationOf({ cause, symptom, trial }: OperationFinding): SourceLocation | undefined {
+export function findStepToFix({ cause }: OperationFinding): CauseStep | undefined {
   const { steps = [] } = cause ?? {}
   const ranked = [
     ...steps.filter(({ role }) => role === 'caught error' || role === 'empty transaction'),
     ...steps.filter(({ statement }) => statement?.verb === 'commit'),
+    ...listBypassingWrites(steps),
     ...ROLES_TO_FIX.flatMap((role) => steps.filter((step) => step.role === role)),
   ]
-  const ofCause = ranked.find(({ source }) => source !== undefined)?.source
+  return ranked.find(({ source }) => source !== undefined)
+}
+
+export function locationOf(finding: OperationFinding): SourceLocation | undefined {
+  const { symptom, trial } = finding
+  const ofCause = findStepToFix(finding)?.source
   const place = (symptom.kind === 'crash' ? symptom.frame : undefined) ?? trial.step?.source
   const [, file, line] = /^(.+?):(\d+)(?::\d+)?$/.exec(place ?? '') ?? []
   return ofCause ?? (file === undefined ? undefined : { file, line: Number(line) })

@@ -25,6 +25,20 @@ export function withRole(steps: readonly CauseStep[], role: CauseRole): readonly
   return steps.filter((step) => step.role === role)
 }
 
+/** The COMMIT of an acknowledged request that a fault has prevented, or that the server has refused. */
+export function findIgnoredCommit(steps: readonly CauseStep[] = []): CauseStep | undefined {
+  return steps.find(
+    ({ role, statement }) => statement?.verb === 'commit' && (role === 'missing' || role === 'caught error'),
+  )
+}
+
+/** Returns the committed writes if all of them have bypassed the request's transaction, which is then the only flaw. */
+export function listBypassingWrites(steps: readonly CauseStep[] = []): readonly CauseStep[] {
+  const committed = withRole(steps, 'committed')
+  const isOnlyFlaw = committed.every(({ bypassesTransaction }) => bypassesTransaction === true)
+  return isOnlyFlaw && withRole(steps, 'empty transaction').length === 0 ? committed : []
+}
+
 export function raceStepsOf(steps: readonly CauseStep[]): Record<'read' | 'other' | 'relying', CauseStep> {
   const first = (role: CauseRole): CauseStep => withRole(steps, role)[0]!
   return { read: first('stale read'), other: first('other write'), relying: first('relying write') }
@@ -46,6 +60,8 @@ export function patternOf({
 }: Pick<OperationFinding, 'cause' | 'differences'>): BugPattern | undefined {
   if (cause === undefined) return undefined
   const { steps } = cause
+  if (findIgnoredCommit(steps) !== undefined) return 'ignored commit error'
+  if (withRole(steps, 'caught error').length > 0) return 'swallowed error'
   if (steps.some((step) => failsWith(DEADLOCK, step))) return 'deadlock'
   if (cause.kind === 'repeated') return 'duplicate on retry'
   if (cause.kind === 'interrupted') return ofInterruption(steps)
@@ -54,9 +70,7 @@ export function patternOf({
 }
 
 function ofInterruption(steps: readonly CauseStep[]): BugPattern | undefined {
-  if (withRole(steps, 'caught error').length > 0) return 'swallowed error'
   const [committed, missing] = [withRole(steps, 'committed'), withRole(steps, 'missing')]
-  if (missing.some(({ statement }) => statement?.verb === 'commit')) return 'ignored commit error'
   if (committed.length === 0 || missing.length === 0) return undefined
   return committed.every(({ to }) => to === missing[0]!.to) ? 'partial write' : 'dual write'
 }

@@ -1,17 +1,27 @@
 /** Chooses the fixes for a cause. Each rule asks for evidence that its fix is enough; without that, there is no remedy. */
 import type { Cause, CauseStep, Remedy } from '../../checks/finding-cause.ts'
 import type { OperationFinding } from '../../checks/operation-results.ts'
-import { isDuplicateInsert, isRejectedDuplicate, patternOf, raceStepsOf, withRole } from './patterns.ts'
+import {
+  isDuplicateInsert,
+  isRejectedDuplicate,
+  listBypassingWrites,
+  patternOf,
+  raceStepsOf,
+  withRole,
+} from './patterns.ts'
 
 type Subject = Pick<OperationFinding, 'cause' | 'symptom' | 'differences'> &
-  Partial<Pick<OperationFinding, 'serialCalls' | 'trial'>>
+  Partial<Pick<OperationFinding, 'serialCalls' | 'trial' | 'droppedIndexes'>>
 
 export function remediesFor(finding: Subject): readonly Remedy[] {
   const { cause } = finding
   const pattern = patternOf(finding)
   const refusal = finding.symptom.kind === 'refused but done' ? finding.trial?.calls.at(-1)?.response : undefined
   if (refusal !== undefined) return [{ kind: 'checked-commit', refusal }]
-  if (pattern === 'ignored commit error') return [{ kind: 'checked-commit' }]
+  if (pattern === 'ignored commit error')
+    return [{ kind: 'checked-commit', isConflict: withRole(cause!.steps, 'caught error').length > 0 || undefined }]
+  // The application has its fix already.
+  if (pattern === 'duplicate insert' && finding.droppedIndexes !== undefined) return []
   if (pattern === 'swallowed error') return [{ kind: 'checked-commit', isRolledBack: true }]
   if (pattern === 'deadlock') return [{ kind: 'lock-order', tables: tablesOf(cause!.steps) }]
   if (cause?.kind === 'overlap') return forOverlap(finding, cause.steps)
@@ -118,6 +128,8 @@ function forStaleRead(
     return takesKey ? [{ kind: 'idempotency-key', tables: [], calls: callsOf([relying]) }, ...lock] : lock
   }
 
+  if (data.parentKey !== undefined && isDuplicateInsert(cause))
+    return lock.map((remedy) => ({ ...remedy, parentKey: data.parentKey }))
   if (isDuplicateInsert(cause) && data.index !== undefined)
     return [{ kind: 'unique-constraint', store, table, ...data.index, needsSavepoint }]
   const counters = data.counters.filter((column) => relying.statement?.overwrites?.includes(column))
@@ -126,7 +138,9 @@ function forStaleRead(
 
   const verb = data.ownWrite
   const isDecidable = other.statement?.verb === 'delete' ? verb === 'delete' : data.columns.length > 0
-  const isPlain = data.columns.every((column) => store === 'mongodb' || !column.includes('.'))
+  // A condition that never holds would refuse every request.
+  const isComparable = (column: string): boolean => !column.includes('.') && !data.inexactColumns?.includes(column)
+  const isPlain = store === 'mongodb' || data.columns.every(isComparable)
   if (store === 'redis' || !isOnRow || verb === undefined || !isDecidable || !isPlain) return lock
   // One changed column is enough to detect the other write, and one with a value gives the simplest condition.
   const filled = data.columns.filter((column) => !data.nullColumns.includes(column))
@@ -153,8 +167,16 @@ function forInterruption({ symptom }: Subject, steps: readonly CauseStep[]): rea
   const remote = own.filter((step) => !local.includes(step))
   const tables = tablesOf(local)
   const hasEmptyTransaction = withRole(local, 'empty transaction').length > 0 || undefined
-  if (remote.length === 0)
-    return [{ kind: 'one-transaction', tables, isAcknowledged: symptom.kind === 'lost', hasEmptyTransaction }]
+  const bypassing = listBypassingWrites(local)
+  const transaction: Remedy = {
+    kind: 'one-transaction',
+    tables,
+    isAcknowledged: symptom.kind === 'lost',
+    hasEmptyTransaction,
+    bypassingTables: bypassing.length === 0 ? undefined : tablesOf(bypassing),
+    needsReplicaSet: database.statement!.store === 'mongodb' || undefined,
+  }
+  if (remote.length === 0) return [transaction]
   return [{ kind: 'outbox', tables, calls: callsOf(remote), isCallFirst: withRole(remote, 'committed').length > 0 }]
 }
 

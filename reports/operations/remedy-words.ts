@@ -81,7 +81,7 @@ function wordingOf(remedy: Remedy): Wording {
   }
 }
 
-function checkedCommit({ isRolledBack, refusal }: Of<'checked-commit'>): Wording {
+function checkedCommit({ isRolledBack, refusal, isConflict }: Of<'checked-commit'>): Wording {
   if (refusal !== undefined)
     return {
       sentence: `Answer with a 5xx status when the database or a provider fails. ${refusal} tells the client that nothing has happened.`,
@@ -95,11 +95,21 @@ function checkedCommit({ isRolledBack, refusal }: Of<'checked-commit'>): Wording
         'COMMIT was answered with ROLLBACK, because the error of this statement was caught. Let it fail the request.',
       notes: ['If the statement is optional, run it after the COMMIT, or within a SAVEPOINT.'],
     }
-  return { sentence: 'Wait for the COMMIT, and let its error fail the request.', notes: [] }
+  const notes = isConflict === true ? ['The database has refused it, so retry the transaction or answer 503.'] : []
+  return { sentence: 'Wait for the COMMIT, and let its error fail the request.', notes }
 }
 
-function oneTransaction({ tables, isAcknowledged, hasEmptyTransaction }: Of<'one-transaction'>): Wording {
-  const notes = isAcknowledged ? ['Answer only after it has committed, and let an error fail the request.'] : []
+function oneTransaction(remedy: Of<'one-transaction'>): Wording {
+  const { tables, isAcknowledged, hasEmptyTransaction, bypassingTables, needsReplicaSet } = remedy
+  const notes = [
+    ...(isAcknowledged ? ['Answer only after it has committed, and let an error fail the request.'] : []),
+    ...(needsReplicaSet === true ? ['MongoDB needs a replica set for this.'] : []),
+  ]
+  if (bypassingTables !== undefined)
+    return {
+      sentence: `The write to ${listed(bypassingTables)} bypasses the open transaction. Send it on that transaction's connection, unless it must outlast a rollback.`,
+      notes,
+    }
   if (hasEmptyTransaction !== true)
     return { sentence: `Make the writes to ${listed(tables)} in one transaction, on one connection.`, notes }
   return {
@@ -164,7 +174,7 @@ function atomicUpdate({ store, table, key, columns, debits = [], alsoIn }: Of<'a
   }
 }
 
-function rowLock({ store, table, key, lookup, isOnRow, alsoIn }: Of<'row-lock'>): Wording {
+function rowLock({ store, table, key, lookup, isOnRow, parentKey, alsoIn }: Of<'row-lock'>): Wording {
   const nullTests = (lookup?.nullColumns ?? []).map((column) => sqlCondition({ column, value: null }, store))
   const condition = [keyCondition(lookup?.columns ?? key, store), ...nullTests].join(' AND ')
   const other = alsoIn === undefined ? [] : [`Take the same lock in ${alsoIn}, before it reads anything.`]
@@ -172,6 +182,11 @@ function rowLock({ store, table, key, lookup, isOnRow, alsoIn }: Of<'row-lock'>)
     return {
       sentence: `Read and write in one transaction that begins by locking the row of ${table}:`,
       code: `SELECT ... FROM ${sqlName(table, store)} WHERE ${condition} FOR UPDATE`,
+      notes: other,
+    }
+  if (parentKey !== undefined)
+    return {
+      sentence: `Read and write in one transaction that begins by locking the parent row, to which ${listed(parentKey.map((column) => `${table}.${column}`))} refers, with SELECT ... FOR UPDATE.`,
       notes: other,
     }
   const advisory = store === 'postgres' ? ', or call pg_advisory_xact_lock(id)' : ''

@@ -1,7 +1,10 @@
 /** Adds to the report of a check what only a running suite has. */
-import { needsFault } from '../../checks/operation-results.ts'
+import { type BugPattern, needsFault, type OperationFinding } from '../../checks/operation-results.ts'
 import type { PackageFeature, SuiteOutcome, UnsupportedPackage } from '../../checks/suite-results.ts'
 import { type CheckFailure, type CheckReport, chooseTier } from '../findings/report.ts'
+import { KEEP_INDEXES, nameIndexes } from '../operations/index-advice.ts'
+import { patternOf } from '../operations/patterns.ts'
+import { plural } from '../text/words.ts'
 
 const LIMITS = 'Only simulation checks kills, timeouts, jobs, memory: petrel record'
 const OPTIONS = 'Options such as "ignore" and "known" go into petrel-test.json.'
@@ -60,8 +63,17 @@ function listWarnings(outcome: SuiteOutcome): string[] {
   const warnings = unmatchedPatterns.map(
     (pattern) => `The pattern "${pattern}" matches no route that the tests have sent.`,
   )
-  if ((outcome.skippedSearches ?? 0) > 0)
+  const { skippedPairs = 0, skippedSearches = 0, withoutSiblings = [], droppedIndexes = [] } = outcome
+  if (skippedPairs > 0)
+    warnings.push(`To bound the cost, Petrel has left ${plural(skippedPairs, 'pair')} for --thorough.`)
+  else if (skippedSearches > 0)
     warnings.push('Each route and pair was searched once. --thorough also tries their other requests.')
+  if (withoutSiblings.length > 0)
+    warnings.push(
+      `No race of two rows with one parent was tried for ${withoutSiblings.join(', ')}. That needs a test with two rows on which the request succeeds.`,
+    )
+  if (droppedIndexes.length > 0)
+    warnings.push(`The tests have dropped the unique indexes on ${nameIndexes(droppedIndexes)}. ${KEEP_INDEXES}`)
   if (wasStuck === true)
     warnings.push('Petrel stopped a run that was stuck after a trial had hung or had kept a connection.')
   else if (status === 'disturbed')
@@ -75,12 +87,38 @@ function listWarnings(outcome: SuiteOutcome): string[] {
   return warnings
 }
 
-/** An error that needs no fault can happen on any day. Simulated checks keep their order, on which tests may assert. */
+/** The order of errors. On public backends, about half of the races were serious, and few errors that need a fault. */
+const PLACES = [
+  'race that loses a write',
+  'race',
+  'race of side effects',
+  'lost or crash',
+  'other',
+  'doubtful',
+] as const
+const LOSING_PATTERNS: ReadonlySet<BugPattern | undefined> = new Set([
+  'lost update',
+  'ignored commit error',
+  'swallowed error',
+])
+
+function choosePlace(finding: OperationFinding): (typeof PLACES)[number] {
+  const { check, cause, trial, differences, isPossiblyHarmless, droppedIndexes } = finding
+  if (chooseTier(finding) !== 'error' || droppedIndexes !== undefined) return 'doubtful'
+  if (needsFault(trial))
+    return !isPossiblyHarmless && (check === 'lost' || check === 'crash') ? 'lost or crash' : 'other'
+  const writesOfRival = cause?.steps.find(({ role }) => role === 'other write')?.tables
+  const isSideEffect = ({ table, column, isCall }: (typeof differences)[number]): boolean =>
+    isCall || (column === undefined && writesOfRival?.some((name) => table.endsWith(name)) === false)
+  if (isPossiblyHarmless || (differences.length > 0 && differences.every(isSideEffect))) return 'race of side effects'
+  return LOSING_PATTERNS.has(patternOf(finding)) ? 'race that loses a write' : 'race'
+}
+
+/** Simulated checks keep their order, on which tests may assert. */
 function putRacesFirst(failures: readonly CheckFailure[]): readonly CheckFailure[] {
-  const isUrgent = ({ violation: { finding } }: CheckFailure): boolean =>
-    finding === undefined ||
-    (chooseTier(finding) === 'error' && !finding.isPossiblyHarmless && !needsFault(finding.trial))
-  return [...failures.filter(isUrgent), ...failures.filter((failure) => !isUrgent(failure))]
+  const rank = ({ violation: { finding } }: CheckFailure): number =>
+    finding === undefined ? -1 : PLACES.indexOf(choosePlace(finding))
+  return [...failures].sort((a, b) => rank(a) - rank(b))
 }
 
 /** `embeddedDatabases`: the project's packages that keep a database within the process. */
@@ -112,5 +150,13 @@ export function withSuiteOutcome(
   ]
   const verdict = report.verdict === 'ok' && problems.length > 0 ? 'unknown' : report.verdict
   const failures = putRacesFirst(report.failures)
-  return { ...report, failures, verdict, optionSyntax: 'json', problems, warnings: [...report.warnings, ...warnings] }
+  return {
+    ...report,
+    failures,
+    verdict,
+    optionSyntax: 'json',
+    listsErrors: true,
+    problems,
+    warnings: [...report.warnings, ...warnings],
+  }
 }

@@ -19,6 +19,8 @@ const NEAR_FRAMES = 12
 const PACKAGE_FILE = /[\\/]node_modules[\\/]|[\\/]runtime[\\/](?:client|library|wasm[\w-]*)\.[cm]?js$/
 /** Mongoose runs its hooks with this package. */
 const HOOK_RUNNER = /[\\/]node_modules[\\/]kareem[\\/]/
+/** The application's own `then` of a query, as for logging, only sends what another line has built. */
+const THEN_FRAME = /^\s+at (?:\S*\.)?then \(|\[as then\] \(/
 const AGENT_FILE = fileURLToPath(import.meta.url)
 
 interface Trace {
@@ -76,21 +78,24 @@ export function tracedFrames(): readonly Frame[] | undefined {
   let trace = isTracing ? currentTrace() : undefined
   let library: Frame['library']
   let hookFrames: readonly Frame[] | undefined
+  let wrapperFrames: readonly Frame[] | undefined
   for (let hops = 0; trace !== undefined && hops < MAX_HOPS; trace = trace.parent, hops++) {
     const lines = String(trace.error.stack).split('\n')
     const ownAt = lines.findIndex((line) => ownFramesOf({ stack: line }).length > 0)
     library ??= findDataLibrary(ownAt < 0 ? lines : lines.slice(0, ownAt))
     if (ownAt < 0) continue
 
-    const frames = ownFramesOf(trace.error).map((frame) => ({ ...frame, library }))
+    const ownFrames = ownFramesOf(trace.error).map((frame) => ({ ...frame, library }))
+    const frames = THEN_FRAME.test(lines[ownAt]!) ? ownFrames.slice(1) : ownFrames
     const callee = lines[ownAt - 1] ?? ''
     const caller = lines[ownAt + 1] ?? ''
+    if (frames.length === 0) wrapperFrames ??= ownFrames
     // A hook that calls next() only resumes the write that another line has begun.
-    if (HOOK_RUNNER.test(callee)) hookFrames ??= frames
+    else if (HOOK_RUNNER.test(callee)) hookFrames ??= frames
     else if (hookFrames === undefined) return frames
     else if (findDataLibrary([callee]) === 'mongoose' && !HOOK_RUNNER.test(caller)) return frames
   }
-  return hookFrames
+  return hookFrames ?? wrapperFrames
 }
 
 /** The nearest callers outside the agent, without source maps. Those of Node itself have files such as `node:timers`. */

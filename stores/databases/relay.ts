@@ -1,5 +1,5 @@
 /** What `petrel test` needs of a store: to relay a suite's connections, and to send its trials to a copy. */
-import type { CauseStep } from '../../checks/finding-cause.ts'
+import type { CauseStep, DroppedIndex } from '../../checks/finding-cause.ts'
 import { MAX_DATABASE_MIB, Obstructed } from '../../checks/suite-results.ts'
 import type { ChangeTracker } from '../contract/service-provider.ts'
 import type { StepRequest } from '../../sim/protocols/steps.ts'
@@ -102,6 +102,8 @@ export interface SuiteDatabase {
   image(): Promise<DatabaseImage>
   /** Returns a text that is equal for equal schemas, also in another run. Call `image` first. */
   describeSchema(): Promise<string>
+  /** For a store in which libraries create their indexes at the start, and tests drop them with the data. */
+  listDroppedIndexes?(): Promise<readonly DroppedIndex[]>
   /** Makes or reuses a copy with the present structure. Throws `Obstructed` if trials could reach the original. */
   copy(): Promise<DatabaseCopy>
 }

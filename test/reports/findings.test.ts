@@ -6,6 +6,7 @@ import { sarifDocument } from '../../reports/documents/sarif.ts'
 import { reportPage } from '../../reports/findings/page.ts'
 import { checkReport, failureOfFinding } from '../../reports/findings/report.ts'
 import { reportText } from '../../reports/findings/text.ts'
+import { withSuiteOutcome } from '../../reports/suite/report.ts'
 import { PLAIN } from '../../reports/text/style.ts'
 import { recordOf } from '../../runner/project/check-records.ts'
 import { mergeResults } from '../../service-checks/journeys/check/tally.ts'
@@ -114,4 +115,23 @@ test('SARIF calls a run with an unchecked route successful, and keeps the notifi
   const checks = exported(ERROR).map((check) => ({ ...check, problems: ['POST /exports could not be checked'] }))
   const invocations = [{ executionSuccessful: true, toolExecutionNotifications: [{ level: 'error' }] }]
   expect(sarifDocument(checks, '1')).toMatchObject({ runs: [{ invocations, results: [{ level: 'error' }] }] })
+})
+
+test('the report of a suite lists its errors, races first, and explains three', () => {
+  const afterFault = (check: 'lost' | 'half done', route: string): OperationFinding => ({
+    ...ERROR,
+    id: `${check}: ${route}`,
+    check,
+    symptom: { kind: check },
+    trial: { ...ERROR.trial, kind: 'lose', operations: [route] },
+    remains: ['cards'],
+  })
+  const ofDroppedIndex = { ...ERROR, id: 'race: a || a', droppedIndexes: [{ table: 'cards', columns: ['code'] }] }
+  const findings = [ofDroppedIndex, afterFault('half done', 'b'), afterFault('lost', 'c'), ERROR]
+  const report = withSuiteOutcome(reportOf(...findings), { status: 'passed', exitCode: 0, runs: 1, requests: 1 }, [])
+  const text = reportText(report, PLAIN)
+  expect(text).toMatch(/^FAIL.*\n\n #1 race: pay .*\n #2 lost: c .*\n #3 half done: b .*\n #4 race: a .*\n The first 3/)
+  expect(text.match(/^\d\. /gm)).toHaveLength(3)
+  expect(reportText(report, PLAIN, { isVerbose: true }).match(/^\d\. /gm)).toHaveLength(4)
+  expect(reportPage(report)).toContain('id="finding-4"')
 })

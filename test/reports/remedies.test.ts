@@ -77,6 +77,7 @@ describe('a stale read', () => {
     ['of a worker', { read: { call: undefined } }, 'conditional-update, row-lock'],
     ['of a row that the reader does not write', { data: { ownWrite: undefined } }, 'row-lock'],
     ['of a field of a JSON column', { data: { columns: ['data.step'] } }, 'row-lock'],
+    ['of a time, which a driver may round', { data: { inexactColumns: ['total'] } }, 'row-lock'],
     ['of a count', { read: { statement: { isAggregate: true } } }, 'shared lock'],
     ['in MongoDB, which has no row locks', { read: { statement: { store: 'mongodb' } } }, 'conditional-update'],
     ['in Redis that is no counter', { read: { statement: { store: 'redis' } } }, ''],

@@ -1,9 +1,9 @@
 /** Gives each copy of a request what the mocks gave the original, counts its calls, and hides them from the tests. */
-import { basename } from 'node:path'
 import type { MockCalls } from '../protocol.ts'
 import { ownFramesOf, stackHolder } from '../frames.ts'
 import type { AnyFunction } from '../native.ts'
 import { origins } from '../state.ts'
+import { nameByCaller } from './names.ts'
 import { failMockAt, wrapAsStep } from './steps.ts'
 
 interface UsedMock extends Omit<MockCalls, 'calls'> {
@@ -35,8 +35,9 @@ export function noteTrialCall(
   save: () => () => void,
 ): AnyFunction | undefined {
   if (!used.has(mock)) {
-    const [caller] = ownFramesOf(stackHolder())
-    const shownName = ANONYMOUS.has(name) ? `mock in ${basename(caller?.file ?? 'a package').split('.')[0]}` : name
+    const stack = stackHolder()
+    const [caller] = ownFramesOf(stack)
+    const shownName = ANONYMOUS.has(name) ? nameByCaller(stack) : name
     used.set(mock, { id: used.size, name: shownName, caller, calls: 0, forget: save() })
   }
   const record = used.get(mock)!

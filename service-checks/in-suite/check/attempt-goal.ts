@@ -7,6 +7,8 @@ import { GoalSearch, isPlainPass } from './goal-search.ts'
 import { type Goal, listRoutes } from './goals.ts'
 import { comparesServerClock } from './original-steps.ts'
 
+/** A shortcut may be the real cause of these obstacles. */
+const UNEXPLAINED = new Set<Obstacle['kind']>(['memory', 'unawaited write'])
 const LEAVES_DAMAGE = new Set<Obstacle['kind']>(['hang', 'changed by trial', 'process ended'])
 
 export async function attemptGoal(goal: Goal, options: AttemptOptions): Promise<Attempt> {
@@ -76,7 +78,7 @@ async function attemptInAnyState(goal: Goal, clock: Clock, options: AttemptOptio
 async function attemptInState(goal: Goal, clock: Clock, state: SavedState, options: AttemptOptions): Promise<Attempt> {
   const search = new GoalSearch(goal, clock, options)
   const attempt = await search.run(state, 'search')
-  if (attempt.status === 'obstructed' && attempt.obstacle.kind !== 'memory') return attempt
+  if (attempt.status === 'obstructed' && !UNEXPLAINED.has(attempt.obstacle.kind)) return attempt
   if (search.hasMissedWrites) return await attemptInState(goal, clock, state, options)
   if (!search.needsStoreClock) return attempt
 

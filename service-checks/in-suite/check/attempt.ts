@@ -1,5 +1,6 @@
 /** The input and the result of an attempt, which checks one goal while its test waits. */
 import type { Secrets } from '../../../reports/activity/secrets.ts'
+import type { DroppedIndex } from '../../../checks/finding-cause.ts'
 import type { OperationsResult } from '../../../checks/operation-results.ts'
 import type { Obstacle } from '../../../checks/suite-results.ts'
 import type { SearchControl } from '../../../explore/scenario/directed-search.ts'
@@ -13,6 +14,7 @@ import type { SuiteRules } from './options.ts'
 import type { StoreClockWaits } from './store-clock.ts'
 
 export interface AttemptFinding extends Pick<ConfirmedFinding, 'finding' | 'routes' | 'obstacle'> {
+  readonly callers?: ConfirmedFinding['callers']
   /** The test files that have sent the goal's requests, if all are known. */
   readonly testFiles?: readonly string[] | undefined
 }
@@ -44,6 +46,8 @@ export type Clock = 'original' | 'real'
 
 /** What all attempts of a check share. */
 export interface SharedKnowledge {
+  /** By their JSON. */
+  readonly droppedIndexes: Map<string, DroppedIndex>
   readonly rules: SuiteRules
   readonly secrets: Secrets
   readonly origins: KnownOrigins

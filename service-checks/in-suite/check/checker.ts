@@ -7,8 +7,9 @@ import { type ObservedRequest, routeOf } from '../hub/requests.ts'
 import type { SuiteProcess } from '../hub/suite-process.ts'
 import { type RequestListener, Watcher } from '../hub/watcher.ts'
 import { hasOtherData } from '../rivals/footprint.ts'
+import { findSubject, listParentColumns } from '../rivals/siblings.ts'
 import { parsed } from '../trials/calls.ts'
-import { borrowRivals, goalsFor, isWriting } from './goals.ts'
+import { borrowRivals, goalsFor, isWriting, siblingGoals } from './goals.ts'
 import type { Ledger } from './ledger.ts'
 import { instanceGoals } from './other-instances.ts'
 import { unsupported } from './route-gaps.ts'
@@ -92,6 +93,11 @@ export class Checker implements RequestListener {
     const requestsToApp = this.test.filter(({ captured }) => captured.app === request.captured.app)
     const goals = goalsFor(requestsToApp, [...this.ledger.kinds.values()])
     if (isWriting(request)) {
+      const subject = findSubject(request)
+      if (subject !== undefined) {
+        if (listParentColumns(subject).length > 0) this.ledger.routesWithSiblings.add(request.route)
+        goals.push(...siblingGoals(requestsToApp, subject))
+      }
       goals.push(...(await instanceGoals(requestsToApp)))
       goals.push(...borrowRivals(requestsToApp, this.ledger.rivals, this.watcher.process))
     }

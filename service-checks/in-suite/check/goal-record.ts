@@ -27,6 +27,7 @@ function isHangAfterFault(attempt: Attempt): boolean {
 export class GoalRecord {
   readonly routes: readonly string[]
   isGuess = false
+  usesTwoRows = false
   /** The tables that the goal's first request has written. */
   writtenTables: readonly string[] = []
   /** The attempts so far. Empty if the goal has only been deferred. */

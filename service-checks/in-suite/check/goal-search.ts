@@ -23,8 +23,9 @@ import {
   NOT_APPLICABLE,
 } from './attempt.ts'
 import { findDoubt, isRepairable } from './doubts.ts'
+import { addDroppedIndexes, listDroppedIndexes } from './dropped-indexes.ts'
 import { type Goal, listRoutes } from './goals.ts'
-import { cachedTable, counterInMemory } from './memory.ts'
+import { cachedTable, counterInMemory, explainVariation } from './memory.ts'
 import { labelled, specFor } from './options.ts'
 import { findOmittedStep } from './original-steps.ts'
 import { findOtherValue } from './original-values.ts'
@@ -37,6 +38,7 @@ import { findUnsettledReordering } from './reordering.ts'
 const CAUSED_BY_TEST = new Set<Obstacle['kind']>([
   'not repeatable',
   'memory',
+  'unawaited write',
   'hang',
   'process ended',
   'schema change',
@@ -204,7 +206,10 @@ export class GoalSearch {
     try {
       const result = await executor.complete(searchOperations(spec, executor, this.options.control))
       if (result !== undefined && !isSteady(result)) await executor.learnStoreClock()
-      if (!goal.isGuess && this.obstacles.length === 0) await this.noteBlindSpots(labels[0]!, singles[0]!)
+      if (result?.unknown.some(({ kind }) => kind === 'needs restart')) throw explainVariation(singles)
+      // A write that is not awaited may have come in another order in the test.
+      const hasUsualValues = !goal.isGuess && !dependsOnSchedule(result)
+      if (hasUsualValues && this.obstacles.length === 0) await this.noteBlindSpots(labels[0]!, singles[0]!)
       await this.gradeFindings()
       await this.confirmWrites()
       this.shareOrigins()
@@ -276,13 +281,15 @@ export class GoalSearch {
 
   private async conclude(result: OperationsResult): Promise<CheckedAttempt> {
     const { spec, executor, obstacles } = this
-    if (result.unknown.some(({ kind }) => kind === 'needs restart')) throw new Obstructed('memory')
     const { rules } = this.options.knowledge
     const mayNeedJobs = executor.findings.some((confirmed) => isRepairable(confirmed, rules))
     const jobs = mayNeedJobs ? await executor.observeJobs() : []
+    const dropped = await listDroppedIndexes(this.goal)
+    for (const index of dropped) this.options.knowledge.droppedIndexes.set(JSON.stringify(index), index)
     const findings = executor.findings.map((confirmed): AttemptFinding => ({
-      finding: this.graded.get(confirmed) ?? confirmed.finding,
+      finding: addDroppedIndexes(this.graded.get(confirmed) ?? confirmed.finding, dropped),
       routes: confirmed.routes,
+      callers: confirmed.callers,
       obstacle: findDoubt(confirmed, jobs, rules),
     }))
     const omissions = [...result.omissions]
@@ -305,6 +312,11 @@ export async function learnSecrets({ requests }: Goal, { knowledge, watcher }: A
     for (const message of [captured.request, captured.response]) secrets.learn(message.headers, bodyOf(message))
     for (const { request } of calls) secrets.learn(request.headers)
   }
+}
+
+function dependsOnSchedule(result: OperationsResult | undefined): boolean {
+  const delays = result?.trials.filter(({ kind }) => kind === 'delay') ?? []
+  return delays.some(({ findings, hasKnownFinding }) => findings.length > 0 || hasKnownFinding)
 }
 
 function isAccepted({ calls }: TrialResult): boolean {

@@ -5,6 +5,7 @@ import { outlineOf, shapeOf } from '../../journeys/check/survey.ts'
 import { boundariesOf, writingRefusalsOf } from '../../journeys/rivals/boundaries.ts'
 import type { ObservedRequest, SavedState } from '../hub/requests.ts'
 import { adaptHost, adaptRival, canHost, type RivalPool } from '../rivals/pool.ts'
+import { addressSiblings, type Subject, wasCreatedBy } from '../rivals/siblings.ts'
 import type { Send, Sendable } from '../trials/calls.ts'
 
 /** One search: the races and faults of a request, or the races of two. */
@@ -18,6 +19,10 @@ export interface Goal {
   readonly isGuess: boolean
   /** True for two requests that are raced only because they use the same data. */
   readonly isPlainPair?: boolean
+  /** True for a success and the refusal that follows it. */
+  readonly isBoundary?: boolean
+  /** True for two requests of one route that name different rows. */
+  readonly usesTwoRows?: boolean
   /** Tells apart the goals that have the same key and requests, but build different rivals. */
   readonly variant?: unknown
   /** Gives the second request. What it sends for that becomes a part of the state. */
@@ -87,7 +92,7 @@ function boundaryGoals(test: readonly ObservedRequest[]): Goal[] {
     const rival = { ...asSent(refused), redirect: last.route === refused.route ? last.redirect : undefined }
     const requests = isSameRequest(last, refused) ? ([asSent(last)] as const) : ([asSent(last), rival] as const)
     const state = addOtherStores(stateBefore(last, refused), test.slice(0, test.indexOf(last)))
-    return { key: identity, requests, states: [state], isGuess: true }
+    return { key: identity, requests, states: [state], isGuess: true, isBoundary: true }
   })
 }
 
@@ -109,6 +114,19 @@ function pairGoals(test: readonly ObservedRequest[]): Goal[] {
         isPlainPair: true,
       }
     })
+}
+
+/** Races the last request of `test` with the same request for a sibling row. `instanceGoals` covers rows that requests made. */
+export function siblingGoals(test: readonly ObservedRequest[], subject: Subject): Goal[] {
+  const write = test.at(-1)!
+  if (wasCreatedBy(test, subject)) return []
+  return addressSiblings(write.captured.request, subject).map((request) => ({
+    key: JSON.stringify(['sibling row', outlineOf(write.route, write.writtenTables)]),
+    requests: [asSent(write), { ...asSent(write), request }],
+    states: [write.before],
+    isGuess: true,
+    usesTwoRows: true,
+  }))
 }
 
 /** The key of the goal that races two requests of one test. */

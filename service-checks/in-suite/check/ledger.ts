@@ -1,5 +1,6 @@
 /** What has been seen and checked, over all processes and runs of a suite. */
 import { relative, sep } from 'node:path'
+import type { DroppedIndex } from '../../../checks/finding-cause.ts'
 import type { Obstacle } from '../../../checks/suite-results.ts'
 import { Secrets } from '../../../reports/activity/secrets.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
@@ -15,6 +16,7 @@ import { Hindsight } from './hindsight.ts'
 import { KnownOrigins } from './known-origins.ts'
 import type { CheckSummary } from './merge-attempts.ts'
 import { isExcluded, type SuiteRules } from './options.ts'
+import { PairBudget } from './pair-budget.ts'
 import { RepeatedSearches } from './repeated-searches.ts'
 import { DeclaredRoutes } from './route-coverage.ts'
 import { findRouteGaps, type RouteRecord, unsupported } from './route-gaps.ts'
@@ -55,9 +57,12 @@ export class Ledger implements SharedKnowledge {
   readonly origins = new KnownOrigins()
   readonly storeClock = new StoreClockWaits()
   readonly clocks = new Map<string, Clock>()
+  readonly droppedIndexes = new Map<string, DroppedIndex>()
   readonly hindsight = new Hindsight()
   readonly wrongGuesses = new WrongGuesses()
   readonly repeatedSearches = new RepeatedSearches()
+  /** The routes whose outcome for one row may depend on the other rows of its parent. */
+  readonly routesWithSiblings = new Set<string>()
   readonly rivals = new RivalPool()
   /** The test files in which a connection that a body has opened was still open at its end. */
   readonly filesKeepingConnections = new Set<string | undefined>()
@@ -71,6 +76,7 @@ export class Ledger implements SharedKnowledge {
   private readonly routes = new Map<string, RouteRecord>()
   private readonly goals = new Map<string, GoalRecord>()
   private readonly borrowedPairs = new BorrowedPairs(this.goals)
+  private readonly pairBudget = new PairBudget(this.goals)
   /** The routes that change what the whole server shares. They get no further trial. */
   private readonly stoppedRoutes = new Set<string>()
 
@@ -86,6 +92,20 @@ export class Ledger implements SharedKnowledge {
 
   get seenRoutes(): readonly string[] {
     return [...this.writingSteps.keys(), ...this.routes.keys()]
+  }
+
+  get skippedPairs(): number {
+    return this.pairBudget.skippedCount
+  }
+
+  /** The routes in `routesWithSiblings` that were checked, but never on two rows. */
+  get routesWithoutSiblingRace(): readonly string[] {
+    const checked = [...this.goals.values()].filter(({ best }) => best !== undefined)
+    const lacksRace = (route: string): boolean => {
+      const own = checked.filter(({ routes }) => routes.every((one) => one === route))
+      return own.length > 0 && !own.some(({ usesTwoRows }) => usesTwoRows)
+    }
+    return [...this.routesWithSiblings].filter(lacksRace).sort()
   }
 
   routeNamed(name: string): RouteRecord {
@@ -121,9 +141,9 @@ export class Ledger implements SharedKnowledge {
     const maySkip = this.rules.isThorough !== true && (record === undefined || record.isWrongGuess)
     if (maySkip && this.repeatedSearches.skip(goal, record !== undefined)) return false
     if (goal.adaptRival !== undefined && !this.borrowedPairs.admit(goal)) return false
-    if (record === undefined) return goal.isGuess || this.admitsKindOfWrite(goal)
-    // A later run shows whether the tests pass without the trials that have been made.
-    return record.run < this.run ? record.isUnfinished : record.mayImprove
+    if (!this.isOpen(goal, record)) return false
+    const isUnbounded = this.rules.isThorough === true || this.rules.isReplay === true
+    return routes.length === 1 || isUnbounded || this.pairBudget.admit(goal)
   }
 
   /** Whether an earlier run has set the goals of this route. Those goals already say what is left to check. */
@@ -154,6 +174,7 @@ export class Ledger implements SharedKnowledge {
     this.goals.set(goal.key, record)
     record.run = this.run
     record.isGuess = goal.isGuess
+    record.usesTwoRows = goal.usesTwoRows === true
     record.writtenTables = goal.requests[0].original.writtenTables
     record.files.add(file)
     if (attempt === undefined) return
@@ -170,6 +191,12 @@ export class Ledger implements SharedKnowledge {
       routes: this.describeRoutes(),
       unracedPairs: this.borrowedPairs.listUnraced(),
     }
+  }
+
+  private isOpen(goal: Goal, record: GoalRecord | undefined): boolean {
+    if (record === undefined) return goal.isGuess || this.admitsKindOfWrite(goal)
+    // A later run shows whether the tests pass without the trials that have been made.
+    return record.run < this.run ? record.isUnfinished : record.mayImprove
   }
 
   private stopRoute(route: string, obstacle: Obstacle): void {

@@ -1,4 +1,6 @@
 /** Notices state in memory, which restoring the rows does not undo. The search would take it for randomness. */
+import { Obstructed } from '../../../checks/suite-results.ts'
+import { isWrite } from '../../../sim/protocols/steps.ts'
 import type { DataAccess } from '../../../stores/contract/data-access.ts'
 import type { TrialResult } from '../../search/data/trial.ts'
 import { forEachLeaf } from '../../search/data/values.ts'
@@ -40,4 +42,18 @@ export function cachedTable(original: readonly DataAccess[], copy: readonly Data
   const isSkipped = (table: string, side: 'reads' | 'writes'): boolean =>
     named(original, side).includes(table) && !named(copy, side).includes(table)
   return named(original, 'writes').find((table) => isSkipped(table, 'writes') || isSkipped(table, 'reads'))
+}
+
+/** Says why requests do not repeat their effect. A write that overlaps another step is a likelier cause than memory. */
+export function explainVariation(singles: readonly TrialResult[]): Obstructed {
+  for (const { steps } of singles) {
+    const overlapping = steps.find(
+      (step, index) =>
+        step.kind === 'request' &&
+        isWrite(step) &&
+        [steps[index - 1], steps[index + 1]].some((one) => one?.kind === 'request'),
+    )
+    if (overlapping !== undefined) return new Obstructed('unawaited write', overlapping.key)
+  }
+  return new Obstructed('memory')
 }

@@ -8,6 +8,7 @@ import { isEntryForWarnings } from '../../search/explain/known.ts'
 import { checkResultOf } from '../../search/explain/route-results.ts'
 import type { AttemptFinding, CheckedAttempt } from './attempt.ts'
 import { specFor, type SuiteRules } from './options.ts'
+import { withSpecificLine } from './specific-lines.ts'
 
 export type RouteFinding = Omit<AttemptFinding, 'obstacle'>
 
@@ -55,7 +56,7 @@ function mergeAttempts(
   return {
     operations: mergeResults(settleMs, results, causes),
     findings: causes.map((cause) => ({
-      finding: { ...cause[0].finding, ...factsOfCause(cause) },
+      finding: { ...withSpecificLine(cause, causes), ...factsOfCause(cause) },
       routes: unique(cause[0].routes),
       testFiles: cause[0].testFiles,
     })),
@@ -68,8 +69,11 @@ function reviseResult(
   knownWarnings: readonly string[],
 ): OperationsResult {
   const reportedIds = new Set(findings.filter(isReported).map(({ finding }) => finding.id))
+  const accepted = findings.filter(({ finding }) => finding.known.every((entry) => knownWarnings.includes(entry)))
+  const acceptedIds = new Set(accepted.map(({ finding }) => finding.id))
   const trials = result.trials.map((count) => ({
     ...count,
+    hasKnownFinding: count.hasKnownFinding || count.findings.some((id) => acceptedIds.has(id)),
     findings: count.findings.filter((id) => reportedIds.has(id)),
   }))
   // No more time has passed in the repetition of a trial, so an anomaly that has vanished there was not repaired.

@@ -38,6 +38,8 @@ export interface SuiteRules extends Pick<OperationsSetup<unknown>, (typeof RULE_
   readonly trials?: TrialSelection | undefined
   readonly shard?: Shard | undefined
   readonly isThorough?: boolean | undefined
+  /** True if only one finding is wanted, whose pair must be searched whatever it costs. */
+  readonly isReplay?: boolean | undefined
   /** False if no timer or job repairs what a failed request leaves, so that such damage is a finding. */
   readonly timersRepair?: boolean | undefined
 }

@@ -47,6 +47,7 @@ export async function instanceGoals(test: readonly ObservedRequest[]): Promise<G
     requests: [asSent(write), asSent(write)],
     states: [new Map([...repeats.flatMap((one) => [...test[one]!.after]), ...write.before])],
     isGuess: true,
+    usesTwoRows: variation.kind === 'second row',
     variant: [variation, repeats],
     buildRival: async (send) => {
       const sendCopy: SendCopy = async (message, one) => {
@@ -78,10 +79,10 @@ function listRivalRecipes(lineage: Lineage, index: number): RivalRecipe[] {
   const users = withOwnRows.length > withSameRows.length ? [withSameRows, withOwnRows] : [withSameRows]
   return [
     ...swaps.map((swap): RivalRecipe => ({ variation: { kind: 'swapped users', ...swap }, repeats: [] })),
+    ...lineage.secondRows(index).map(({ repeats }): RivalRecipe => ({ variation: { kind: 'second row' }, repeats })),
     ...users
       .filter(({ length }) => length > 0)
       .map((repeats): RivalRecipe => ({ variation: { kind: 'second user' }, repeats })),
-    ...lineage.secondRows(index).map(({ repeats }): RivalRecipe => ({ variation: { kind: 'second row' }, repeats })),
   ]
 }
 

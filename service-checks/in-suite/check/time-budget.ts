@@ -26,6 +26,10 @@ export class TimeBudget {
     return this.measuredCostsMs
   }
 
+  get forecastRoutes(): readonly string[] {
+    return Object.keys(this.savedCostsMs)
+  }
+
   /** Time is spare if the first check of every route still fits. Pairs and further kinds of write use spare time. */
   get hasSpareTime(): boolean {
     if (!this.hasForecast) return this.elapsedMs() < this.totalMs * (1 - UNSEEN_SHARE)

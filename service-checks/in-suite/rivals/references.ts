@@ -18,7 +18,7 @@ export interface Reference {
   readonly position: number
 }
 
-interface Table {
+export interface Table {
   readonly path: string
   readonly key: readonly string[]
   readonly rows: readonly StoredRow[]
@@ -76,7 +76,10 @@ export function redirectReferences(
   })
 }
 
-function readTables({ before, access, rows: changed }: ObservedRequest, paths: readonly string[]): readonly Table[] {
+export function readTables(
+  { before, access, rows: changed }: ObservedRequest,
+  paths: readonly string[],
+): readonly Table[] {
   const tables: Table[] = []
   for (const { service, image } of before.values())
     for (const [name, { key, entries }] of image.tables) {

@@ -1,8 +1,10 @@
 /** Carries out the experiments of a search inside a running suite. A world is the same application on restored rows. */
 import { randomInt } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
+import type { SourceLocation } from '../../../checks/finding-cause.ts'
 import type { Capability, OperationFinding } from '../../../checks/operation-results.ts'
 import { type Obstacle, Obstructed } from '../../../checks/suite-results.ts'
+import { findStepToFix } from '../../../reports/operations/parts.ts'
 import type { StepRequest } from '../../../sim/protocols/steps.ts'
 import { judgeConfirmation } from '../../search/confirm.ts'
 import type { Evidence, Executor, ExperimentAnswer, ExperimentRequest, Planning } from '../../search/data/executor.ts'
@@ -68,6 +70,8 @@ export interface ObservedJob {
 export interface ConfirmedFinding {
   readonly finding: OperationFinding
   readonly routes: readonly string[]
+  /** The lines that have led to its location, innermost first. */
+  readonly callers: readonly SourceLocation[]
   readonly result: TrialResult
   readonly causeTrials: Evidence['causeTrials']
   /** The steps of the timers that were still pending when its state was read. */
@@ -295,7 +299,9 @@ export class SuiteExecutor implements Executor {
     const called = mockCalls.filter(({ calls }) => calls > 0)
     const mocks = called.map(({ name, caller }) => ({ name, source: caller && lineOf(lineAt(caller)) }))
     const finding = { ...found, cause, ...(mocks.length > 0 && { mocks }), trial: { ...found.trial, keepsConnection } }
-    this.findings.push({ finding, routes, result, causeTrials, lateSteps, obstacle: traffic.obstacles[0] })
+    const step = findStepToFix(finding)
+    const callers = step === undefined ? [] : traffic.log.listCallers(step)
+    this.findings.push({ finding, routes, callers, result, causeTrials, lateSteps, obstacle: traffic.obstacles[0] })
   }
 
   private specFor({ derivations, settleMs = this.options.spec.settleMs }: Experiment): Spec {

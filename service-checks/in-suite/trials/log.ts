@@ -1,12 +1,12 @@
 /** What has passed between the application and its stores and providers in one trial. */
 import { relative, sep } from 'node:path'
-import type { CauseStep } from '../../../checks/finding-cause.ts'
+import type { CauseStep, SourceLocation } from '../../../checks/finding-cause.ts'
 import type { JournalStep } from '../../search/data/journal.ts'
 import { groupBy, unique } from '../../search/data/lists.ts'
 import type { Hit, SeenStep } from '../../search/data/trial.ts'
 import { describeReceived, joinReceived, type Received } from '../../search/run/fake-effects.ts'
 import { autocommitOf } from '../../search/run/observations.ts'
-import { helperLines, type Line, lineOf, sourceOf } from '../../search/run/sources.ts'
+import { helperLines, type Line, lineOf, sourceOf, withCode } from '../../search/run/sources.ts'
 import type { StoreRequest } from '../../../stores/contract/data-access.ts'
 import { readMail } from '../../script/mail.ts'
 import type { StepRequest } from '../../../sim/protocols/steps.ts'
@@ -84,6 +84,7 @@ export class TrialLog {
       const { entry, seenAt, request } = one
       const { exchange } = entry
       const answeredAt = this.entries.findIndex((other) => other.exchange === exchange && other !== entry)
+      const reply = exchange.reply && exchange.request.summarize(exchange.reply)
       return {
         ...steps[seenAt]!,
         call: exchange.call,
@@ -97,11 +98,20 @@ export class TrialLog {
         isFollowUp: exchange.isFollowUp,
         statement: (request as Partial<StoreRequest>).describe?.(),
         library: exchange.frames?.[0]?.library,
-        outcome: exchange.reply && exchange.request.summarize(exchange.reply)?.outcome,
+        outcome: reply?.outcome,
+        // An injected error may have replaced the reply to a statement that took effect.
+        hasFailed: reply?.errorCode !== undefined && !(isLost && exchange === hit?.exchange),
         sent: { node: API, event: seenAt, position: 0 },
         source: sourceOf(one, helpers, process.cwd()),
       }
     })
+  }
+
+  /** The lines that have led to the one which a step shows, innermost first. */
+  listCallers({ sent, source }: CauseStep): readonly SourceLocation[] {
+    const lines = this.entries[sent?.event ?? -1]?.exchange.frames?.map(lineAt) ?? []
+    const shownAt = lines.findIndex((line) => source !== undefined && lineOf(line) === lineOf(source))
+    return shownAt < 0 ? [] : lines.slice(shownAt + 1).map((line) => withCode(line, process.cwd()))
   }
 
   withReply(step: CauseStep): CauseStep {

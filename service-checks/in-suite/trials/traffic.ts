@@ -16,6 +16,7 @@ import type { AgentMessage } from '../../agent/protocol.ts'
 import type { TrialDatabases } from './databases.ts'
 import { lineAt, type LogEntry, type LoggedExchange, TrialLog } from './log.ts'
 import { MockLog } from './mock-log.ts'
+import { StatementOrder } from './statement-order.ts'
 import { untilDoneOrBlocked } from './waiting.ts'
 
 export interface Stage {
@@ -70,6 +71,7 @@ export class TrialTraffic implements Controller {
   private readonly beganMs = performance.now()
   /** By the id of their origin. */
   private readonly calls = new Map<number, TrialCall>()
+  private readonly order = new StatementOrder()
   private readonly released = new Signal()
   /** The occurrences of the target that are still to pass. Negative once it has been hit. */
   private countdown: number
@@ -210,7 +212,9 @@ export class TrialTraffic implements Controller {
 
   private async complete(exchange: LoggedExchange, execution: Execution): Promise<void> {
     const { link, request } = exchange
-    exchange.reply = await request.execute(execution)
+    const execute = (): Promise<Buffer> => request.execute(execution)
+    // Nothing may wait for a statement whose commit is held.
+    exchange.reply = await (execution.beforeCommit === undefined ? this.order.execute(exchange, execute) : execute())
     // A function can write although its statement seems to read, so any statement counts.
     if (request.database !== undefined) this.stage.databases.touch()
     if (this.reaches(exchange, 'response')) {

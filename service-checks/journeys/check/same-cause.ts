@@ -1,6 +1,7 @@
 /** Decides whether one change to the application would fix two findings. */
 import type { CauseRole, CauseStep } from '../../../checks/finding-cause.ts'
 import type { OperationFinding } from '../../../checks/operation-results.ts'
+import { findIgnoredCommit, listBypassingWrites } from '../../../reports/operations/patterns.ts'
 import { unique } from '../../search/data/lists.ts'
 import { pathOf } from '../../search/data/paths.ts'
 import {
@@ -37,6 +38,7 @@ export function isRecurrence(first: OperationFinding, other: OperationFinding): 
   if (subjectOf(first.warningReasons) !== subjectOf(other.warningReasons)) return false
   if (isFalseRefusal(first) !== isFalseRefusal(other)) return false
   if (haveOtherTriggers(first, other)) return false
+  if (ignoresCommitInRace(first) !== ignoresCommitInRace(other)) return false
   if (!first.related.ids.includes(other.id)) return false
   return first.check !== 'race' || mayBeSameDamage(first.differences, other.differences)
 }
@@ -50,6 +52,8 @@ export function hasSameCause(first: StateFinding, other: StateFinding): boolean 
   if (haveOtherTriggers(first.finding, other.finding)) return false
 
   if (failsInSharedCode(first.finding, other.finding)) return true
+  // No lock or transaction helps a request that ignores its COMMIT.
+  if (ignoresCommitInRace(first.finding) || ignoresCommitInRace(other.finding)) return false
   if (losesSameWrite(first, other)) return true
   if (splitsSameWrites(first, other)) return true
   if (copiesSameRead(first.finding, other.finding)) return true
@@ -78,12 +82,24 @@ function failsInSharedCode(first: OperationFinding, other: OperationFinding): bo
   if (lacksSameCatch(first, other)) return true
   const crashSite = first.check === 'crash' ? crashSiteOf(first.symptom) : undefined
   if (crashSite !== undefined && crashSite === crashSiteOf(other.symptom)) return true
-  if (isSameLine(findLostCommit(first), findLostCommit(other))) return true
+  if (isSameLine(findIgnoredCommit(first.cause?.steps), findIgnoredCommit(other.cause?.steps))) return true
+  if (bypassesInSameLines(first, other)) return true
   if (catchesSameError(first, other)) return true
 
   const sharesStep = (role: CauseRole): boolean => isSameLine(listSteps(first, role)[0], listSteps(other, role)[0])
   // An ORM that saves whole rows sends the same two statements for bugs in different columns.
   return sharesStep('stale read') && sharesStep('relying write') && sharesDamage(first, other)
+}
+
+/** Whether one helper writes outside the transactions of both routes. */
+function bypassesInSameLines(first: OperationFinding, other: OperationFinding): boolean {
+  const writes = listBypassingWrites(first.cause?.steps)
+  const otherWrites = listBypassingWrites(other.cause?.steps)
+  return otherWrites.length > 0 && otherWrites.every((step) => writes.some((write) => isSameLine(write, step)))
+}
+
+function ignoresCommitInRace({ check, cause }: OperationFinding): boolean {
+  return check === 'race' && findIgnoredCommit(cause?.steps) !== undefined
 }
 
 function catchesSameError(first: OperationFinding, other: OperationFinding): boolean {
@@ -198,10 +214,6 @@ function findStaleReads({ finding, routes }: StateFinding): StaleReads | undefin
   if (steps.length === 0) return undefined
   const { call, from } = steps[0]!
   return { reader: call === undefined ? from : routes[call]!, statements: steps.map(({ name }) => name) }
-}
-
-function findLostCommit(finding: OperationFinding): CauseStep | undefined {
-  return listSteps(finding, 'missing').find(({ statement }) => statement?.verb === 'commit')
 }
 
 function listSteps({ cause }: OperationFinding, role: CauseRole): readonly CauseStep[] {

@@ -11,6 +11,8 @@ export interface JournalStep
   readonly connection: number
   readonly beginsTransaction: boolean
   readonly outcome?: NonNullable<CauseStep['reply']>['outcome']
+  /** True if the server has refused it. Only `petrel test` knows this and `outcome`. */
+  readonly hasFailed?: boolean | undefined
   /** Positions in the order of all requests and responses. A held request is seen before it arrives. */
   readonly seenAt: number
   readonly answeredAt?: number | undefined

@@ -40,6 +40,11 @@ export function keysPath(path: string): string {
   return `${path}.(key)`
 }
 
+/** For the path of an anonymous mock, returns the one that covers all such mocks which the same file calls. */
+export function findMocksOfFile(path: string): string | undefined {
+  return /^mocks\/mock in [^.]+/.exec(path)?.[0]
+}
+
 export function serviceOf(path: string): string {
   return path.split('/', 1)[0]!
 }

@@ -9,7 +9,7 @@ import {
   type WarningReason,
 } from '../../../checks/operation-results.ts'
 import { sortedBy, unique } from '../data/lists.ts'
-import { pathOf } from '../data/paths.ts'
+import { findMocksOfFile, pathOf } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'
 import { type Anomaly, checkOf, identityOf } from '../judge/anomaly.ts'
 import type { Adviser } from './hints.ts'
@@ -95,7 +95,8 @@ export function majorTablesOf(differences: readonly Difference[]): readonly stri
 /** The mails, the table or the statement that a warning is about. All warnings about it are one finding. */
 export function subjectOf(reasons: readonly WarningReason[] = []): string | undefined {
   if (reasons.some(({ kind }) => kind === 'commit reply')) return 'COMMIT'
-  return (reasons.find((one) => one.kind === 'mail') ?? reasons.find((one) => 'table' in one))?.table
+  const table = (reasons.find((one) => one.kind === 'mail') ?? reasons.find((one) => 'table' in one))?.table
+  return table && (findMocksOfFile(table) ?? table)
 }
 
 /** The error of a socket has no frame, and a query builder puts a different statement into its message each time. */

@@ -3,27 +3,32 @@ import { type Guess, isGuess } from '../../../checks/excuses.ts'
 import { needsFault, type WarningReason } from '../../../checks/operation-results.ts'
 import { isSecretName } from '../../../sim/secrets/policy.ts'
 import { unique } from '../data/lists.ts'
-import { CALLS, coveredBy, JOB, namesAspect, pathOf, shortPath } from '../data/paths.ts'
+import { CALLS, coveredBy, JOB, namesAspect, OUTCOME, pathOf, shortPath } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'
 import type { TrialResult } from '../data/trial.ts'
 import { type Anomaly, type GuessedDifference, namesIn } from '../judge/anomaly.ts'
 import { numberIn } from '../judge/comparer.ts'
 import { outcomeDifference } from '../judge/guesses.ts'
 import type { JudgeSpec } from '../judge/serial-runs.ts'
+import { compareResponses, compareValues } from './excused-values.ts'
 
-export function describeGuess(spec: Spec, result: TrialResult, { rule, difference }: GuessedDifference): Guess {
+export function describeGuess(spec: Spec, result: TrialResult, guessed: GuessedDifference): Guess {
+  const { rule, difference } = guessed
   const { table, column, now, serial } = difference
   const isAboutColumn = rule === 'bookkeeping' || rule === 'sort key' || namesAspect(pathOf(difference))
   const numbers = { now: numberIn(now), serial: numberIn(serial) }
   const mayBeSecret = column !== CALLS && pathOf(difference).split(/[/.:]/).some(isSecretName)
   const changeOfRow = now === undefined ? 'missing' : 'extra'
+  const hasNumbers = Number.isFinite(numbers.now - numbers.serial)
+  const values = column === OUTCOME ? compareResponses(guessed) : mayBeSecret ? undefined : compareValues(difference)
   return {
     rule,
     operations: unique(namesIn(spec, result)).sort(),
     trigger: needsFault(result.trial) ? 'fault' : 'race',
     path: shortPath(spec, isAboutColumn ? pathOf(difference) : table),
     change: column === undefined || column === JOB ? changeOfRow : 'other',
-    ...(Number.isFinite(numbers.now - numbers.serial) && !mayBeSecret && { numbers }),
+    ...(hasNumbers && !mayBeSecret && { numbers }),
+    ...(!hasNumbers && values !== undefined && { values }),
   }
 }
 
@@ -36,7 +41,8 @@ export function listGuessedWarnings(spec: JudgeSpec, anomaly: Anomaly): readonly
   const guessed = reasons.flatMap((reason): GuessedDifference[] => {
     const rule = reason.kind
     if (!isGuess(rule)) return []
-    if (!('table' in reason)) return [{ rule, difference: outcomeDifference(namesIn(spec, result)[0]!) }]
+    if (!('table' in reason))
+      return [{ rule, difference: outcomeDifference(namesIn(spec, result)[0]!), otherwise: anomaly }]
     const { table } = reason
     const column = 'column' in reason ? reason.column : undefined
     const shown = [...differences, ...remains].find(

@@ -4,7 +4,7 @@
  */
 import { omitQueueIndexes } from '../../../reports/operations/queued-jobs.ts'
 import { groupBy, unique } from '../data/lists.ts'
-import { pathOf, shortPath } from '../data/paths.ts'
+import { findMocksOfFile, pathOf, shortPath } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'
 import type { TrialResult } from '../data/trial.ts'
 import { type Anomaly, checkOf, idOf, namesIn } from '../judge/anomaly.ts'
@@ -99,6 +99,8 @@ function namesAllTables(spec: KnownSpec, listed: readonly string[], { difference
 }
 
 function namesPath(listed: string, path: string): boolean {
+  // Entries from version 0.7 name an anonymous mock only by its file.
+  if (listed === findMocksOfFile(path)) return true
   const patterns = listed.split('/')
   const segments = path.split('/')
   return (

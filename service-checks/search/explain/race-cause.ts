@@ -1,6 +1,6 @@
 /** Finds the read that went stale in a race, the write that it missed, and the write that relied on it. */
 import type { Cause, ContestedData } from '../../../checks/finding-cause.ts'
-import type { Difference } from '../../../checks/operation-results.ts'
+import { type Difference, isAnyTime } from '../../../checks/operation-results.ts'
 import { mayRead, mayWrite } from '../../../stores/contract/data-access.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
 import { sortedBy, unique } from '../data/lists.ts'
@@ -11,7 +11,8 @@ import { numberIn } from '../judge/comparer.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'
 import { majorTablesOf } from './groups.ts'
 import { type Action, causeStep, changesNoRow, tableNameOf } from './timeline.ts'
-import { indexFor } from './unique-index.ts'
+import { explainIgnoredCommit } from './transactions.ts'
+import { suggestIndex } from './unique-index.ts'
 
 interface StaleRead {
   readonly table: string
@@ -40,6 +41,9 @@ export class RaceExplainer {
   }
 
   cause(): Cause | undefined {
+    // The database has noticed the conflict, so no read or lock is to blame.
+    const ignoredCommit = explainIgnoredCommit(this.anomaly.result, this.actions)
+    if (ignoredCommit !== undefined && this.mayFollowFrom(ignoredCommit)) return ignoredCommit
     // The read that went stale is inside the held statement.
     if (this.anomaly.result.trial.holdsCommit === true) return this.overlap()
     // A wrong response comes from what was read, whether or not anything was written afterwards.
@@ -52,6 +56,18 @@ export class RaceExplainer {
     ] as const
     const steps = sortedBy(roles, ([, { at }]) => [at]).map(([role, action]) => causeStep(role, action))
     return { kind: 'stale read', steps, data: this.dataOf(best) }
+  }
+
+  /** Whether a transaction that stored nothing can explain the race. It may have been an optional one. */
+  private mayFollowFrom({ steps }: Cause): boolean {
+    const { call } = steps.at(-1)!
+    const lost = this.actions.filter((one) => one.isWrite && one.step.call === call && one.visibleAt === undefined)
+    const losesDamagedData = lost.some(({ tables }) => tables.some((table) => this.damaged.has(table)))
+    return this.damaged.size === 0 || losesDamagedData || this.isRefusedSerially()
+  }
+
+  private isRefusedSerially(): boolean {
+    return this.inTurn().some(({ calls }) => calls.some(({ outcome }) => outcome === 'refused'))
   }
 
   /** What a call changes when it runs alone. For background work, that is only known from the damage. */
@@ -214,15 +230,28 @@ export class RaceExplainer {
     const inserted =
       relying.step.statement?.verb === 'insert' ? added.find((row) => mayRead(read.step, name, row)) : undefined
     const changesOtherRows = sharedRows.length > 0 && !sharedRows.some((row) => mayWrite(relying.step, name, row))
-    const requests = result.trial.operations.flatMap((label) => this.serial.of(label)[0]?.requests ?? [])
+    const isRefusedSerially = this.isRefusedSerially()
+    const suggestion =
+      inserted &&
+      suggestIndex({
+        lookup: read.step,
+        insert: relying.step,
+        row: inserted,
+        requests: result.trial.operations.flatMap((label) => this.serial.of(label)[0]?.requests ?? []),
+        oldValues: result.changes.oldValues,
+        insertsAgain: this.insertsAgain(relying),
+        isRefusedSerially,
+      })
+    const decisive = changed.filter((one) => wasNull(one) || !MASKED_VALUE.test(one.now ?? ''))
     return {
       table: name,
       key,
-      columns: columnsOf(preferScalars(changed.filter((one) => wasNull(one) || !MASKED_VALUE.test(one.now ?? '')))),
+      columns: columnsOf(preferExact(decisive)),
+      inexactColumns: columnsOf(preferExact(decisive).filter(isInexact)),
       nullColumns: columnsOf(changed.filter(wasNull)),
       counters: columnsOf(counters),
       debits: columnsOf(counters.filter(({ now, serial }) => numberIn(serial) < numberIn(now))),
-      index: inserted && indexFor(read.step, relying.step, inserted, requests),
+      ...suggestion,
       parent: this.parentOf(table, read, other, ownWrites),
       ownWrite: ownVerb === 'update' || ownVerb === 'delete' ? ownVerb : undefined,
       writesOtherRows: changesOtherRows || this.insertsOtherRows({ table, read, other, relying }),
@@ -231,8 +260,13 @@ export class RaceExplainer {
       repeatsWrite: ownWrites.filter(({ step }) => step.id === relying.step.id).length > 1,
       isWrittenBack: ownWrites.length > 0,
       alsoIn: readsFirst && writer !== reader ? (writer ?? other.step.from) : undefined,
-      isRefusedSerially: this.inTurn().some(({ calls }) => calls.some(({ outcome }) => outcome === 'refused')),
+      isRefusedSerially,
     }
+  }
+
+  private insertsAgain({ step: insert }: Action): boolean {
+    const steps = this.inTurn().flatMap(({ journal = [] }) => journal)
+    return steps.some((step) => step.call === 1 && step.id === insert.id && !changesNoRow(step))
   }
 
   /** Whether the reader has looked for a row that the other call inserts, and has itself inserted only different ones. */
@@ -304,12 +338,17 @@ function columnsOf(differences: readonly Difference[]): readonly string[] {
 }
 
 /**
- * Keeps only the changes to scalar columns, if there are any. A status detects another write as well as the list of all
- * statuses does, and is simpler to compare.
+ * Keeps only the changes that a condition can test reliably, if there are any. A status detects another write as well
+ * as the list of all statuses does.
  */
-function preferScalars(changes: readonly Difference[]): readonly Difference[] {
-  const scalars = changes.filter(({ column, now = '' }) => column !== undefined && !/^[[{]/.test(now))
-  return scalars.length > 0 ? scalars : changes
+function preferExact(changes: readonly Difference[]): readonly Difference[] {
+  const exact = changes.filter((change) => change.column !== undefined && !isInexact(change))
+  return exact.length > 0 ? exact : changes
+}
+
+/** JavaScript drops the microseconds of a time, and SQL cannot compare every JSON type with a parameter. */
+function isInexact({ before, now = '' }: Difference): boolean {
+  return isAnyTime(before) || /^[[{]/.test(now)
 }
 
 function wasNull({ before }: Difference): boolean {

@@ -18,6 +18,8 @@ export interface Action {
   readonly isInTransaction: boolean
   /** False for the first statement of a transaction, which an ORM may have opened only for that statement. */
   readonly followsInTransaction: boolean
+  /** True for a write that commits by itself, while its call has a transaction open on another connection. */
+  readonly bypassesTransaction: boolean
   /** The position from which others could see it. Undefined if it has changed nothing, or was never committed. */
   visibleAt: number | undefined
 }
@@ -29,6 +31,8 @@ export function actionsOf({ fakes }: Pick<Spec, 'fakes'>, { journal = [], change
   const actions: Action[] = []
   /** The writes of each open transaction. */
   const open = new Map<string, Action[]>()
+  /** The step that has begun each open transaction. */
+  const begins = new Map<string, JournalStep>()
   /** The sessions with an action since their latest transaction began. */
   const used = new Set<string>()
   for (const step of journal.filter(({ isFollowUp, isLost }) => !isFollowUp && !isLost)) {
@@ -36,14 +40,16 @@ export function actionsOf({ fakes }: Pick<Spec, 'fakes'>, { journal = [], change
     // A transaction of MongoDB belongs to a session, which can use any connection of the pool.
     const session = JSON.stringify(statement?.store === 'mongodb' ? [to, step.sent?.node, step.call] : step.connection)
     const at = step.answeredAt ?? step.seenAt
-    if (statement?.verb === 'commit' && step.outcome !== 'rolled back')
+    if (statement?.verb === 'commit' && !isRefusedCommit(step))
       for (const write of open.get(session) ?? []) write.visibleAt = at
     if (statement?.verb === 'commit' || statement?.verb === 'rollback') {
       open.delete(session)
+      begins.delete(session)
       continue
     }
     if (step.beginsTransaction) {
       open.set(session, [])
+      begins.set(session, step)
       used.delete(session)
     }
 
@@ -62,13 +68,21 @@ export function actionsOf({ fakes }: Pick<Spec, 'fakes'>, { journal = [], change
     const visibleAt = hasEffect && effect === 'commit' ? at : undefined
     const isInTransaction = open.has(session)
     const followsInTransaction = isInTransaction && used.has(session)
-    const action = { step, isWrite: isWriting, isCall, tables, at, isInTransaction, followsInTransaction, visibleAt }
+    const hasTransaction = [...begins.values()].some(({ call, to: store }) => call === step.call && store === to)
+    const bypassesTransaction = visibleAt !== undefined && step.call !== undefined && hasTransaction && !isInTransaction
+    const transaction = { isInTransaction, followsInTransaction, bypassesTransaction }
+    const action = { step, isWrite: isWriting, isCall, tables, at, ...transaction, visibleAt }
     if (hasEffect && effect === 'write') open.set(session, [...(open.get(session) ?? []), action])
     if (!isWriting && tables.length === 0) continue
     actions.push(action)
     if (statement?.verb !== 'other' || isWriting) used.add(session)
   }
   return actions.sort((a, b) => a.at - b.at)
+}
+
+export function isRefusedCommit({ statement, outcome, hasFailed }: JournalStep): boolean {
+  if (statement?.verb !== 'commit') return false
+  return outcome === 'rolled back' || hasFailed === true
 }
 
 export function changesNoRow({ changed, outcome, statement }: JournalStep): boolean {
@@ -83,7 +97,7 @@ export function tableNameOf(path: string): string {
 
 export function causeStep(
   role: CauseRole,
-  { step, tables, isCall }: Pick<Action, 'step' | 'tables' | 'isCall'>,
+  { step, tables, isCall, bypassesTransaction }: Pick<Action, 'step' | 'tables' | 'isCall'> & Partial<Action>,
 ): CauseStep {
   const { call, from, to, name, label, statement, source, sent, library } = step
   const text = statement?.text ?? label
@@ -100,5 +114,6 @@ export function causeStep(
     source,
     library,
     sent,
+    ...(bypassesTransaction === true && { bypassesTransaction }),
   }
 }

@@ -1,7 +1,8 @@
 /** Finds transactions that did not do what their code suggests. */
 import type { Cause, CauseStep } from '../../../checks/finding-cause.ts'
 import type { JournalStep } from '../data/journal.ts'
-import { causeStep } from './timeline.ts'
+import type { TrialResult } from '../data/trial.ts'
+import { type Action, causeStep, isRefusedCommit } from './timeline.ts'
 
 /** After a failed statement, PostgreSQL answers COMMIT with ROLLBACK, which drivers do not treat as an error. */
 export function explainRolledBackCommit(journal: readonly JournalStep[]): Cause | undefined {
@@ -14,6 +15,39 @@ export function explainRolledBackCommit(journal: readonly JournalStep[]): Cause 
     causeStep('rolled back', { step: commit, tables: [], isCall: false }),
   ]
   return { kind: 'interrupted', steps }
+}
+
+/** Explains a race in which a request is acknowledged, although the server has refused its last COMMIT. */
+export function explainIgnoredCommit(
+  { journal = [], calls }: TrialResult,
+  actions: readonly Action[],
+): Cause | undefined {
+  const steps = journal.filter(({ isFollowUp }) => !isFollowUp)
+  const isIgnored = (commit: JournalStep): boolean => {
+    const later = steps.slice(steps.indexOf(commit) + 1)
+    // A retry sends the same statements again.
+    const isRetried = later.some(({ call, id }) => call === commit.call && id === commit.id)
+    return calls[commit.call ?? -1]?.outcome === 'ok' && !isRetried
+  }
+  const commit = steps.filter(isRefusedCommit).find(isIgnored)
+  if (commit === undefined) return undefined
+
+  const earlier = steps.slice(0, steps.indexOf(commit)).filter(({ call }) => call === commit.call)
+  const transaction = earlier.filter(({ connection }) => connection === commit.connection)
+  const failed = commit.outcome === 'rolled back' ? transaction.reverse().find(({ hasFailed }) => hasFailed) : commit
+  const writes = actions.filter(({ isWrite, isInTransaction }) => isWrite && isInTransaction)
+  const winner = writes.find(({ step, visibleAt }) => step.call !== commit.call && visibleAt !== undefined)
+  const lost = writes.find(({ step, visibleAt }) => step.call === commit.call && visibleAt === undefined)
+  if (failed === undefined || lost === undefined) return undefined
+  return {
+    kind: 'interrupted',
+    steps: [
+      ...(winner === undefined ? [] : [causeStep('committed', winner)]),
+      ...(lost.step === failed ? [] : [causeStep('missing', lost)]),
+      causeStep('caught error', { step: failed, tables: [], isCall: false }),
+      ...(failed === commit ? [] : [causeStep('rolled back', { step: commit, tables: [], isCall: false })]),
+    ],
+  }
 }
 
 /** Returns the BEGIN of a transaction that a request has ended without any statement in it. */

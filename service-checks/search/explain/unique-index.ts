@@ -1,7 +1,7 @@
 /** Derives from a lookup the unique index that would enforce it, and tests that against serial states. */
-import type { Cause, ColumnValue, UniqueIndex } from '../../../checks/finding-cause.ts'
+import type { Cause, ColumnValue, ContestedData, UniqueIndex } from '../../../checks/finding-cause.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
-import { listArguments } from '../data/arguments.ts'
+import { type Argument, listArguments } from '../data/arguments.ts'
 import type { JournalStep } from '../data/journal.ts'
 import type { TableStates } from '../data/serial-states.ts'
 import type { SentRequest } from '../data/trial.ts'
@@ -11,13 +11,58 @@ const WORD = /^[\p{L}_ -]+$/u
 /** A shorter word is part of some name by chance. */
 const MIN_NAME_LENGTH = 4
 
-/** `row` is one that the lookup should have found. Undefined if it is unclear which of its values are constants. */
-export function indexFor(
-  lookup: JournalStep,
-  insert: JournalStep,
-  row: StoredRow,
-  requests: readonly SentRequest[],
-): UniqueIndex | undefined {
+/** A number, a UUID or an ObjectId may name a row that is kept elsewhere. */
+const ID = /^(?:\d+|[\da-f-]{24,36})$/i
+
+/** What the trials show about two requests that have each missed a row, and inserted it. */
+export interface InsertEvidence {
+  readonly lookup: JournalStep
+  readonly insert: JournalStep
+  /** A row that the lookup should have found. */
+  readonly row: StoredRow
+  readonly requests: readonly SentRequest[]
+  /** The values of the trial that the store has had before. */
+  readonly oldValues: readonly string[]
+  /** True if a request that comes second inserts into the table too, as one does that replaces a list. */
+  readonly insertsAgain: boolean
+  readonly isRefusedSerially: boolean
+}
+
+/**
+ * Suggests an index only if the lookup identifies one row. That no state contradicts the index is not enough, because
+ * a test often has only one item in a list.
+ */
+export function suggestIndex(evidence: InsertEvidence): Pick<ContestedData, 'index' | 'possibleIndex' | 'parentKey'> {
+  const index = deriveIndex(evidence)
+  if (index === undefined) return {}
+  const { row, requests, insertsAgain, isRefusedSerially } = evidence
+  const sent = requests.flatMap(({ arguments: { body, query } }) => listArguments({ body, query }))
+  const items = sent.filter(({ field }) => field.some((part) => /^\d+$/.test(part)))
+  const listColumnsWith = (values: readonly Argument[]): readonly string[] =>
+    Object.keys(row).filter((column) => values.some(({ value }) => String(value) === String(row[column])))
+  const isIndexed = (column: string): boolean => index.columns.includes(column)
+
+  const itemColumns = listColumnsWith(items)
+  if (itemColumns.some(isIndexed)) return { possibleIndex: index }
+  const sentColumns = listColumnsWith(sent)
+  const hasOwnName = sentColumns.filter(isIndexed).some((column) => isOwnName(row[column], evidence))
+  const isList = insertsAgain || itemColumns.length > 0
+  if (isList) return hasOwnName || isRefusedSerially ? { possibleIndex: index } : { parentKey: index.columns }
+  if (hasOwnName) return { index }
+
+  // One reference alone finds all the children of a parent, of which the code may want one or many.
+  const isNarrowed = index.columns.length > 1 || index.where.some(({ value }) => value !== null)
+  const mayDifferElsewhere = !isRefusedSerially && !sentColumns.every(isIndexed)
+  return isNarrowed && !mayDifferElsewhere && items.length === 0 ? { index } : { possibleIndex: index }
+}
+
+/** Whether a value, such as an email address, names the new row itself and not a parent. */
+function isOwnName(value: unknown, { oldValues }: InsertEvidence): boolean {
+  return typeof value === 'string' && !ID.test(value) && !oldValues.includes(value)
+}
+
+/** Undefined if it is unclear which values of the lookup are constants. */
+function deriveIndex({ lookup, insert, row, requests }: InsertEvidence): UniqueIndex | undefined {
   const { matches = [], matchesNull = [] } = lookup.statement ?? {}
   const sent = new Set(
     requests.flatMap((request) => listArguments(request.arguments)).map(({ value }) => String(value).toLowerCase()),
@@ -48,10 +93,10 @@ export function indexFor(
   return matches.length === 0 ? undefined : { columns: columns.length > 0 ? columns : matches, where }
 }
 
-function holdsIn({ columns, where }: UniqueIndex, rows: readonly StoredRow[]): boolean {
-  const indexed = rows.filter(
-    (row) => where.every(({ column, value }) => row[column] === value) && columns.every((name) => row[name] !== null),
-  )
+function holdsIn({ columns, where }: UniqueIndex, rows: readonly StoredRow[], mayRepeatNull: boolean): boolean {
+  const indexed = rows
+    .filter((row) => where.every(({ column, value }) => row[column] === value))
+    .filter((row) => !mayRepeatNull || columns.every((name) => row[name] !== null))
   return new Set(indexed.map((row) => JSON.stringify(columns.map((name) => row[name])))).size === indexed.length
 }
 
@@ -60,8 +105,13 @@ export function withTestedIndex(
   cause: Cause | undefined,
   statesOf: (table: string) => TableStates[string],
 ): Cause | undefined {
-  if (cause?.kind !== 'stale read' || cause.data.index === undefined) return cause
-  const { index, ...data } = cause.data
-  const { to } = cause.steps.find(({ role }) => role === 'stale read')!
-  return statesOf(`${to}/${data.table}`).every((rows) => holdsIn(index, rows)) ? cause : { ...cause, data }
+  if (cause?.kind !== 'stale read') return cause
+  const { index: supportedIndex, possibleIndex, ...data } = cause.data
+  const index = supportedIndex ?? possibleIndex
+  if (index === undefined) return cause
+  const { to, statement } = cause.steps.find(({ role }) => role === 'stale read')!
+  // A unique index of MongoDB allows only one document with null.
+  const mayRepeatNull = statement?.store !== 'mongodb'
+  const holds = statesOf(`${to}/${data.table}`).every((rows) => holdsIn(index, rows, mayRepeatNull))
+  return holds ? cause : { ...cause, data }
 }

@@ -28,18 +28,27 @@ export interface Anomaly {
   readonly warning?: readonly WarningReason[] | undefined
 }
 
+export interface ExcusedResponse {
+  readonly status: string
+  readonly body: unknown
+}
+
 /** A difference that a guess excuses. */
 export interface GuessedDifference {
   readonly rule: GuessId
   readonly difference: Difference
   /** What the trial shows if `strict` overrules the guess. The comparer applies `strict` to stored data itself. */
   readonly otherwise?: Anomaly
+  /** The response that matches no serial run, and one that the nearest has instead. */
+  readonly responses?: { readonly now: ExcusedResponse; readonly serial: ExcusedResponse | undefined }
 }
 
 /** What one rule says about a trial. An empty ruling is a plain pass. */
 export interface Ruling {
   readonly anomaly?: Anomaly | undefined
   readonly remark?: Remark | undefined
+  /** True if a batch has done only some of its items, so that no serial run shows what a further call should do. */
+  readonly isPartialBatch?: boolean
   /** The differences from the matching serial run that did not count. */
   readonly excused?: readonly FoundDifference[] | undefined
   readonly guessed?: readonly GuessedDifference[] | undefined

@@ -22,8 +22,12 @@ export function judge(result: TrialResult, serial: SerialRuns): Judgement {
     result,
     differences: [],
   }))
-  const { anomaly, ...rest } = settleGuesses(judgeData(result, serial), serial.spec)
-  const anomalies = [...crashes, anomaly, judgeRecovery(result, serial, anomaly === undefined)]
+  const { anomaly, isPartialBatch, ...rest } = settleGuesses(judgeData(result, serial), serial.spec)
+  const anomalies = [
+    ...crashes,
+    anomaly,
+    judgeRecovery(result, serial, anomaly === undefined && isPartialBatch !== true),
+  ]
   return { ...rest, anomalies: anomalies.filter((one) => one !== undefined) }
 }
 

@@ -3,8 +3,8 @@ import { isTimeCell } from '../../../checks/operation-results.ts'
 import { minus, unique } from '../data/lists.ts'
 import { responsePath } from '../data/paths.ts'
 import type { TrialResult } from '../data/trial.ts'
-import { isTree } from '../data/values.ts'
-import { namesIn, type Ruling } from './anomaly.ts'
+import { isTree, parsedIfJson } from '../data/values.ts'
+import { type ExcusedResponse, namesIn, type Ruling } from './anomaly.ts'
 import { numberIn } from './comparer.ts'
 import { isPlainDeletion } from './deletion.ts'
 import { guessOutcome } from './guesses.ts'
@@ -14,7 +14,7 @@ import type { SerialRuns } from './serial-runs.ts'
 const BUSY_STATUSES = new Set([409, 423, 429, 503])
 const CREATED = 201
 
-interface Response {
+interface Response extends ExcusedResponse {
   readonly text: string
   readonly isUnexplained: boolean
 }
@@ -23,9 +23,17 @@ function responsesTo(label: string, { calls, changes }: TrialResult, { spec, com
   const { name, isRead } = spec.operations[label]!
   return calls.flatMap(({ operation, outcome, status = 0, text, body }): Response[] => {
     if (operation !== label) return []
-    if (outcome !== 'ok') return isRead && !BUSY_STATUSES.has(status) ? [{ text, isUnexplained: false }] : []
+    if (outcome !== 'ok')
+      return isRead && !BUSY_STATUSES.has(status) ? [{ text, status: text, body: undefined, isUnexplained: false }] : []
     const masked = comparer.maskedResponse(name, body, changes)
-    return [{ text: `${text} ${masked.text}`, isUnexplained: masked.unexplained.length > 0 }]
+    return [
+      {
+        text: `${text} ${masked.text}`,
+        status: text,
+        body: parsedIfJson(masked.text),
+        isUnexplained: masked.unexplained.length > 0,
+      },
+    ]
   })
 }
 
@@ -61,9 +69,11 @@ export function judgeResponses(result: TrialResult, matchingRuns: readonly Trial
     const symptom = { kind: hasTwoWinners ? 'same response' : 'wrong response', operation: name } as const
     const anomaly = { symptom, result, serial: matchingRuns[0], differences: [difference] }
     if (!isExcused) return { anomaly }
+    const [expected] = minus(responsesTo(label, matchingRuns[0]!, serial), own, ({ text }) => text)
+    const guess = { ...guessOutcome('response differs', name, anomaly), responses: { now: wrong, serial: expected } }
     ruling = {
       remark: { kind: 'response differs', operations: namesIn(serial.spec, result) },
-      guessed: [...(ruling.guessed ?? []), guessOutcome('response differs', name, anomaly)],
+      guessed: [...(ruling.guessed ?? []), guess],
     }
   }
   return ruling

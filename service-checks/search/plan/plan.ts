@@ -70,6 +70,8 @@ export function planTrials(
     ...delayTrials(profile, label),
     ...ownLagTrials(profile, label),
   ])
+  const refusals = own.filter((label) => isTriedAlone(label) && !singles.includes(label))
+  const delayedRefusals = refusals.map((label) => delayTrials(profile, label))
   const lateCalls = observations.hasPendingWork ? own : []
   const faultCount = (prunes: boolean): number =>
     singles.flatMap((label) => faultTrials(profile, label, hasReplicas, prunes)).length
@@ -81,7 +83,7 @@ export function planTrials(
       ...(hasKills ? [{ kind: 'restart', operations: [] } as const] : []),
     ],
     // Most bugs are races of an operation with itself, and most of the rest need only one fault.
-    units: [...races.slice(0, selfPairs.length), ...alone, ...races.slice(selfPairs.length)].filter(
+    units: [...races.slice(0, selfPairs.length), ...alone, ...delayedRefusals, ...races.slice(selfPairs.length)].filter(
       ({ length }) => length > 0,
     ),
     skippedPairs: pairs.filter((_, index) => races[index]!.length === 0),

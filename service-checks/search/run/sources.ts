@@ -4,6 +4,7 @@ import type { SourceLocation } from '../../../checks/finding-cause.ts'
 import { readSourceLines } from '../../../nodejs/helpers/source-lines.ts'
 import { isPackageFrame, packageOfFrame } from '../../../sim/process/stack.ts'
 import { isWrite, type StepRequest } from '../../../sim/protocols/steps.ts'
+import type { StoreRequest } from '../../../stores/contract/data-access.ts'
 import { groupBy } from '../data/lists.ts'
 
 /** A longer line is generated code. */
@@ -16,6 +17,9 @@ const TELLING_LENGTH = 18
 const FRAME = { linesBefore: 1, linesAfter: 6 }
 /** A call of an ORM sends a few statements. A line that sends this many hands the whole request to a framework. */
 const STATEMENTS_OF_A_FRAMEWORK = 7
+
+const PLURAL_ENDING = /(?:ies|es|s|y)$/
+const COMMENT = /^\s*(?:\/\/|\/?\*)/
 
 export type Line = Pick<SourceLocation, 'file' | 'line'>
 
@@ -35,19 +39,29 @@ export function sourceOf(
   helpers: ReadonlySet<string>,
   root: string | undefined,
 ): SourceLocation | undefined {
-  const codeFrom = ({ file, line }: Line, count: number): readonly string[] =>
-    root === undefined ? [] : readSourceLines(join(root, file)).slice(line - 1, line - 1 + count)
   // This shows the caller of a helper that has sent nothing else.
   const spellsOutRequest = (line: Line): boolean =>
-    codeFrom(line, LINES_OF_A_CALL).join(' ').replaceAll(/\s+/g, ' ').includes(request.label.slice(0, TELLING_LENGTH))
+    readCode(root, line, LINES_OF_A_CALL)
+      .join(' ')
+      .replaceAll(/\s+/g, ' ')
+      .includes(request.label.slice(0, TELLING_LENGTH))
+  // A generic repository is given its table by a caller, so its own file never names it.
+  const namesTable = ({ file }: Line): boolean => root !== undefined && mentionsTable(join(root, file), request)
   const callers = lines().filter((one) => !helpers.has(lineOf(one)))
-  const chosen = callers.find(spellsOutRequest) ?? callers[0] ?? lines()[0]
-  if (chosen === undefined) return undefined
+  const chosen = callers.find(spellsOutRequest) ?? callers.find(namesTable) ?? callers[0] ?? lines()[0]
+  return chosen && withCode(chosen, root)
+}
+
+function readCode(root: string | undefined, { file, line }: Line, count: number): readonly string[] {
+  return root === undefined ? [] : readSourceLines(join(root, file)).slice(line - 1, line - 1 + count)
+}
+
+export function withCode(chosen: Line, root: string | undefined): SourceLocation {
   const { file, line } = chosen
-  const [own = '', ...after] = codeFrom(chosen, 1 + FRAME.linesAfter)
+  const [own = '', ...after] = readCode(root, chosen, 1 + FRAME.linesAfter)
   if (own.trim() === '' || own.length > MAX_CODE_LENGTH) return { file, line, code: undefined }
   const firstLine = Math.max(1, line - FRAME.linesBefore)
-  const before = codeFrom({ file, line: firstLine }, line - firstLine)
+  const before = readCode(root, { file, line: firstLine }, line - firstLine)
   const shown = (text: string): string => (text.length > MAX_CODE_LENGTH ? '…' : text)
   return {
     file,
@@ -59,6 +73,13 @@ export function sourceOf(
   }
 }
 
+/** Whether the code in a file has the last word of a request's table, such as `event` for `wallet_events`. */
+function mentionsTable(path: string, request: Partial<StoreRequest>): boolean {
+  const [table] = request.outline?.().tables ?? []
+  const stem = table?.name.split(/[._]/).at(-1)!.replace(PLURAL_ENDING, '') ?? ''
+  return stem !== '' && readSourceLines(path).some((text) => !COMMENT.test(text) && text.toLowerCase().includes(stem))
+}
+
 /**
  * The lines of helpers such as `query(sql)`, whose callers say more. Such a line sends different statements for different
  * callers. A line that makes an ORM send several has the same caller for all of them.
@@ -66,7 +87,9 @@ export function sourceOf(
 export function helperLines(entries: readonly SentStatement[]): ReadonlySet<string> {
   const uses = entries.flatMap((entry) => {
     const lines = entry.lines().map(lineOf)
-    return lines.slice(0, -1).map((line, depth) => ({ line, caller: lines[depth + 1]!, key: entry.request.key }))
+    // The key of a COMMIT names the first write of its transaction, which its line has not chosen.
+    const key = entry.request.key.startsWith('COMMIT') ? 'COMMIT' : entry.request.key
+    return lines.slice(0, -1).map((line, depth) => ({ line, caller: lines[depth + 1]!, key }))
   })
   const isHelper = (own: typeof uses): boolean => {
     const keysByCaller = [...groupBy(own, ({ caller }) => caller).values()].map(

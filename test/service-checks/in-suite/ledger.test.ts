@@ -64,7 +64,7 @@ test.each([false, true])('a route or a pair is searched again if the check is th
     const requests = routes.map((route) => ({ original: { route, taken: [], rows: [{ table, row: {} }] } }))
     return { key, requests, states: [], isGuess: routes.length > 1, isPlainPair: routes.length > 1 } as unknown as Goal
   }
-  const checked = { status: 'checked', result: { trials: [{}], unknown: [] } } as unknown as Attempt
+  const checked = { status: 'checked', result: { trials: [{ trials: 1 }], unknown: [] } } as unknown as Attempt
   ledger.record(goal('route', 'items', 'POST /a'), checked)
   ledger.record(goal('pair', 'items', 'POST /a', 'POST /b'), checked)
   expect(ledger.wants(goal('other statement', 'items', 'POST /a'))).toBe(isThorough)

@@ -132,6 +132,8 @@ export class MongodbRelay implements Relay {
     session.isServingClient = false
     if (usesCopy && name === 'createIndexes' && reply !== undefined)
       command.database?.currentCopy?.refuseNewIndex(body[name], reply.document())
+    if (!usesCopy && name === 'createIndexes' && Number(reply?.document()['ok']) === 1)
+      command.database?.noteIndexes(body[name], body['indexes'])
     if (isHandshake) this.connectionId = reply?.document()['connectionId']
     const changeStream: Document | undefined = body['pipeline']?.[0]?.$changeStream
     if (!usesCopy && (changeStream !== undefined || body['tailable'] === true))

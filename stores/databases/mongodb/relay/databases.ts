@@ -1,5 +1,6 @@
 /** The databases that a suite uses on one server, and what its connections share. */
 import type { Document } from 'bson'
+import type { DroppedIndex } from '../../../../checks/finding-cause.ts'
 import { Obstructed } from '../../../../checks/suite-results.ts'
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 import { type DatabaseImage, refuseLargeDatabase, type Relay, type SuiteDatabase } from '../../relay.ts'
@@ -60,6 +61,8 @@ export class MongodbDatabase implements SuiteDatabase {
   private readonly server: MongodbDatabases
   private readonly state: MongodbState
   private readonly turns = new Turns()
+  /** The unique indexes that the suite has asked for, by their JSON. */
+  private readonly declaredIndexes = new Map<string, DroppedIndex>()
 
   constructor(server: MongodbDatabases, name: string) {
     this.server = server
@@ -101,6 +104,22 @@ export class MongodbDatabase implements SuiteDatabase {
     return lines.sort().join('\n')
   }
 
+  noteIndexes(table: string, definitions: readonly Document[]): void {
+    for (const index of listUniqueIndexes(table, definitions)) this.declaredIndexes.set(JSON.stringify(index), index)
+  }
+
+  async listDroppedIndexes(): Promise<readonly DroppedIndex[]> {
+    if (this.declaredIndexes.size === 0) return []
+    const query = this.queryFor(this.name)
+    const missing = new Map(this.declaredIndexes)
+    const tables = new Set(Array.from(missing.values(), ({ table }) => table))
+    for (const { name } of await listCollections(query)) {
+      const definitions = tables.has(name) ? await query<Document[]>('listIndexes', [{ listIndexes: name }]) : []
+      for (const index of listUniqueIndexes(name, definitions)) missing.delete(JSON.stringify(index))
+    }
+    return [...missing.values()]
+  }
+
   async copy(): Promise<MongodbCopy> {
     if (this.server.isWatchedAsWhole) throw new Obstructed('server-wide', 'a change stream on all databases')
     const query = this.queryFor(this.name)
@@ -122,4 +141,8 @@ export class MongodbDatabase implements SuiteDatabase {
     // A server that the suite has stopped has taken its copies with it.
     if (this.session !== undefined) await copy?.drop()
   }
+}
+
+function listUniqueIndexes(table: string, definitions: readonly Document[]): readonly DroppedIndex[] {
+  return definitions.filter(({ unique }) => unique).map(({ key }) => ({ table, columns: Object.keys(key) }))
 }
