@@ -13,7 +13,10 @@ test.runIf(CAN_UPGRADE).each([
 ] as const)('%s keeps the volumes of 0.7, before and after an upgrade', LONG, async (system, backup, earlyReport) => {
   const setup = `petrel setup ${system} --compose --nodes 3`
   const old = await deployBy(openTerminal(RELEASED), setup)
-  const { all } = await underLoad(STORES[system](old), old.recreate)
+  // The writes end before any container does. The kernel would remember an unanswered connection with the old container's
+  // address, and send a later one from the same port there.
+  const { all } = await underLoad(STORES[system](old), async () => undefined)
+  await old.recreate()
   const current = openTerminal(PACKAGE, old.folder)
   expect(await current.shell(`petrel client ${system} ${backup} early 2>&1 || true`)).toMatch(earlyReport)
 
