@@ -1,10 +1,10 @@
 /** Makes one result of the attempts of a whole suite. */
 import type { CheckResult, RouteCoverage } from '../../../checks/check-result.ts'
-import type { OperationsResult, UnracedPair } from '../../../checks/operation-results.ts'
+import type { OperationFinding, OperationsResult, UnracedPair } from '../../../checks/operation-results.ts'
 import { factsOfCause, groupFindings } from '../../journeys/check/causes.ts'
 import { mergeResults } from '../../journeys/check/tally.ts'
 import { unique } from '../../search/data/lists.ts'
-import { isEntryForWarnings } from '../../search/explain/known.ts'
+import { findEqualEntry, isEntryForWarnings } from '../../search/explain/known.ts'
 import { checkResultOf } from '../../search/explain/route-results.ts'
 import type { AttemptFinding, CheckedAttempt } from './attempt.ts'
 import { specFor, type SuiteRules } from './options.ts'
@@ -41,7 +41,7 @@ function mergeAttempts(
   const knownWarnings = (rules.known ?? []).filter(isEntryForWarnings)
   const isReported = ({ finding, obstacle }: AttemptFinding): boolean => {
     if (obstacle !== undefined && finding.doubt === undefined) return false
-    if (finding.known.every((entry) => knownWarnings.includes(entry))) return false
+    if (isAccepted(finding, knownWarnings)) return false
     return onlyFinding === undefined || finding.id === onlyFinding || finding.related.ids.includes(onlyFinding)
   }
   const reported = attempts.flatMap(({ findings }) => findings).filter(isReported)
@@ -63,13 +63,17 @@ function mergeAttempts(
   }
 }
 
+function isAccepted({ known }: OperationFinding, knownWarnings: readonly string[]): boolean {
+  return known.every((entry) => findEqualEntry(knownWarnings, entry) !== undefined)
+}
+
 function reviseResult(
   { result, findings }: CheckedAttempt,
   isReported: (finding: AttemptFinding) => boolean,
   knownWarnings: readonly string[],
 ): OperationsResult {
   const reportedIds = new Set(findings.filter(isReported).map(({ finding }) => finding.id))
-  const accepted = findings.filter(({ finding }) => finding.known.every((entry) => knownWarnings.includes(entry)))
+  const accepted = findings.filter(({ finding }) => isAccepted(finding, knownWarnings))
   const acceptedIds = new Set(accepted.map(({ finding }) => finding.id))
   const trials = result.trials.map((count) => ({
     ...count,
@@ -80,6 +84,6 @@ function reviseResult(
   const vanished = result.repaired.map((id) => ({ kind: 'unconfirmed', id }) as const)
   const known = { ...result.known }
   for (const entry of knownWarnings)
-    known[entry] = findings.filter(({ finding }) => finding.known.includes(entry)).length
+    known[entry] = findings.filter(({ finding }) => finding.known.some((own) => findEqualEntry([entry], own))).length
   return { ...result, trials, known, unknown: [...result.unknown, ...vanished], repaired: [] }
 }

@@ -78,8 +78,16 @@ function lacksSameCatch(first: OperationFinding, other: OperationFinding): boole
   return areFailedStatements && first.symptom.shape === other.symptom.shape
 }
 
+/** A call whose error nothing catches ends the process with another message for each fault. */
+function crashesAtSameCall(first: OperationFinding, other: OperationFinding): boolean {
+  if (first.symptom.kind !== 'crash' || other.symptom.kind !== 'crash') return false
+  const [step, otherStep] = [first, other].map(({ trial }) => (trial.kind === 'lose' ? trial.step : undefined))
+  if (step?.source === undefined || step.source !== otherStep?.source) return false
+  return first.symptom.frame === other.symptom.frame && step.name === otherStep.name
+}
+
 function failsInSharedCode(first: OperationFinding, other: OperationFinding): boolean {
-  if (lacksSameCatch(first, other)) return true
+  if (lacksSameCatch(first, other) || crashesAtSameCall(first, other)) return true
   const crashSite = first.check === 'crash' ? crashSiteOf(first.symptom) : undefined
   if (crashSite !== undefined && crashSite === crashSiteOf(other.symptom)) return true
   if (isSameLine(findIgnoredCommit(first.cause?.steps), findIgnoredCommit(other.cause?.steps))) return true

@@ -31,6 +31,12 @@ export function entryForErrors(entry: string): string {
   return entry.endsWith(ONLY_WARNINGS) ? entry.slice(0, -ONLY_WARNINGS.length) : entry
 }
 
+/** The one of `entries` that equals an entry, or would have in version 0.7, which named mocks only by their file. */
+export function findEqualEntry(entries: readonly string[], entry: string): string | undefined {
+  const withoutCallees = entry.replaceAll(/(mocks\/mock in [^.,]+)\.\w+(?:, \1\.\w+)*/g, '$1')
+  return [entry, withoutCallees].find((form) => entries.includes(form))
+}
+
 function causeOf({ trial: { kind }, hit }: TrialResult): readonly string[] {
   if (kind === 'lose' || kind === 'stall') return [`${kind === 'lose' ? 'loss' : 'stall'} at ${hit?.service}`]
   return kind === 'kill' || kind === 'retry' || kind === 'leak' || kind === 'replicas' ? [kind] : []

@@ -88,7 +88,11 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', { timeout: 300_000 },
     const { record } = await check('two-mocks', {}, {}, options)
     const known = record.findings.flatMap((finding) => finding.known)
     expect(known).toEqual(known.map(() => expect.stringContaining('(warning)')))
-    expect((await check('two-mocks', {}, { known }, options)).report).toMatch(/POST \/activate \d+ trials known/)
+    // Version 0.7 named both mocks by their file.
+    const released = known.map((entry) => entry.replace(/ in mocks.* \(/, ' in mocks/mock in two-mocks ('))
+    const { findings, report } = await check('two-mocks', {}, { known: released }, options)
+    expect([findings, report]).toEqual([[], expect.stringMatching(/POST \/activate \d+ trials known/)])
+    expect(report).not.toContain('did not occur')
   })
 
   test('gives pairs no more runs than single routes, and says what is left', async () => {
