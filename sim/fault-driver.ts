@@ -20,8 +20,8 @@ const RECOVERY_RESTART_MS = 20
 export class FaultDriver {
   readonly tabs: Tabs
   private readonly host: FaultHost
-  private readonly plan: readonly Fault[]
-  private readonly calmAtMs: Millis
+  readonly plan: readonly Fault[]
+  readonly calmAtMs: Millis
   private readonly active = new Set<Fault>()
   private readonly applier: FaultApplier
   private readonly moments: Moments

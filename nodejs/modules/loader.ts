@@ -15,11 +15,13 @@ import { callers } from './fallbacks.ts'
 import { posixUrlOf } from './file-urls.ts'
 import { ModuleFinder, type ModuleSources, OMITTED } from './module-finder.ts'
 import { withHashFunctions } from './password-hashes.ts'
+import { isFreeOfSideEffects } from './side-effects.ts'
 import { type Refusals, UnsupportedAddons } from './unsupported-addons.ts'
 
 /** What the loader needs of the program whose modules it loads. */
 export interface LoaderHost extends ModuleSources, Refusals {
-  /** Runs code in the program's own realm, and returns its value. */
+  /** Whether the unused re-exports of a package without side effects are left out. Node itself evaluates them all. */
+  readonly defersExports: boolean
   /** Evaluates the script of a module or, without `compiled`, of a JSON file. */
   evaluate(script: Script, compiled?: Compiled): unknown
   /** One of Node's own modules, without `node:`. */
@@ -260,6 +262,7 @@ export class Loader {
         await this.pending.get(path)
         this.waitingFor.delete(file)
       },
+      mayDefer: (specifier) => this.mayDefer(file, specifier),
       createMeta: () => ({
         url: posixUrlOf(module.filename).href,
         filename: module.filename,
@@ -276,6 +279,12 @@ export class Loader {
         },
       }),
     }
+  }
+
+  private mayDefer(file: string, specifier: string): boolean {
+    if (!this.host.defersExports || !specifier.startsWith('.') || !isFreeOfSideEffects(file)) return false
+    const path = this.finder.tryFind(file, specifier, true)
+    return path !== undefined && isFreeOfSideEffects(path) && this.isEsm(path) && !this.compile(path).isAsync
   }
 
   private findNamespace(file: string, specifier: string): Namespace | undefined {

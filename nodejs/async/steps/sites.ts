@@ -33,6 +33,8 @@ interface Branch {
 export class Sites {
   /** Whether new sites get numbers. Only the survey gives them, so that they are the same in every worker. */
   isNumbering = true
+  /** The roles whose kinds of step differ by site. Undefined until the survey has ended. */
+  locatedRoles: ReadonlySet<string | undefined> | undefined
   private count = 0
   private readonly root: Branch = { next: new Map() }
   /** The frames of the code under test, by file and offset. Null for those of Petrel and Node. */
