@@ -13,6 +13,8 @@ export { role } from './nodejs/async/definition.ts'
 export type {
   AsyncNode,
   AsyncScenarioDefinition,
+  Page,
+  PageRole,
   AsyncService,
   Draw,
   NodeNote,

@@ -15,7 +15,7 @@ const LIBRARIES = [
   '@0no-co/graphql.web', '@msgpack/msgpack', '@noble/hashes', '@ts-morph/common', 'asn1js', 'bson', 'cborg', 'chardet',
   'cron-parser', 'cross-spawn', 'csv-parse', 'dotenv', 'enhanced-resolve', 'fflate', 'htmlparser2', 'ignore', 'jose',
   'json-rpc-2.0', 'marked', 'minisearch', 'mongodb', 'picomatch', 'pino', 'pkijs', 'postal-mime', 'rtf-stream-parser',
-  'sql-escaper', 'unpdf', 'yaml', 'zod',
+  'sql-escaper', 'tough-cookie', 'unpdf', 'yaml', 'zod',
 ]
 /**
  * The function of each decoder that loads its library on the first call. Every report imports them, few call them, and

@@ -13,7 +13,7 @@ const NOT_A_FAULT = /^(?:ENOTFOUND|ENOENT|EACCES|EEXIST|EINVAL|EISDIR|ENOTDIR|ER
 const DISCONNECTED =
   /^(?:57P0[123]|08\w{3}|CONNECTION_\w+|PROTOCOL_CONNECTION_LOST|ERR_CANCELED|ERR_STREAM_PREMATURE_CLOSE) |Mongo(?:Network|ServerSelection)|MaxRetriesPerRequest|(?:Connection|Socket|Channel) (?:terminated|(?:is )?closed)|(?:Query read|Command) time|\d (?:UNAVAILABLE|DEADLINE_EXCEEDED):/
 /** `fetch` reports network errors as TypeErrors. */
-const FETCH_FAILURE = /^(?:fetch failed|terminated)$/
+const FETCH_FAILURE = /^(?:fetch failed|terminated|Failed to fetch|network error)$/
 /** What `JSON.parse` says about a response that a closed connection cut off. */
 const TRUNCATED_JSON =
   /^(?:Unexpected end of JSON input|(?:Unterminated|Expected|No number|Exponent|Bad Unicode).* JSON at position)/

@@ -189,7 +189,7 @@ export function readEnvFile(path: string): Record<string, string> {
   return dotenv.parse(decodeText(readFileSync(path)))
 }
 
-function pathOf(file: string | FileUrl | undefined, call: Error): string {
+export function pathOf(file: string | FileUrl | undefined, call: Error): string {
   const url = typeof file === 'object' ? file.href : file
   if (url?.startsWith('file:') === true) return fileURLToPath(url)
   if (url !== undefined && isAbsolute(url)) return url

@@ -2,6 +2,7 @@
 export class AbsentFeatures {
   /** The last one that the code looked for during its current event. */
   latest: string | undefined
+  readonly all = new Set<string>()
   private readonly notify: (sentence: string) => void
 
   constructor(notify: (sentence: string) => void) {
@@ -10,6 +11,7 @@ export class AbsentFeatures {
 
   probed(name: string): void {
     this.latest = name
+    this.all.add(name)
     this.notify(`The code looked for ${name}, which is not simulated, so the runs tested only what it does without.`)
   }
 

@@ -251,8 +251,10 @@ export class SourceLines {
   private newSite(frame: NodeJS.CallSite, file: string): CodeSite | undefined {
     const [seen] = parseStack(this.stackOf('', [frame]))
     if (seen === undefined) return undefined
+    // The bundle of a page has the code of packages too.
+    const sourceFile = isPackageFrame(seen) && !isPackageFrame({ file }) ? seen.file : file
     // V8 also names the receiver's class and method, but those differ between calls at one position.
-    const site = { name: seen.name && (frame.getFunctionName() ?? ''), file, line: seen.line }
+    const site = { name: seen.name && (frame.getFunctionName() ?? ''), file: sourceFile, line: seen.line }
     this.hasUserCode ||= !isPackageFrame(site)
     this.functions.set(site, `${file}:${frame.getEnclosingLineNumber()}:${frame.getEnclosingColumnNumber()}`)
     this.unresolved.push(() => {

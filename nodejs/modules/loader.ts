@@ -12,6 +12,8 @@ import { HOME } from '../helpers/place.ts'
 import { type Preload, withHint } from './preload.ts'
 import { isInPackage } from './resolve-file.ts'
 import { callers } from './fallbacks.ts'
+import { isForBundler, PAGE_ADVICE } from './front-end-files.ts'
+import { codedError } from '../host/errors.ts'
 import { posixUrlOf } from './file-urls.ts'
 import { ModuleFinder, type ModuleSources, OMITTED } from './module-finder.ts'
 import { withHashFunctions } from './password-hashes.ts'
@@ -20,8 +22,8 @@ import { type Refusals, UnsupportedAddons } from './unsupported-addons.ts'
 
 /** What the loader needs of the program whose modules it loads. */
 export interface LoaderHost extends ModuleSources, Refusals {
-  /** Whether the unused re-exports of a package without side effects are left out. Node itself evaluates them all. */
-  readonly defersExports: boolean
+  /** An async node leaves out the unused re-exports of a package without side effects. Node itself evaluates them all. */
+  readonly isAsyncNode: boolean
   /** Evaluates the script of a module or, without `compiled`, of a JSON file. */
   evaluate(script: Script, compiled?: Compiled): unknown
   /** One of Node's own modules, without `node:`. */
@@ -230,6 +232,7 @@ export class Loader {
   private pathToImport(file: string, specifier: string): string | undefined {
     if (this.finder.builtinOf(file, specifier, true) !== undefined || this.skipsCompilerHook(specifier))
       return undefined
+    this.refuseBundlerImport(file, specifier)
     try {
       return this.finder.find(file, specifier, true)
     } catch (error) {
@@ -238,6 +241,14 @@ export class Loader {
       if (failure.code === 'MODULE_NOT_FOUND') failure.code = 'ERR_MODULE_NOT_FOUND'
       throw failure
     }
+  }
+
+  private refuseBundlerImport(file: string, specifier: string): void {
+    if (!this.host.isAsyncNode || !isForBundler(specifier)) return
+    const path = this.finder.tryFind(file, specifier, true)
+    // A substitute or an alias of tsconfig.json may lead to code.
+    if (path !== undefined && (path.startsWith(OMITTED) || !isForBundler(path))) return
+    throw codedError('ERR_PETREL_NEEDS_PAGE', `Only a bundler can import "${specifier}". ${PAGE_ADVICE}`)
   }
 
   private importerOf(file: string, module: Module): Importer {
@@ -282,7 +293,7 @@ export class Loader {
   }
 
   private mayDefer(file: string, specifier: string): boolean {
-    if (!this.host.defersExports || !specifier.startsWith('.') || !isFreeOfSideEffects(file)) return false
+    if (!this.host.isAsyncNode || !specifier.startsWith('.') || !isFreeOfSideEffects(file)) return false
     const path = this.finder.tryFind(file, specifier, true)
     return path !== undefined && isFreeOfSideEffects(path) && this.isEsm(path) && !this.compile(path).isAsync
   }

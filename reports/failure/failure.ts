@@ -12,6 +12,7 @@ import { count, duration, moment, plural, seedText } from '../text/words.ts'
 import { propertyLabel } from '../text/violation-words.ts'
 import { type Activity, activityOf } from '../activity/readable.ts'
 import { activityLines, outputLines, rowLines, sectionLines } from '../activity/terminal.ts'
+import { missingFeatureLines } from './missing-features.ts'
 import { readableStory } from './readable-story.ts'
 import { explanationOf } from '../activity/explanation.ts'
 import { quoted } from '../text/quoted.ts'
@@ -71,6 +72,7 @@ function asyncSections(story: Story, activity: Activity, style: Style): Sections
   return [
     [
       ...headLines(story, style),
+      ...missingFeatureLines(story, style),
       ...violatedLines(story, style),
       ...comparisonLines(story, style),
       ...conflictLines(explained, style),

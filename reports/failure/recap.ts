@@ -6,6 +6,7 @@ import { duration, moment } from '../text/words.ts'
 import { noteWords } from '../trace/row-words.ts'
 import { causeLines, explanationOfStory } from './cause.ts'
 import { operationsInConflict } from './conflict.ts'
+import { missingFeatureLines } from './missing-features.ts'
 import { readableStory } from './readable-story.ts'
 import type { Story } from './story.ts'
 
@@ -33,7 +34,8 @@ export function failureRecap(original: Story, style: Style, maxRows = RECAP_ROWS
   const reasons = [...listComparison(story), ...because].flatMap((text) => lines(`    - ${joinLines(text)}`, 6))
   const cause = causeLines(story, { ...style, colour: 0 }, 'brief')
   const faults = listFaults(story, style).flatMap((text) => lines(text, 18))
-  const textRows = Math.max(MIN_TEXT_ROWS, maxRows - Math.ceil(replay.length / columns))
+  const missing = missingFeatureLines(story, style)
+  const textRows = Math.max(MIN_TEXT_ROWS, maxRows - missing.length - Math.ceil(replay.length / columns))
   const rows = shareRows([title, cause, operations, reasons, faults], textRows)
   const shown = [title, operations, reasons, faults, cause].flatMap((section) =>
     shorten(section, rows.get(section)!, style),
@@ -41,7 +43,7 @@ export function failureRecap(original: Story, style: Style, maxRows = RECAP_ROWS
   const notes = explanation === undefined ? listLastNotes(story, textRows - shown.length, style) : []
   const [first = '', ...others] = [...shown, ...notes]
   const painted = first.replace('VIOLATED', colours(style).bold.red('VIOLATED'))
-  return [painted, ...others.map((line) => heading(line, style)), replay]
+  return [...missing, painted, ...others.map((line) => heading(line, style)), replay]
 }
 
 function listComparison({ violation: { expected, actual, source } }: Story): readonly string[] {

@@ -1,6 +1,7 @@
 import { dirname, normalize, relative } from 'node:path'
 import type { ReportedFinding } from '../../checks/operation-results.ts'
 import type { Failure, SweepSummary } from '../../explore/result.ts'
+import { describeMissingFeatures } from '../../reports/failure/missing-features.ts'
 import { failureReport } from '../../reports/failure/failure.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { failingPass, type Story, storyOf } from '../../reports/failure/story.ts'
@@ -90,5 +91,6 @@ function testCommand(variables: Readonly<Record<string, string>>, { file }: Call
 function violationMessage(story: Story, site: CallSite): string {
   const { scenario, violation } = story
   const report = failureReport(story, { colour: 0, unicode: styleFor({}).unicode })
-  return `${scenario}: ${violation.property} does not hold: ${violation.summary}\n\n${report}  here     ${seedCommand(story, site)}\n`
+  const headline = [describeMissingFeatures(story) ?? [], `${violation.property} does not hold: ${violation.summary}`]
+  return `${scenario}: ${headline.flat().join(' ')}\n\n${report}  here     ${seedCommand(story, site)}\n`
 }

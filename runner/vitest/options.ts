@@ -17,7 +17,7 @@ import { aKindOfFault } from '../../sim/faults/checked-faults.ts'
 import { parseCount, parseSeed } from '../terminal/arguments.ts'
 
 export interface SimulationOptions {
-  /** The number of seeds to run. Default: 100. `PETREL_RUNS` overrides it. */
+  /** The number of seeds to run. Default: 100, or 60 with a page. `PETREL_RUNS` overrides it. */
   readonly runs?: number
   /** The first seed. Default: 1. `PETREL_SEED` overrides it, and runs only that seed unless `PETREL_RUNS` is set. */
   readonly seed?: number

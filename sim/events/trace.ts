@@ -135,6 +135,8 @@ export interface AsyncNodesTrace {
   readonly actions: ReadonlyMap<number, string>
   /** The results of the scenario's `decode`, by the bytes of a payload joined with commas. */
   readonly decoded: ReadonlyMap<string, string>
+  /** The features that the nodes have looked for, and that are not simulated. */
+  readonly missing?: readonly string[]
   /** The result of `draw.unique()` that the violation is about. */
   readonly subject?: string | undefined
 }

@@ -1,6 +1,15 @@
 import { setMaxListeners } from 'node:events'
 import { nodeGlobals } from '../../host/dom-environment.ts'
 
+/** An event that the browser sends to a page. */
+export interface TabEvent {
+  readonly target: 'window' | 'document'
+  readonly type: string
+  readonly fields?: object | undefined
+  readonly bubbles?: boolean
+  readonly cancelable?: boolean
+}
+
 /** Creates a target that, like a browser's, takes any number of listeners without a warning. */
 export function createEventTarget(): EventTarget {
   const target = new EventTarget()
@@ -34,6 +43,32 @@ export function bindMethods(target: EventTarget): EventTarget {
 /** Web APIs throw for a missing argument, but accept `undefined`. */
 export function requireArguments(items: readonly unknown[], count: number): void {
   if (items.length < count) throw new TypeError(`${count} argument(s) required, but only ${items.length} present.`)
+}
+
+/** Whether a function of the window may be called with this receiver. As a method of anything else, it throws. */
+export function isWindow(receiver: unknown): boolean {
+  if (receiver === undefined || receiver === null) return true
+  const scope = receiver as Partial<typeof globalThis>
+  return scope.Array !== undefined && scope.globalThis !== undefined
+}
+
+interface ProgressEventInit {
+  readonly lengthComputable?: boolean
+  readonly loaded?: number
+  readonly total?: number
+}
+
+export class ProgressEvent extends nodeGlobals.Event {
+  readonly lengthComputable: boolean
+  readonly loaded: number
+  readonly total: number
+
+  constructor(type: string, { lengthComputable = false, loaded = 0, total = 0 }: ProgressEventInit = {}) {
+    super(type)
+    this.lengthComputable = lengthComputable
+    this.loaded = loaded
+    this.total = total
+  }
 }
 
 interface StorageEventInit {

@@ -27,7 +27,8 @@ export function annotateTrace(
   const decoded = new Map(payloads.map((bytes) => [bytes.join(), describeBytes(bytes, decode!)]))
   const actions = new Map([...state.actions].map(([id, record]) => [id, describeAction(record)]))
   const events = trace.events.map((event) => unwrapEvent(event, decode))
-  return { ...trace, events, asyncNodes: { values, actions, decoded, subject } }
+  const missing = [...new Set([...state.processes.values()].flatMap(({ program }) => [...program.absent.all]))]
+  return { ...trace, events, asyncNodes: { values, actions, decoded, missing, subject } }
 }
 
 function describeBytes(bytes: Uint8Array, decode: NonNullable<Decode>): string {

@@ -4,7 +4,7 @@ import type { Side } from '../../../sim/protocols/decoder.ts'
 
 /** `data` is reserved in the standard. Here it carries plain data between roles. */
 export const Opcode = { text: 1, binary: 2, data: 3, close: 8, ping: 9, pong: 10 } as const
-export const CloseCode = { normal: 1000, none: 1005, abnormal: 1006 } as const
+export const CloseCode = { normal: 1000, goingAway: 1001, none: 1005, abnormal: 1006 } as const
 
 const ACCEPT_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11'
 /** A random key and mask only protect against proxies, so both are zeros. */

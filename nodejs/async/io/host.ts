@@ -16,6 +16,8 @@ export class IoHost {
   readonly payloads: Uint8Array[] | undefined
   /** True while `read` or an invariant runs. */
   isInspected = false
+  /** Hears of a connection that waits in a pool, and so says nothing about what the node is doing. */
+  onIdleConnection: ((socket: number) => void) | undefined
   /** How often such a function has tried to use the network or the disk. */
   refusedCalls = 0
 

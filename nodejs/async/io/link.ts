@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import type { KernelEvent } from '../../../sim/machine/kernel.ts'
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { type Decoder, integerOf, type Side, textOf } from '../../../sim/protocols/decoder.ts'
@@ -11,14 +12,23 @@ export const ReadyState = { CONNECTING: 0, OPEN: 1, CLOSING: 2, CLOSED: 3 } as c
 export interface LinkListener {
   opened(): void
   received(opcode: number, payload: Uint8Array): void
-  /** `error` is set if the connection could not be opened. */
-  closed(code: number, reason: string, error: Error | undefined): void
+  closed(code: number, reason: string, failure: LinkFailure | undefined): void
+}
+
+export interface LinkFailure {
+  readonly error: Error
+  /** Whether it could not be opened, the other end has sent something invalid, or the network has broken it. */
+  readonly kind: 'not opened' | 'protocol' | 'broken'
 }
 
 export interface DialOptions {
   /** Further lines of the handshake. */
   readonly headers?: readonly string[]
   readonly keepAliveMs?: number
+  /** The subprotocols that those lines offer. The server must accept one of them. */
+  readonly protocols?: readonly string[]
+  /** Default: the host and the port of the URL. */
+  readonly to?: { readonly node: NodeId; readonly port: number }
 }
 
 /** A connection whose request for an upgrade a server has read. */
@@ -46,6 +56,10 @@ export class Link {
   state: 0 | 1 | 2 | 3 = ReadyState.CONNECTING
   protocol = ''
   listener!: LinkListener
+  /** Called with the headers of the response to the handshake. */
+  onResponse: ((headers: HttpHeaders) => void) | undefined
+  onReleased: (() => void) | undefined
+  private protocols: readonly string[] = []
   private readonly side: Side
   private readonly socket: number
   private readonly decoder: Decoder<HttpMessage>
@@ -63,21 +77,18 @@ export class Link {
     host.program.listen(`socket ${socket}`, (event) => this.handle(event))
   }
 
-  static dial(host: IoHost, url: URL, { headers = [], keepAliveMs = KEEP_ALIVE_MS }: DialOptions = {}): Link {
+  static dial(host: IoHost, url: URL, options: DialOptions = {}): Link {
+    const { headers = [], keepAliveMs = KEEP_ALIVE_MS, protocols = [], to } = options
     host.guard()
     const { program, addresses } = host
     const { kernel } = program.ctx
-    const peer = host.resolve(url.hostname)
+    const peer = to?.node ?? host.resolve(url.hostname)
     const socket = program.nextNumber()
     const link = new Link(host, 'client', { socket, peer, url: url.href, decoder: httpDecoder() })
     const defaultPort = url.protocol === 'wss:' ? addresses.httpsPortOf(peer) : 80
-    kernel.connect(
-      socket,
-      peer,
-      Number(url.port || defaultPort),
-      addresses.nextPort(),
-      addresses.interfaceOf(url.hostname),
-    )
+    const by = to === undefined || peer === host.id ? addresses.interfaceOf(url.hostname) : 'network'
+    link.protocols = protocols
+    kernel.connect(socket, peer, to?.port ?? Number(url.port || defaultPort), addresses.nextPort(), by)
     link.cancelTimeout = program.wake(() => link.fail('ETIMEDOUT'), CONNECT_TIMEOUT_MS)
     link.onConnected = () => {
       link.cancelTimeout!()
@@ -118,10 +129,10 @@ export class Link {
   terminate(): void {
     this.host.guard()
     if (this.isReleased) return
-    const error = this.errorIfConnecting('ECONNABORTED')
+    const failure = this.state === ReadyState.CONNECTING ? this.failureOf('ECONNABORTED') : undefined
     this.state = ReadyState.CLOSING
     this.release()
-    this.host.program.wake(() => this.end(CloseCode.abnormal, '', error), NEXT_TASK_MS)
+    this.host.program.wake(() => this.end(CloseCode.abnormal, '', failure), NEXT_TASK_MS)
   }
 
   private handle(event: KernelEvent): void {
@@ -141,12 +152,15 @@ export class Link {
 
   private receive(message: HttpMessage): void {
     if (this.isReleased) return
-    if (message.type === 'websocket') this.receiveFrame(message.opcode, message.body)
-    else if (message.type === 'response' && message.status === 101) {
-      this.protocol = headerOf(message.headers, 'sec-websocket-protocol') ?? ''
-      this.state = ReadyState.OPEN
-      this.listener.opened()
-    } else this.fail('EPROTO')
+    if (message.type === 'websocket') return this.receiveFrame(message.opcode, message.body)
+    if (message.type !== 'response') return this.fail('EPROTO')
+    this.onResponse?.(message.headers)
+    const protocol = headerOf(message.headers, 'sec-websocket-protocol') ?? ''
+    const isAccepted = this.protocols.length === 0 || this.protocols.includes(protocol)
+    if (message.status !== 101 || !isAccepted) return this.fail('EPROTO')
+    this.protocol = protocol
+    this.state = ReadyState.OPEN
+    this.listener.opened()
   }
 
   private receiveFrame(opcode: number, payload: Uint8Array): void {
@@ -154,7 +168,8 @@ export class Link {
       this.send(Opcode.close, payload)
       const code = payload.length < 2 ? CloseCode.none : integerOf(payload.subarray(0, 2))
       this.end(code, textOf(payload.subarray(2)), undefined)
-    } else if (this.state === ReadyState.OPEN) {
+    } else if (opcode === Opcode.text && !isUtf8(payload)) this.fail('EPROTO')
+    else if (this.state === ReadyState.OPEN) {
       if (opcode === Opcode.ping) this.send(Opcode.pong, payload)
       if (opcode === Opcode.binary) this.host.payloads?.push(new Uint8Array(payload))
       this.listener.received(opcode, payload)
@@ -163,23 +178,26 @@ export class Link {
 
   /** Ends the connection at once, as if it had broken. */
   fail(errorCode: string): void {
-    if (!this.isReleased) this.end(CloseCode.abnormal, '', this.errorIfConnecting(errorCode))
+    if (!this.isReleased) this.end(CloseCode.abnormal, '', this.failureOf(errorCode))
   }
 
-  private errorIfConnecting(code: string): Error | undefined {
-    return this.state === ReadyState.CONNECTING ? codedError(code, `connect ${code} ${this.peer}`) : undefined
+  private failureOf(code: string): LinkFailure {
+    if (this.state === ReadyState.CONNECTING)
+      return { kind: 'not opened', error: codedError(code, `connect ${code} ${this.peer}`) }
+    return { kind: code === 'EPROTO' ? 'protocol' : 'broken', error: codedError(code, `read ${code} ${this.peer}`) }
   }
 
-  private end(code: number, reason: string, error: Error | undefined): void {
+  private end(code: number, reason: string, failure: LinkFailure | undefined): void {
     this.release()
     this.state = ReadyState.CLOSED
-    this.listener.closed(code, reason, error)
+    this.listener.closed(code, reason, failure)
   }
 
   private release(): void {
     if (this.isReleased) return
     const { program } = this.host
     this.isReleased = true
+    this.onReleased?.()
     this.cancelTimeout?.()
     program.listen(`socket ${this.socket}`, undefined)
     program.ctx.kernel.close(this.socket)

@@ -33,7 +33,7 @@ export function createNode(host: IoHost, { members, notes, aliases, isExpected }
   return {
     id,
     peers: members.filter((member) => member !== id),
-    fetch,
+    fetch: fetch.bind(undefined),
     storage: new JournalStorage(host),
     send: (to, data) => {
       host.guard()

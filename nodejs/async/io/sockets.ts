@@ -6,7 +6,7 @@ import { decodeData, encodeData } from '../data.ts'
 import type { NodeSocket } from '../types.ts'
 import { CloseCode, Opcode } from './frames.ts'
 import { fatal, type IoHost } from './host.ts'
-import { Link, ReadyState } from './link.ts'
+import { Link, type LinkFailure, ReadyState } from './link.ts'
 
 type Listener = (...items: never[]) => unknown
 
@@ -14,27 +14,37 @@ type Listener = (...items: never[]) => unknown
 const APPLICATION_CODES = { min: 3000, max: 4999 }
 const MAX_REASON_BYTES = 123
 
-class CloseEvent extends nodeGlobals.Event {
+/** The failures for which each kind of client fires `error` before `close`. */
+const REPORTED_FAILURES = {
+  ws: ['not opened'],
+  chromium: ['not opened', 'protocol'],
+  node: ['not opened', 'protocol', 'broken'],
+} as const satisfies Readonly<Record<string, readonly LinkFailure['kind'][]>>
+
+type Client = keyof typeof REPORTED_FAILURES
+
+const TOKEN = /^[\w!#$%&'*+.^`|~-]+$/
+
+export class CloseEvent extends nodeGlobals.Event {
   readonly code: number
   readonly reason: string
   readonly wasClean: boolean
 
-  constructor(type: string, { code = 0, reason = '' } = {}) {
+  constructor(type: string, { code = 0, reason = '', wasClean = false } = {}) {
     super(type)
     this.code = code
     this.reason = reason
-    this.wasClean = code !== CloseCode.abnormal
+    this.wasClean = wasClean
   }
 }
 
 /** The events and attributes that both interfaces have. */
 class BaseSocket extends nodeGlobals.EventTarget {
   binaryType = 'blob'
-  /** The kernel takes all data at once. */
-  readonly bufferedAmount = 0
   readonly extensions = ''
   readonly #link: Link
   readonly #handlers = new Map<string, unknown>()
+  #buffered = { atMs: -1, bytes: 0 }
 
   static {
     Object.assign(this, ReadyState)
@@ -53,7 +63,7 @@ class BaseSocket extends nodeGlobals.EventTarget {
   }
 
   /** `emitter` gets each event too, with the arguments that the package ws gives. */
-  constructor(link: Link, emitter?: EventEmitter) {
+  constructor(link: Link, client: Client, emitter?: EventEmitter) {
     super()
     this.#link = link
     link.listener = {
@@ -70,19 +80,25 @@ class BaseSocket extends nodeGlobals.EventTarget {
         emitter?.emit('message', data, opcode === Opcode.binary)
         if (getEventListeners(this, 'message').length > 0) this.dispatchEvent(new MessageEvent('message', { data }))
       },
-      closed: (code, reason, error) => {
-        if (error !== undefined) {
+      closed: (code, reason, failure) => {
+        if (REPORTED_FAILURES[client].some((kind) => kind === failure?.kind)) {
+          const { error } = failure!
           if (emitter?.listenerCount('error')) emitter.emit('error', error)
           this.dispatchEvent(Object.assign(new Event('error'), { error, message: error.message, cause: error }))
         }
         emitter?.emit('close', code, reason)
-        this.dispatchEvent(new CloseEvent('close', { code, reason }))
+        this.dispatchEvent(new CloseEvent('close', { code, reason, wasClean: code !== CloseCode.abnormal }))
       },
     }
   }
 
   get readyState(): Link['state'] {
     return this.#link.state
+  }
+
+  /** The kernel takes all data at once, so this is only what has been sent at the present instant. */
+  get bufferedAmount(): number {
+    return this.#buffered.atMs === this.#link.host.elapsedMs ? this.#buffered.bytes : 0
   }
 
   get url(): string {
@@ -94,18 +110,23 @@ class BaseSocket extends nodeGlobals.EventTarget {
   }
 
   send(data: unknown): void {
-    if (ArrayBuffer.isView(data)) this.#link.send(Opcode.binary, bytesOf(data))
-    else if (isAnyArrayBuffer(data)) this.#link.send(Opcode.binary, new Uint8Array(data))
+    if (ArrayBuffer.isView(data)) this.#send(Opcode.binary, bytesOf(data))
+    else if (isAnyArrayBuffer(data)) this.#send(Opcode.binary, new Uint8Array(data))
     else if (data instanceof Blob)
       throw fatal(
         'ERR_PETREL_NOT_SIMULATED',
         'A simulated WebSocket cannot send a Blob. Send await blob.arrayBuffer().',
       )
-    else this.#link.send(Opcode.text, Buffer.from(String(data)))
+    else this.#send(Opcode.text, Buffer.from(String(data)))
   }
 
   close(code?: number, reason = ''): void {
     this.#link.close(code ?? (reason === '' ? undefined : CloseCode.normal), String(reason))
+  }
+
+  #send(opcode: number, payload: Uint8Array): void {
+    this.#link.send(opcode, payload)
+    this.#buffered = { atMs: this.#link.host.elapsedMs, bytes: this.bufferedAmount + payload.length }
   }
 
   #decode(opcode: number, payload: Uint8Array): unknown {
@@ -136,7 +157,7 @@ export class RoleSocket extends BaseSocket implements NodeSocket {
 
   constructor(link: Link) {
     const emitter = new EventEmitter()
-    super(link, emitter)
+    super(link, 'ws', emitter)
     this.peer = link.peer
     this.#link = link
     this.#emitter = emitter
@@ -192,29 +213,37 @@ export class RoleSocket extends BaseSocket implements NodeSocket {
 type Protocols = string | string[]
 type WebSocketInit = { readonly protocols?: Protocols; readonly headers?: Record<string, string> }
 
-/** Creates the global `WebSocket` of one process. It is the same on every version of Node, including 20. */
-export function createWebSocketClass(host: IoHost): unknown {
-  return class WebSocket extends BaseSocket {
-    constructor(url: string | URL, init?: Protocols | WebSocketInit | null) {
-      super(Link.dial(host, parseSocketUrl(url), { headers: headerLines(init ?? []) }))
-    }
+/** What the global `WebSocket` of Node and that of a browser have in common. */
+export class StandardSocket extends BaseSocket {
+  override close(code?: number, reason = ''): void {
+    const { min, max } = APPLICATION_CODES
+    const isValid = code === undefined || code === CloseCode.normal || (code >= min && code <= max)
+    if (!isValid) throw new DOMException('invalid code', 'InvalidAccessError')
+    if (Buffer.byteLength(String(reason)) > MAX_REASON_BYTES)
+      throw new DOMException(`The reason must not exceed ${MAX_REASON_BYTES} bytes.`, 'SyntaxError')
+    super.close(code, reason)
+  }
+}
 
-    override close(code?: number, reason = ''): void {
-      const { min, max } = APPLICATION_CODES
-      const isValid = code === undefined || code === CloseCode.normal || (code >= min && code <= max)
-      if (!isValid) throw new DOMException('invalid code', 'InvalidAccessError')
-      if (Buffer.byteLength(String(reason)) > MAX_REASON_BYTES)
-        throw new DOMException(`The reason must not exceed ${MAX_REASON_BYTES} bytes.`, 'SyntaxError')
-      super.close(code, reason)
+/** Creates the global `WebSocket` of one process. It is that of Node 24 on every version, including 20. */
+export function createWebSocketClass(host: IoHost): unknown {
+  return class WebSocket extends StandardSocket {
+    constructor(url: string | URL, init?: Protocols | WebSocketInit | null) {
+      const options = typeof init === 'string' || Array.isArray(init) ? { protocols: init } : (init ?? {})
+      const protocols = [options.protocols ?? []].flat()
+      const given = [...new Headers((options as WebSocketInit).headers)].map(([name, value]) => `${name}: ${value}`)
+      const headers = [...given, ...protocolLines(protocols)]
+      super(Link.dial(host, parseSocketUrl(url), { headers, protocols }), 'node')
     }
   }
 }
 
-function headerLines(init: Protocols | WebSocketInit): readonly string[] {
-  const options: WebSocketInit = typeof init === 'string' || Array.isArray(init) ? { protocols: init } : init
-  const protocols = [options.protocols ?? []].flat()
-  const lines = [...new Headers(options.headers)].map(([name, value]) => `${name}: ${value}`)
-  return protocols.length === 0 ? lines : [...lines, `sec-websocket-protocol: ${protocols.join(', ')}`]
+/** The line of a handshake that offers these subprotocols. Throws if one is invalid or repeated. */
+export function protocolLines(protocols: readonly string[]): readonly string[] {
+  const invalid = protocols.find((name, index) => !TOKEN.test(name) || protocols.indexOf(name) < index)
+  if (invalid !== undefined)
+    throw new DOMException(`Failed to construct 'WebSocket': The subprotocol '${invalid}' is invalid.`, 'SyntaxError')
+  return protocols.length === 0 ? [] : [`sec-websocket-protocol: ${protocols.join(', ')}`]
 }
 
 export function parseSocketUrl(given: string | URL): URL {

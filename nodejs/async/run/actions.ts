@@ -28,6 +28,8 @@ export type Excuse = 'fault' | 'mayFail'
 export interface ActionContext {
   readonly program: Program
   readonly timeoutMs: number
+  /** Whether the next action may begin once this one has timed out. */
+  readonly mayOverlap: boolean
   /** `sinceMs` is when the work that has thrown began. */
   readonly findExcuse: (error: unknown, sinceMs: Millis) => Excuse | undefined
 }
@@ -45,7 +47,7 @@ export function performAction(
   act: (draw: Draw) => unknown,
   context: ActionContext,
 ): Promise<void> {
-  const { program, timeoutMs } = context
+  const { program, timeoutMs, mayOverlap } = context
   const { history } = program.ctx
   let input: PlainData
   const draw = createDraw(record, (given) => {
@@ -59,11 +61,11 @@ export function performAction(
   let isInHistory = record.status !== 'skipped'
   if (isInHistory) history.invoke(record.id, input ?? defaultInput(record))
   return new Promise((resolve) => {
-    const end = (writeOutcome: () => void): void => {
+    const end = (writeOutcome: () => void, freesNode = true): void => {
       if (isInHistory && !program.hasEnded) writeOutcome()
       isInHistory = false
       cancelTimeout?.()
-      resolve()
+      if (freesNode) resolve()
     }
     const succeed = (output: unknown): void => {
       record.status = 'finished'
@@ -72,13 +74,15 @@ export function performAction(
     }
     const fail = (error: unknown): void => {
       record.status = error instanceof Skipped ? 'skipped' : 'failed'
+      // Testing Library adds the whole document to its message.
+      const message = messageOf(error).split('\n\n', 1)[0]!
       if (record.status === 'failed' && !program.hasEnded) {
-        record.failure = { message: messageOf(error), excuse: context.findExcuse(error, record.startMs) }
+        record.failure = { message, excuse: context.findExcuse(error, record.startMs) }
         if (record.failure.excuse === undefined) program.crash(error)
       }
-      end(() => history.info(record.id, messageOf(error)))
+      end(() => history.info(record.id, message))
     }
-    const timeOut = (): void => end(() => history.info(record.id, `no result within ${timeoutMs} ms`))
+    const timeOut = (): void => end(() => history.info(record.id, `no result within ${timeoutMs} ms`), mayOverlap)
     // Most actions are synchronous, and a timer would cost as much as they do.
     const cancelTimeout = isPromise(returned) ? program.wake(timeOut, timeoutMs) : undefined
     result.then(succeed, fail)

@@ -30,6 +30,8 @@ export interface Outgoing {
   /** As much of the head of the response as has arrived. */
   head: string
   isReused: boolean
+  /** Whether a browser keeps it for later requests. Node's `fetch` closes its own within seconds. */
+  isIdle: boolean
   /** When it began to connect, or sent its latest request. */
   sinceMs: Millis
 }
@@ -75,7 +77,7 @@ export class ConnectionLog implements KernelObserver {
 
   measure(id: NodeId, periodMs: Millis): Usage {
     const { sockets, attemptsMs, successesMs } = this.clientOf(this.world.node(id))
-    const open = [...sockets.values()].filter(({ stage }) => stage !== 'connecting')
+    const open = [...sockets.values()].filter(({ stage, isIdle }) => stage !== 'connecting' && !isIdle)
     const subscribed = open.filter(({ stage }) => stage === 'subscribed')
     const countAlike = ({ to, request }: Outgoing): number =>
       subscribed.filter((one) => one.to === to && one.request === request).length
@@ -93,6 +95,10 @@ export class ConnectionLog implements KernelObserver {
   /** When the node last opened a standing connection. */
   lastConnectedMs(id: NodeId): Millis {
     return this.clientOf(this.world.node(id)).lastConnectedMs
+  }
+
+  markIdle(id: NodeId, socket: number): void {
+    this.clientOf(this.world.node(id)).sockets.get(socket)!.isIdle = true
   }
 
   socketsOf(node: SimulatedNode): ReadonlyMap<number, Outgoing> {
@@ -119,7 +125,7 @@ export class ConnectionLog implements KernelObserver {
     const { nowMs } = this.world
     const socket = client.sockets.get(call.socket)
     if (call.call === 'connect' && call.port !== MESH_PORT) {
-      const fields = { request: '', head: '', isReused: false, sinceMs: nowMs }
+      const fields = { request: '', head: '', isReused: false, isIdle: false, sinceMs: nowMs }
       client.sockets.set(call.socket, { to: call.to, stage: 'connecting', ...fields })
       client.attemptsMs.push(nowMs)
     } else if (call.call === 'close' && socket !== undefined) this.end(client, call.socket, socket.stage !== 'answered')
@@ -166,7 +172,7 @@ export class ConnectionLog implements KernelObserver {
       // The first request was counted with its connection.
       if (!isFirstWrite) client.attemptsMs.push(nowMs)
       const sinceMs = isFirstWrite ? socket.sinceMs : nowMs
-      Object.assign(socket, { stage: 'requested', request, head: '', isReused: !isFirstWrite, sinceMs })
+      Object.assign(socket, { stage: 'requested', request, head: '', isReused: !isFirstWrite, isIdle: false, sinceMs })
     } else if (isFirstWrite) {
       socket.stage = 'other protocol'
       client.lastConnectedMs = nowMs

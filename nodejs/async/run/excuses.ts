@@ -46,6 +46,14 @@ export class FaultReach implements TrafficObserver {
     return this.hasReached(id) && (isConnectionFailure(error) || this.log.hasFailedSince(id, sinceMs))
   }
 
+  /**
+   * After a fault, a page may show something late or not at all. The user has then waited in vain, which Testing Library
+   * reports with an error of its own. An element that stays missing fails the check that actions succeed again.
+   */
+  explainsMissingElement(error: unknown, id: NodeId): boolean {
+    return (error as Error | undefined)?.name === 'TestingLibraryElementError' && this.hasReached(id)
+  }
+
   /** A fault spreads along connections and within a browser. Its effects may last, as an open circuit breaker does. */
   hasReached(id: NodeId): boolean {
     const { world } = this

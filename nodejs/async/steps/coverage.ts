@@ -1,6 +1,7 @@
 import type { StepCoverage } from '../../../explore/scenario/survey.ts'
 import type { Fault, FaultKind, Links } from '../../../sim/faults/faults.ts'
 import type { StepType } from '../../../sim/faults/step-aims.ts'
+import { BROWSER_ROLE } from '../../../sim/faults/tab-faults.ts'
 import { matches } from '../../../sim/traffic/aimed-faults.ts'
 import type { Conversation } from '../../../sim/traffic/conversation.ts'
 import type { Step } from '../../../sim/traffic/step.ts'
@@ -48,6 +49,7 @@ export class StepCoverageLog implements TrafficObserver {
 
   stepped(step: Step): void {
     if (step.type === 'action' || step.node.id === NEWCOMER || step.peer?.id === NEWCOMER) return
+    if (step.node.role === BROWSER_ROLE || step.peer?.role === BROWSER_ROLE) return
     const name = this.nameOf(step)
     const hasRoom = this.kinds.size < this.known.length + MAX_NEW_KINDS
     if (!this.kinds.has(name) && hasRoom) this.kinds.set(name, untested(name, step.type))

@@ -74,7 +74,7 @@ const PLATFORM = [
 ]
 
 /** Binary types are passed to and from Node's library, so all realms must use the same classes. */
-const BYTES = [
+export const BYTES = [
   'ArrayBuffer',
   'SharedArrayBuffer',
   'DataView',
@@ -305,10 +305,7 @@ export class Realm {
     const host = globalThis as Globals
     const shared = [...PLATFORM, ...BYTES].filter((name) => host[name] !== undefined)
     for (const name of shared) put(this.scope, name, host[name])
-    localize(this.scope as typeof globalThis)
-    simulateBackgroundWork(this.scope as typeof globalThis)
-    const setUp = SETUP.runInContext(this.context) as SetUp
-    const { hidden, pattern } = setUp(this.clockwork, host, mayBeEndless, dateArguments, rememberAwaiters)
+    const { hidden, pattern } = simulateRealm(this.context, this.clockwork)
     this.resetFormatter = translateCallSites((this.scope as typeof globalThis).Error)
     const own = Reflect.ownKeys(this.scope).filter((name) => !this.given.has(name))
     this.names = new Map(own.map((name) => [name, Reflect.get(this.scope, name) as unknown]))
@@ -384,9 +381,7 @@ export class Realm {
     }
     reset(null)
     const scope = runInContext('this', context) as typeof globalThis
-    localize(scope)
-    simulateBackgroundWork(scope)
-    ;(SETUP.runInContext(context) as SetUp)(this.clockwork, globalThis, mayBeEndless, dateArguments, rememberAwaiters)
+    simulateRealm(context, this.clockwork)
     for (const name of ['global', 'queueMicrotask']) Reflect.deleteProperty(scope, name)
     reset(prototype)
     for (const key of Reflect.ownKeys(own)) Reflect.defineProperty(object, key, Reflect.get(own, key))
@@ -421,6 +416,14 @@ export class Realm {
     if (known !== this.names.size + this.given.size) return false
     return [this.language, ...this.asked].every((parts) => parts.restore()) && this.renew()
   }
+}
+
+/** Gives a new realm the simulated clock, locale, random numbers and loop counters. */
+export function simulateRealm(context: Context, clockwork: Clockwork): Intrinsics {
+  const scope = runInContext('this', context) as typeof globalThis
+  localize(scope)
+  simulateBackgroundWork(scope)
+  return (SETUP.runInContext(context) as SetUp)(clockwork, globalThis, mayBeEndless, dateArguments, rememberAwaiters)
 }
 
 function put(scope: object, name: string, value: unknown): void {

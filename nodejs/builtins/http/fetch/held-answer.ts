@@ -8,6 +8,8 @@ interface Callbacks {
   onFirst(head: Head | undefined, error: unknown): void
   /** Called when the response has ended or failed. */
   onLast(): void
+  /** The error of a body that was cut off, if it is not Node's. */
+  toBodyError?(isStream: boolean): Error
 }
 
 /** Buffers a response until its body is read. */
@@ -83,7 +85,7 @@ export class HeldAnswer implements Listener {
           return true
         },
         onEnd: () => resolve(parts.length === 1 ? parts[0]! : Buffer.concat(parts)),
-        onError: (error) => reject(this.toFetchError(error)),
+        onError: (error) => reject(this.toFetchError(error, false)),
       })
     })
   }
@@ -109,7 +111,7 @@ export class HeldAnswer implements Listener {
               controller.close()
               controller.byobRequest?.respond(0)
             },
-            onError: (error) => controller.error(this.toFetchError(error)),
+            onError: (error) => controller.error(this.toFetchError(error, true)),
           })
       },
       cancel: () => this.exchange.abort(),
@@ -117,7 +119,8 @@ export class HeldAnswer implements Listener {
   }
 
   /** Converts an error to the one that `fetch` would throw while reading a body. */
-  private toFetchError(error: unknown): Error {
-    return this.isAborted ? (error as Error) : new TypeError('terminated', { cause: error })
+  private toFetchError(error: unknown, isStream: boolean): Error {
+    if (this.isAborted) return error as Error
+    return this.callbacks.toBodyError?.(isStream) ?? new TypeError('terminated', { cause: error })
   }
 }

@@ -1,4 +1,4 @@
-import type { PagePipes } from './pipes.ts'
+import type { PagePipes } from '../pipes.ts'
 
 export interface LockInfo {
   readonly name: string

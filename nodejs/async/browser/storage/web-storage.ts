@@ -1,7 +1,7 @@
 /** The `Storage` interface, whose items are also its properties. */
-import { nodeGlobals } from '../../host/dom-environment.ts'
-import { requireArguments } from './events.ts'
-import type { PagePipes } from './pipes.ts'
+import { nodeGlobals } from '../../../host/dom-environment.ts'
+import { requireArguments } from '../events.ts'
+import type { PagePipes } from '../pipes.ts'
 import type { StorageArea, StorageWrite } from './storage-areas.ts'
 
 /** Chromium's quota for the keys and values of one area, in UTF-16 code units. */

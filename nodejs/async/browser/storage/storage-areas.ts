@@ -1,7 +1,7 @@
 /** Where the items of `localStorage` and `sessionStorage` live. */
-import { TAB_STEPS } from '../../../sim/faults/tab-faults.ts'
-import type { SourceLine } from '../../../sim/machine/kernel.ts'
-import type { PagePipes } from './pipes.ts'
+import { TAB_STEPS } from '../../../../sim/faults/tab-faults.ts'
+import type { SourceLine } from '../../../../sim/machine/kernel.ts'
+import type { PagePipes } from '../pipes.ts'
 
 export type Items = Map<string, string>
 

@@ -1,6 +1,6 @@
-import { TAB_STEPS } from '../../../sim/faults/tab-faults.ts'
+import { TAB_STEPS } from '../../../../sim/faults/tab-faults.ts'
 import type { LockInfo, LockRequest, LockSnapshot, LockTable } from './lock-table.ts'
-import type { PagePipes } from './pipes.ts'
+import type { PagePipes } from '../pipes.ts'
 
 type Callback = (lock: Lock | null) => unknown
 
@@ -83,7 +83,8 @@ function parseCall(items: readonly unknown[]): LockCall {
   if (typeof options !== 'object') throw new TypeError('The options of a lock must be an object.')
   const { mode = 'exclusive', ifAvailable = false, steal = false, signal } = options as Partial<LockCall>
   if (mode !== 'exclusive' && mode !== 'shared') throw new TypeError('The mode must be "exclusive" or "shared".')
-  if (signal !== undefined && !(signal instanceof AbortSignal))
+  // A page has its own class of signals.
+  if (signal !== undefined && Object.prototype.toString.call(signal) !== '[object AbortSignal]')
     throw new TypeError('The signal must be an AbortSignal.')
   const name = String(items[0])
   const unsupported = (message: string): Error => new DOMException(message, 'NotSupportedError')

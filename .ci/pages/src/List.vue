@@ -1,0 +1,56 @@
+<script setup>
+import axios from 'axios'
+import { reactive, ref } from 'vue'
+import { bug, followList } from '@/api.js'
+
+const api = axios.create({ baseURL: '/api', timeout: 3000 })
+const signIn = (error) => (error.status === 401 ? api.post('/session').then(() => api(error.config)) : Promise.reject(error))
+api.interceptors.response.use(undefined, signIn)
+
+const items = ref([])
+const drafts = reactive({})
+const title = ref('')
+const isSaving = ref(false)
+const refresh = followList(
+  async () => (await api.get('/items')).data,
+  (list) => {
+    items.value = list
+    for (const { id, note } of list) if (bug === 'edit' || !(id in drafts)) drafts[id] = note
+  },
+)
+
+async function add() {
+  if (title.value === '') return
+  isSaving.value = true
+  await api.post('/items', { key: crypto.randomUUID(), title: title.value }).catch(() => {})
+  title.value = ''
+  isSaving.value = false
+}
+
+async function change(item, fields) {
+  Object.assign(item, fields)
+  await api.patch(`/items/${item.id}`, fields).catch(() => bug !== 'rollback' && refresh())
+}
+</script>
+
+<template>
+  <form @submit.prevent="add">
+    <input v-model="title" aria-label="Title" :disabled="isSaving" />
+    <button :disabled="isSaving && bug !== 'double'">Add</button>
+  </form>
+  <ul>
+    <li v-for="item in items" :key="item.id">
+      <input type="checkbox" :checked="item.done" @change="change(item, { done: !item.done })" />
+      <b>{{ item.title }}</b>
+      <i>{{ item.note }}</i>
+      <input v-model="drafts[item.id]" aria-label="Note" />
+      <button @click="change(item, { note: drafts[item.id] })">Save</button>
+    </li>
+  </ul>
+</template>
+
+<style scoped>
+li {
+  color: teal;
+}
+</style>

@@ -1,0 +1,34 @@
+import { writeSync } from 'node:fs'
+import { performance } from 'node:perf_hooks'
+import { type LongWork, longWork } from '../../nodejs/async/long-work.ts'
+import { duration } from '../../reports/text/words.ts'
+
+/** Shorter work needs no sign of life, and a log should not fill up with them. */
+const FIRST_AFTER_MS = 4000
+const THEN_EVERY_MS = 10_000
+const STANDARD_ERROR = 2
+
+let isShown = false
+
+/** Prints the progress of builds and of the run without faults. The thread is blocked, so this writes synchronously. */
+export function showLongWork(): void {
+  if (isShown) return
+  isShown = true
+  const describe = createDescriber()
+  longWork.subscribe((work) => {
+    const text = describe(work as LongWork, performance.now())
+    if (text !== undefined) writeSync(STANDARD_ERROR, `${text}\n`)
+  })
+}
+
+/** Returns a function that gives the line for a sign of progress, if one is due. */
+export function createDescriber(): (work: LongWork, nowMs: number) => string | undefined {
+  let current = { phrase: '', startMs: 0, dueMs: 0 }
+  return ({ phrase, share, expectedMs }, nowMs) => {
+    if (share === undefined) return expectedMs === undefined ? `${phrase}…` : `${phrase}, about ${duration(expectedMs)}…`
+    if (phrase !== current.phrase || share === 0) current = { phrase, startMs: nowMs, dueMs: nowMs + FIRST_AFTER_MS }
+    if (nowMs < current.dueMs) return undefined
+    current.dueMs = nowMs + THEN_EVERY_MS
+    return `${phrase}, about ${duration(((nowMs - current.startMs) * (1 - share)) / share)} left…`
+  }
+}

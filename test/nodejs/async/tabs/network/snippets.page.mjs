@@ -1,0 +1,298 @@
+/** Uses of a browser's network, each with what Chromium gives. They run unchanged in Chromium and in tabs. */
+const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
+const get = async (path, init) => await (await fetch(path, init)).json()
+const post = (path, init) => fetch(path, { method: 'POST', body: 'x', ...init })
+const describe = (error) => `${error.name}: ${error.message}`
+const nameOf = (error) => error.name
+const once = (target, type) => new Promise((resolve) => target.addEventListener(type, resolve, { once: true }))
+const setCookie = (text, init) => get(`/cookie?set=${encodeURIComponent(text)}`, init)
+const sentCookies = async (init) => String((await get('/echo', init)).headers.cookie)
+
+function attempt(work) {
+  try {
+    work()
+    return 'works'
+  } catch (error) {
+    return error.name
+  }
+}
+
+/** Leaves one idle connection that has been used. */
+async function warmUp() {
+  await get('/warm')
+  await sleep(50)
+}
+
+async function withCookies(work) {
+  const result = await work()
+  for (const name of ['sid', 'theme', 'step']) await setCookie(`${name}=; Max-Age=0`)
+  return result
+}
+
+async function socketEvents(path, act = () => {}, protocols = undefined) {
+  const socket = new WebSocket(path, protocols)
+  const log = []
+  const closed = once(socket, 'close')
+  socket.onopen = socket.onerror = ({ type }) => log.push(type)
+  socket.onmessage = ({ data }) => log.push(`message ${data}`)
+  await act(socket, log)
+  const { code, wasClean } = await closed
+  return [...log, `close ${code} ${wasClean}`].join(', ')
+}
+
+const whenOpen = (act) => async (socket, log) => {
+  await once(socket, 'open')
+  await act(socket, log)
+  socket.close()
+}
+
+async function xhrEvents(method, path, { body, after = () => {}, ...fields } = {}) {
+  const request = Object.assign(new XMLHttpRequest(), fields)
+  const log = []
+  request.onreadystatechange = () => log.push(request.readyState)
+  for (const type of ['loadstart', 'load', 'error', 'abort', 'timeout', 'loadend']) {
+    request.addEventListener(type, () => log.push(type))
+    request.upload.addEventListener(type, () => log.push(`upload ${type}`))
+  }
+  const ended = once(request, 'loadend')
+  request.open(method, path)
+  request.send(body)
+  after(request)
+  await ended
+  return Object.assign(request, { log: `${log.join(' ')}; status ${request.status}` })
+}
+
+async function streamEvents(path, count) {
+  const source = new EventSource(path)
+  const log = []
+  await new Promise((resolve) => {
+    const record = ({ type, data, lastEventId }) => {
+      log.push(data === undefined ? `${type} ${source.readyState}` : `${type} ${JSON.stringify(data)} #${lastEventId}`)
+      if (log.length === count) resolve()
+    }
+    for (const type of ['open', 'message', 'error', 'other']) source.addEventListener(type, record)
+  })
+  source.close()
+  return log.join(', ')
+}
+
+const eventsOf = (text, count) => streamEvents(`/events?text=${encodeURIComponent(text)}`, count)
+
+const FETCH = {
+  'a POST whose reused connection breaks': [
+    'ok, handled 2 times',
+    async () => {
+      await warmUp()
+      return `${await (await post('/drop-once')).json()}, handled ${(await get('/counts'))['drop-once']} times`
+    },
+  ],
+  'a POST that gets 408': [
+    '200, handled 2 times',
+    async () => {
+      await warmUp()
+      return `${(await post('/408-once')).status}, handled ${(await get('/counts'))['408-once']} times`
+    },
+  ],
+  'a failed fetch': ['TypeError: Failed to fetch undefined', () => get('/drop').catch((e) => `${describe(e)} ${e.cause}`)],
+  'a failure is a TypeError': ['true', () => get('/drop').catch((error) => error instanceof TypeError)],
+  'a cut body': ['TypeError: Failed to fetch', () => get('/cut').catch(describe)],
+  'a cut stream': [
+    'TypeError: network error',
+    async () => await (await fetch('/cut')).body.pipeTo(new WritableStream()).catch(describe),
+  ],
+  'AbortSignal.timeout': ['TimeoutError', () => get('/hang', { signal: AbortSignal.timeout(50) }).catch(nameOf)],
+  'the signal of a Request': [
+    'TimeoutError',
+    () => fetch(new Request('/hang', { signal: AbortSignal.timeout(50) }).clone()).catch(nameOf),
+  ],
+  'two GETs within max-age': ['1, 1', async () => `${await get('/cached?a')}, ${await get('/cached?a')}`],
+  'a GET with no-store': ['1, 2', async () => `${await get('/cached?b')}, ${await get('/cached?b', { cache: 'no-store' })}`],
+  'a GET after a POST': ['3', async () => (await get('/cached?c'), await post('/cached?c'), await get('/cached?c'))],
+  '12 slow requests at once': [
+    '6',
+    async () => (await Promise.all(Array.from({ length: 12 }, (_, index) => get(`/slow?${index}`))), get('/peak')),
+  ],
+  'keepalive with 100 kB': ['TypeError', () => post('/warm', { body: 'x'.repeat(100_000), keepalive: true }).catch(nameOf)],
+  'sendBeacon with 100 kB': ['false', () => navigator.sendBeacon('/warm', 'x'.repeat(100_000))],
+  '302 after a POST': ['GET', async () => (await (await post('/redirect?status=302')).json()).method],
+  '307 after a POST': ['x', async () => (await (await post('/redirect?status=307')).json()).body],
+  'the address after a redirect': [
+    'true /echo',
+    () => fetch('/redirect?status=301').then(({ redirected, url }) => `${redirected} ${new URL(url).pathname}`),
+  ],
+  'a manual redirect': [
+    '0 opaqueredirect',
+    () => fetch('/redirect?status=302', { redirect: 'manual' }).then(({ status, type }) => `${status} ${type}`),
+  ],
+  'a compressed response': ['inflated', () => get('/gzip')],
+  'a form as the body': [
+    'true',
+    async () => {
+      const body = new FormData()
+      body.append('file', new Blob(['contents']), 'name.txt')
+      const echo = await (await post('/echo', { body })).json()
+      return echo.body.includes('contents') && echo.body.includes(echo.headers['content-type'].split('boundary=')[1])
+    },
+  ],
+  'a forbidden header': ['undefined', () => sentCookies({ headers: { cookie: 'sid=1' } })],
+  'fetch as a method': [
+    "TypeError: Failed to execute 'fetch' on 'Window': Illegal invocation",
+    () => ({ fetch }).fetch('/warm').catch(describe),
+  ],
+  'setTimeout as a method': ['TypeError', () => attempt(() => ({ setTimeout }).setTimeout(() => {}, 0))],
+  'a Request with a relative URL': ['/warm', () => new URL(new Request('warm').url).pathname],
+  'setTimeout(2 ** 31)': ['at once', () => new Promise((resolve) => setTimeout(resolve, 2 ** 31, 'at once'))],
+  requestAnimationFrame: ['number', async () => typeof (await new Promise(requestAnimationFrame))],
+  globals: [
+    'EventSource CloseEvent MessageChannel reportError',
+    () => ['EventSource', 'CloseEvent', 'MessageChannel', 'reportError'].filter((name) => name in window).join(' '),
+  ],
+}
+
+const COOKIES = {
+  'a cookie from the server': ['sid=1', () => withCookies(() => setCookie('sid=1; HttpOnly').then(() => sentCookies()))],
+  'reading set-cookie': ['null', () => withCookies(async () => (await fetch('/cookie?set=sid=1')).headers.get('set-cookie'))],
+  'document.cookie without HttpOnly': [
+    'theme=dark; sid=1; theme=dark',
+    () =>
+      withCookies(async () => {
+        await setCookie('sid=1; HttpOnly')
+        document.cookie = 'sid=2'
+        document.cookie = 'theme=dark'
+        return `${document.cookie}; ${await sentCookies()}`
+      }),
+  ],
+  'a cookie that has expired': [
+    'undefined',
+    () => setCookie('sid=1; Max-Age=1').then(() => sleep(1100)).then(() => sentCookies()),
+  ],
+  'a cookie for another path': ['undefined', () => setCookie('other=1; Path=/other').then(() => sentCookies())],
+  'credentials: omit': [
+    'undefined sid=1',
+    () =>
+      withCookies(async () => {
+        await setCookie('sid=1')
+        await setCookie('theme=dark', { credentials: 'omit' })
+        return `${await sentCookies({ credentials: 'omit' })} ${await sentCookies()}`
+      }),
+  ],
+  'a cookie in a redirect': ['step=1', () => withCookies(async () => (await get('/cookie-and-redirect')).headers.cookie)],
+  'a cookie in a handshake': [
+    'sid=1',
+    () =>
+      withCookies(async () => {
+        await setCookie('sid=1')
+        const { data, target } = await once(new WebSocket('/cookies'), 'message')
+        target.close()
+        return data
+      }),
+  ],
+}
+
+const SOCKETS = {
+  'the server sends FIN': ['open, close 1006 false', () => socketEvents('/fin')],
+  'the server sends RST': ['open, close 1006 false', () => socketEvents('/rst')],
+  'the server closes with 1012': ['open, close 1012 true', () => socketEvents('/1012')],
+  'the handshake gets 401': ['error, close 1006 false', () => socketEvents('/401')],
+  'close while connecting': ['error, close 1006 false', () => socketEvents('/echo', (socket) => socket.close())],
+  'send while connecting': [
+    'InvalidStateError, error, close 1006 false',
+    () => socketEvents('/echo', (socket, log) => (log.push(attempt(() => socket.send('x'))), socket.close())),
+  ],
+  'close without a code': ['open, close 1005 true', () => socketEvents('/echo', whenOpen(() => {}))],
+  'close at the first of three messages': [
+    'open, message a, close 1005 true',
+    () => socketEvents('/three', (socket) => socket.addEventListener('message', () => socket.close())),
+  ],
+  'a protocol that is not accepted': ['error, close 1006 false', () => socketEvents('/echo', undefined, ['v2'])],
+  'a protocol with a space': ['SyntaxError', () => attempt(() => new WebSocket('/echo', ['Bearer abc']))],
+  "Node's option headers": ['SyntaxError', () => attempt(() => new WebSocket('/echo', { headers: { a: 'b' } }))],
+  'invalid UTF-8': ['open, error, close 1006 false', () => socketEvents('/bad-utf8')],
+  'bufferedAmount after send': [
+    'open, 3, close 1005 true',
+    () => socketEvents('/quiet', whenOpen((socket, log) => (socket.send('abc'), log.push(socket.bufferedAmount)))),
+  ],
+  'close(1001)': [
+    'open, InvalidAccessError, close 1005 true',
+    () => socketEvents('/quiet', whenOpen((socket, log) => log.push(attempt(() => socket.close(1001))))),
+  ],
+  'a binary message': [
+    'open, message [object Blob], close 1005 true',
+    () => socketEvents('/echo', whenOpen((socket) => (socket.send(new Uint8Array(1)), once(socket, 'message')))),
+  ],
+}
+
+const XHR = {
+  'a GET': ['1 loadstart 2 3 4 load loadend; status 200', async () => (await xhrEvents('GET', '/warm')).log],
+  'a POST': [
+    '1 loadstart upload loadstart upload load upload loadend 2 3 4 load loadend; status 200',
+    async () => (await xhrEvents('POST', '/warm', { body: 'x' })).log,
+  ],
+  'a network error': ['1 loadstart 4 upload error upload loadend error loadend; status 0', async () => (await xhrEvents('GET', '/drop')).log],
+  'a timeout': ['1 loadstart 4 upload timeout upload loadend timeout loadend; status 0', async () => (await xhrEvents('GET', '/hang', { timeout: 50 })).log],
+  abort: [
+    '1 loadstart 4 upload abort upload loadend abort loadend; status 0; state 0',
+    async () => {
+      const { log, readyState } = await xhrEvents('GET', '/hang', { after: (request) => request.abort() })
+      return `${log}; state ${readyState}`
+    },
+  ],
+  'status 500 and its headers': [
+    '500 Internal Server Error text a, b',
+    async () => {
+      const request = await xhrEvents('GET', '/status?is=500')
+      return `${request.status} ${request.statusText} ${request.responseText} ${request.getResponseHeader('X-One')}`
+    },
+  ],
+  'JSON as the response type': [
+    'application/x-www-form-urlencoded;charset=UTF-8 a=1 true',
+    async () => {
+      const { response } = await xhrEvents('PUT', '/echo', { responseType: 'json', body: new URLSearchParams({ a: '1' }) })
+      return `${response.headers['content-type']} ${response.body} ${response.constructor === Object}`
+    },
+  ],
+  'invalid JSON': ['null', async () => (await xhrEvents('GET', '/status?is=200', { responseType: 'json' })).response],
+  'send before open': ['InvalidStateError', () => attempt(() => new XMLHttpRequest().send())],
+}
+
+const EVENT_SOURCE = {
+  'fields and line ends': [
+    'open 1, message "a\\nb" #, other " c" #5, message "" #5',
+    () => eventsOf(': comment\r\ndata: a\rdata:b\n\nevent: other\nid: 5\ndata:  c\n\nevent: other\n\ndata\n\n', 4),
+  ],
+  'a reconnect sends the last id': [
+    'open 1, message "first" #7, error 0, open 1, message "after 7" #7',
+    () => streamEvents('/resumed', 5),
+  ],
+  'a 502 ends it': ['error 2', () => streamEvents('/status?is=502', 1)],
+  'another content type ends it': ['error 2', () => streamEvents('/warm', 1)],
+  'a network error does not': ['error 0', () => streamEvents('/drop', 1)],
+}
+
+const prefixed = (prefix, group) => Object.entries(group).map(([name, snippet]) => [`${prefix}: ${name}`, snippet])
+const SNIPPETS = [
+  ...prefixed('fetch', FETCH),
+  ...prefixed('cookies', COOKIES),
+  ...prefixed('WebSocket', SOCKETS),
+  ...prefixed('XMLHttpRequest', XHR),
+  ...prefixed('EventSource', EVENT_SOURCE),
+]
+
+export const EXPECTED = Object.fromEntries(SNIPPETS.map(([name, [expected]]) => [name, expected]))
+
+export async function runAll() {
+  const results = {}
+  for (const [name, [, run]] of SNIPPETS) results[name] = String(await (async () => await run())().catch(describe))
+  return results
+}
+
+/** Call this, reload the page, and ask `/seen`. */
+export async function prepareForUnload() {
+  await once(new WebSocket('/watch'), 'open')
+  addEventListener('pagehide', () => {
+    void post('/log', { body: 'keepalive', keepalive: true })
+    navigator.sendBeacon('/log', new Blob(['beacon']))
+  })
+}
+
+export const SEEN_AFTER_UNLOAD = ['beacon', 'keepalive', 'socket closed with 1001']
