@@ -9,6 +9,7 @@ import { checkScenario } from '../scenario/checked-scenario.ts'
 import { describeDatabases, programsOf } from '../plan/programs.ts'
 import type { RunPlan } from '../result.ts'
 import type { NetworkOptions, PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
+import { STORAGE_FAULT_KINDS } from '../../sim/faults/tab-faults.ts'
 import { CONNECTION_FAULT_KINDS } from '../../sim/faults/connection-faults.ts'
 
 /**
@@ -163,7 +164,7 @@ function selectsMessages({ faults, forks = [] }: RunPlan): boolean {
 function hasAsyncFeatures({ asyncNodes }: Scenario, { faults, operations }: RunPlan): boolean {
   const isNew = (fault: Fault): boolean =>
     ['aim', 'delivers', 'evenBusy'].some((field) => field in fault) ||
-    CONNECTION_FAULT_KINDS.some((kind) => kind === fault.kind)
+    [...CONNECTION_FAULT_KINDS, ...STORAGE_FAULT_KINDS].some((kind) => kind === fault.kind)
   return faults.some(isNew) || (asyncNodes !== undefined && operations.some(({ isFinal }) => isFinal === true))
 }
 

@@ -43,7 +43,8 @@ export function asyncRows({ steps, trace }: Activity, violation: Violation): rea
       if (isRepetitive && index === 0 && !isDeciding) row.repeats = copies.length
     }
   for (const note of rows.filter(({ kind }) => kind === 'log').slice(-LAST_NOTES)) note.rank = RANKS.related
-  for (const step of rows.filter(({ kind }) => kind === 'browser').slice(-LAST_TAB_STEPS)) step.rank = RANKS.related
+  const tabSteps = rows.filter(({ kind, rank }) => kind === 'browser' && rank !== RANKS.hidden)
+  for (const step of tabSteps.slice(-LAST_TAB_STEPS)) step.rank = RANKS.related
   return rows
 }
 

@@ -262,8 +262,8 @@ export class ProcessKernel implements Kernel {
   }
 
   /** Reports a step that is no system call, and starts the faults that are aimed at it. */
-  reach(type: 'browser' | 'action', name: string): void {
-    const site = type === 'browser' ? this.findSite?.() : undefined
+  reach(type: 'browser' | 'action', name: string, isInOwnCall = type === 'browser'): void {
+    const site = isInOwnCall ? this.findSite?.() : undefined
     this.host.traffic?.reach({ type, name, node: this.node, site })
   }
 
@@ -276,9 +276,14 @@ export class ProcessKernel implements Kernel {
   /** Returns the source line of the row: the given one, or else that of the running code. */
   traceBrowserCall(title: string, preview?: () => string, given?: SourceLine): SourceLine | undefined {
     const { io } = this.host
-    const source = given ?? io?.locators.get(this.node.id)?.()
+    const source = given ?? this.locateCall()
     io?.add({ call: 'browser', node: this.node.id, title, preview: preview?.(), source })
     return source
+  }
+
+  /** The line that is executing, if the run is traced. */
+  locateCall(): SourceLine | undefined {
+    return this.host.io?.locators.get(this.node.id)?.()
   }
 
   private enqueue(call: KernelCall): void {

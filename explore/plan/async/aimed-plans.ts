@@ -5,7 +5,7 @@ import { toMicros } from '../../faults/draft.ts'
 import type { RunPlan } from '../../result.ts'
 import { lastEffectMs, moveRecovery } from '../recovery-time.ts'
 import { type Aimer, lastStartMs, type Occurrence, type Target } from './aimer.ts'
-import { listTimedActions } from './final-actions.ts'
+import { listTimedActions, withLaterActionsFinal } from './final-actions.ts'
 import { OUTAGES } from './moves.ts'
 
 export interface AimedInput {
@@ -107,10 +107,14 @@ function insertGap(plan: RunPlan, atMs: Millis, forMs: Millis): RunPlan {
   return { ...moveRecovery({ ...plan, calmAtMs: atMs }, atMs + forMs), calmAtMs: Math.max(atMs, plan.calmAtMs) + forMs }
 }
 
+/** The next action comes once the step is under way, and the step is held up until that action has had its effect. */
+const NEXT_ACTION_AFTER_MS = [50, 300] as const
+const MIN_OVERTAKEN_MS = 800
+
 /** A plan under construction. Its fault phase grows to fit the faults. */
 class AimedDraft {
   private readonly aimer: Aimer
-  private readonly plan: RunPlan
+  private plan: RunPlan
   private readonly random: Random
   private readonly faults: Fault[] = []
   /** When the latest move should have ended. */
@@ -125,7 +129,11 @@ class AimedDraft {
   }
 
   add(target: Target, forMs = this.aimer.drawLengthMs(this.random)): void {
-    this.aim(target, this.aimer.drawOccurrence(target.kind, listTimedActions(this.plan), this.random), forMs)
+    if (target.move.needsOneMoreAction === true && this.faults.length === 0 && this.addBetweenActions(target, forMs)) return
+    const occurrence = this.aimer.drawOccurrence(target.kind, listTimedActions(this.plan), this.random)
+    if (occurrence.isAtLastAction === true && this.faults.length === 0)
+      this.plan = withLaterActionsFinal(this.plan, occurrence.fromMs)
+    this.aim(target, occurrence, forMs)
   }
 
   followUp(): void {
@@ -150,6 +158,17 @@ class AimedDraft {
   finish(): RunPlan {
     const faults = [...this.faults].sort((a, b) => a.atMs - b.atMs)
     return moveRecovery({ ...this.plan, faults }, toMicros(this.calmAtMs))
+  }
+
+  /** Aims at the step of one action, and makes the next action the last. Returns false if there are no such two. */
+  private addBetweenActions(target: Target, forMs: Millis): boolean {
+    const [first, second] = this.aimer.drawPair(target.kind, listTimedActions(this.plan), this.random) ?? []
+    if (first === undefined || second === undefined) return false
+    const atMs = first.atMs + this.random.pick(NEXT_ACTION_AFTER_MS)
+    const { operations } = withLaterActionsFinal(this.plan, first.atMs)
+    this.plan = { ...this.plan, operations: operations.map((one) => (one.id === second.id ? { ...second, atMs } : one)) }
+    this.aim(target, { fromMs: first.atMs, dueMs: atMs + target.kind.lagMs }, forMs + MIN_OVERTAKEN_MS)
+    return true
   }
 
   private aim(target: Target, occurrence: Occurrence, forMs: Millis): void {

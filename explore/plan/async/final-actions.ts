@@ -1,3 +1,4 @@
+import type { Millis } from '../../../sim/machine/machine.ts'
 import { independentStream } from '../../../sim/random/random.ts'
 import { sample } from '../../faults/draft.ts'
 import type { RunPlan } from '../../result.ts'
@@ -32,6 +33,13 @@ export function withFinalActions(plan: RunPlan): RunPlan {
   }
   const others = plan.operations.filter(({ id }) => !finals.has(id))
   return { ...plan, operations: [...others, ...finals.values()].sort((a, b) => a.id - b.id) }
+}
+
+/** Keeps the actions after this time back as well, so that the state is judged before they can repair it. */
+export function withLaterActionsFinal(plan: RunPlan, afterMs: Millis): RunPlan {
+  const later = listTimedActions(plan).filter(({ atMs }) => atMs > afterMs)
+  const operations = plan.operations.map((one) => (later.includes(one) ? { ...one, atMs: plan.endMs, isFinal: true } : one))
+  return { ...plan, operations }
 }
 
 /** The actions that start at their planned times. The arrival of the newcomer has no role. */

@@ -24,6 +24,7 @@ export class PlainWindow {
     const { members } = this
     for (const [name, value] of Object.entries({ ...this.setup.globals, ...this.createGlobals() }))
       (name in ofNode || Object.hasOwn(globalThis, name) ? ofNode : members)[name] = value
+    Object.defineProperties(members, this.setup.window)
     defineHandlers(members, this.targets.window, WINDOW_EVENTS)
     return reportsProbes ? watchWindow(members, this.absent) : members
   }

@@ -46,6 +46,11 @@ export class FaultReach implements TrafficObserver {
     return this.hasReached(id) && (isConnectionFailure(error) || this.log.hasFailedSince(id, sinceMs))
   }
 
+  /** Libraries wrap the errors of IndexedDB, so what counts is that the storage has failed during the work. */
+  explainsByStorage(error: unknown, failedAtMs: Millis, sinceMs: Millis): boolean {
+    return failedAtMs >= sinceMs && bugBehind(error) === undefined
+  }
+
   /**
    * After a fault, a page may show something late or not at all. The user has then waited in vain, which Testing Library
    * reports with an error of its own. An element that stays missing fails the check that actions succeed again.

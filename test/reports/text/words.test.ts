@@ -79,6 +79,16 @@ const DESCRIPTIONS: {
   reload: [{ node: 'tab1', atMs: 0 }, 'tab1 is reloaded'],
   freeze: [{ node: 'tab1', atMs: 0, forMs: 100 }, 'tab1 is frozen for 100 ms'],
   offline: [{ node: 'tab1', atMs: 0, forMs: 100 }, 'the browser of tab1 is offline for 100 ms'],
+  'storage-abort': [{ node: 'tab1', atMs: 0 }, 'the next IndexedDB write of tab1 aborts'],
+  'storage-full': [{ node: 'tab1', atMs: 0, forMs: 100 }, 'the browser of tab1 is over its quota for 100 ms'],
+  'storage-lost': [
+    { node: 'tab1', atMs: 0, forMs: 100 },
+    'the browser of tab1 loses its connections to IndexedDB for 100 ms',
+  ],
+  'browser-power-loss': [
+    { node: 'tab1', atMs: 0, restartAfterMs: 100, keptShare: 0 },
+    'the computer of tab1 loses power, back after 100 ms',
+  ],
   'dns-failure': [{ atMs: 0, node: 'n1', forMs: 200 }, 'DNS lookups of n1 fail for 200 ms'],
   'idle-drop': [{ atMs: 0, idleMs: 100, forMs: 200 }, 'connections idle for 100 ms silently dropped for 200 ms'],
   'http-error': [{ atMs: 0, forMs: 0, status: 502, from: ['n1'], to: ['n2'] }, 'the gateway answers with 502 n1 -> n2'],

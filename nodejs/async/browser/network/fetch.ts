@@ -15,6 +15,8 @@ interface Draft extends Omit<TabRequest, 'body'> {
   readonly signal: AbortSignal | null | undefined
 }
 
+const { fetch: fetchLocal } = nodeGlobals
+
 const EMPTY_STATUSES = new Set([0, 101, 204, 205, 304])
 const COMMON_METHODS = new Set(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'])
 /** With other options, Node's `Request` validates the call. It costs as much as simulating the request. */
@@ -51,7 +53,7 @@ export function createFetch(network: TabNetwork, RequestClass: typeof Request): 
     const draft = draftOfCommon(network, input, init ?? {}) ?? draftOf(new RequestClass(input, init))
     const { url, method, signal } = draft
     signal?.throwIfAborted()
-    if (url.protocol === 'data:' || url.protocol === 'blob:') return await nodeGlobals.fetch(url)
+    if (url.protocol === 'data:' || url.protocol === 'blob:') return await fetchLocal(url)
     network.announce(method, url)
     return await new Promise<Response>((resolve, reject) => {
       void whenRead(draft.body, (body) => exchange(network, draft, body, resolve, reject))?.catch(reject)

@@ -24,9 +24,11 @@ export function describeWrite({ key, newValue }: StorageWrite): string {
 class ItemAccess {
   readonly area: StorageArea
   private readonly page: PagePipes
+  private readonly isFull: () => boolean
 
-  constructor(page: PagePipes, area: StorageArea) {
+  constructor(page: PagePipes, area: StorageArea, isFull: () => boolean) {
     this.page = page
+    this.isFull = isFull
     this.area = area
   }
 
@@ -41,7 +43,9 @@ class ItemAccess {
     if (items.get(key) === newValue) return
     let size = key.length + newValue.length
     for (const [other, value] of items) if (other !== key) size += other.length + value.length
-    if (size > QUOTA) throw new QuotaExceededError(`Setting the value of '${key}' exceeded the quota.`)
+    const isRefused = this.isFull() && newValue.length > (items.get(key)?.length ?? -1)
+    if (isRefused) this.page.noteStorageFailure()
+    if (isRefused || size > QUOTA) throw new QuotaExceededError(`Setting the value of '${key}' exceeded the quota.`)
     this.write({ key, newValue })
   }
 
@@ -96,8 +100,9 @@ export function createStorageClass(): new () => object {
   }
 }
 
-export function createStorage(Storage: new () => object, page: PagePipes, area: StorageArea): object {
-  const access = new ItemAccess(page, area)
+/** `isFull` says whether a fault keeps the area from growing. */
+export function createStorage(Storage: new () => object, page: PagePipes, area: StorageArea, isFull = (): boolean => false): object {
+  const access = new ItemAccess(page, area, isFull)
   const target = new Storage()
   // An item never hides a method.
   const isItemName = (key: string | symbol): key is string => typeof key === 'string' && !(key in target)

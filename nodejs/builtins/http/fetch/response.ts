@@ -127,6 +127,8 @@ for (const [name, { value, get }] of Object.entries(Object.getOwnPropertyDescrip
 Reflect.deleteProperty(FetchedResponse.prototype, 'constructor')
 Object.setPrototypeOf(FetchedResponse.prototype, Response.prototype)
 
+export const FETCHED_RESPONSE_PROTOTYPE: object = FetchedResponse.prototype
+
 /** `answer` is undefined if there is no body. */
 export function responseOf(url: string, head: Head, answer: HeldAnswer | undefined, asNode?: Response): Response {
   return new FetchedResponse(url, head, answer, asNode) as unknown as Response
