@@ -11,6 +11,12 @@ project() { # project FOLDER NODE_VERSION NPM_ARGUMENT…: installs and enters a
   step "install $source on Node $version" 900 npm install --silent --prefer-offline --prefix . "$tarball" "$@"
 }
 
+pages() { # the same list in React, Vue and Svelte
+  local PATH=$PATH
+  project .ci/pages 24 --ignore-scripts || return 0
+  step 'races of pages' 1200 node check.mjs || true
+}
+
 sqlite() { # sqlite NODE_VERSION NPM_ARGUMENT…
   local PATH=$PATH
   project .ci/sqlite "$@" || return 0

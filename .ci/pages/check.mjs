@@ -16,7 +16,9 @@ async function sweep(scenario, runs = scenario.asyncNodes.defaultRuns) {
   await scenario.prepare()
   const results = []
   while (results.length < runs && (results.at(-1)?.verdict ?? 'ok') === 'ok')
-    results.push(await outsidePromises(() => executeRun(scenario, planRun(scenario, results.length + 1, scenario.defaults))))
+    results.push(
+      await outsidePromises(() => executeRun(scenario, planRun(scenario, results.length + 1, scenario.defaults))),
+    )
   return results
 }
 

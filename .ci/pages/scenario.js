@@ -46,10 +46,15 @@ export function createScenario(framework, bug = 'none') {
       const screen = within(document.body)
       await screen.findByText('Add')
       const list = document.querySelector('ul')
-      return { screen, user: userEvent.setup({ document, delay: 10, pointerEventsCheck: 0 }), rows: () => [...list.children] }
+      return {
+        screen,
+        user: userEvent.setup({ document, delay: 10, pointerEventsCheck: 0 }),
+        rows: () => [...list.children],
+      }
     },
     actions,
-    read: ({ rows }) => rows().map(({ children: [box, title, note] }) => [title.textContent, box.checked, note.textContent]),
+    read: ({ rows }) =>
+      rows().map(({ children: [box, title, note] }) => [title.textContent, box.checked, note.textContent]),
   })
   const exactlyOnce = (rows) => rows.map(([title]) => title)
   return defineAsyncScenario({ name: `${framework}-${bug}`, roles: { server, tab }, gateway: true, exactlyOnce })

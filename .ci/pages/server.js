@@ -8,7 +8,8 @@ export function createServer(onChange) {
     if (request.method === 'GET') return Response.json(items)
     const change = await request.json()
     if (id !== undefined) Object.assign(items[id], change)
-    else if (!items.some(({ key }) => key === change.key)) items.push({ id: items.length, note: '', done: false, ...change })
+    else if (!items.some(({ key }) => key === change.key))
+      items.push({ id: items.length, note: '', done: false, ...change })
     onChange()
     return Response.json(null)
   }

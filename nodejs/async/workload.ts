@@ -9,6 +9,8 @@ const BURST_COUNTS = [0, 1, 3, 8] as const
 const BURST_WIDTHS_MS = [10, 50, 300] as const
 /** The newcomer arrives after the last action. */
 const ARRIVAL_SHARE = 0.9
+/** Most actions on a page, such as typing a word and saving it, end within this time. */
+const PAGE_ACTION_MS = 400
 const MAX_SEED = 2 ** 30
 
 export function createWorkload(layout: Layout): Scenario['workload'] {
@@ -32,13 +34,29 @@ export function createWorkload(layout: Layout): Scenario['workload'] {
       return burstAtMs + random.float() * widthMs
     }
     const timesMs = Array.from({ length: count }, () => Math.floor(drawTimeMs())).sort((a, b) => a - b)
-    const planned = timesMs.map((atMs): Pick<PlannedOperation, 'atMs' | 'input'> => {
-      const input: PlannedAction = { role: role.name, action: random.pick(offered), seed: random.integer(1, MAX_SEED) }
-      return { atMs, input }
-    })
+    const planned = (role.page === undefined ? timesMs : spreadOut(timesMs)).map(
+      (atMs): Pick<PlannedOperation, 'atMs' | 'input'> => {
+        const input: PlannedAction = {
+          role: role.name,
+          action: random.pick(offered),
+          seed: random.integer(1, MAX_SEED),
+        }
+        return { atMs, input }
+      },
+    )
     // Half of the runs have no newcomer, because its arrival can repair a divergence.
     const hasNewcomer = layout.newcomerRole !== undefined && client === 0 && choose('newcomer', [true, false])
     return hasNewcomer ? [...planned, { atMs: settings.durationMs * ARRIVAL_SHARE, input: ARRIVAL }] : planned
   }
   return Object.assign(workload, { hasGeneratedTimes: true })
+}
+
+/** The actions of a page wait for each other. If they were due together, a fault could not be aimed at one of them. */
+function spreadOut(timesMs: readonly number[]): readonly number[] {
+  let freeMs = 0
+  return timesMs.map((atMs) => {
+    const startMs = Math.max(atMs, freeMs)
+    freeMs = startMs + PAGE_ACTION_MS
+    return startMs
+  })
 }

@@ -1,5 +1,6 @@
 /** Imports that only a bundler understands. */
-export const PAGE_ADVICE = "Give the role a browser and a page, such as page: './index.html' or page: './store.ts', which Vite builds."
+export const PAGE_ADVICE =
+  "Give the role a browser and a page, such as page: './index.html' or page: './store.ts', which Vite builds."
 
 const FRONT_END_FILE =
   /\.(?:css|s[ac]ss|less|styl|vue|svelte|svg|png|jpe?g|gif|webp|avif|woff2?|mp[34]|ogg|wav)$|\?(?:raw|url|inline|worker)\b|^(?:virtual:|[@~]\/|\$lib\b)/

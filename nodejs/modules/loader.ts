@@ -13,7 +13,6 @@ import { type Preload, withHint } from './preload.ts'
 import { isInPackage } from './resolve-file.ts'
 import { callers } from './fallbacks.ts'
 import { isForBundler, PAGE_ADVICE } from './front-end-files.ts'
-import { codedError } from '../host/errors.ts'
 import { posixUrlOf } from './file-urls.ts'
 import { ModuleFinder, type ModuleSources, OMITTED } from './module-finder.ts'
 import { withHashFunctions } from './password-hashes.ts'
@@ -248,7 +247,8 @@ export class Loader {
     const path = this.finder.tryFind(file, specifier, true)
     // A substitute or an alias of tsconfig.json may lead to code.
     if (path !== undefined && (path.startsWith(OMITTED) || !isForBundler(path))) return
-    throw codedError('ERR_PETREL_NEEDS_PAGE', `Only a bundler can import "${specifier}". ${PAGE_ADVICE}`)
+    const error = new Error(`Only a bundler can import "${specifier}". ${PAGE_ADVICE}`)
+    throw Object.assign(error, { code: 'ERR_PETREL_NEEDS_PAGE' })
   }
 
   private importerOf(file: string, module: Module): Importer {

@@ -84,11 +84,15 @@ function decode(trace: Trace): Activity {
   }
 }
 
-function redactedAsyncNodes({ values, actions, subject }: AsyncNodesTrace, secrets: Secrets): AsyncNodesTrace {
+function redactedAsyncNodes(
+  { values, actions, missing = [], subject }: AsyncNodesTrace,
+  secrets: Secrets,
+): AsyncNodesTrace {
   return {
     values: values.map((value) => ({ ...value, text: secrets.redact(value.text) })),
     actions: new Map([...actions].map(([id, text]) => [id, secrets.redact(text)])),
     decoded: new Map(),
+    missing: missing.map((name) => secrets.redact(name)),
     subject,
   }
 }

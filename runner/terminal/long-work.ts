@@ -25,7 +25,8 @@ export function showLongWork(): void {
 export function createDescriber(): (work: LongWork, nowMs: number) => string | undefined {
   let current = { phrase: '', startMs: 0, dueMs: 0 }
   return ({ phrase, share, expectedMs }, nowMs) => {
-    if (share === undefined) return expectedMs === undefined ? `${phrase}…` : `${phrase}, about ${duration(expectedMs)}…`
+    if (share === undefined)
+      return expectedMs === undefined ? `${phrase}…` : `${phrase}, about ${duration(expectedMs)}…`
     if (phrase !== current.phrase || share === 0) current = { phrase, startMs: nowMs, dueMs: nowMs + FIRST_AFTER_MS }
     if (nowMs < current.dueMs) return undefined
     current.dueMs = nowMs + THEN_EVERY_MS

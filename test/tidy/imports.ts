@@ -81,7 +81,9 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
     project: ['nodejs', 'nodes/storage', 'scenarios', 'explore', 'checks', 'sim'],
     packages: [
       '@ts-morph/common',
+      '(put together at run time)',
       'acorn',
+      'tough-cookie',
       'dotenv',
       'enhanced-resolve',
       'get-tsconfig',

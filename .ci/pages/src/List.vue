@@ -4,8 +4,12 @@ import { reactive, ref } from 'vue'
 import { bug, followList } from '@/api.js'
 
 const api = axios.create({ baseURL: '/api', timeout: 3000 })
-const signIn = (error) => (error.status === 401 ? api.post('/session').then(() => api(error.config)) : Promise.reject(error))
-api.interceptors.response.use(undefined, signIn)
+async function signIn(failure) {
+  if (failure.status !== 401) throw failure
+  await api.post('/session')
+  return await api(failure.config)
+}
+api.interceptors.response.use(undefined, (failure) => signIn(failure))
 
 const items = ref([])
 const drafts = reactive({})

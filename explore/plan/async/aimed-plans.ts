@@ -129,7 +129,8 @@ class AimedDraft {
   }
 
   add(target: Target, forMs = this.aimer.drawLengthMs(this.random)): void {
-    if (target.move.needsOneMoreAction === true && this.faults.length === 0 && this.addBetweenActions(target, forMs)) return
+    if (target.move.needsOneMoreAction === true && this.faults.length === 0 && this.addBetweenActions(target, forMs))
+      return
     const occurrence = this.aimer.drawOccurrence(target.kind, listTimedActions(this.plan), this.random)
     if (occurrence.isAtLastAction === true && this.faults.length === 0)
       this.plan = withLaterActionsFinal(this.plan, occurrence.fromMs)
@@ -166,7 +167,10 @@ class AimedDraft {
     if (first === undefined || second === undefined) return false
     const atMs = first.atMs + this.random.pick(NEXT_ACTION_AFTER_MS)
     const { operations } = withLaterActionsFinal(this.plan, first.atMs)
-    this.plan = { ...this.plan, operations: operations.map((one) => (one.id === second.id ? { ...second, atMs } : one)) }
+    this.plan = {
+      ...this.plan,
+      operations: operations.map((one) => (one.id === second.id ? { ...second, atMs } : one)),
+    }
     this.aim(target, { fromMs: first.atMs, dueMs: atMs + target.kind.lagMs }, forMs + MIN_OVERTAKEN_MS)
     return true
   }

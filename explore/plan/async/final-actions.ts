@@ -37,8 +37,8 @@ export function withFinalActions(plan: RunPlan): RunPlan {
 
 /** Keeps the actions after this time back as well, so that the state is judged before they can repair it. */
 export function withLaterActionsFinal(plan: RunPlan, afterMs: Millis): RunPlan {
-  const later = listTimedActions(plan).filter(({ atMs }) => atMs > afterMs)
-  const operations = plan.operations.map((one) => (later.includes(one) ? { ...one, atMs: plan.endMs, isFinal: true } : one))
+  const later = new Set(listTimedActions(plan).filter(({ atMs }) => atMs > afterMs))
+  const operations = plan.operations.map((one) => (later.has(one) ? { ...one, atMs: plan.endMs, isFinal: true } : one))
   return { ...plan, operations }
 }
 

@@ -52,7 +52,10 @@ export class PlainWindow {
     const navigator = watchNavigator(Object.defineProperties({}, this.setup.navigator), this.absent)
     return {
       ...bindMethods(this.targets.window),
-      ...{ window: globalThis, self: globalThis, top: globalThis, parent: globalThis },
+      window: globalThis,
+      self: globalThis,
+      top: globalThis,
+      parent: globalThis,
       origin: url.origin,
       location,
       document: watchDocument(document, this.absent),

@@ -215,7 +215,8 @@ export class TabNetwork {
     const cookie = this.hasCredentials(request) ? this.setup.cookies.get(url, 'http') : ''
     if (cookie !== '') headers.set('cookie', cookie)
     if (!isRead || !isSameOrigin) headers.set('origin', page.origin)
-    if (body !== undefined || method === 'POST' || method === 'PUT') headers.set('content-length', `${body?.length ?? 0}`)
+    if (body !== undefined || method === 'POST' || method === 'PUT')
+      headers.set('content-length', `${body?.length ?? 0}`)
     const lines = [...headers].map(([name, value]) => `${name}: ${value}`)
     const head = encodeHead([`${method} ${url.pathname}${url.search} HTTP/1.1`, ...lines])
     return body === undefined ? head : Buffer.concat([head, body])

@@ -76,7 +76,7 @@ export class Pool {
 
   private take(to: Destination): Connection | undefined {
     const alike = this.connections.filter((one) => one.to.node === to.node && one.to.port === to.port)
-    const idle = alike.filter(({ job }) => job === undefined).at(-1)
+    const idle = [...alike].reverse().find(({ job }) => job === undefined)
     if (idle !== undefined || alike.length >= MAX_CONNECTIONS_PER_HOST) return idle
     const opened = new Connection(this.host, to, this)
     this.connections = [...this.connections, opened]

@@ -112,7 +112,8 @@ class BaseRequest extends XMLHttpRequestEventTarget {
   }
 
   get responseText(): string {
-    if (!this.#isText) throw invalidState("The value is only accessible if the object's 'responseType' is '' or 'text'.")
+    if (!this.#isText)
+      throw invalidState("The value is only accessible if the object's 'responseType' is '' or 'text'.")
     const label = /;\s*charset="?([\w-]+)/i.exec(this.#contentType)?.[1]
     return decode(Buffer.concat(this.#parts), label)
   }

@@ -61,7 +61,9 @@ function runBuilder(request: BuildRequest, environment: Readonly<Record<string, 
   const options = { env, encoding: 'utf8', maxBuffer: Infinity } as const
   const { status, stderr, error } = spawnSync(process.execPath, [BUILDER, JSON.stringify(request)], options)
   if (status === 0) return
-  const lines = stripVTControlCharacters(error?.message ?? stderr).trim().split('\n')
+  const lines = stripVTControlCharacters(error?.message ?? stderr)
+    .trim()
+    .split('\n')
   const cause = lines.slice(-MAX_ERROR_LINES).join('\n')
   throw new UsageError('bad-scenario', `Vite could not build ${request.entry}:\n${cause}`)
 }

@@ -72,7 +72,13 @@ async function build({ entry, viteFolder, modules }: BuildRequest): Promise<Bund
     root: resolve(folder, config.root ?? '.'),
     configFile: false,
     logLevel: 'error',
-    plugins: [observer, listInputs(inputs), substitutes(modules), emptyStyleSheets(), await withoutOutput(config.plugins)],
+    plugins: [
+      observer,
+      listInputs(inputs),
+      substitutes(modules),
+      emptyStyleSheets(),
+      await withoutOutput(config.plugins),
+    ],
     build: buildOptions(vite, config, entry, outDir),
   })
   const { code, map } = output.find(({ isEntry }) => isEntry === true) ?? {}
@@ -82,11 +88,16 @@ async function build({ entry, viteFolder, modules }: BuildRequest): Promise<Bund
   return {
     code: toFunction(code ?? ''),
     // The function's head has a line of its own.
-    map: { sources: (map?.sources ?? []).map((name) => pathToFileURL(resolve(outDir, name)).href), mappings: `;${map?.mappings ?? ''}` },
+    map: {
+      sources: (map?.sources ?? []).map((name) => pathToFileURL(resolve(outDir, name)).href),
+      mappings: `;${map?.mappings ?? ''}`,
+    },
     html: html === undefined ? undefined : Buffer.from(html).toString(),
     base: new URL(resolved.base, 'http://host/').pathname,
     publicFolder: resolved.publicDir || undefined,
-    assets: Object.fromEntries(assets.map(({ fileName, source }) => [fileName, Buffer.from(source!).toString('base64')])),
+    assets: Object.fromEntries(
+      assets.map(({ fileName, source }) => [fileName, Buffer.from(source!).toString('base64')]),
+    ),
     inputs: [...inputs, ...settings, ...ENV_FILES.map((name) => join(resolved.envDir || resolved.root, name))],
   }
 }

@@ -101,7 +101,12 @@ export function createStorageClass(): new () => object {
 }
 
 /** `isFull` says whether a fault keeps the area from growing. */
-export function createStorage(Storage: new () => object, page: PagePipes, area: StorageArea, isFull = (): boolean => false): object {
+export function createStorage(
+  Storage: new () => object,
+  page: PagePipes,
+  area: StorageArea,
+  isFull = (): boolean => false,
+): object {
   const access = new ItemAccess(page, area, isFull)
   const target = new Storage()
   // An item never hides a method.

@@ -86,10 +86,9 @@ test.each([
 })
 
 test.each([
-  ['indexedDB', () => indexedDB.open('db')],
-  ['indexedDB', () => window.indexedDB.open('db')],
+  ['caches', () => caches.open('files')],
+  ['caches', () => window.caches.open('files')],
   ['Worker', () => new Worker('worker.js')],
-  ['document.cookie', () => document.cookie],
   ['document.createElement', () => document.createElement('div')],
 ])('using %s fails the run with its name', async (name, use) => {
   await expect(notesOf({ page: tab(use) })).rejects.toThrow(name)
@@ -97,7 +96,7 @@ test.each([
 
 test('the summary names a missing feature only if the code has probed for it', async () => {
   const warningsOf = async (start) => (await sweep(scenarioOf({ page: tab(start) }), 2)).warnings ?? []
-  expect(await warningsOf(() => typeof indexedDB)).toEqual([expect.stringContaining('looked for indexedDB')])
+  expect(await warningsOf(() => typeof caches)).toEqual([expect.stringContaining('looked for caches')])
   expect(await warningsOf(() => typeof Deno)).toEqual([])
 })
 

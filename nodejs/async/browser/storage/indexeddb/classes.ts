@@ -15,7 +15,16 @@ interface Interface {
 
 type Class = new (backing?: Backing) => object
 
-const QUERIES = { get: 1, getKey: 1, getAll: 0, getAllKeys: 0, getAllRecords: 0, count: 0, openCursor: 0, openKeyCursor: 0 }
+const QUERIES = {
+  get: 1,
+  getKey: 1,
+  getAll: 0,
+  getAllKeys: 0,
+  getAllRecords: 0,
+  count: 0,
+  openCursor: 0,
+  openKeyCursor: 0,
+}
 
 /** Parents come first. */
 const INTERFACES = {
@@ -23,7 +32,11 @@ const INTERFACES = {
   IDBFactory: { methods: { open: 1, deleteDatabase: 1, cmp: 2, databases: 0 } },
   IDBKeyRange: { attributes: ['lower', 'upper', 'lowerOpen', 'upperOpen'], methods: { includes: 1 } },
   IDBRecord: { attributes: ['key', 'primaryKey', 'value'] },
-  IDBRequest: { parent: 'EventTarget', attributes: ['result', 'error', 'source', 'transaction', 'readyState'], events: ['success', 'error'] },
+  IDBRequest: {
+    parent: 'EventTarget',
+    attributes: ['result', 'error', 'source', 'transaction', 'readyState'],
+    events: ['success', 'error'],
+  },
   IDBOpenDBRequest: { parent: 'IDBRequest', events: ['blocked', 'upgradeneeded'] },
   IDBDatabase: {
     parent: 'EventTarget',
@@ -61,6 +74,7 @@ export function backingOf(api: unknown): Backing | undefined {
 }
 
 export function createClasses(): Classes {
+  // oxlint-disable-next-line typescript/no-extraneous-class -- The members are defined from the table.
   class Base {
     constructor(backing?: Backing) {
       refuseIf(!(backing instanceof Backing), 'TypeError', 'Illegal constructor')
@@ -83,7 +97,11 @@ export function requireCount(items: readonly unknown[], count: number): void {
   refuseIf(items.length < count, 'TypeError', `${count} argument(s) required, but only ${items.length} present.`)
 }
 
-function defineMembers(prototype: object, tag: string, { attributes = [], methods = {}, events = [] }: Interface): void {
+function defineMembers(
+  prototype: object,
+  tag: string,
+  { attributes = [], methods = {}, events = [] }: Interface,
+): void {
   const define = (name: string, member: PropertyDescriptor): unknown =>
     Object.defineProperty(prototype, name, { configurable: true, enumerable: true, ...member })
   Object.defineProperty(prototype, Symbol.toStringTag, { configurable: true, value: tag })

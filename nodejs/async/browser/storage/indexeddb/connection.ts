@@ -32,7 +32,8 @@ export class Connection extends Target implements Owner {
     this.schema = schema
     remote.onVersionChange = (oldVersion, newVersion) => {
       client.pipes.trace('is asked to close', () => `"${this.name}"`)
-      if (!this.isClosing) client.dispatch(new IDBVersionChangeEvent('versionchange', { oldVersion, newVersion }), [this])
+      if (!this.isClosing)
+        client.dispatch(new IDBVersionChangeEvent('versionchange', { oldVersion, newVersion }), [this])
       return !this.isClosing
     }
     remote.onForcedClose = () => {
@@ -45,7 +46,10 @@ export class Connection extends Target implements Owner {
     return new DOMStringList(this.schema.keys())
   }
 
-  createObjectStore(givenName: unknown, given?: { readonly keyPath?: unknown; readonly autoIncrement?: unknown }): Backing {
+  createObjectStore(
+    givenName: unknown,
+    given?: { readonly keyPath?: unknown; readonly autoIncrement?: unknown },
+  ): Backing {
     const name = String(givenName)
     const keyPath = (given?.keyPath ?? null) === null ? null : toKeyPath(given!.keyPath)
     const options = { keyPath, autoIncrement: Boolean(given?.autoIncrement) }
@@ -54,7 +58,14 @@ export class Connection extends Target implements Owner {
     schemas.requireFreeName(this.schema, name)
     const excludesGenerator = keyPath === '' || Array.isArray(keyPath)
     refuseIf(options.autoIncrement && excludesGenerator, 'InvalidAccessError', 'This keyPath excludes autoIncrement.')
-    const schema = { ...options, name, isNew: true, isDeleted: false, indexes: new Map(), table: new StoreTable(options) }
+    const schema = {
+      ...options,
+      name,
+      isNew: true,
+      isDeleted: false,
+      indexes: new Map(),
+      table: new StoreTable(options),
+    }
     schemas.add(this.schema, schema, upgrade.revert)
     return upgrade.objectStore(name)
   }
@@ -119,7 +130,11 @@ export class Connection extends Target implements Owner {
   }
 
   private requireActiveUpgrade(): Transaction {
-    refuseIf(this.upgrade === undefined, 'InvalidStateError', 'The database is not running a version change transaction.')
+    refuseIf(
+      this.upgrade === undefined,
+      'InvalidStateError',
+      'The database is not running a version change transaction.',
+    )
     this.upgrade!.requireActive()
     return this.upgrade!
   }

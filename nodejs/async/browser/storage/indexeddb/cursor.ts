@@ -67,7 +67,11 @@ export class Cursor extends Backing {
     const { transaction, storeSchema } = this.source
     const value = transaction.clone(given)
     const key = storeSchema.keyPath === null ? primaryKey : asKey(evaluate(value, storeSchema.keyPath))
-    refuseIf(key === undefined || compareKeys(key, primaryKey) !== 0, 'DataError', "The value's key differs from the cursor's.")
+    refuseIf(
+      key === undefined || compareKeys(key, primaryKey) !== 0,
+      'DataError',
+      "The value's key differs from the cursor's.",
+    )
     transaction.addsData = true
     transaction.noteWrite(`puts in "${storeSchema.name}"`, () => `${show(key)} = ${show(value)}`)
     return this.write((undo) => storeSchema.table.put(value, key, true, undo), keyForPage)
@@ -77,7 +81,10 @@ export class Cursor extends Backing {
     const { primaryKey } = this.requireWritableRow()
     const { transaction, storeSchema } = this.source
     transaction.noteWrite(`deletes from "${storeSchema.name}"`, () => show(primaryKey))
-    return this.write((undo) => storeSchema.table.delete(only(primaryKey), undo), () => undefined)
+    return this.write(
+      (undo) => storeSchema.table.delete(only(primaryKey), undo),
+      () => undefined,
+    )
   }
 
   /** Asks for the row that is `count` rows on, and not before `target`. */
@@ -102,7 +109,11 @@ export class Cursor extends Backing {
 
   private moveTo(target: Position): void {
     const expected = this.direction.startsWith('next') ? -1 : 1
-    refuseIf(comparePositions(this.row!, target) !== expected, 'DataError', "The parameter is not beyond this cursor's position.")
+    refuseIf(
+      comparePositions(this.row!, target) !== expected,
+      'DataError',
+      "The parameter is not beyond this cursor's position.",
+    )
     this.move(target)
   }
 

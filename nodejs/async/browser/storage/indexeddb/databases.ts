@@ -23,7 +23,9 @@ export class Databases {
   }
 
   list(): readonly { readonly name: string; readonly version: number }[] {
-    return [...this.byName.values()].filter(({ version }) => version > 0).map(({ name, version }) => ({ name, version }))
+    return [...this.byName.values()]
+      .filter(({ version }) => version > 0)
+      .map(({ name, version }) => ({ name, version }))
   }
 
   open(opening: Opening): void {

@@ -18,7 +18,10 @@ import { Backing, createErrorEvent, PathEvent } from './targets.ts'
 
 export const INDEXED_DB_GLOBALS = ['indexedDB', 'DOMStringList', 'IDBVersionChangeEvent', ...CLASS_NAMES]
 
-const UPGRADE_ABORTED = { name: 'AbortError', message: 'Version change transaction was aborted in upgradeneeded event handler.' }
+const UPGRADE_ABORTED = {
+  name: 'AbortError',
+  message: 'Version change transaction was aborted in upgradeneeded event handler.',
+}
 
 export function createIndexedDb(pipes: PagePipes, databases: Databases): Readonly<Record<string, unknown>> {
   const client = new Client(pipes, databases)
@@ -81,7 +84,10 @@ class OpenRequest extends Request implements protocol.Opening {
     this.page = client
     this.name = name
     this.version = version
-    this.line = client.pipes.trace(`${version === null ? 'deletes' : 'opens'} the database`, () => `"${name}" ${version ?? ''}`)
+    this.line = client.pipes.trace(
+      `${version === null ? 'deletes' : 'opens'} the database`,
+      () => `"${name}" ${version ?? ''}`,
+    )
   }
 
   onFailure(failure: Failure): void {
@@ -99,7 +105,12 @@ class OpenRequest extends Request implements protocol.Opening {
     this.page.dispatch(new IDBVersionChangeEvent('success', { oldVersion }), [this])
   }
 
-  onConnected(remote: protocol.Connection, schema: protocol.Schema, oldVersion: number, upgrade?: protocol.Transaction): void {
+  onConnected(
+    remote: protocol.Connection,
+    schema: protocol.Schema,
+    oldVersion: number,
+    upgrade?: protocol.Transaction,
+  ): void {
     const { page } = this
     const connection = page.expose('IDBDatabase', new Connection(page, remote, upgrade ? copySchema(schema) : schema))
     if (upgrade === undefined) return this.succeed(connection)
@@ -115,7 +126,9 @@ class OpenRequest extends Request implements protocol.Opening {
     page.pipes.reach(TAB_STEPS.upgrade)
     this.finish(connection)
     this.transaction = transaction
-    transaction.dispatchActive(new IDBVersionChangeEvent('upgradeneeded', { oldVersion, newVersion: remote.version }), [this])
+    transaction.dispatchActive(new IDBVersionChangeEvent('upgradeneeded', { oldVersion, newVersion: remote.version }), [
+      this,
+    ])
   }
 
   private succeed(connection: Connection): void {

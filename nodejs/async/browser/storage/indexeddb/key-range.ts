@@ -48,14 +48,24 @@ export function toRange(query: unknown, isRequired = false): Range {
 
 /** The static methods of `IDBKeyRange`. */
 export function createRangeMethods(client: Client): object {
-  const withArguments = (count: number, create: (...items: unknown[]) => Range) => (...items: unknown[]): object => {
-    requireCount(items, count)
-    return client.expose('IDBKeyRange', new KeyRange(create(...items))).api
-  }
+  const withArguments =
+    (count: number, create: (...items: unknown[]) => Range) =>
+    (...items: unknown[]): object => {
+      requireCount(items, count)
+      return client.expose('IDBKeyRange', new KeyRange(create(...items))).api
+    }
   return {
     only: withArguments(1, (value) => only(toKey(value))),
-    lowerBound: withArguments(1, (value, isOpen) => ({ lower: toKey(value), lowerOpen: Boolean(isOpen), upperOpen: true })),
-    upperBound: withArguments(1, (value, isOpen) => ({ upper: toKey(value), lowerOpen: true, upperOpen: Boolean(isOpen) })),
+    lowerBound: withArguments(1, (value, isOpen) => ({
+      lower: toKey(value),
+      lowerOpen: Boolean(isOpen),
+      upperOpen: true,
+    })),
+    upperBound: withArguments(1, (value, isOpen) => ({
+      upper: toKey(value),
+      lowerOpen: true,
+      upperOpen: Boolean(isOpen),
+    })),
     bound: withArguments(2, (from, to, lowerOpen, upperOpen) => {
       const [lower, upper] = [toKey(from), toKey(to)]
       const isEmpty = compareKeys(lower, upper) > (lowerOpen || upperOpen ? -1 : 0)

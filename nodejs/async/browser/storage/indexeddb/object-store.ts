@@ -63,7 +63,11 @@ export class ObjectStore extends Queries<StoreSchema> {
     return this.transaction.handles.get(schema) ?? this.transaction.client.expose('IDBIndex', new Index(this, schema))
   }
 
-  createIndex(givenName: unknown, path: unknown, given?: { readonly unique?: unknown; readonly multiEntry?: unknown }): Backing {
+  createIndex(
+    givenName: unknown,
+    path: unknown,
+    given?: { readonly unique?: unknown; readonly multiEntry?: unknown },
+  ): Backing {
     const name = String(givenName)
     const options = { keyPath: toKeyPath(path), unique: Boolean(given?.unique), multiEntry: Boolean(given?.multiEntry) }
     this.transaction.requireUpgrade()
@@ -71,7 +75,11 @@ export class ObjectStore extends Queries<StoreSchema> {
     schemas.requireFreeName(this.schema.indexes, name)
     requireValidPath(options.keyPath)
     const isCompound = typeof options.keyPath !== 'string'
-    refuseIf(options.multiEntry && isCompound, 'InvalidAccessError', 'A multiEntry index cannot have an array as its keyPath.')
+    refuseIf(
+      options.multiEntry && isCompound,
+      'InvalidAccessError',
+      'A multiEntry index cannot have an array as its keyPath.',
+    )
     const schema = { ...options, name, isNew: true, isDeleted: false, table: new IndexTable(options) }
     schemas.add(this.schema.indexes, schema, this.transaction.revert)
     this.sendIndexes()
@@ -95,7 +103,11 @@ export class ObjectStore extends Queries<StoreSchema> {
     const { keyPath, autoIncrement, table, name } = this.schema
     this.requireWritable()
     const hasKey = givenKey !== undefined
-    refuseIf(keyPath !== null && hasKey, 'DataError', 'The object store uses in-line keys and the key parameter was provided.')
+    refuseIf(
+      keyPath !== null && hasKey,
+      'DataError',
+      'The object store uses in-line keys and the key parameter was provided.',
+    )
     const ownKey = hasKey || (keyPath === null && !autoIncrement) ? toKey(givenKey) : undefined
     const value = transaction.clone(given)
     transaction.requireActive()
@@ -118,12 +130,17 @@ export class ObjectStore extends Queries<StoreSchema> {
 
   private remove(range: Range, describe: () => string): Request {
     this.transaction.noteWrite(`deletes from "${this.name}"`, describe)
-    return this.ask((undo) => this.schema.table.delete(range, undo), () => undefined)
+    return this.ask(
+      (undo) => this.schema.table.delete(range, undo),
+      () => undefined,
+    )
   }
 
   private sendIndexes(): void {
     const { client, remote } = this.transaction
     const tables = [...this.schema.indexes.values()].map(({ table }) => table)
-    client.call(() => client.databases.transactions.request(remote, (undo) => this.schema.table.setIndexes(tables, undo)))
+    client.call(() =>
+      client.databases.transactions.request(remote, (undo) => this.schema.table.setIndexes(tables, undo)),
+    )
   }
 }

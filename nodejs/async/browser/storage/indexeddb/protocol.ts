@@ -91,6 +91,11 @@ export interface Opening {
   onConnected(connection: Connection, schema: Schema, oldVersion: number, upgrade: Transaction | undefined): void
 }
 
-export function createTransaction(connection: Connection, mode: Mode, scope: readonly string[], source?: SourceLine): Transaction {
+export function createTransaction(
+  connection: Connection,
+  mode: Mode,
+  scope: readonly string[],
+  source?: SourceLine,
+): Transaction {
   return { connection, mode, scope, source, state: 'waiting', queued: [], undo: [], errors: [], activeAtMs: 0 }
 }

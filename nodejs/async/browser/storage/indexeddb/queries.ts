@@ -85,7 +85,10 @@ export abstract class Queries<Schema extends StoreSchema | IndexSchema> extends 
   count(query: unknown): Request {
     this.requireUsable()
     const range = toRange(query)
-    return this.ask(() => this.schema.table.count(range), (count) => count)
+    return this.ask(
+      () => this.schema.table.count(range),
+      (count) => count,
+    )
   }
 
   openCursor(query: unknown, direction: unknown): Request {

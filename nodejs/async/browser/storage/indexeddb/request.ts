@@ -5,7 +5,10 @@ export class Request extends Target {
   readonly source: Backing | null
   transaction: Backing | null
   readyState: 'pending' | 'done' = 'pending'
-  private outcome: { readonly result: unknown; readonly error: DOMException | null } = { result: undefined, error: null }
+  private outcome: { readonly result: unknown; readonly error: DOMException | null } = {
+    result: undefined,
+    error: null,
+  }
 
   constructor(source: Backing | null, transaction: Backing | null) {
     super()

@@ -16,7 +16,11 @@ const INACTIVITY = { maxMs: 60_000, checkEveryMs: 20_000 }
 
 export const FAILURES = {
   aborted: { name: 'AbortError', message: 'The transaction was aborted.' },
-  lost: { name: 'UnknownError', message: 'Connection to Indexed Database server lost. Refresh the page to try again', isFault: true },
+  lost: {
+    name: 'UnknownError',
+    message: 'Connection to Indexed Database server lost. Refresh the page to try again',
+    isFault: true,
+  },
   full: { name: 'QuotaExceededError', message: 'The quota has been exceeded.', isFault: true },
   internal: { name: 'UnknownError', message: 'Internal error committing transaction.', isFault: true },
   inactive: { name: 'TimeoutError', message: 'Transaction timed out due to inactivity.', isFault: true },
@@ -55,7 +59,8 @@ export class TransactionScheduler {
     this.inTurn(transaction, () => {
       const outcome = attempt(operation, transaction.undo)
       if ('failure' in outcome) transaction.errors.push(outcome.failure)
-      if (answer !== undefined) transaction.connection.page.send('the result of an IndexedDB request', () => answer(outcome))
+      if (answer !== undefined)
+        transaction.connection.page.send('the result of an IndexedDB request', () => answer(outcome))
       else if ('failure' in outcome) this.abort(transaction, outcome.failure)
     })
   }
@@ -119,7 +124,9 @@ export class TransactionScheduler {
     this.clock.after(INACTIVITY.checkEveryMs, () => {
       const isSilent = ({ state, activeAtMs }: Transaction): boolean =>
         state === 'running' && this.clock.nowMs() - activeAtMs >= INACTIVITY.maxMs
-      const blockers = database.transactions.filter((one) => isSilent(one) && listWaiting().some((other) => conflict(one, other)))
+      const blockers = database.transactions.filter(
+        (one) => isSilent(one) && listWaiting().some((other) => conflict(one, other)),
+      )
       for (const blocker of blockers) this.abort(blocker, FAILURES.inactive)
       database.isWatched = false
       this.watch(database)

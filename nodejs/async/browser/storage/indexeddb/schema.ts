@@ -40,7 +40,12 @@ export function remove<One extends Member>(members: Map<string, One>, member: On
   })
 }
 
-export function rename<One extends Member>(members: Map<string, One>, member: One, name: string, revert: UndoLog): void {
+export function rename<One extends Member>(
+  members: Map<string, One>,
+  member: One,
+  name: string,
+  revert: UndoLog,
+): void {
   const oldName = member.name
   requireFreeName(members, name)
   members.delete(oldName)

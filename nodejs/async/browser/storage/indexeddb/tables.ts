@@ -66,7 +66,13 @@ export class Table {
       (start === undefined || sign * comparePositions(row, start) > 0) &&
       (target === undefined || sign * comparePositions(row, target) >= 0)
     const [low, high] = this.bounds(range)
-    const at = sign > 0 ? Math.max(low, this.findFirst(isBeyond)) : Math.min(high, this.findFirst((row) => !isBeyond(row))) - 1
+    const at =
+      sign > 0
+        ? Math.max(low, this.findFirst(isBeyond))
+        : Math.min(
+            high,
+            this.findFirst((row) => !isBeyond(row)),
+          ) - 1
     if (at < low || at >= high) return undefined
     return direction === 'prevunique' ? this.list(only(this.rows[at]!.key), 'next', 1)[0] : this.rows[at]
   }
@@ -112,7 +118,8 @@ export class IndexTable extends Table {
   /** The rows that this index has for a row of its store. */
   entriesOf({ primaryKey, value }: Row): readonly Row[] {
     const found = evaluate(value, this.options.keyPath)
-    const items: readonly unknown[] = found === ABSENT ? [] : this.options.multiEntry && Array.isArray(found) ? found : [found]
+    const items: readonly unknown[] =
+      found === ABSENT ? [] : this.options.multiEntry && Array.isArray(found) ? found : [found]
     const keys = items.map((item) => asKey(item)).filter((key) => key !== undefined)
     keys.sort(compareKeys)
     const distinct = keys.filter((key, at) => at === 0 || compareKeys(keys[at - 1]!, key) !== 0)
@@ -122,7 +129,9 @@ export class IndexTable extends Table {
   add(row: Row, undo?: UndoLog): void {
     for (const entry of this.entriesOf(row)) {
       if (this.options.unique && this.count(only(entry.key)) > 0)
-        throw new ConstraintViolation('Unable to add key to index: at least one key does not satisfy the uniqueness requirements.')
+        throw new ConstraintViolation(
+          'Unable to add key to index: at least one key does not satisfy the uniqueness requirements.',
+        )
       this.insert(entry, undo)
     }
   }
@@ -144,7 +153,8 @@ export class StoreTable extends Table {
     const key = given ?? this.generateKey(value)
     if (this.options.autoIncrement && typeof key === 'number')
       this.lastKey = Math.max(lastKey, Math.floor(Math.min(key, MAX_GENERATED_KEY)))
-    if (!overwrites && this.count(only(key)) > 0) throw new ConstraintViolation('Key already exists in the object store.')
+    if (!overwrites && this.count(only(key)) > 0)
+      throw new ConstraintViolation('Key already exists in the object store.')
     this.delete(only(key), undo)
     const row = { key, primaryKey: key, value }
     this.insert(row, undo)

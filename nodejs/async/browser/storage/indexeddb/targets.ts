@@ -68,7 +68,11 @@ export abstract class Target extends Backing {
   private readonly handlers = new Map<string, unknown>()
 
   addEventListener(type: string, callback: Callback | null, options?: ListenerOptions | boolean): void {
-    const { capture = false, once = false, signal } = typeof options === 'boolean' ? { capture: options } : (options ?? {})
+    const {
+      capture = false,
+      once = false,
+      signal,
+    } = typeof options === 'boolean' ? { capture: options } : (options ?? {})
     if (!callback || this.find(type, callback, capture) !== undefined) return
     this.listeners = [...this.listeners, { type, callback, capture, once }]
     signal?.addEventListener('abort', () => this.removeEventListener(type, callback, options))

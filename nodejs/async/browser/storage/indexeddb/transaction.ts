@@ -20,7 +20,10 @@ export interface Owner extends Target {
   closeIfIdle(): void
 }
 
-const REQUEST_ABORTED = { name: 'AbortError', message: 'The transaction was aborted, so the request cannot be fulfilled.' }
+const REQUEST_ABORTED = {
+  name: 'AbortError',
+  message: 'The transaction was aborted, so the request cannot be fulfilled.',
+}
 
 export class Transaction extends Target {
   readonly client: Client
@@ -62,7 +65,8 @@ export class Transaction extends Target {
 
   objectStore(given: unknown): Backing {
     const name = String(given)
-    const schema = this.mode === 'versionchange' || this.remote.scope.includes(name) ? this.db.schema.get(name) : undefined
+    const schema =
+      this.mode === 'versionchange' || this.remote.scope.includes(name) ? this.db.schema.get(name) : undefined
     this.requireUnfinished()
     refuseIf(schema === undefined, 'NotFoundError', 'The specified object store was not found.')
     return this.handles.get(schema!) ?? this.db.openStore(this, schema!)
@@ -93,7 +97,11 @@ export class Transaction extends Target {
   }
 
   requireUpgrade(): void {
-    refuseIf(this.mode !== 'versionchange', 'InvalidStateError', 'The database is not running a version change transaction.')
+    refuseIf(
+      this.mode !== 'versionchange',
+      'InvalidStateError',
+      'The database is not running a version change transaction.',
+    )
   }
 
   /** Getters run during the clone, and must find the transaction inactive. */
@@ -121,7 +129,11 @@ export class Transaction extends Target {
       this.pending.delete(request)
       if (error !== null) this.handledErrors++
       request.finish('result' in outcome ? convert(outcome.result) : undefined, error)
-      this.dispatchActive(error === null ? new PathEvent('success') : createErrorEvent(), [request, this, this.db], error)
+      this.dispatchActive(
+        error === null ? new PathEvent('success') : createErrorEvent(),
+        [request, this, this.db],
+        error,
+      )
     }
     request.readyState = 'pending'
     this.pending.add(request)
@@ -167,7 +179,11 @@ export class Transaction extends Target {
     this.phase = 'finished'
     this.error = error
     this.isAborted = true
-    client.pipes.trace('aborts a transaction', () => `${remote.scope.join(', ')}: ${error?.name ?? 'abort()'}`, remote.source)
+    client.pipes.trace(
+      'aborts a transaction',
+      () => `${remote.scope.join(', ')}: ${error?.name ?? 'abort()'}`,
+      remote.source,
+    )
     for (const step of this.revert.splice(0).reverse()) step()
     for (const request of this.pending)
       client.send('an IndexedDB error', () => {
@@ -193,7 +209,10 @@ export class Transaction extends Target {
     if (this.awaits.browser || this.awaits.requests) return
     this.phase = 'finished'
     this.db.transactionEnding(this)
-    this.client.dispatch(this.isAborted ? new PathEvent('abort', { bubbles: true }) : new PathEvent('complete'), [this, this.db])
+    this.client.dispatch(this.isAborted ? new PathEvent('abort', { bubbles: true }) : new PathEvent('complete'), [
+      this,
+      this.db,
+    ])
     this.onFinished?.()
     this.db.closeIfIdle()
   }

@@ -39,7 +39,7 @@ async function openTab(origin) {
 
 async function runSide([name, side]) {
   const block = () => {
-    for (const endMs = Date.now() + 2500; Date.now() < endMs; );
+    for (const endMs = Date.now() + 2500; Date.now() < endMs;);
   }
   const { run } = await new Function('return import("/races.js")')()
   return await run(name, side, (kind) => (kind === 'pause' ? block() : globalThis.injectFault(kind)))

@@ -6,9 +6,13 @@ import { PLAIN } from '../../../../../reports/text/style.ts'
 import { define, runWith, sleep, sweep } from '../../support.ts'
 
 const resultOf = (request) =>
-  new Promise((resolve, reject) => Object.assign(request, { onsuccess: () => resolve(request.result), onerror: () => reject(request.error) }))
+  new Promise((resolve, reject) =>
+    Object.assign(request, { onsuccess: () => resolve(request.result), onerror: () => reject(request.error) }),
+  )
 const endOf = (transaction) =>
-  new Promise((resolve, reject) => Object.assign(transaction, { oncomplete: resolve, onabort: () => reject(transaction.error) }))
+  new Promise((resolve, reject) =>
+    Object.assign(transaction, { oncomplete: resolve, onabort: () => reject(transaction.error) }),
+  )
 
 function open() {
   const request = indexedDB.open('db')
@@ -106,7 +110,10 @@ test('a frozen tab holds its transaction, until the browser aborts it after a mi
   }
   const [first, second] = [holder, reader].map((start) => role({ browser: 'default', start }))
   const scenario = define({ holder: first, reader: second }, { actions: 0 })
-  await runWith(scenario, { faults: [{ kind: 'freeze', node: 'holder', atMs: 1000, forMs: 100_000 }], calmAtMs: 110_000 })
+  await runWith(scenario, {
+    faults: [{ kind: 'freeze', node: 'holder', atMs: 1000, forMs: 100_000 }],
+    calmAtMs: 110_000,
+  })
   expect(keys).toEqual([])
   expect(waitedMs).toBeGreaterThanOrEqual(59_000)
   expect(waitedMs).toBeLessThanOrEqual(80_000)

@@ -21,7 +21,13 @@ function start({ id }) {
 }
 
 const tab = role({ browser: 'default', count: 2, start })
-const scenario = defineAsyncScenario({ name: 'races', roles: { tab }, actions: 0, durationMs: 20_000, faults: { kinds: [] } })
+const scenario = defineAsyncScenario({
+  name: 'races',
+  roles: { tab },
+  actions: 0,
+  durationMs: 20_000,
+  faults: { kinds: [] },
+})
 
 function outcomeOf(name, seed) {
   const plan = { ...planRun(scenario, seed, scenario.defaults), faults: [] }

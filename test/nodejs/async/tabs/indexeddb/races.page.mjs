@@ -86,7 +86,8 @@ function whileBusy(first, second) {
       first(db)
       void tab.fault('pause')
     },
-    b: (db) => wait(600).then(() => Promise.race([second(db).then((value) => `gets ${value}`), wait(1000).then(() => 'waits')])),
+    b: (db) =>
+      wait(600).then(() => Promise.race([second(db).then((value) => `gets ${value}`), wait(1000).then(() => 'waits')])),
   }
 }
 
@@ -161,7 +162,10 @@ export const RACES = {
     outcomes: ['gets 1'],
   },
   'a busy tab that opens': {
-    ...whileBusy(() => void open(), () => open().then(() => 'a connection')),
+    ...whileBusy(
+      () => void open(),
+      () => open().then(() => 'a connection'),
+    ),
     outcomes: ['gets a connection'],
   },
   'a close during an upgrade': {
@@ -193,7 +197,10 @@ export const RACES = {
       const store = write(db)
       const end = endOf(store.transaction)
       const put = resultOf(store.put(crypto.getRandomValues(new Uint8Array(60_000)), 'key'))
-      return `${await put.then(() => 'success', ({ name }) => name)}, ${await end}`
+      return `${await put.then(
+        () => 'success',
+        ({ name }) => name,
+      )}, ${await end}`
     },
     outcomes: ['success, abort QuotaExceededError'],
   },

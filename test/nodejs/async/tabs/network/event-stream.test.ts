@@ -8,7 +8,10 @@ function parse(parts) {
 }
 
 test('a stream gives the same events wherever it is split', () => {
-  const piece = fc.oneof(fc.constantFrom('data', 'id', 'event', 'retry', ':', ' ', '7', '\n', '\r', '\r\n', 'é€'), fc.string())
+  const piece = fc.oneof(
+    fc.constantFrom('data', 'id', 'event', 'retry', ':', ' ', '7', '\n', '\r', '\r\n', 'é€'),
+    fc.string(),
+  )
   const property = fc.property(fc.array(piece, { size: 'medium' }), fc.nat(), (pieces, position) => {
     const bytes = new TextEncoder().encode(pieces.join(''))
     const at = position % (bytes.length + 1)

@@ -22,7 +22,8 @@ const ROUTES = {
   '/cut': ({ request, response }) => response.write('{"a":', () => setTimeout(() => request.socket.destroy(), 50)),
   '/cached': ({ response, query }) => json(response, count(`cached ${query}`), { 'cache-control': 'max-age=60' }),
   '/cookie': ({ response, query }) => json(response, 0, { 'set-cookie': query.get('set') }),
-  '/cookie-and-redirect': ({ response }) => response.writeHead(303, { 'set-cookie': 'step=1', location: '/echo' }).end(),
+  '/cookie-and-redirect': ({ response }) =>
+    response.writeHead(303, { 'set-cookie': 'step=1', location: '/echo' }).end(),
   '/echo': ({ request: { method, headers }, response, body }) => json(response, { method, headers, body }),
   '/hang': () => {},
   '/peak': ({ response }) => json(response, parallel.peak),

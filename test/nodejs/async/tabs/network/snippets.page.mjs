@@ -93,7 +93,10 @@ const FETCH = {
       return `${(await post('/408-once')).status}, handled ${(await get('/counts'))['408-once']} times`
     },
   ],
-  'a failed fetch': ['TypeError: Failed to fetch undefined', () => get('/drop').catch((e) => `${describe(e)} ${e.cause}`)],
+  'a failed fetch': [
+    'TypeError: Failed to fetch undefined',
+    () => get('/drop').catch((e) => `${describe(e)} ${e.cause}`),
+  ],
   'a failure is a TypeError': ['true', () => get('/drop').catch((error) => error instanceof TypeError)],
   'a cut body': ['TypeError: Failed to fetch', () => get('/cut').catch(describe)],
   'a cut stream': [
@@ -106,13 +109,19 @@ const FETCH = {
     () => fetch(new Request('/hang', { signal: AbortSignal.timeout(50) }).clone()).catch(nameOf),
   ],
   'two GETs within max-age': ['1, 1', async () => `${await get('/cached?a')}, ${await get('/cached?a')}`],
-  'a GET with no-store': ['1, 2', async () => `${await get('/cached?b')}, ${await get('/cached?b', { cache: 'no-store' })}`],
+  'a GET with no-store': [
+    '1, 2',
+    async () => `${await get('/cached?b')}, ${await get('/cached?b', { cache: 'no-store' })}`,
+  ],
   'a GET after a POST': ['3', async () => (await get('/cached?c'), await post('/cached?c'), await get('/cached?c'))],
   '12 slow requests at once': [
     '6',
     async () => (await Promise.all(Array.from({ length: 12 }, (_, index) => get(`/slow?${index}`))), get('/peak')),
   ],
-  'keepalive with 100 kB': ['TypeError', () => post('/warm', { body: 'x'.repeat(100_000), keepalive: true }).catch(nameOf)],
+  'keepalive with 100 kB': [
+    'TypeError',
+    () => post('/warm', { body: 'x'.repeat(100_000), keepalive: true }).catch(nameOf),
+  ],
   'sendBeacon with 100 kB': ['false', () => navigator.sendBeacon('/warm', 'x'.repeat(100_000))],
   '302 after a POST': ['GET', async () => (await (await post('/redirect?status=302')).json()).method],
   '307 after a POST': ['x', async () => (await (await post('/redirect?status=307')).json()).body],
@@ -150,8 +159,14 @@ const FETCH = {
 }
 
 const COOKIES = {
-  'a cookie from the server': ['sid=1', () => withCookies(() => setCookie('sid=1; HttpOnly').then(() => sentCookies()))],
-  'reading set-cookie': ['null', () => withCookies(async () => (await fetch('/cookie?set=sid=1')).headers.get('set-cookie'))],
+  'a cookie from the server': [
+    'sid=1',
+    () => withCookies(() => setCookie('sid=1; HttpOnly').then(() => sentCookies())),
+  ],
+  'reading set-cookie': [
+    'null',
+    () => withCookies(async () => (await fetch('/cookie?set=sid=1')).headers.get('set-cookie')),
+  ],
   'document.cookie without HttpOnly': [
     'theme=dark; sid=1; theme=dark',
     () =>
@@ -164,7 +179,10 @@ const COOKIES = {
   ],
   'a cookie that has expired': [
     'undefined',
-    () => setCookie('sid=1; Max-Age=1').then(() => sleep(1100)).then(() => sentCookies()),
+    () =>
+      setCookie('sid=1; Max-Age=1')
+        .then(() => sleep(1100))
+        .then(() => sentCookies()),
   ],
   'a cookie for another path': ['undefined', () => setCookie('other=1; Path=/other').then(() => sentCookies())],
   'credentials: omit': [
@@ -176,7 +194,10 @@ const COOKIES = {
         return `${await sentCookies({ credentials: 'omit' })} ${await sentCookies()}`
       }),
   ],
-  'a cookie in a redirect': ['step=1', () => withCookies(async () => (await get('/cookie-and-redirect')).headers.cookie)],
+  'a cookie in a redirect': [
+    'step=1',
+    () => withCookies(async () => (await get('/cookie-and-redirect')).headers.cookie),
+  ],
   'a cookie in a handshake': [
     'sid=1',
     () =>
@@ -199,7 +220,14 @@ const SOCKETS = {
     'InvalidStateError, error, close 1006 false',
     () => socketEvents('/echo', (socket, log) => (log.push(attempt(() => socket.send('x'))), socket.close())),
   ],
-  'close without a code': ['open, close 1005 true', () => socketEvents('/echo', whenOpen(() => {}))],
+  'close without a code': [
+    'open, close 1005 true',
+    () =>
+      socketEvents(
+        '/echo',
+        whenOpen(() => {}),
+      ),
+  ],
   'close at the first of three messages': [
     'open, message a, close 1005 true',
     () => socketEvents('/three', (socket) => socket.addEventListener('message', () => socket.close())),
@@ -210,15 +238,27 @@ const SOCKETS = {
   'invalid UTF-8': ['open, error, close 1006 false', () => socketEvents('/bad-utf8')],
   'bufferedAmount after send': [
     'open, 3, close 1005 true',
-    () => socketEvents('/quiet', whenOpen((socket, log) => (socket.send('abc'), log.push(socket.bufferedAmount)))),
+    () =>
+      socketEvents(
+        '/quiet',
+        whenOpen((socket, log) => (socket.send('abc'), log.push(socket.bufferedAmount))),
+      ),
   ],
   'close(1001)': [
     'open, InvalidAccessError, close 1005 true',
-    () => socketEvents('/quiet', whenOpen((socket, log) => log.push(attempt(() => socket.close(1001))))),
+    () =>
+      socketEvents(
+        '/quiet',
+        whenOpen((socket, log) => log.push(attempt(() => socket.close(1001)))),
+      ),
   ],
   'a binary message': [
     'open, message [object Blob], close 1005 true',
-    () => socketEvents('/echo', whenOpen((socket) => (socket.send(new Uint8Array(1)), once(socket, 'message')))),
+    () =>
+      socketEvents(
+        '/echo',
+        whenOpen((socket) => (socket.send(new Uint8Array(1)), once(socket, 'message'))),
+      ),
   ],
 }
 
@@ -228,8 +268,14 @@ const XHR = {
     '1 loadstart upload loadstart upload load upload loadend 2 3 4 load loadend; status 200',
     async () => (await xhrEvents('POST', '/warm', { body: 'x' })).log,
   ],
-  'a network error': ['1 loadstart 4 upload error upload loadend error loadend; status 0', async () => (await xhrEvents('GET', '/drop')).log],
-  'a timeout': ['1 loadstart 4 upload timeout upload loadend timeout loadend; status 0', async () => (await xhrEvents('GET', '/hang', { timeout: 50 })).log],
+  'a network error': [
+    '1 loadstart 4 upload error upload loadend error loadend; status 0',
+    async () => (await xhrEvents('GET', '/drop')).log,
+  ],
+  'a timeout': [
+    '1 loadstart 4 upload timeout upload loadend timeout loadend; status 0',
+    async () => (await xhrEvents('GET', '/hang', { timeout: 50 })).log,
+  ],
   abort: [
     '1 loadstart 4 upload abort upload loadend abort loadend; status 0; state 0',
     async () => {
@@ -247,7 +293,10 @@ const XHR = {
   'JSON as the response type': [
     'application/x-www-form-urlencoded;charset=UTF-8 a=1 true',
     async () => {
-      const { response } = await xhrEvents('PUT', '/echo', { responseType: 'json', body: new URLSearchParams({ a: '1' }) })
+      const { response } = await xhrEvents('PUT', '/echo', {
+        responseType: 'json',
+        body: new URLSearchParams({ a: '1' }),
+      })
       return `${response.headers['content-type']} ${response.body} ${response.constructor === Object}`
     },
   ],

@@ -15,7 +15,11 @@ const TABS = {
 
 describe.each(Object.entries(TABS))('a tab %s', (_, createTab) => {
   async function run(use, faults = []) {
-    const options = { services: { api: { run: new URL('server.mjs', import.meta.url) } }, actions: 0, longOutages: false }
+    const options = {
+      services: { api: { run: new URL('server.mjs', import.meta.url) } },
+      actions: 0,
+      longOutages: false,
+    }
     const { violations } = await runWith(define({ tab: createTab(use) }, options), { faults, calmAtMs: 10_000 })
     expect(violations).toEqual([])
   }
