@@ -65,7 +65,8 @@ export function packageOfFrame({ file }: Pick<StackFrame, 'file'>): string | und
 }
 
 function pathOf(file: string): string {
-  if (!file.startsWith('file://')) return file
+  // Vite marks some imports of a test in a DOM environment with a query.
+  if (!file.startsWith('file://')) return file.replace(/\?import$/, '')
   const path = file.replace(/^file:(?:\/\/\/(?=[A-Za-z]:)|\/\/(?=\/))?|[?#].*/g, '')
   try {
     return decodeURIComponent(path)

@@ -7,6 +7,7 @@ test.each([
   ['at check (/home/copy (1)/a.js:3:4)', '/home/copy (1)/a.js'],
   ['at /home/copy (1)/a.js:3:4', '/home/copy (1)/a.js'],
   ['at async file:///home/copy%20(1)/a.js?v=2:3:4', '/home/copy (1)/a.js'],
+  ['at define (/home/a.cjs?import:3:4)', '/home/a.cjs'],
   ['at pays (twice) (/home/a:b/a.js:3:4)', '/home/a:b/a.js'],
   ['at new A (C:\\Program Files (x86)\\a.js:3:4)\r', 'C:\\Program Files (x86)\\a.js'],
   ['at file:///C:/100%/a.js:3:4', 'C:/100%/a.js'],
