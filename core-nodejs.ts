@@ -9,7 +9,7 @@ export { outsidePromises } from './nodejs/host/microtasks.ts'
 
 // Ordinary async objects as nodes.
 export { defineAsyncScenario } from './nodejs/async/scenario.ts'
-export { role } from './nodejs/async/definition.ts'
+export { role } from './nodejs/async/role.ts'
 export type {
   AsyncNode,
   AsyncScenarioDefinition,

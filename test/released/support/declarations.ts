@@ -190,8 +190,9 @@ class Comparison {
     this.properties(older, newer, place, use)
     for (const kind of [ts.SignatureKind.Call, ts.SignatureKind.Construct]) {
       const overloads = checker.getSignaturesOfType(newer, kind)
-      for (const [index, signature] of checker.getSignaturesOfType(older, kind).entries())
-        this.signatures(signature, overloads[index], place, use)
+      // `Parameters` and `ReturnType` read the last overload, so a new one must come before the released ones.
+      for (const [index, signature] of [...checker.getSignaturesOfType(older, kind)].reverse().entries())
+        this.signatures(signature, overloads.at(-1 - index), place, use)
     }
     const [oldValues, newValues] = [older.getStringIndexType(), newer.getStringIndexType()]
     if (oldValues && newValues) this.types(oldValues, newValues, place, use)
