@@ -71,7 +71,8 @@ function listFaults({ plan, result }: Story, style: Style): readonly string[] {
 /** What the nodes last said about themselves, which is the best clue to a violation that has no explanation. */
 function listLastNotes({ result, violation }: Story, maxRows: number, style: Style): readonly string[] {
   const events = result?.trace?.events ?? []
-  const noted = events.filter(({ notes, atUs }) => notes.length > 0 && atUs > 0 && atUs / 1000 <= violation.atMs)
+  const ofNodes = events.filter(({ node, notes }) => node !== undefined && notes.length > 0)
+  const noted = ofNodes.filter(({ atUs }) => atUs > 0 && atUs / 1000 <= violation.atMs)
   // A note that a node keeps repeating takes one row.
   const latest = new Map(noted.map((event) => [JSON.stringify([event.node, event.notes[0]!.event]), event]))
   const newestFirst = [...latest.values()].sort((a, b) => b.number - a.number)

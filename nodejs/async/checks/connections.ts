@@ -65,7 +65,9 @@ export function describeSymptom(
     disconnected: `${node} has no connection and does not reconnect, although it stays connected without faults`,
     silent: `${node} has stopped polling: ${attempts}`,
   }
-  return { shape: symptom, summary: summaries[symptom], nodes: [node] }
+  const finding: Finding = { shape: symptom, summary: summaries[symptom], nodes: [node] }
+  if (symptom !== 'disconnected') return finding
+  return { ...finding, because: ['If its actions should leave it without one, it leaks a connection without faults.'] }
 }
 
 function maxOf(usages: readonly Usage[], field: keyof Usage): number {

@@ -77,7 +77,8 @@ export class StepCoverageLog implements TrafficObserver {
 
   private nameOf(step: Step): string {
     const kind = this.known.find(({ aim }) => matches(aim, step) && (aim.site !== undefined || !this.hasOwnSite(step)))
-    return kind?.label ?? describeKind(aimOf(step), step.site)
+    // Only some runs locate a step, so a site would make two kinds of one.
+    return kind?.label ?? describeKind(aimOf(step), undefined)
   }
 
   private hasOwnSite(step: Step): boolean {
