@@ -55,7 +55,7 @@ export function explanationOf(activity: Activity, violation: Violation): readonl
     {
       name: 'NOTES',
       about: 'on the simulated environment',
-      lines: activity.secrets.redactData(activity.trace.processes?.flatMap(({ notices }) => notices) ?? []),
+      lines: activity.secrets.redactData([...new Set(activity.trace.processes?.flatMap(({ notices }) => notices))]),
     },
   ].filter(({ lines }) => lines.length > 0)
 }

@@ -63,7 +63,8 @@ export class Client implements Remote {
   }
 
   hasCommitted({ scope, source }: Transaction): void {
-    this.pipes.trace('has committed to', () => scope.join(', '), source)
+    // The scope of an upgrade is empty if the database had no stores before it.
+    this.pipes.trace('has committed to', () => scope.join(', ') || 'the new database', source)
     if (!this.pipes.host.program.hasEnded) this.pipes.reachInBrowser(TAB_STEPS.commit)
   }
 
