@@ -2,6 +2,7 @@
  * What `checkOperations` finds, as plain data. `reports/operations` turns it into sentences. A path names data as the
  * options do: `orders`, `orders.status` or `bank/POST /charges`.
  */
+import { isTimeCell } from '../sim/encoding/time-cells.ts'
 import type { Guess } from './excuses.ts'
 import type { Cause, Damage, DroppedIndex, Remedy, SourceLocation } from './finding-cause.ts'
 import type { FindingJourney } from './journey-results.ts'
@@ -305,16 +306,6 @@ export function needsFault({ kind }: { readonly kind: TrialKind }): boolean {
 /** Whether nothing but times differ, as when a race puts back an older `updated_at`. Such findings come last. */
 export function differsOnlyInTimes({ differences }: { readonly differences: readonly Difference[] }): boolean {
   return differences.length > 0 && differences.every(({ now, serial }) => isTimeCell(now) && isTimeCell(serial))
-}
-
-/** A time cell is a masked column whose JSON is only a time that follows the clock. */
-export function isTimeCell(json = ''): boolean {
-  return /^"<time[^>]*>"$/.test(json)
-}
-
-/** Like `isTimeCell`, but also for a date with a time of day that is not masked. */
-export function isAnyTime(json = ''): boolean {
-  return isTimeCell(json) || /^"\d{4}-\d\d-\d\d[T ]\d\d:\d\d[\d:.+Z-]*"$/.test(json)
 }
 
 /** Every failure fails its check, except a warning that `failOn` lets pass. */

@@ -1,5 +1,6 @@
 /** Words what a serial run gives and what the trial gave, as Expected and Received. */
-import { type CallSummary, isAnyTime, type OperationFinding } from '../../checks/operation-results.ts'
+import type { CallSummary, OperationFinding } from '../../checks/operation-results.ts'
+import { isAnyTime } from '../../sim/encoding/time-cells.ts'
 import { omitQueueIndexes } from './queued-jobs.ts'
 import { clip } from '../text/text.ts'
 import { plural } from '../text/words.ts'

@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
-import { type LongWork, longWork } from '../../nodejs/async/long-work.ts'
+import { type LongWork, longWork } from '../../nodejs/helpers/long-work.ts'
 import { duration } from '../../reports/text/words.ts'
 
 /** Shorter work needs no sign of life, and a log should not fill up with them. */

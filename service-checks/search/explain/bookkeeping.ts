@@ -1,6 +1,7 @@
 /** Finds the writes that may stay when a request fails, such as that of a login middleware to `last_active_at`. */
 import { isIP } from 'node:net'
-import { type BookkeepingColumn, isTimeCell } from '../../../checks/operation-results.ts'
+import type { BookkeepingColumn } from '../../../checks/operation-results.ts'
+import { isTimeCell } from '../../../sim/encoding/time-cells.ts'
 import { distinct } from '../data/lists.ts'
 import { isSetFirst, tableUsesOf } from '../data/table-use.ts'
 import { numberIn } from '../judge/comparer.ts'

@@ -1,6 +1,7 @@
 /** Finds the read that went stale in a race, the write that it missed, and the write that relied on it. */
 import type { Cause, ContestedData } from '../../../checks/finding-cause.ts'
-import { type Difference, isAnyTime } from '../../../checks/operation-results.ts'
+import type { Difference } from '../../../checks/operation-results.ts'
+import { isAnyTime } from '../../../sim/encoding/time-cells.ts'
 import { mayRead, mayWrite } from '../../../stores/contract/data-access.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
 import { sortedBy, unique } from '../data/lists.ts'

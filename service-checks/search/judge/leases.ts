@@ -2,7 +2,7 @@
  * Recognises expired leases. A lease in a table stays there after it has expired. It is no half-done write if the next
  * call takes it over.
  */
-import { isTimeCell } from '../../../checks/operation-results.ts'
+import { isTimeCell } from '../../../sim/encoding/time-cells.ts'
 import { pathOf } from '../data/paths.ts'
 import type { TrialResult } from '../data/trial.ts'
 import type { Match } from './expiry.ts'

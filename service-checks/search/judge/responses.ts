@@ -1,5 +1,5 @@
 /** Judges the responses of a race whose data is right. */
-import { isTimeCell } from '../../../checks/operation-results.ts'
+import { isTimeCell } from '../../../sim/encoding/time-cells.ts'
 import { minus, unique } from '../data/lists.ts'
 import { responsePath } from '../data/paths.ts'
 import type { TrialResult } from '../data/trial.ts'

@@ -1,5 +1,6 @@
 /** Once a trial has ended, the services must work again. */
-import { type Difference, isTimeCell } from '../../../checks/operation-results.ts'
+import type { Difference } from '../../../checks/operation-results.ts'
+import { isTimeCell } from '../../../sim/encoding/time-cells.ts'
 import { timeOf } from '../data/instants.ts'
 import { pathOf } from '../data/paths.ts'
 import { type CallResult, type Changes, HANG_MS, type TrialResult } from '../data/trial.ts'

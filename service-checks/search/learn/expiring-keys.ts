@@ -1,5 +1,5 @@
 /** Learns from the serial runs what each pattern of expiring keys is used for. `judge/expiry.ts` has the rules. */
-import { isTimeCell } from '../../../checks/operation-results.ts'
+import { isTimeCell } from '../../../sim/encoding/time-cells.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import { unique } from '../data/lists.ts'
 import type { ExpiringKeys, KeyUse } from '../data/masks.ts'

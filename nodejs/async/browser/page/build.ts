@@ -11,7 +11,7 @@ import { UsageError } from '../../../../explore/usage-error.ts'
 import type { ProgramSpec } from '../../../host/program-spec.ts'
 import { PETREL } from '../../../host/stacks.ts'
 import { isInPackage } from '../../../modules/resolve-file.ts'
-import { announceWork } from '../../long-work.ts'
+import { announceWork } from '../../../helpers/long-work.ts'
 import type { BuildRequest, Bundle } from './bundle.ts'
 
 const BUILDER = join(PETREL, 'nodejs/async/browser/page/vite-build.js')
