@@ -73,7 +73,7 @@ export function subtleOf(later: Later, random: RandomBytes, newPrivateKey: NewPr
     const method = methods[name] ?? refused(`crypto.subtle.${name}`, 'Petrel does not simulate it yet.')
     subtle[name] = async (...items: never[]): Promise<unknown> => {
       const result = method(...items)
-      if (!later.program.isLegacy)
+      if (!later.program.isLegacy && later.program.settlesCryptoAtOnce?.() !== true)
         await new Promise<void>((resolve) => later.complete(`crypto.subtle.${name}`, resolve))
       return adopt(result)
     }

@@ -1,5 +1,5 @@
 import { TAB_STEPS } from '../../../../../sim/faults/tab-faults.ts'
-import type { NodeId } from '../../../../../sim/machine/machine.ts'
+import type { Millis, NodeId } from '../../../../../sim/machine/machine.ts'
 import { drainMicrotasks } from '../../../../host/microtasks.ts'
 import type { PagePipes } from '../../pipes.ts'
 import { type Classes, createClasses, type InterfaceName } from './classes.ts'
@@ -25,14 +25,23 @@ export class Client implements Remote {
   readonly created: Activity[] = []
   /** The calls of the current task. They travel as one message, which halves the events of a bulk write. */
   private readonly outbox: (() => void)[] = []
+  private endedAtMs: Millis | undefined
+  /** Whether a call was lost with the page, so that none after it may arrive. */
+  private isCutOff = false
 
   constructor(pipes: PagePipes, databases: Databases) {
     this.tab = pipes.host.id
     this.pipes = pipes
     this.databases = databases
     databases.pages.add(this)
-    const leave = (): void => pipes.toBrowser('indexeddb', 'the closing of its databases', () => databases.leave(this))
-    pipes.host.program.cleanups.push(leave)
+    const { program } = pipes.host
+    // Chromium settles these calls within the task, so a transaction outlives them. The standard promises only a later
+    // task, which is what they take outside a transaction.
+    program.settlesCryptoAtOnce = () => this.active.size > 0
+    program.cleanups.push(() => {
+      this.endedAtMs = pipes.kernel.elapsedMs
+      pipes.toBrowser('indexeddb', 'the closing of its databases', () => databases.leave(this))
+    })
   }
 
   /** Gives a backing the object that pages see. */
@@ -56,8 +65,11 @@ export class Client implements Remote {
     this.pipes.host.program.defer(() => {
       this.deactivateCreated()
       const tasks = this.outbox.splice(0)
-      this.pipes.toBrowser('indexeddb', 'a call to IndexedDB', () => {
-        if (this.databases.pages.has(this)) for (const one of tasks) one()
+      const sentAtMs = this.pipes.kernel.elapsedMs
+      const isDelayed = this.pipes.toBrowser('indexeddb', 'a call to IndexedDB', () => {
+        // In Chromium, the calls of a page's last task race with its end.
+        this.isCutOff ||= isDelayed && this.endedAtMs === sentAtMs
+        if (!this.isCutOff && this.databases.pages.has(this)) for (const one of tasks) one()
       })
     })
   }

@@ -139,7 +139,7 @@ export const RACES = {
     outcomes: ['undefined'],
   },
   'a put in pagehide': { ...writeAtUnload(false), outcomes: ['undefined'] },
-  'a put and commit() in pagehide': { ...writeAtUnload(true), outcomes: ['1'] },
+  'a put and commit() in pagehide': { ...writeAtUnload(true), outcomes: ['1', 'undefined'] },
   'an upgrade, and the other tab closes': {
     ...upgradeAfter((db) => (db.onversionchange = () => db.close())),
     outcomes: ['upgradeneeded'],
@@ -221,7 +221,7 @@ export const RACES = {
   // Chromium hashes small inputs at once, which no program can rely on.
   'awaiting a digest': {
     ...awaiting(() => crypto.subtle.digest('SHA-256', new Uint8Array(1_000_000))),
-    outcomes: ['TransactionInactiveError'],
+    outcomes: ['active'],
   },
 }
 
