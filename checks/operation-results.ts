@@ -2,7 +2,6 @@
  * What `checkOperations` finds, as plain data. `reports/operations` turns it into sentences. A path names data as the
  * options do: `orders`, `orders.status` or `bank/POST /charges`.
  */
-import { isTimeCell } from '../sim/encoding/time-cells.ts'
 import type { Guess } from './excuses.ts'
 import type { Cause, Damage, DroppedIndex, Remedy, SourceLocation } from './finding-cause.ts'
 import type { FindingJourney } from './journey-results.ts'
@@ -301,11 +300,6 @@ export interface OperationFinding {
 
 export function needsFault({ kind }: { readonly kind: TrialKind }): boolean {
   return kind !== 'serial' && !RACE_KINDS.has(kind)
-}
-
-/** Whether nothing but times differ, as when a race puts back an older `updated_at`. Such findings come last. */
-export function differsOnlyInTimes({ differences }: { readonly differences: readonly Difference[] }): boolean {
-  return differences.length > 0 && differences.every(({ now, serial }) => isTimeCell(now) && isTimeCell(serial))
 }
 
 /** Every failure fails its check, except a warning that `failOn` lets pass. */

@@ -1,12 +1,12 @@
 import { type CheckResult, type CheckText, problemsOf, verdictOf } from '../../checks/check-result.ts'
 import { DAMAGES } from '../../checks/finding-cause.ts'
 import {
-  differsOnlyInTimes,
   failsCheck,
   OPERATION_CHECKS,
   type OperationFinding,
   type ReportedFinding,
 } from '../../checks/operation-results.ts'
+import { differsOnlyInTimes } from '../../sim/encoding/time-cells.ts'
 import type { RouteCoverage } from '../../checks/suite-results.ts'
 import type { VerdictName, Violation } from '../../checks/verdict.ts'
 import type { Coverage } from '../../explore/coverage.ts'

@@ -9,3 +9,13 @@ export function isTimeCell(json = ''): boolean {
 export function isAnyTime(json = ''): boolean {
   return isTimeCell(json) || /^"\d{4}-\d\d-\d\d[T ]\d\d:\d\d[\d:.+Z-]*"$/.test(json)
 }
+
+interface Cells {
+  readonly now?: string | undefined
+  readonly serial?: string | undefined
+}
+
+/** Whether nothing but times differ, as when a race puts back an older `updated_at`. Such findings come last. */
+export function differsOnlyInTimes({ differences }: { readonly differences: readonly Cells[] }): boolean {
+  return differences.length > 0 && differences.every(({ now, serial }) => isTimeCell(now) && isTimeCell(serial))
+}

@@ -1,13 +1,13 @@
 import { DAMAGES } from '../../../checks/finding-cause.ts'
 import {
   type Difference,
-  differsOnlyInTimes,
   needsFault,
   OPERATION_CHECKS,
   type Symptom,
   type TrialKind,
   type WarningReason,
 } from '../../../checks/operation-results.ts'
+import { differsOnlyInTimes } from '../../../sim/encoding/time-cells.ts'
 import { sortedBy, unique } from '../data/lists.ts'
 import { findMocksOfFile, pathOf } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'
