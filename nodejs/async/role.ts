@@ -1,4 +1,4 @@
-/** Apart from the resolved definition, so that the public declarations need no types of Node.js. */
+/** `role()` is apart from the resolved definition, so that the public declarations need no types of Node.js. */
 import { UsageError } from '../../explore/usage-error.ts'
 import { mustPass } from '../../sim/validation/checked.ts'
 import { aRole, DEFINED_AT, isTab } from './role-check.ts'

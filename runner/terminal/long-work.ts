@@ -3,7 +3,7 @@ import { performance } from 'node:perf_hooks'
 import { type LongWork, longWork } from '../../nodejs/helpers/long-work.ts'
 import { duration } from '../../reports/text/words.ts'
 
-/** Shorter work needs no sign of life, and a log should not fill up with them. */
+/** Progress lines are of no use for shorter work, and must not fill a log. */
 const FIRST_AFTER_MS = 4000
 const THEN_EVERY_MS = 10_000
 const STANDARD_ERROR = 2

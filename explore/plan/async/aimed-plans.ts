@@ -107,7 +107,7 @@ function insertGap(plan: RunPlan, atMs: Millis, forMs: Millis): RunPlan {
   return { ...moveRecovery({ ...plan, calmAtMs: atMs }, atMs + forMs), calmAtMs: Math.max(atMs, plan.calmAtMs) + forMs }
 }
 
-/** The next action comes once the step is under way, and the step is held up until that action has had its effect. */
+/** The next action comes once the step is in flight, and the step is held up until that action has had its effect. */
 const NEXT_ACTION_AFTER_MS = [50, 300] as const
 const MIN_OVERTAKEN_MS = 800
 

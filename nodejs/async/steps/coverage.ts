@@ -15,7 +15,7 @@ import type { PendingTimer } from './process-sites.ts'
 
 /** TCP hides these. */
 const DATAGRAM_KINDS: ReadonlySet<FaultKind> = new Set(['loss', 'duplication', 'corruption'])
-/** These act once, when they begin, although they have a length. */
+/** Faults of these kinds act once, when they begin, although they have a length. */
 const ONE_TIME_KINDS: ReadonlySet<FaultKind> = new Set(['idle-drop', 'http-error'])
 const LOCAL_TYPES: ReadonlySet<StepType> = new Set(['write', 'browser'])
 /** Bounds the kinds that only faults reveal, in case their names are data. */

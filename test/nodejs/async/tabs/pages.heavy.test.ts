@@ -184,7 +184,7 @@ describe('the user of a page', () => {
     expect(summariesOf(await run(later, refuse(1)))).toEqual(['the invariant returned false'])
   })
 
-  test('never begins an action while another is under way', async () => {
+  test('never begins an action while another is pending', async () => {
     const log = []
     const act = async () => {
       log.push('begins')

@@ -35,8 +35,8 @@ export class Client implements Remote {
     this.databases = databases
     databases.pages.add(this)
     const { program } = pipes.host
-    // Chromium settles these calls within the task, so a transaction outlives them. The standard promises only a later
-    // task, which is what they take outside a transaction.
+    // Chromium settles `crypto.subtle` within the task, so a transaction outlives such a call. Outside a transaction,
+    // the call takes a later task, as in the standard.
     program.settlesCryptoAtOnce = () => this.active.size > 0
     program.cleanups.push(() => {
       this.endedAtMs = pipes.kernel.elapsedMs
