@@ -1,11 +1,11 @@
 /** What the browser does between an API of a page and the wire: cookies, the cache, redirects and static files. */
-import { brotliDecompressSync, gunzipSync, inflateSync } from 'node:zlib'
 import { TAB_STEPS } from '../../../../sim/faults/tab-faults.ts'
 import type { Head } from '../../../builtins/http/fetch/exchange.ts'
 import { encodeHead } from '../../io/frames.ts'
 import type { IoHost } from '../../io/host.ts'
 import type { PagePipes } from '../pipes.ts'
 import type { HttpCache, StoredResponse } from './cache.ts'
+import { acceptedEncodings, type BodyDecoder, createBodyDecoder } from './content-encoding.ts'
 import type { Cookies } from './cookies.ts'
 import type { Courier } from './courier.ts'
 import { isLocal, readLocal } from './local-urls.ts'
@@ -43,11 +43,6 @@ const MAX_KEEPALIVE_BYTES = 65_536
 const LOCAL_RESPONSE_MS = 1
 /** A page has loaded once its network has been idle for this long, as in Playwright. */
 const LOADED_AFTER_IDLE_MS = 500
-const DECOMPRESSORS = new Map([
-  ['gzip', gunzipSync],
-  ['deflate', inflateSync],
-  ['br', brotliDecompressSync],
-])
 
 export class TabNetwork {
   readonly host: IoHost
@@ -180,28 +175,32 @@ export class TabNetwork {
     const wire = { to: this.destinationOf(url), bytes: this.encode(request), isHead: method === 'HEAD', keepalive }
     const parts: Buffer[] = []
     let store: ((body: Buffer) => void) | undefined
-    let decompress: ((body: Buffer) => Buffer) | undefined
-    return this.pool.send(wire, {
+    let decode: BodyDecoder
+    const cancel = this.pool.send(wire, {
       onHead: (whole) => {
         if (this.hasCredentials(request)) this.storeCookies(messages.listValues(whole, 'set-cookie'), url)
         const head = HIDDEN_HEADERS.reduce(messages.withoutHeader, whole)
         store = cache.prepare(request, head, this.host.elapsedMs)
-        decompress = DECOMPRESSORS.get(messages.listValues(head, 'content-encoding').join().toLowerCase())
+        decode = createBodyDecoder(head)
         listener.onHead(head)
       },
       onData: (part) => {
-        if ((store ?? decompress) !== undefined) parts.push(part)
-        if (decompress === undefined) listener.onData(part)
+        const content = decode(part)
+        if (content === undefined) {
+          cancel()
+          listener.onError(new Error('The response could not be decompressed.'))
+        } else if (content.length > 0) {
+          if (store !== undefined) parts.push(content)
+          listener.onData(content)
+        }
       },
       onEnd: () => {
-        const received = Buffer.concat(parts)
-        const body = decompress !== undefined && received.length > 0 ? decompress(received) : received
-        if (decompress !== undefined) listener.onData(body)
-        store?.(body)
+        store?.(Buffer.concat(parts))
         listener.onEnd()
       },
       onError: (error) => listener.onError(error),
     })
+    return cancel
   }
 
   private encode(request: TabRequest): Uint8Array {
@@ -214,6 +213,7 @@ export class TabNetwork {
       ['connection', 'keep-alive'],
       ['user-agent', USER_AGENT],
       ['accept', '*/*'],
+      ['accept-encoding', acceptedEncodings(messages.requestHeader(request, 'range') !== undefined)],
       ['accept-language', this.host.program.region.locale],
       ['referer', isSameOrigin ? page.origin + page.pathname + page.search : `${page.origin}/`],
       ...request.headers.filter(([name]) => !messages.isForbiddenHeader(name) && name !== 'user-agent'),

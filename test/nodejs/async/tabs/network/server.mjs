@@ -1,6 +1,13 @@
 /** The server of the snippets. It runs on a loopback port for Chromium, and as a simulated service for tabs. */
 import { createServer } from 'node:http'
-import { gzipSync } from 'node:zlib'
+import {
+  brotliCompressSync,
+  createBrotliCompress,
+  createDeflate,
+  createGzip,
+  deflateRawSync,
+  gzipSync,
+} from 'node:zlib'
 import { WebSocketServer } from 'ws'
 
 const counts = {}
@@ -10,6 +17,15 @@ const count = (name) => (counts[name] = (counts[name] ?? 0) + 1)
 const json = (response, value, headers = {}) =>
   response.writeHead(200, { 'content-type': 'application/json', ...headers }).end(JSON.stringify(value))
 const stream = (response) => response.writeHead(200, { 'content-type': 'text/event-stream' })
+
+const COMPRESSORS = { gzip: createGzip, deflate: createDeflate, br: createBrotliCompress }
+const ENCODED = {
+  'x-gzip': ['x-gzip', (text) => gzipSync(text)],
+  raw: ['deflate', (text) => deflateRawSync(text)],
+  twice: ['GZIP, br', (text) => brotliCompressSync(gzipSync(text))],
+  unknown: ['other', (text) => text],
+  corrupt: ['gzip', (text) => text.repeat(5)],
+}
 
 const ROUTES = {
   '/': ({ response }) => response.writeHead(200, { 'content-type': 'text/html' }).end('<title>blank</title>'),
@@ -37,6 +53,17 @@ const ROUTES = {
     response.writeHead(Number(query.get('status')), { location: query.get('to') ?? '/echo' }).end(),
   '/status': ({ response, query }) => response.writeHead(Number(query.get('is')), { 'x-one': ['a', 'b'] }).end('text'),
   '/gzip': ({ response }) => response.writeHead(200, { 'content-encoding': 'gzip' }).end(gzipSync('"inflated"')),
+  '/encoded': ({ response, query }) => {
+    const [encoding, encode] = ENCODED[query.get('as')]
+    response.writeHead(200, { 'content-encoding': encoding }).end(encode('"text"'))
+  },
+  '/compressed-events': ({ response, query }) => {
+    const compressor = COMPRESSORS[query.get('as')]()
+    const send = (text) => compressor.write(`data: ${text}\n\n`, () => compressor.flush())
+    compressor.pipe(stream(response.setHeader('content-encoding', query.get('as'))))
+    send('first')
+    setTimeout(send, 50, 'second')
+  },
   '/events': ({ response, query }) => stream(response).write(query.get('text')),
   '/resumed': ({ request, response }) => {
     const last = request.headers['last-event-id']

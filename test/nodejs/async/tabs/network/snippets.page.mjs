@@ -144,6 +144,18 @@ const FETCH = {
   'a data: URL with invalid base64': ['TypeError', () => fetch('data:;base64,*').catch(nameOf)],
   'a redirect to a data: URL': ['TypeError', () => fetch('/redirect?status=302&to=data:,hi').catch(nameOf)],
   'a compressed response': ['inflated', () => get('/gzip')],
+  'unusual encodings': [
+    'text,text,text,text',
+    () => Promise.all(['x-gzip', 'raw', 'twice', 'unknown'].map((as) => get(`/encoded?as=${as}`))).then(String),
+  ],
+  'a corrupt compressed response': ['TypeError', () => get('/encoded?as=corrupt').catch(nameOf)],
+  'the accepted encodings, and those for a range': [
+    'true identity',
+    async () => {
+      const accepted = async (headers) => (await get('/echo', { headers })).headers['accept-encoding']
+      return `${(await accepted({}))?.startsWith('gzip, deflate')} ${await accepted({ range: 'bytes=0-' })}`
+    },
+  ],
   'a form as the body': [
     'true',
     async () => {
@@ -342,6 +354,12 @@ const EVENT_SOURCE = {
     'open 1, message "first" #7, error 0, open 1, message "after 7" #7',
     () => streamEvents('/resumed', 5),
   ],
+  ...Object.fromEntries(
+    ['gzip', 'deflate', 'br'].map((as) => [
+      `events arrive before the end of a stream with ${as}`,
+      ['open 1, message "first" #, message "second" #', () => streamEvents(`/compressed-events?as=${as}`, 3)],
+    ]),
+  ),
   'a 502 ends it': ['error 2', () => streamEvents('/status?is=502', 1)],
   'another content type ends it': ['error 2', () => streamEvents('/warm', 1)],
   'a network error does not': ['error 0', () => streamEvents('/drop', 1)],
