@@ -55,8 +55,8 @@ interface Replay {
 
 /** Replays a token or recording and reports whether it was reproduced. Returns the exit code. */
 export async function replayCommand(given: string, options: ReplayOptions): Promise<number> {
-  const isRecording = existsSync(given) && statSync(given).isDirectory()
-  const ofSeed = isRecording || options.branch !== undefined ? undefined : await openSeed(given, options)
+  const ofSeed = options.branch === undefined ? await openSeed(given, options) : undefined
+  const isRecording = ofSeed === undefined && existsSync(given) && statSync(given).isDirectory()
   if (ofSeed === undefined && isBranch(options))
     return (await import('./branch.ts')).branchCommand(given, isRecording, options)
   if (isRecording) return replayRecordingCommand(given, options)

@@ -17,6 +17,15 @@ test('a scenario name instead of a token shows the trace of a seed, even if it p
   expect(status).toBe(0)
 })
 
+test.each(['orders', 'orders.v2'])('--seed selects the scenario %s, although a folder has that name', (name) => {
+  const folder = freshProject()
+  editMachine(folder, "name: 'register'", `name: '${name}'`)
+  writeFiles(folder, { [`${name}/index.js`]: '' })
+  const { status, stdout } = petrel(folder, ['replay', name, '--seed', '5', '--nemesis', 'none'])
+  expect(stdout).toContain('PASS: this seed has no violation (exit 0)')
+  expect(status).toBe(0)
+})
+
 test.runIf(EXTENDED)('--nemesis none also disables background packet loss', () => {
   const { stdout } = petrel(sharedProject(), ['run', 'register', '--runs', '20', '--nemesis', 'none'])
   expect(stdout).toMatch(/^ +faults +0 took effect/m)
