@@ -73,18 +73,18 @@ export function masked(name: string, value: string, secrets: Secrets): string {
 }
 
 export function bodyText(body: Uint8Array, headers: HttpHeaders): string {
-  const plain = decompress(body, headers)
+  const plain = decompress(body, headers, MAX_PAYLOAD_BYTES)
   return plain === undefined ? `<${plural(body.length, 'byte')}, ${encodingOf(headers)}>` : payloadText(plain)
 }
 
-/** The body may be unfinished. Of a compressed one, only the start is read. Undefined if it cannot be decompressed. */
-export function decompress(body: Uint8Array, headers: HttpHeaders): Uint8Array | undefined {
+/** The body may be unfinished. Of a compressed one, `maxBytes` are read. Undefined if it cannot be decompressed. */
+export function decompress(body: Uint8Array, headers: HttpHeaders, maxBytes = body.length): Uint8Array | undefined {
   const encoding = encodingOf(headers)
   if (encoding === 'identity' || body.length === 0) return body
   if (encoding !== 'gzip' && encoding !== 'deflate') return undefined
   try {
     const parts: Uint8Array[] = []
-    new Decompress((part) => void parts.push(part)).push(body.subarray(0, MAX_PAYLOAD_BYTES))
+    new Decompress((part) => void parts.push(part)).push(body.subarray(0, maxBytes))
     return concat(parts)
   } catch {
     return undefined

@@ -141,6 +141,7 @@ test('the sync of an earlier write does not make a later one durable', async () 
 test.each([
   ['plain', {}, (text) => Buffer.from(text)],
   ['compressed', { 'content-encoding': 'deflate' }, deflate],
+  ['long compressed', { 'content-encoding': 'deflate' }, deflateAfterPadding],
 ])('an event of a %s stream is shown whole when it arrives, and not with the head', async (_, headers, encode) => {
   const server = role({
     start(node) {
@@ -169,6 +170,12 @@ test.each([
 function deflate(text) {
   const header = text === 'hello' ? [0x78, 0x01] : []
   return Buffer.from([...header, 0, text.length, 0, 255 - text.length, 255, ...Buffer.from(text)])
+}
+
+/** Puts 35 kB of empty blocks after the first text. */
+function deflateAfterPadding(text) {
+  const padding = text === 'hello' ? Array.from({ length: 7000 }, () => deflate('')) : []
+  return Buffer.concat([deflate(text), ...padding])
 }
 
 test.each([
