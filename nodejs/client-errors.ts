@@ -49,6 +49,11 @@ export function shortMessageOf(error: unknown): string {
   return messageOf(error).split('\n\n', 1)[0]!
 }
 
+/** Whether a query of Testing Library found no element, or several. */
+export function isQueryFailure(error: unknown): boolean {
+  return (error as Error | undefined)?.name === 'TestingLibraryElementError'
+}
+
 function causesOf(error: unknown): readonly Thrown[] {
   const causes: Thrown[] = []
   const pending = [error]

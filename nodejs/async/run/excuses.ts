@@ -5,7 +5,7 @@ import type { Millis, NodeId } from '../../../sim/machine/machine.ts'
 import type { Step } from '../../../sim/traffic/step.ts'
 import type { TrafficObserver } from '../../../sim/traffic/traffic.ts'
 import type { World } from '../../../sim/world.ts'
-import { bugBehind, isConnectionFailure } from '../../client-errors.ts'
+import { bugBehind, isConnectionFailure, isQueryFailure } from '../../client-errors.ts'
 import type { ConnectionLog } from './connection-log.ts'
 
 export class FaultReach implements TrafficObserver {
@@ -56,7 +56,7 @@ export class FaultReach implements TrafficObserver {
    * reports with an error of its own. An element that stays missing fails the check that actions succeed again.
    */
   explainsMissingElement(error: unknown, id: NodeId): boolean {
-    return (error as Error | undefined)?.name === 'TestingLibraryElementError' && this.hasReached(id)
+    return isQueryFailure(error) && this.hasReached(id)
   }
 
   /** A fault spreads along connections and within a browser. Its effects may last, as an open circuit breaker does. */

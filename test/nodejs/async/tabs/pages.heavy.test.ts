@@ -215,6 +215,14 @@ describe('the user of a page', () => {
     expect(summariesOf(await run(later, refuse(1)))).toEqual(['the invariant returned false'])
   })
 
+  test('sees the document below the headline if nothing catches a failed query', async () => {
+    const start = (_, { document }) => within(document.body).getByText('Never shown')
+    const [{ summary, because }] = (await runPage(tabOf(builtPage('', '<p>Welcome</p>'), { start }))).violations
+    expect(summary).toContain('Never shown')
+    expect(summary).not.toContain('Welcome')
+    expect(because.join()).toContain('Welcome')
+  })
+
   test('is not shown the whole document if start waits in vain', async () => {
     const start = (_, { document }) => within(document.body).findByText('Never shown')
     const scenario = define({ api, tab: tabOf(builtPage(SHOW_ITEMS), { start }) }, { actions: 0, maxRecoveryMs: 3000 })
