@@ -15,6 +15,8 @@ const KEYS = 2
 const OPERATIONS_PER_PHASE = 200
 /** While followers stall, requests time out and are sent again, but the leader does not yet step down. */
 const STALL_MS = 800
+/** A write that is applied twice shows only if another write comes between. About one stall in three causes that. */
+const STALLS_PER_KILL = sized(1, 6)
 const TIMEOUTS = { SERVER_TIMEOUT: '100ms', ELECTION_INTERVAL: ['1s', '2s'] }
 const PATIENT = { timeout: 120_000 }
 
@@ -62,17 +64,22 @@ async function recordUnderKills(clientCount: number, kills: number, ...upFlags: 
   const progress = async (): Promise<void> => {
     await expect.poll(countAnswers, PATIENT).toBeGreaterThan(countAnswers() + OPERATIONS_PER_PHASE)
   }
-  await progress()
-  for (let kill = 0; kill < kills; kill++) {
-    await expect.poll(() => up.text().match(/is up at/g)?.length, PATIENT).toBe(SERVERS + kill)
-    const [, leader] = [...up.text().matchAll(/^(n\d) +leads/gm)].at(-1)!
-    const processes = processesIn(up.text())
-    const followers = [...processes].filter(([server]) => server !== leader)
+  const findLeader = (): string => [...up.text().matchAll(/^(n\d) +leads/gm)].at(-1)![1]!
+  const stallFollowers = async (): Promise<void> => {
+    const leader = findLeader()
+    const followers = [...processesIn(up.text())].filter(([server]) => server !== leader)
     for (const [, pid] of followers) process.kill(pid, 'SIGSTOP')
     await setTimeout(STALL_MS)
     for (const [, pid] of followers) process.kill(pid, 'SIGCONT')
-    await progress()
-    process.kill(processes.get(leader!)!, 'SIGKILL')
+  }
+  await progress()
+  for (let kill = 0; kill < kills; kill++) {
+    await expect.poll(() => up.text().match(/is up at/g)?.length, PATIENT).toBe(SERVERS + kill)
+    for (let stall = 0; stall < STALLS_PER_KILL; stall++) {
+      await stallFollowers()
+      await progress()
+    }
+    process.kill(processesIn(up.text()).get(findLeader())!, 'SIGKILL')
     await progress()
   }
   over.abort()
