@@ -7,10 +7,10 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, posix, relative, resolve, sep } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { parseSync } from 'oxc-parser'
 import { build } from 'rolldown'
 
-const BUNDLED = /^(?:index\.js|(?:api|sim|checks|explore|nodes|scenarios|nodejs|stores|service-checks|reports)\/)/
 /**
  * The modules that are not merged. The agent finds its own files by their paths, and pages embed the text of functions,
  * which merging may rename.
@@ -66,7 +66,9 @@ async function mergeModules(dist) {
   const loadedBy = staticImportsIn(dist)
   const rootModules = loadedBy('index.js')
   const publicModules = [...loadedBy('index.js', 'runner/testing/index.js')]
-  const modules = new Set(publicModules.filter((path) => BUNDLED.test(path) && !NOT_BUNDLED.test(path)))
+  const { ownFolderOf } = await import(pathToFileURL(join(dist, 'sim/process/own-folders.js')).href)
+  const isBundled = (path) => path === 'index.js' || ownFolderOf(path)?.isBundled === true
+  const modules = new Set(publicModules.filter((path) => isBundled(path) && !NOT_BUNDLED.test(path)))
   const pathOf = (file) => relative(dist, resolve(dist, file)).replaceAll(sep, '/')
   const paths = readdirSync(dist, { recursive: true }).map(pathOf).sort()
   const pathsMatching = (pattern) => paths.filter((path) => pattern.test(path))

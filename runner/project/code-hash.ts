@@ -2,21 +2,13 @@ import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { OWN_FOLDERS } from '../../sim/process/own-folders.ts'
 
 /** The directories whose code affects the outcome of a run. */
-const DECIDING_FOLDERS = [
-  'checks',
-  'explore',
-  'nodes',
-  'nodejs',
-  'scenarios',
-  'stores',
-  'service-checks/journeys',
-  'service-checks/script',
-  'service-checks/search',
-  'service-checks/simulated',
-  'sim',
-]
+const DECIDING_FOLDERS = Object.entries(OWN_FOLDERS).flatMap(([folder, { decidesRuns }]) => {
+  if (typeof decidesRuns === 'boolean') return decidesRuns ? [folder] : []
+  return decidesRuns.map((subfolder) => `${folder}/${subfolder}`)
+})
 
 let shippedCode: Buffer | undefined
 

@@ -1,8 +1,6 @@
+import { ownFolderOf } from './own-folders.ts'
 import { isPackageFrame, parseStack, positionOf, type StackFrame } from './stack.ts'
 
-/** Petrel's own folders, relative to where it is installed. */
-const OWN =
-  /^(?:sim|checks|explore|nodes|scenarios|runtime|commands|runner|nodejs|service-checks|stores|systems|reports|bench)\//
 /** Petrel's modules that call user code. Stack frames below them only show how the run was started. */
 const CALLERS =
   /^(?:sim\/process\/(?:handlers|processes)|explore\/run\/(?:asked|watch|run)|explore\/exhaustive\/[\w/-]+)\.[jt]s$/
@@ -33,5 +31,6 @@ export function framesUnderTest(stack: unknown): readonly StackFrame[] {
 
 function ownPath({ file }: StackFrame): string | undefined {
   const path = file.replaceAll('\\', '/')
-  return path.startsWith(HOME) && OWN.test(path.slice(HOME.length)) ? path.slice(HOME.length) : undefined
+  const relativePath = path.slice(HOME.length)
+  return path.startsWith(HOME) && ownFolderOf(relativePath) !== undefined ? relativePath : undefined
 }

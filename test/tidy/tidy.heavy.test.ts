@@ -1,6 +1,8 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { OWN_FOLDERS } from '../../sim/process/own-folders.ts'
+import buildSettings from '../../tsconfig.build.json' with { type: 'json' }
 import { FURTHER_PAGES } from '../docs/pages.ts'
 import { ROOT } from '../support/compiler.ts'
 import { forbiddenImports, importCycles, importsOf, lazyImportCycles, roomCycles } from './imports.ts'
@@ -24,6 +26,11 @@ describe('the project is tidy', () => {
   test('the checks cover the main source folders', () => {
     const folders = new Set(sources.map(({ path }) => folderOf(path)))
     expect([...folders]).toEqual(expect.arrayContaining([...DETERMINISTIC, 'runtime', 'reports', 'test', 'index.ts']))
+  })
+
+  test('the table of own folders has every folder that is built', () => {
+    const built = buildSettings.include.filter((place) => !place.endsWith('.ts'))
+    expect(Object.keys(OWN_FOLDERS).sort()).toEqual(built.sort())
   })
 
   test('each folder has only allowed imports', () => {
