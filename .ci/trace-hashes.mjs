@@ -21,7 +21,7 @@ for (const { name, load } of shippedScenarios) {
 if (process.argv[2] === undefined) {
   const { outsidePromises } = await built('index.js')
   const { loadUserCode } = await built('runner/project/load-user-code.js')
-  for (const path of ['examples/yjs/petrel.config.ts', 'test/nodejs/async/systems/petrel.config.mjs']) {
+  for (const path of ['examples/yjs/petrel.config.ts', 'test/async-nodes/systems/petrel.config.mjs']) {
     const [scenario] = (await loadUserCode(path)).config.scenarios
     await scenario.prepare()
     for (let seed = 1; seed <= 20; seed++) {

@@ -8,8 +8,8 @@ export type { NodeClientOptions, NodeClientWork, NodeOperation } from '../nodejs
 export { outsidePromises } from '../nodejs/host/microtasks.ts'
 
 // Ordinary async objects as nodes.
-export { defineAsyncScenario } from '../nodejs/async/scenario.ts'
-export { role } from '../nodejs/async/role.ts'
+export { defineAsyncScenario } from '../async-nodes/scenario.ts'
+export { role } from '../async-nodes/role.ts'
 export type {
   AsyncNode,
   AsyncScenarioDefinition,
@@ -22,4 +22,4 @@ export type {
   NodeStorage,
   Role,
   RoleObjects,
-} from '../nodejs/async/types.ts'
+} from '../async-nodes/types.ts'

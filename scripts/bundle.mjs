@@ -16,8 +16,8 @@ import { build } from 'rolldown'
  * which merging may rename.
  */
 const NOT_BUNDLED = /^(?:service-checks\/agent|reports\/(?:run-page|timeline))\//
-/** Every run needs most of these two. The other areas are merged folder by folder. */
-const MERGED_WHOLE = new Set(['sim', 'checks'])
+/** Every run needs most of one of these if it needs any. The other areas are merged folder by folder. */
+const MERGED_WHOLE = new Set(['sim', 'checks', 'async-nodes'])
 /** These keep a file of their own: `user-frame.ts` recognises them by name in stack traces. */
 const NOT_MERGED = [
   'sim/process/handlers.js',

@@ -7,4 +7,4 @@ for major in 20.19 22 24 26; do
 done
 # Programs use Node's own library, where a new version may add a source of time or randomness that no seed controls.
 services
-PATH=$work/node-26/bin:$PATH tests 'tests of programs on Node 26' --project '!extended' test/{nodejs,stores,service-checks}
+PATH=$work/node-26/bin:$PATH tests 'tests of programs on Node 26' --project '!extended' test/{nodejs,async-nodes,stores,service-checks}

@@ -11,6 +11,7 @@ interface FolderTraits {
 /** Every folder of source code that is built into the package. The build script reads this too, so it has no imports. */
 export const OWN_FOLDERS: Readonly<Record<string, FolderTraits>> = {
   api: { decidesRuns: false, hostsPrograms: false, isBundled: true },
+  'async-nodes': { decidesRuns: true, hostsPrograms: true, isBundled: true },
   bench: { decidesRuns: false, hostsPrograms: false, isBundled: false },
   checks: { decidesRuns: true, hostsPrograms: false, isBundled: true },
   commands: { decidesRuns: false, hostsPrograms: false, isBundled: false },

@@ -29,6 +29,7 @@ export const LIBRARY = [
   'scenarios',
   'reports',
   'nodejs',
+  'async-nodes',
   'stores',
   'service-checks',
   'runner',

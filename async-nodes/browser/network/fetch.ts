@@ -1,0 +1,147 @@
+/** `fetch`, `Request` and `sendBeacon` of a tab. */
+import { HeldAnswer } from '../../../nodejs/builtins/http/fetch/held-answer.ts'
+import { responseOf } from '../../../nodejs/builtins/http/fetch/response.ts'
+import { adopt } from '../../../nodejs/host/realm/adopt.ts'
+import { forms } from '../../../nodejs/host/running.ts'
+import { isWindow } from '../events.ts'
+import { type Body, readBody, whenRead } from './bodies.ts'
+import { fetchLocal, isLocal } from './local-urls.ts'
+import { type FinalHead, type HeaderPairs, REQUEST_DEFAULTS, type TabRequest } from './messages.ts'
+import type { TabNetwork } from './network.ts'
+
+/** A request whose body may not have been read yet. */
+interface Draft extends Omit<TabRequest, 'body'> {
+  readonly body: Body | Promise<Body>
+  readonly signal: AbortSignal | null | undefined
+}
+
+const EMPTY_STATUSES = new Set([0, 101, 204, 205, 304])
+const COMMON_METHODS = new Set(['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE'])
+/** With other options, Node's `Request` validates the call. It costs as much as simulating the request. */
+const COMMON_OPTIONS = new Set(['method', 'headers', 'body', 'signal'])
+
+export function createRequestClass(network: TabNetwork): typeof Request {
+  const NodeRequest = forms.classes.Request
+  return class Request extends NodeRequest {
+    /** Node accepts only its own signals, and follows them by a weak reference, which depends on the collector. */
+    constructor(input: unknown, init?: RequestInit) {
+      const isRequest = input instanceof NodeRequest
+      const url = isRequest ? input : network.resolve(input)
+      if (url === undefined) throw typeError(`Failed to construct 'Request': Failed to parse URL from ${String(input)}`)
+      super(url, init === undefined || init === null ? undefined : withoutSignal(init))
+      const signal = init?.signal === undefined && isRequest ? input.signal : init?.signal
+      Object.defineProperty(this, 'signal', { value: signal ?? network.setup.createSignal() })
+    }
+
+    static {
+      Object.defineProperty(this.prototype, 'clone', {
+        value(this: Request): Request {
+          return new Request(NodeRequest.prototype.clone.call(this), { signal: this.signal })
+        },
+        writable: true,
+        configurable: true,
+      })
+    }
+  }
+}
+
+export function createFetch(network: TabNetwork, RequestClass: typeof Request): typeof fetch {
+  return async function fetch(this: unknown, input, init) {
+    if (!isWindow(this)) throw typeError("Failed to execute 'fetch' on 'Window': Illegal invocation")
+    const draft = draftOfCommon(network, input, init ?? {}) ?? draftOf(new RequestClass(input, init))
+    const { url, method, signal } = draft
+    signal?.throwIfAborted()
+    if (isLocal(url)) return await fetchLocal(url)
+    network.announce(method, url)
+    return await new Promise<Response>((resolve, reject) => {
+      void whenRead(draft.body, (body) => exchange(network, draft, body, resolve, reject))?.catch(reject)
+    })
+  }
+}
+
+export function createSendBeacon(network: TabNetwork): (address: unknown, data?: unknown) => boolean {
+  const ignore = (): void => {}
+  const listener = { onHead: ignore, onData: ignore, onEnd: ignore, onError: ignore }
+  return function sendBeacon(address, data) {
+    const url = network.resolve(address)
+    if (url === undefined || !/^https?:$/.test(url.protocol))
+      throw typeError("Failed to execute 'sendBeacon' on 'Navigator': Beacons are only supported over HTTP(S).")
+    const body = readBody(data)
+    const knownBytes = 'bytes' in body ? (body.bytes?.length ?? 0) : data instanceof Blob ? data.size : 0
+    if (!network.hasKeepaliveRoom(knownBytes)) return false
+    network.announce('POST', url)
+    const request = { ...REQUEST_DEFAULTS, url, method: 'POST', credentials: 'include', keepalive: true } as const
+    void whenRead(body, (read) => void network.send(withBody(request, read), listener))
+    return true
+  }
+}
+
+export function withBody(request: Omit<TabRequest, 'body'>, { bytes, type }: Body): TabRequest {
+  const lacksType = type !== undefined && !request.headers.some(([name]) => name === 'content-type')
+  const headers: HeaderPairs = lacksType ? [...request.headers, ['content-type', type]] : request.headers
+  return { ...request, headers, body: bytes }
+}
+
+function draftOfCommon(network: TabNetwork, input: unknown, init: RequestInit): Draft | undefined {
+  const url = typeof input === 'string' || input instanceof URL ? network.resolve(input) : undefined
+  if (url === undefined || url.username !== '' || init instanceof forms.classes.Request) return undefined
+  const { method = 'GET', headers, body = null, signal } = init
+  const isValid = COMMON_METHODS.has(method) && (body === null || (typeof body === 'string' && method !== 'GET'))
+  if (!isValid || !Object.keys(init).every((name) => COMMON_OPTIONS.has(name))) return undefined
+  const pairs = headers === undefined ? [] : [...new Headers(headers)]
+  return { ...REQUEST_DEFAULTS, url, method, headers: pairs, body: readBody(body), signal }
+}
+
+function draftOf(request: Request): Draft {
+  const { url, method, headers, credentials, redirect, cache, keepalive, signal } = request
+  const read = async (): Promise<Body> => ({ bytes: new Uint8Array(await request.arrayBuffer()), type: undefined })
+  const body = request.body === null ? readBody(null) : read()
+  return { url: new URL(url), method, headers: [...headers], credentials, redirect, cache, keepalive, signal, body }
+}
+
+function exchange(
+  network: TabNetwork,
+  draft: Draft,
+  body: Body,
+  resolve: (response: Response) => void,
+  reject: (error: unknown) => void,
+): void {
+  const { signal, keepalive, method } = draft
+  if (signal?.aborted === true) return reject(signal.reason)
+  if (keepalive && !network.hasKeepaliveRoom(body.bytes?.length ?? 0)) return reject(typeError('Failed to fetch'))
+  const abort = (): void => {
+    reject(signal!.reason)
+    answer.abort(signal!.reason)
+  }
+  const answer = new HeldAnswer({
+    onFirst: (head) => {
+      if (head === undefined) return reject(typeError('Failed to fetch'))
+      const isEmpty = method === 'HEAD' || EMPTY_STATUSES.has(head.status)
+      resolve(createResponse(head as FinalHead, isEmpty ? undefined : answer))
+    },
+    onLast: () => signal?.removeEventListener('abort', abort),
+    toBodyError: (isStream) => typeError(isStream ? 'network error' : 'Failed to fetch'),
+  })
+  answer.exchange = { abort: network.send(withBody(draft, body), answer), resume: () => {} }
+  signal?.addEventListener('abort', abort)
+}
+
+function createResponse(head: FinalHead, answer: HeldAnswer | undefined): Response {
+  const response = responseOf(head.url.href.replace(/#.*/, ''), head, answer)
+  if (head.isRedirected) Object.defineProperty(response, 'redirected', { value: true })
+  if (head.status === 0) Object.defineProperty(response, 'type', { value: 'opaqueredirect' })
+  return response
+}
+
+/** `init` may be a `Request`, whose getters work only on the original object. */
+function withoutSignal(init: RequestInit): RequestInit {
+  const get = (_target: RequestInit, name: string | symbol): unknown =>
+    name === 'signal' ? undefined : Reflect.get(init, name, init)
+  return new Proxy({}, { get, ownKeys: () => Reflect.ownKeys(init), getOwnPropertyDescriptor: () => ENUMERABLE })
+}
+
+const ENUMERABLE = { enumerable: true, configurable: true } as const
+
+function typeError(message: string): TypeError {
+  return adopt(new TypeError(message))
+}

@@ -1,0 +1,68 @@
+import type { KernelEvent } from '../../sim/machine/kernel.ts'
+import type { ProcessKernel } from '../../sim/process/process-kernel.ts'
+import type { AnyMachine, NodeId } from '../../sim/machine/machine.ts'
+import type { NodeSpec } from '../../sim/node/node.ts'
+import type { ChannelEnd } from './channels.ts'
+import { HttpCache } from './network/cache.ts'
+import { Cookies } from './network/cookies.ts'
+import { Courier } from './network/courier.ts'
+import { LockTable } from './storage/lock-table.ts'
+import { TaskQueue } from './pipes.ts'
+import { type Items, SharedArea } from './storage/storage-areas.ts'
+import { Databases } from './storage/indexeddb/databases.ts'
+import { BROWSER_ROLE, browserNodeOf, type BrowserTask, type StorageSignal } from '../../sim/faults/tab-faults.ts'
+
+/** What a tab keeps across a reload. */
+export interface Session {
+  /** Its `sessionStorage`. */
+  readonly items: Items
+  address?: URL
+}
+
+interface WithKernel {
+  readonly kernel: ProcessKernel
+}
+
+/** What the tabs of one browser profile share in one run. It is a node, so that it acts while they are frozen or gone. */
+export class Profile {
+  readonly locks = new LockTable()
+  readonly storage = new SharedArea()
+  readonly channels = new Set<ChannelEnd>()
+  readonly cookies = new Cookies()
+  readonly httpCache = new HttpCache()
+  readonly courier = new Courier()
+  readonly databases = new Databases({
+    nowMs: () => this.kernel.elapsedMs,
+    after: (ms, task) => this.kernel.post(this.tasks.node, this.tasks.add(task), ms),
+  })
+  readonly tasks: TaskQueue
+  private kernel!: ProcessKernel
+  private readonly sessions = new Map<NodeId, Session[]>()
+
+  constructor(name: string) {
+    this.tasks = new TaskQueue(browserNodeOf(name))
+  }
+
+  get spec(): NodeSpec {
+    const machine: AnyMachine = {
+      start: () => ({}),
+      onMessage: () => {},
+      onTimer: (_state, { kernel }: WithKernel, timer: BrowserTask | StorageSignal) => {
+        this.kernel = kernel
+        if (timer.type === 'browser task') this.tasks.run(timer)
+        else this.databases.apply(timer.fault, timer.isOn)
+        this.courier.sendAll(kernel)
+      },
+      onKernel: (_state, { kernel }: WithKernel, event: KernelEvent) => this.courier.handle(kernel, event),
+    }
+    return { id: this.tasks.node, role: BROWSER_ROLE, machine: () => machine }
+  }
+
+  /** `session` counts how often the tab was closed. */
+  getSession(tab: NodeId, session: number): Session {
+    const ofTab = this.sessions.get(tab) ?? []
+    this.sessions.set(tab, ofTab)
+    ofTab[session] ??= { items: new Map() }
+    return ofTab[session]
+  }
+}

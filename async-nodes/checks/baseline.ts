@@ -1,0 +1,122 @@
+/** The run without faults that shows what is usual for a scenario. */
+import type { Millis } from '../../sim/machine/machine.ts'
+import { describeIgnoredMocks, listMocks } from '../ignored-mocks.ts'
+import { announceWork } from '../../nodejs/helpers/long-work.ts'
+import type { RunInput } from '../run/nodes.ts'
+import type { PendingTimer } from '../steps/process-sites.ts'
+import { listReplicas, type NodeProcess, type RunState } from '../run/process.ts'
+import type { NamedKind } from '../steps/kind-names.ts'
+import { StepSurvey } from '../steps/survey.ts'
+import { PERIOD_MS } from './connections.ts'
+import { readText, refuseDifferentRerun, refuseSharing } from './isolation.ts'
+import { type QuietResult, QuietRun } from './quiet-run.ts'
+
+/** The result of the run without faults. Its `usage` is what the nodes do when they have no actions. */
+export interface Baseline extends QuietResult {
+  /** The longest timer that the nodes may need in order to settle. */
+  readonly longestTimerMs: Millis
+  readonly timerLengthsMs: ReadonlySet<Millis>
+  /** Every value that a replica was seen to have. */
+  readonly values: ReadonlySet<string>
+  readonly hasLateGlobals: boolean
+  readonly kinds: readonly NamedKind[]
+  readonly idleEventsPerSecond: number
+  /** The timers that it did not wait for, so that their steps are unknown. */
+  readonly unreachedTimers: readonly PendingTimer[]
+  /** Says which mocks of the test runner have no effect. */
+  readonly ignoredMocks: readonly string[]
+  /** The error that ended the run, if any. */
+  readonly error: string | undefined
+}
+
+/** Outages do not wait for timers above this, such as a daily clean-up, unless one changes a replica. */
+const MAX_TIMER_MS = 600_000
+/** Reading replicas around each event is slow. Shared state shows in the first actions. */
+const MAX_COMPARED_ACTIONS = 40
+/** The survey waits for timers of up to a day, as long as the events meanwhile cost about a second. */
+const LATE_TIMERS = { maxMs: 25 * 3_600_000, maxEvents: 10_000 }
+/** The steps that a timer leads to come within this time. */
+const AFTER_TIMER_MS = 2000
+
+/** Throws a `UsageError` if the nodes share state, or if a run cannot be repeated. */
+export function measureBaseline(input: RunInput, faultPhaseMs: Millis): Baseline {
+  const { durationMs } = input.settings
+  const values = new Set<string>()
+  const timerLengthsMs = new Set<Millis>()
+  const isCompared = (): boolean => world.nowMs < durationMs && state.actions.size <= MAX_COMPARED_ACTIONS
+  const phrase = `Running ${input.definition.name} without faults`
+  const handled = (process: NodeProcess): void => {
+    // The actions are most of the work, and they are performed once more to see that the run repeats.
+    announceWork({ phrase, share: (state.actions.size + 1) / (2 * (input.operations.length + 1)) })
+    if (world.nowMs <= durationMs + PERIOD_MS)
+      for (const { lengthMs } of process.listTimers()) timerLengthsMs.add(lengthMs)
+    const text = isCompared() && process.isReady && process.role.read !== undefined ? readText(process) : undefined
+    if (text !== undefined) values.add(text)
+  }
+  announceWork({ phrase, share: 0 })
+  const run = new QuietRun(input, { seed: 1, verify: true, countsTimers: true, handled })
+  const { world, state } = run
+  const survey = new StepSurvey(world)
+  let turn = 0
+  state.around = (process, handle) => (isCompared() ? refuseSharing(state, process, turn++, handle) : handle())
+  const measured = run.use(() => {
+    run.runTo(durationMs)
+    const activeEvents = world.hash.events
+    run.runTo(durationMs + PERIOD_MS)
+    const idleEventsPerSecond = (world.hash.events - activeEvents) / (PERIOD_MS / 1000)
+    const [finding] = world.findings
+    const error = finding && `${finding.node} threw ${finding.summary} after ${Math.round(finding.atMs)} ms`
+    return {
+      ...run.measure(PERIOD_MS),
+      idleEventsPerSecond,
+      error,
+      ignoredMocks: findIgnoredMocks(state),
+      ...awaitLateTimers(run),
+    }
+  })
+  const kinds = survey.listKinds(faultPhaseMs)
+  const bySite = kinds.filter(({ aim }) => aim.site !== undefined)
+  input.sites.isNumbering = false
+  // A response has the site of its request.
+  input.sites.locatedRoles = new Set(bySite.flatMap(({ aim }) => [aim.role, aim.peerRole]))
+  refuseDifferentRerun(input, world)
+  const { neededTimerMs, error, ...quiet } = measured
+  const shortTimersMs = [...timerLengthsMs].filter((ms) => ms <= MAX_TIMER_MS)
+  return {
+    ...quiet,
+    longestTimerMs: shortTimersMs.reduce((max, ms) => Math.max(max, ms), neededTimerMs),
+    timerLengthsMs,
+    values,
+    hasLateGlobals: [...state.processes.values()].some(({ hasLateGlobals }) => hasLateGlobals),
+    kinds,
+    error: error && world.secrets.mask(error),
+  }
+}
+
+function findIgnoredMocks({ definition, processes }: RunState): readonly string[] {
+  const files = new Set([definition.file, ...definition.roles.map(({ spec }) => spec.file)])
+  const mocks = [...files].flatMap(listMocks)
+  if (mocks.length === 0) return []
+  return describeIgnoredMocks(mocks, new Set([...processes.values()].flatMap((process) => process.listLoadedFiles())))
+}
+
+/** Continues until each timer that is longer than the run so far has fired, so that the survey sees its steps. */
+function awaitLateTimers(run: QuietRun): Pick<Baseline, 'unreachedTimers'> & { readonly neededTimerMs: Millis } {
+  const { world, state } = run
+  const maxEvents = world.hash.events + LATE_TIMERS.maxEvents
+  const readAll = (): string => JSON.stringify(listReplicas(state).map(readText))
+  let coveredMs = PERIOD_MS
+  let neededTimerMs = 0
+  for (;;) {
+    const timers = [...state.processes.values()].flatMap((process) => process.listTimers())
+    const late = timers.filter(({ lengthMs }) => lengthMs > coveredMs).sort((a, b) => a.remainingMs - b.remainingMs)
+    const [next] = late
+    if (next === undefined) return { unreachedTimers: [], neededTimerMs }
+    const before = readAll()
+    const dueMs = world.nowMs + next.remainingMs + AFTER_TIMER_MS
+    if (dueMs > LATE_TIMERS.maxMs || !run.runTo(dueMs, maxEvents)) return { unreachedTimers: late, neededTimerMs }
+    coveredMs = next.lengthMs
+    const hadConverged = new Set(JSON.parse(before) as unknown[]).size === 1 && listReplicas(state).length > 1
+    if (!hadConverged && readAll() !== before) neededTimerMs = next.lengthMs
+  }
+}

@@ -1,0 +1,170 @@
+/** Validates the definition of a scenario of async nodes, and resolves its files. */
+import { existsSync } from 'node:fs'
+import { faultMenu, someProperties } from '../explore/scenario/checked-scenario.ts'
+import { UsageError } from '../explore/usage-error.ts'
+import { aPartOfANetwork } from '../sim/checked-options.ts'
+import type { AnyMachine } from '../sim/machine/machine.ts'
+import {
+  aFactor,
+  aFlag,
+  aFunction,
+  aMoment,
+  anyText,
+  aProbability,
+  aRecord,
+  aText,
+  type Check,
+  fits,
+  mustPass,
+  record,
+  valuesOf,
+  wholeFrom,
+} from '../sim/validation/checked.ts'
+import { globalScopeOf, type Scope } from '../nodejs/host/own-globals.ts'
+import type { ProgramSpec } from '../nodejs/host/program-spec.ts'
+import { machineOf } from '../nodejs/machine.ts'
+import { pathOf, specOf } from '../nodejs/program-options.ts'
+import { buildPage } from './browser/page/build.ts'
+import { needsBuild, Site } from './browser/page/site.ts'
+import { aRole, DEFINED_AT, isFile, isTab } from './role-check.ts'
+import type { AsyncScenarioDefinition, AsyncService, Role } from './types.ts'
+import { MAX_TIMEOUT_MS } from '../nodejs/host/timers.ts'
+
+export interface ResolvedRole extends Role {
+  readonly name: string
+  /** Its `file` is the one that defines `start`. */
+  readonly spec: ProgramSpec
+  /** Builds the role's page, unless the build is cached. */
+  readonly build?: () => void
+  /** The files of the role's page, which are read on the first call. */
+  readonly site?: () => Site
+}
+
+export interface ResolvedService {
+  readonly name: string
+  readonly machine: () => AnyMachine
+  readonly crashes: boolean
+  readonly file?: string
+}
+
+export interface Definition extends Omit<AsyncScenarioDefinition, 'roles' | 'services'> {
+  readonly roles: readonly ResolvedRole[]
+  readonly services: readonly ResolvedService[]
+  /** The file that has the definition. */
+  readonly file: string
+  /** The global object of the file that has the definition. */
+  readonly realm: Scope
+}
+
+const HOST_NAME = /^[a-z][\w.-]*$/i
+
+const aServiceKind = fits(
+  "a program, such as { run: './server.ts' }, or a database, such as postgres()",
+  (value) => 'run' in Object(value) || 'machine' in Object(value),
+)
+/** `specOf` validates the values of a program's options. */
+const PROGRAM_OPTIONS = [
+  'env',
+  'envFile',
+  'preload',
+  'cwd',
+  'modules',
+  'commands',
+  'arguments',
+  'projectFiles',
+  'files',
+  'host',
+  'disk',
+]
+const aProgram = record({
+  required: { run: fits('the path of a file', isFile) },
+  optional: { crashes: aFlag, ...Object.fromEntries(PROGRAM_OPTIONS.map((name) => [name, () => undefined])) },
+})
+const aService: Check = (value) => aServiceKind(value) ?? ('machine' in Object(value) ? aRecord : aProgram)(value)
+
+const aDefinition = record({
+  required: { name: aText, roles: valuesOf(aRole) },
+  optional: {
+    about: anyText,
+    services: valuesOf(aService),
+    actions: wholeFrom(0),
+    durationMs: aFactor,
+    timeoutMs: aFactor,
+    maxRecoveryMs: aMoment,
+    mayFail: aFunction,
+    always: valuesOf(aFunction),
+    eventually: valuesOf(aFunction),
+    gateway: aFlag,
+    maxSilenceMs: aFactor,
+    exactlyOnce: aFunction,
+    properties: someProperties,
+    newcomer: aFlag,
+    longOutages: aFlag,
+    decode: aFunction,
+    faults: faultMenu,
+    network: aPartOfANetwork,
+    evidence: aProbability,
+  },
+})
+
+/** The stack of `call` identifies the file that defines the scenario. */
+export function resolveDefinition(given: AsyncScenarioDefinition, call: Error): Definition {
+  const owner = `defineAsyncScenario(${given?.name ?? ''})`
+  mustPass(aDefinition, given, 'bad-scenario', owner)
+  const mistake = findMistake(given)
+  if (mistake !== undefined) throw new UsageError('bad-scenario', `${owner}: ${mistake}`)
+  return {
+    ...given,
+    file: pathOf(undefined, call),
+    realm: globalScopeOf(given),
+    roles: Object.entries(given.roles).map(([name, one]) => resolveRole(name, one, call)),
+    services: Object.entries(given.services ?? {}).map(([name, one]) => resolveService(name, one, call)),
+  }
+}
+
+export function hasActions({ actions = {} }: Role): boolean {
+  return Object.keys(actions).length > 0
+}
+
+/** The names of the roles and services that are not tabs. */
+export function listServers({ roles, services }: Definition): readonly string[] {
+  return [...roles.filter((one) => !isTab(one)), ...services].map(({ name }) => name)
+}
+
+function findMistake(given: AsyncScenarioDefinition): string | undefined {
+  const roles = Object.values(given.roles)
+  if (roles.length === 0) return 'roles is empty. Define at least one role.'
+  const invalid = Object.keys({ ...given.roles, ...given.services }).find((name) => !HOST_NAME.test(name))
+  if (invalid !== undefined)
+    return `"${invalid}" cannot be a host name. Start with a letter, and use only letters, digits, "-", "_" and ".".`
+  const tooLong = (['durationMs', 'maxSilenceMs'] as const).find((name) => (given[name] ?? 0) > MAX_TIMEOUT_MS)
+  if (tooLong !== undefined) return `${tooLong} is ${given[tooLong]}, but the limit is ${MAX_TIMEOUT_MS} (24 days).`
+  if (given.faults?.kinds?.includes('dead-connection') === true && given.maxSilenceMs === undefined)
+    return 'faults.kinds has "dead-connection", which needs maxSilenceMs.'
+  const hasRead = roles.some(({ read }) => read !== undefined)
+  if (given.exactlyOnce !== undefined && !hasRead) return 'exactlyOnce needs a role with read.'
+  if (roles.some(hasActions)) return undefined
+  if ((given.actions ?? 0) > 0) return 'the option actions is set, but no role has actions.'
+  const hasCheck = hasRead || (given.always ?? given.eventually ?? given.properties) !== undefined
+  return hasCheck || given.actions === 0
+    ? undefined
+    : 'no role has actions. Add some, or set actions: 0 to check only how the nodes start and reconnect.'
+}
+
+function resolveRole(name: string, given: Role, call: Error): ResolvedRole {
+  const definedAt = (Reflect.get(given, DEFINED_AT) as Error | undefined) ?? call
+  const file = typeof given.start === 'function' ? undefined : given.start
+  const spec = { ...specOf(file, given, definedAt), exports: {}, isAsyncNode: true, isTab: isTab(given) }
+  if (given.page === undefined) return { ...given, name, spec }
+  const entry = pathOf(given.page, definedAt)
+  if (!existsSync(entry)) throw new UsageError('no-such-file', `There is no page ${entry}.`)
+  let site: Site | undefined
+  const build = (): void => void (needsBuild(entry) && buildPage(entry, spec))
+  return { ...given, name, spec, build, site: () => (site ??= new Site(entry, spec)) }
+}
+
+function resolveService(name: string, service: AsyncService, call: Error): ResolvedService {
+  if ('machine' in service) return { name, machine: () => service.machine(name), crashes: false }
+  const spec = specOf(service.run, service, call)
+  return { name, machine: () => machineOf(spec), crashes: service.crashes === true, file: spec.file }
+}

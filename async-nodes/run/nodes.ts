@@ -1,0 +1,90 @@
+import type { NodeSpec, ScenarioInput } from '../../explore/scenario/scenario.ts'
+import type { Definition, ResolvedRole } from '../definition.ts'
+import { isTab } from '../role-check.ts'
+import { isArrival, type Layout, type Member, NEWCOMER } from '../layout.ts'
+import { type NodePlan, NodeProcess, type RunState } from './process.ts'
+import { Profile } from '../browser/profile.ts'
+import type { TrafficOptions } from '../../sim/traffic/traffic.ts'
+import type { World } from '../../sim/world.ts'
+import { ConnectionLog } from './connection-log.ts'
+import type { Sites } from '../steps/sites.ts'
+import { FaultReach } from './excuses.ts'
+
+/** A scenario's roles with the settings and actions of one run. */
+export interface RunInput extends Pick<ScenarioInput, 'settings' | 'operations'> {
+  readonly definition: Definition
+  readonly layout: Layout
+  readonly sites: Sites
+}
+
+export interface RunNodes {
+  readonly nodes: readonly NodeSpec[]
+  readonly state: RunState
+  readonly traffic: TrafficOptions
+}
+
+export function createNodes(input: RunInput, hasLateGlobals: boolean): RunNodes {
+  const { definition, layout, sites, settings, operations } = input
+  const members = layout.listMembers(settings)
+  const idsOf = (role: ResolvedRole): readonly string[] =>
+    members.filter((one) => one.role === role).map(({ id }) => id)
+  const balanced = definition.roles.filter(
+    (role) => definition.gateway === true && role.count !== undefined && !isTab(role),
+  )
+  const aliases = new Map(balanced.map((role) => [role.name, idsOf(role)]))
+  const profileNames = new Set(definition.roles.flatMap(({ browser }) => browser ?? []))
+  const profiles = new Map([...profileNames].map((name) => [name, new Profile(name)]))
+  const state: RunState = {
+    definition,
+    hasLateGlobals,
+    processes: new Map(),
+    actions: new Map(),
+    notes: [],
+    profiles,
+    sites,
+    aliases,
+    siteNeedsOf: undefined!,
+    log: undefined!,
+    reach: undefined!,
+    pageUrl: choosePageUrl(definition, members),
+  }
+  const watch = (world: World): void => {
+    const { plan, calmAtMs } = world.faultDriver
+    // The report of a dead connection names the line that waits on it.
+    const namesConnections = plan.some(({ kind }) => kind === 'dead-connection')
+    state.siteNeedsOf = (role) => ({
+      locatesSteps: namesConnections || (sites.locatedRoles?.has(role) ?? true),
+      timersFromMs: Number.isFinite(calmAtMs) ? calmAtMs : 0,
+    })
+    state.log = new ConnectionLog(world)
+    state.reach = new FaultReach(world, state.log)
+  }
+  const inOrder = [...operations].sort((a, b) => a.atMs - b.atMs || a.id - b.id)
+  const performers = inOrder.map(layout.assign(settings))
+  const plans = members.map(({ id, role }): NodePlan => {
+    const own = inOrder.filter((_, index) => performers[index] === id)
+    return { id, role, members: idsOf(role), operations: own }
+  })
+  const arrival = operations.find(isArrival)
+  const { newcomerRole } = layout
+  if (arrival !== undefined && newcomerRole !== undefined)
+    plans.push({ id: NEWCOMER, role: newcomerRole, members: idsOf(newcomerRole), operations: [], arrival })
+  const nodes = [
+    ...[...profiles.values()].map(({ spec }) => spec),
+    ...definition.services.map(({ name, machine }) => ({ id: name, role: name, machine })),
+    ...plans.map((plan) => ({
+      id: plan.id,
+      browser: plan.role.browser,
+      role: plan.arrival === undefined ? plan.role.name : NEWCOMER,
+      machine: () => new NodeProcess(plan, state).machine,
+    })),
+  ]
+  return { nodes, state, traffic: { aliases, watch } }
+}
+
+/** Pages come from the first server, so that their relative URLs reach it. */
+function choosePageUrl({ services, gateway }: Definition, members: readonly Member[]): string {
+  const server = members.find(({ role }) => !isTab(role))
+  const host = (gateway === true ? server?.role.name : server?.id) ?? services[0]?.name ?? 'localhost'
+  return `http://${host}/`
+}

@@ -1,0 +1,359 @@
+import type { PlannedOperation } from '../../explore/scenario/scenario.ts'
+import { UsageError } from '../../explore/usage-error.ts'
+import type { AnyMachine, Millis, NodeId } from '../../sim/machine/machine.ts'
+import type { CallSite } from '../../sim/process/call-site.ts'
+import { isConnectionFailure, messageOf, shortMessageOf } from '../../nodejs/client-errors.ts'
+import type { Program } from '../../nodejs/host/program.ts'
+import { examine, type Thrown } from '../../nodejs/host/thrown.ts'
+import { machineOf } from '../../nodejs/machine.ts'
+import { encodeValue } from '../data.ts'
+import type { Definition, ResolvedRole } from '../definition.ts'
+import { fatal, IoHost } from '../io/host.ts'
+import { createNode } from '../io/node.ts'
+import { createWebSocketClass } from '../io/sockets.ts'
+import { NodeScope } from '../isolation/scope.ts'
+import type { Member, PlannedAction } from '../layout.ts'
+import type { AsyncNode, NodeNote, Page } from '../types.ts'
+import { type ActionRecord, type Excuse, performAction } from './actions.ts'
+import { fetchTimers } from '../../nodejs/builtins/http/fetch/connection.ts'
+import { MAX_TIMEOUT_MS, type ProgramTimer, type ProgramTimers, type Timeout } from '../../nodejs/host/timers.ts'
+import { isBrowserTimer, Tab } from '../browser/tab.ts'
+import type { Profile } from '../browser/profile.ts'
+import type { ConnectionLog } from './connection-log.ts'
+import { type PendingTimer, ProcessSites, type SiteNeeds } from '../steps/process-sites.ts'
+import type { Sites } from '../steps/sites.ts'
+import type { FaultReach } from './excuses.ts'
+import { isPromise } from '../../sim/machine/promise.ts'
+
+/** What the nodes of one run have in common. */
+export interface RunState {
+  readonly definition: Definition
+  /** The latest process of each node. */
+  readonly processes: Map<NodeId, NodeProcess>
+  readonly actions: Map<number, ActionRecord>
+  readonly notes: NodeNote[]
+  readonly profiles: ReadonlyMap<string, Profile>
+  readonly sites: Sites
+  /** The nodes that the name of a role reaches through a gateway. */
+  readonly aliases: ReadonlyMap<string, readonly NodeId[]>
+  /** This field and the next two are set once the world exists. */
+  siteNeedsOf: (role: string) => SiteNeeds
+  log: ConnectionLog
+  reach: FaultReach
+  /** While timers are suspected of piling up: the sites whose timers have done something when they fired. */
+  firedSites?: Set<CallSite> | undefined
+  readonly pageUrl: string
+  /** Whether the nodes may define globals after they have started. */
+  hasLateGlobals: boolean
+  payloads?: Uint8Array[]
+  /** Wraps the handling of each event. */
+  around?: (process: NodeProcess, handle: () => void) => void
+}
+
+export interface NodePlan extends Member {
+  readonly members: readonly NodeId[]
+  /** The node's actions, in order of time. */
+  readonly operations: readonly PlannedOperation[]
+  /** The operation at which the newcomer starts. Other nodes have none. */
+  readonly arrival?: PlannedOperation
+}
+
+/** The result of running a check on a node's object. */
+export type Inspection<Value> = { readonly value: Value } | { readonly thrown: Thrown }
+
+type Start = (node: AsyncNode, page: Page | undefined) => unknown
+
+const DEFAULT_TIMEOUT_MS = 1000
+/** A user of a page types, and waits for several responses. */
+const DEFAULT_PAGE_TIMEOUT_MS = 10_000
+const RELOAD = 'reload'
+const MORE_ACTIONS = 'more actions'
+
+/** One process of an async node, from its start to a crash or the end of the run. */
+export class NodeProcess {
+  readonly id: NodeId
+  readonly role: ResolvedRole
+  readonly machine: AnyMachine
+  readonly begun: ActionRecord[] = []
+  object: unknown
+  hasStarted = false
+  /** The expected error with which `start` has failed, in this process or the one before. */
+  startError: string | undefined
+  private readonly plan: NodePlan
+  private readonly run: RunState
+  private sites!: ProcessSites
+  private host!: IoHost
+  private scope!: NodeScope
+  private tab: Tab | undefined
+  private hasActionsLeft = true
+  private moreActions: readonly PlannedOperation[] = []
+
+  constructor(plan: NodePlan, run: RunState) {
+    this.id = plan.id
+    this.role = plan.role
+    this.plan = plan
+    this.run = run
+    const inner = machineOf(
+      plan.role.spec,
+      () => this.main(),
+      (program, globals) => this.attach(program, globals),
+    )
+    const handle = (work: () => void): void => (run.around === undefined ? work() : run.around(this, work))
+    this.machine = {
+      ...inner,
+      onMessage: (...items) => handle(() => inner.onMessage(...items)),
+      onKernel: (...items) => handle(() => inner.onKernel!(...items)),
+      onTimer: (state, ctx, timer) => {
+        if (timer === MORE_ACTIONS) this.program.enter(() => void this.perform(this.moreActions))
+        else if (timer === RELOAD)
+          this.program.enter(() => this.tab!.reload('the user reloads a page that failed to load'))
+        else if (isBrowserTimer(timer))
+          for (const task of this.tab!.listTasks(timer)) handle(() => this.program.enter(task))
+        else handle(() => this.followTimer(timer, () => inner.onTimer!(state, ctx, timer)))
+      },
+    }
+  }
+
+  get program(): Program {
+    return this.host.program
+  }
+
+  /** Whether the node is up and `start` has returned. Checks read no other node. */
+  get isReady(): boolean {
+    return this.hasStarted && !this.program.hasEnded
+  }
+
+  get runningAction(): ActionRecord | undefined {
+    return this.begun.find(({ status }) => status === 'running')
+  }
+
+  get isBusy(): boolean {
+    return this.hasActionsLeft || this.runningAction !== undefined
+  }
+
+  get hasLateGlobals(): boolean {
+    return this.scope.hasLateGlobals
+  }
+
+  /** The actions that wait until the run has settled. */
+  get finalActions(): readonly PlannedOperation[] {
+    return this.plan.operations.filter(({ isFinal }) => isFinal === true)
+  }
+
+  /** The pending timers of the node's own code. */
+  listTimers(): readonly PendingTimer[] {
+    return this.listTimeouts().map((timer) => ({
+      lengthMs: timer._idleTimeout,
+      remainingMs: this.timers.remainingMs(timer),
+      repeats: timer._repeat !== null,
+      site: this.sites.ofTimer(timer),
+    }))
+  }
+
+  /** The host's paths of the modules that it has imported, or that its page has. */
+  listLoadedFiles(): readonly string[] {
+    const { family, place } = this.program
+    const imported = Object.keys(family.members[0]!.loader.Module._cache).map((path) => place.real(path))
+    return [...imported, ...(this.role.site?.().inputs ?? [])]
+  }
+
+  /** Has the node perform further actions. Call it between events. */
+  addActions(operations: readonly PlannedOperation[]): void {
+    this.moreActions = operations
+    this.hasActionsLeft = true
+    this.host.kernel.wake(MORE_ACTIONS)
+  }
+
+  /** Whether a fault has failed a request of the page while it was loading, and the user is free to reload it. */
+  get needsReload(): boolean {
+    const hasFailed = this.tab?.page !== undefined && this.tab.network.hasFailedToLoad
+    return hasFailed && this.run.reach.hasReached(this.id) && !this.program.hasEnded && this.runningAction === undefined
+  }
+
+  /** Call this between events. */
+  reload(): void {
+    this.tab!.network.hasFailedToLoad = false
+    this.host.kernel.wake(RELOAD)
+  }
+
+  /** The encoded result of the role's `read`. */
+  read(): Inspection<string> {
+    return this.inspect('read', async () => encodeValue(await this.role.read!(this.object)))
+  }
+
+  /** Runs a check between two events, with this node's clock and globals. */
+  inspect<Value>(name: string, check: () => Value | Promise<Value>): Inspection<Value> {
+    const { host, program } = this
+    const countCalls = (): number => host.refusedCalls + program.family.lastNumber
+    const callsBefore = countCalls()
+    let result: Inspection<Value> | undefined
+    host.isInspected = true
+    program.enter(async () => {
+      try {
+        result = { value: await check() }
+      } catch (error) {
+        result = { thrown: examine(error, program.place) }
+      }
+    })
+    host.isInspected = false
+    if (result !== undefined && countCalls() === callsBefore) return result
+    throw new UsageError(
+      'bad-scenario',
+      `${name} uses or waits for a timer, the disk or the network on ${this.id}. It must only look at memory.`,
+    )
+  }
+
+  private get timers(): ProgramTimers {
+    return this.program.family.members[0]!.timers as ProgramTimers
+  }
+
+  private listTimeouts(): readonly Timeout[] {
+    return this.program.hasEnded ? [] : this.timers.timeouts.filter((timer) => !fetchTimers.has(timer))
+  }
+
+  /** A timer does something if it sets a timer, opens a socket or is refreshed. */
+  private followTimer({ id }: ProgramTimer, fire: () => void): void {
+    const { firedSites } = this.run
+    const timer = firedSites && this.listTimeouts().find((one) => one.id === id)
+    const { lastNumber } = this.program.family
+    fire()
+    if (timer === undefined) return
+    const site = this.sites.ofTimer(timer)
+    if (site !== undefined && (this.program.family.lastNumber > lastNumber || this.timers.isArmed(timer)))
+      firedSites!.add(site)
+  }
+
+  private attach(program: Program, globals: Record<string, unknown>): NodeScope {
+    this.host = new IoHost(program, this.run.payloads)
+    this.startError = this.run.processes.get(this.id)?.startError
+    this.run.processes.set(this.id, this)
+    this.sites = new ProcessSites(program, this.run.sites, this.run.siteNeedsOf(this.role.name))
+    globals['fetch'] = this.sites.watchFetch(globals['fetch'] as typeof fetch)
+    globals['WebSocket'] = createWebSocketClass(this.host)
+    // Clients that were written for browsers do not connect without this.
+    Object.assign(globals['navigator'] as object, { onLine: true })
+    this.tab = this.openTab()
+    this.scope = new NodeScope(program, globals, this.run.definition.realm, this.tab?.install(globals))
+    // An idle object stays alive.
+    program.references++
+    return this.scope
+  }
+
+  private openTab(): Tab | undefined {
+    const { program, role, run } = this
+    if (role.browser === undefined) return undefined
+    // A tab outlives an uncaught error, so one that a fault explains is only noted.
+    program.onUncaught = (error, origin) => {
+      if (this.tab!.page?.handles(error, origin) === true) return
+      if (this.isExpected(error, this.host.elapsedMs)) program.ctx.note(`Uncaught ${messageOf(error)}`)
+      else program.crash(error)
+    }
+    this.host.onIdleConnection = (socket) => run.log.markIdle(this.id, socket)
+    return new Tab(this.host, {
+      profile: run.profiles.get(role.browser)!,
+      url: new URL(role.url ?? role.site?.().base ?? '/', run.pageUrl),
+      site: role.site?.(),
+      aliases: run.aliases,
+      hasIndexedDb: role.indexedDB !== false,
+      onRequest: (method, { pathname }) => this.sites.remember(method, pathname),
+    })
+  }
+
+  private async main(): Promise<void> {
+    const { program, run, isExpected } = this
+    const { arrival, members, operations } = this.plan
+    const { history } = program.ctx
+    if (arrival !== undefined && !history.begun(arrival.id)) {
+      await program.sleep(Math.max(0, arrival.atMs - history.elapsedMs!()))
+      history.invoke(arrival.id, arrival.input)
+      history.ok(arrival.id, null)
+    }
+    const loadDelayMs = this.tab?.chooseLoadDelayMs() ?? 0
+    if (loadDelayMs > 0) await program.sleep(loadDelayMs)
+    const startMs = this.host.elapsedMs
+    this.scope.beginStart()
+    try {
+      const { notes, aliases } = run
+      this.object = await this.start(createNode(this.host, { members, notes, aliases, isExpected }))
+    } catch (error) {
+      if (program.hasEnded) return
+      if (!isExpected(error, startMs)) return program.crash(error)
+      // A service that cannot reach its server while it starts exits, and its supervisor starts it again.
+      this.startError = shortMessageOf(error)
+      program.ctx.note(`start failed: ${this.startError}`)
+      program.die(1)
+    }
+    this.hasStarted = true
+    this.startError = undefined
+    this.scope.finishStart(run.hasLateGlobals)
+    await this.perform(operations.filter(({ isFinal }) => isFinal !== true))
+  }
+
+  private async start(node: AsyncNode): Promise<unknown> {
+    const { start, spec, site } = this.role
+    const page = site && (await this.tab!.loadPage(site()))
+    if (typeof start === 'function') return await (start as Start)(node, page)
+    const module = await node.import<{ readonly default?: unknown }>(spec.place.seen(spec.file))
+    if (typeof module.default === 'function') return await module.default(node, page)
+    throw new UsageError('bad-scenario', `${spec.file} must export its start function as the default export.`)
+  }
+
+  private async perform(operations: readonly PlannedOperation[]): Promise<void> {
+    const { program, run, findExcuse } = this
+    const hasPage = this.role.site !== undefined
+    const givenMs = run.definition.timeoutMs ?? (hasPage ? DEFAULT_PAGE_TIMEOUT_MS : DEFAULT_TIMEOUT_MS)
+    // A page has one keyboard, so its next action waits even for one that has timed out.
+    const context = { program, findExcuse, timeoutMs: Math.min(MAX_TIMEOUT_MS, givenMs), mayOverlap: !hasPage }
+    for (const { id, atMs, input } of operations) {
+      // An action that was due while the node was down is performed late, but none is performed twice.
+      if (run.actions.has(id)) continue
+      const waitMs = atMs - program.ctx.history.elapsedMs!()
+      await program.sleep(Math.max(0, waitMs))
+      const { role, action: name, seed } = input as PlannedAction
+      const record: ActionRecord = {
+        role,
+        action: name,
+        seed,
+        id,
+        node: this.id,
+        drawn: [],
+        uniques: [],
+        status: 'running',
+        startMs: this.host.elapsedMs,
+      }
+      const action = this.role.actions?.[name]
+      if (action === undefined)
+        throw new UsageError(
+          'bad-scenario',
+          `The run needs the action "${name}", which ${this.role.name} no longer has.`,
+        )
+      run.actions.set(id, record)
+      this.begun.push(record)
+      this.tab?.network.endLoading()
+      this.host.kernel.reach('action', name)
+      await performAction(record, (draw) => action(this.object, draw), context)
+    }
+    this.hasActionsLeft = false
+  }
+
+  private readonly isExpected = (error: unknown, sinceMs: Millis): boolean =>
+    this.findExcuse(error, sinceMs) !== undefined
+
+  private readonly findExcuse = (error: unknown, sinceMs: Millis): Excuse | undefined => {
+    const { reach, definition } = this.run
+    if (reach.explains(error, this.id, sinceMs)) return 'fault'
+    if (reach.explainsByStorage(error, this.tab?.pipes.storageFailedAtMs ?? -Infinity, sinceMs)) return 'fault'
+    if (this.role.site !== undefined && reach.explainsMissingElement(error, this.id)) return 'fault'
+    const accepts: unknown = definition.mayFail?.(error)
+    if (isPromise(accepts)) fatal('ERR_PETREL_ASYNC_MAY_FAIL', 'mayFail returned a promise. It must return a boolean.')
+    else if (accepts) return 'mayFail'
+    else if (isConnectionFailure(error) && !reach.hasReached(this.id))
+      this.program.crashAdvice = `No fault had reached ${this.id}. If this error is expected without one, accept it with mayFail.`
+    return undefined
+  }
+}
+
+/** The nodes that are up, have started and have a value. */
+export function listReplicas({ processes }: RunState): readonly NodeProcess[] {
+  return [...processes.values()].filter(({ isReady, role }) => isReady && role.read !== undefined)
+}

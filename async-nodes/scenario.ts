@@ -1,0 +1,113 @@
+import { NETWORK } from '../explore/scenario/define-scenario.ts'
+import type { Scenario, ScenarioInput, Topology } from '../explore/scenario/scenario.ts'
+import { planOperations } from '../explore/scenario/topology.ts'
+import { unknownHosts } from '../nodejs/builtins/sockets/unknown-hosts.ts'
+import { running } from '../nodejs/host/current.ts'
+import { hideDomInRuns } from '../nodejs/host/dom-environment.ts'
+import { limitInlining } from '../nodejs/host/inlining.ts'
+import { outsidePromises } from '../nodejs/host/microtasks.ts'
+import { Program } from '../nodejs/host/program.ts'
+import { type Baseline, measureBaseline } from './checks/baseline.ts'
+import { createProperties, supervisors } from './checks/properties.ts'
+import { RunSupervisor } from './checks/supervisor.ts'
+import { resolveDefinition } from './definition.ts'
+import { createFaultModel } from './fault-model.ts'
+import { unknownHost } from './io/host.ts'
+import { forwardSavedFunctions } from './isolation/saved-functions.ts'
+import { watchdog } from './isolation/watchdog.ts'
+import { isArrival, Layout } from './layout.ts'
+import { createNodes } from './run/nodes.ts'
+import type { AsyncScenarioDefinition, Role } from './types.ts'
+import { createWorkload } from './workload.ts'
+import type { Survey } from '../explore/scenario/survey.ts'
+import { Sites } from './steps/sites.ts'
+import { createSurvey } from './survey.ts'
+
+const DEFAULTS = { actions: 30, durationMs: 5000, calmAt: 0.6 }
+/** A real page makes about one run a second, so that a sweep of one screen takes about a minute. */
+const WITH_PAGE = { actions: 8, runs: 60 }
+/** Lower than for state machines, because actions are skipped and most of them fall into the fault phase. */
+const DEFAULT_EVIDENCE = 0.25
+
+// This cannot wait for the first scenario: by then, the test file has imported its libraries.
+forwardSavedFunctions()
+unknownHosts.subscribe((name) => {
+  if (running instanceof Program && running.spec.isAsyncNode === true) unknownHost(String(name), running)
+})
+
+/**
+ * Creates a scenario whose nodes are ordinary async objects. Without any assertion, it checks that nothing throws, that
+ * actions finish, that replicas converge and that connections settle. Throws a `UsageError` for an invalid definition.
+ */
+export function defineAsyncScenario<Roles extends Readonly<Record<string, Role>>>(
+  given: AsyncScenarioDefinition<Roles>,
+): Scenario {
+  const definition = resolveDefinition(given as unknown as AsyncScenarioDefinition, new Error('called'))
+  const { name, roles, services } = definition
+  hideDomInRuns()
+  const layout = new Layout(definition)
+  const clients = layout.defaultClients
+  const properties = createProperties(definition)
+  const sites = new Sites()
+  const hasPage = roles.some(({ page }) => page !== undefined)
+  let baseline: Baseline | undefined
+  const getBaseline = (): Baseline => {
+    if (baseline !== undefined) return baseline
+    for (const { site } of roles) site?.()
+    watchdog.start()
+    limitInlining()
+    const settings = scenario.defaults
+    const operations = planOperations(scenario, 1, settings, (_name, options) => options[0]!).filter(
+      (one) => !isArrival(one),
+    )
+    const input = { definition, layout, sites, settings, operations }
+    baseline = measureBaseline(input, settings.durationMs * DEFAULTS.calmAt)
+    return baseline
+  }
+  let survey: Survey | undefined
+  const getSurvey = (): Survey => (survey ??= createSurvey(definition, getBaseline()))
+  const topology = ({ settings, operations }: ScenarioInput): Topology => {
+    const input = { definition, layout, sites, settings, operations }
+    const { nodes, state, traffic } = createNodes(input, baseline?.hasLateGlobals ?? true)
+    const supervise: Topology['supervise'] = (world) => {
+      const supervisor = new RunSupervisor(input, state, world, getBaseline())
+      supervisors.set(world.nodes, supervisor)
+      return supervisor
+    }
+    return { protocol: {}, nodes, traffic, supervise }
+  }
+  const scenario: Scenario = {
+    name,
+    about: definition.about ?? `Async nodes: ${roles.map((role) => role.name).join(', ')}`,
+    defaults: {
+      nodes: layout.listMembers({ clients }).length + services.length,
+      clients,
+      operations: clients === 0 ? 0 : (definition.actions ?? (hasPage ? WITH_PAGE : DEFAULTS).actions),
+      durationMs: definition.durationMs ?? DEFAULTS.durationMs,
+    },
+    network: { ...NETWORK, ...definition.network },
+    calmAt: DEFAULTS.calmAt,
+    evidence: definition.evidence ?? DEFAULT_EVIDENCE,
+    faults: createFaultModel(definition),
+    hiddenState: true,
+    nodesAreGiven: true,
+    real: { clientsArePeers: true },
+    sourceFiles: [
+      ...roles.filter(({ start }) => typeof start !== 'function').map(({ spec }) => spec.file),
+      ...services.flatMap(({ file }) => file ?? []),
+    ],
+    workload: createWorkload(layout),
+    topology,
+    properties: () => properties,
+    prepare: () => outsidePromises(getBaseline),
+    asyncNodes: {
+      build: () => roles.forEach(({ build }) => build?.()),
+      ...(hasPage && { defaultRuns: WITH_PAGE.runs }),
+      survey: getSurvey,
+      longOutageMs: () => getSurvey().outagesMs[0],
+      assign: (settings) => layout.assign(settings),
+      listRemovable: (settings) => layout.listRemovable(settings),
+    },
+  }
+  return scenario
+}

@@ -1,0 +1,89 @@
+import type { Millis } from '../../sim/machine/machine.ts'
+import type { ProcessKernel } from '../../sim/process/process-kernel.ts'
+import { readRequestLine } from '../../sim/traffic/conversation.ts'
+import type { CallSite } from '../../sim/process/call-site.ts'
+import { asPetrel } from '../../nodejs/host/inline-client.ts'
+import type { Program } from '../../nodejs/host/program.ts'
+import type { Timeout } from '../../nodejs/host/timers.ts'
+import { type Capture, captureStack, type Sites } from './sites.ts'
+
+const PATH_OF_URL = /^(?:\w+:\/\/[^/?#]*)?([^?#]*)/
+
+export interface PendingTimer {
+  readonly lengthMs: Millis
+  readonly remainingMs: Millis
+  readonly repeats: boolean
+  /** Undefined if Node has set it, as it does for an idle socket. */
+  readonly site: CallSite | undefined
+}
+
+/** Capturing stacks would be a fifth of a run, so it happens only where a site can matter. */
+export interface SiteNeeds {
+  readonly locatesSteps: boolean
+  /** A timer that fires before this time is not looked at. */
+  readonly timersFromMs: Millis
+}
+
+/** Finds where one process sends, writes and sets timers. */
+export class ProcessSites {
+  private readonly program: Program
+  private readonly sites: Sites
+  private readonly locatesSteps: boolean
+  /** The site of the latest call of `fetch`, by method and path. Its request leaves when the caller has returned. */
+  private readonly requests = new Map<string, CallSite | undefined>()
+  private readonly captures = new WeakMap<object, Capture>()
+  private readonly timers = new WeakMap<Timeout, CallSite | undefined>()
+
+  constructor(program: Program, sites: Sites, { locatesSteps, timersFromMs }: SiteNeeds) {
+    this.program = program
+    this.sites = sites
+    this.locatesSteps = locatesSteps
+    const kernel = program.ctx.kernel as ProcessKernel
+    if (locatesSteps) kernel.findSite = (bytes) => this.findForCall(bytes)
+    program.onTimeoutSet = (timer) => {
+      const { _idleTimeout: lengthMs, _repeat: periodMs } = timer as Timeout
+      if (periodMs !== null || kernel.elapsedMs + lengthMs >= timersFromMs) this.captures.set(timer, captureStack())
+    }
+  }
+
+  watchFetch(nodeFetch: typeof fetch): typeof fetch {
+    if (!this.locatesSteps) return nodeFetch
+    return new Proxy(nodeFetch, {
+      apply: (target, self, items: Parameters<typeof fetch>) => {
+        this.rememberRequest(...items)
+        return Reflect.apply(target, self, items)
+      },
+    })
+  }
+
+  /** Call this while the code that makes the request is on the stack. */
+  remember(method: string, path: string): void {
+    if (this.locatesSteps) this.requests.set(`${method} ${path}`, this.find(captureStack()))
+  }
+
+  ofTimer(timer: Timeout): CallSite | undefined {
+    const capture = this.captures.get(timer)
+    if (capture !== undefined && !this.timers.has(timer))
+      this.timers.set(timer, this.find(capture, timer._repeat ?? undefined))
+    return this.timers.get(timer)
+  }
+
+  /** Invalid arguments are left for `fetch` to refuse. */
+  private rememberRequest(input: unknown, init?: RequestInit): void {
+    const request = input instanceof Request ? input : undefined
+    const url = input instanceof URL ? input.href : (request?.url ?? input)
+    const method: unknown = init?.method ?? request?.method ?? 'GET'
+    if (typeof url !== 'string' || typeof method !== 'string') return
+    this.remember(method.toUpperCase(), PATH_OF_URL.exec(url)![1] || '/')
+  }
+
+  private findForCall(bytes: Uint8Array | undefined): CallSite | undefined {
+    const request = bytes && readRequestLine(bytes)
+    return (request && this.requests.get(request.join(' '))) ?? this.find(captureStack())
+  }
+
+  private find(capture: Capture, periodMs?: Millis): CallSite | undefined {
+    // The first frame of a file reads its source map.
+    return asPetrel(() => this.sites.find(capture, this.program.stackOf, periodMs))
+  }
+}
