@@ -1,4 +1,5 @@
 import type { Fault } from '../../sim/faults/faults.ts'
+import { effectOnPage, isTabFault } from '../../sim/faults/tab-faults.ts'
 import type { Millis } from '../../sim/machine/machine.ts'
 import type { SimulatedNode } from '../../sim/node/node.ts'
 import type { TrafficObserver } from '../../sim/traffic/traffic.ts'
@@ -29,7 +30,7 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
   private readonly maxSilenceMs: Millis
   private readonly dead = new Map<Outgoing, DeadConnection>()
   /** The faults during which a node cannot notice anything. */
-  private readonly pauses: Extract<Fault, { kind: 'pause' | 'freeze' }>[] = []
+  private readonly pauses: Extract<Fault, { readonly node: string; readonly forMs: Millis }>[] = []
 
   constructor(world: World, state: RunState, maxSilenceMs: Millis) {
     this.world = world
@@ -63,7 +64,8 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
   }
 
   faultBegan(fault: Fault): void {
-    if (fault.kind === 'pause' || fault.kind === 'freeze') this.pauses.push(fault)
+    const suspends = fault.kind === 'pause' || (isTabFault(fault) && effectOnPage(fault) === 'suspends')
+    if (suspends && 'forMs' in fault) this.pauses.push(fault)
     if (fault.kind !== 'dead-connection') return
     const { world } = this
     const node = world.node(fault.node)

@@ -1,4 +1,5 @@
 import type { Fault } from '../../sim/faults/faults.ts'
+import { type ByTabFault, isTabFault } from '../../sim/faults/tab-faults.ts'
 import type { Random } from '../../sim/machine/machine.ts'
 import { mixText } from '../../sim/random/mix.ts'
 import { independentStream } from '../../sim/random/random.ts'
@@ -30,7 +31,20 @@ const ATTEMPTS_WITHOUT_JITTER = 12
 const SPREAD_MS = 200
 const NOISE = 0.04
 
+/** Each has the class of its counterpart on a server: a freeze is a pause, and a full quota is a full disk. */
+const TAB_ADVERSITIES: ByTabFault<Adversity> = {
+  close: 'crash',
+  reload: 'crash',
+  freeze: 'network',
+  offline: 'network',
+  'storage-abort': 'crash',
+  'storage-full': 'crash',
+  'storage-lost': 'crash',
+  'browser-power-loss': 'power loss',
+}
+
 export function adversityOf(fault: Fault): Adversity {
+  if (isTabFault(fault)) return TAB_ADVERSITIES[fault.kind]
   switch (fault.kind) {
     case 'spawn':
     case 'members':
@@ -53,8 +67,6 @@ export function adversityOf(fault: Fault): Adversity {
     case 'disk-error':
     case 'disk-full':
     case 'deploy':
-    case 'close':
-    case 'reload':
     case 'holder-kill':
       return 'crash'
     case 'database-restart':

@@ -9,7 +9,7 @@ import { checkScenario } from '../scenario/checked-scenario.ts'
 import { describeDatabases, programsOf } from '../plan/programs.ts'
 import type { RunPlan } from '../result.ts'
 import type { NetworkOptions, PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
-import { STORAGE_FAULT_KINDS } from '../../sim/faults/tab-faults.ts'
+import { type ByTabFault, isTabFault } from '../../sim/faults/tab-faults.ts'
 import { CONNECTION_FAULT_KINDS } from '../../sim/faults/connection-faults.ts'
 
 /**
@@ -161,10 +161,23 @@ function selectsMessages({ faults, forks = [] }: RunPlan): boolean {
   return [...faults, ...injected].some((fault) => selectorOf(fault) !== undefined)
 }
 
+/** The version that a token with such a fault needs, so that a release which lacks the fault refuses it. */
+const TAB_FAULT_VERSIONS: ByTabFault<'any' | 'v6'> = {
+  close: 'any',
+  reload: 'any',
+  freeze: 'any',
+  offline: 'any',
+  'storage-abort': 'v6',
+  'storage-full': 'v6',
+  'storage-lost': 'v6',
+  'browser-power-loss': 'v6',
+}
+
 function hasAsyncFeatures({ asyncNodes }: Scenario, { faults, operations }: RunPlan): boolean {
   const isNew = (fault: Fault): boolean =>
     ['aim', 'delivers', 'evenBusy'].some((field) => field in fault) ||
-    [...CONNECTION_FAULT_KINDS, ...STORAGE_FAULT_KINDS].some((kind) => kind === fault.kind)
+    CONNECTION_FAULT_KINDS.some((kind) => kind === fault.kind) ||
+    (isTabFault(fault) && TAB_FAULT_VERSIONS[fault.kind] === 'v6')
   return faults.some(isNew) || (asyncNodes !== undefined && operations.some(({ isFinal }) => isFinal === true))
 }
 

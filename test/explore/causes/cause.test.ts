@@ -74,3 +74,11 @@ test('a fault is classified by its most severe effect', () => {
     'disk',
   ])
 })
+
+test('a fault of a tab has the class of its counterpart on a server', () => {
+  const classOf = (kind: string) => adversityOf({ kind } as Fault)
+  expect(['browser-power-loss', 'storage-full', 'freeze', 'close'].map(classOf)).toEqual(
+    ['power-loss', 'disk-full', 'pause', 'kill'].map(classOf),
+  )
+  expect(classOf('browser-power-loss')).toBe('power loss')
+})
