@@ -1,5 +1,5 @@
 /**
- * Keeps the interface of a release and what 0.7 added, without the formats that earlier releases have kept.
+ * Keeps the interface of a release and its tokens of async nodes, without the formats that earlier releases have kept.
  *
  *     node node_modules/jiti/lib/jiti-cli.mjs test/released/make-additions.ts BUILD NAME
  */
