@@ -14,6 +14,11 @@ export type DiskOperation =
   | { readonly kind: 'rename'; readonly path: string; readonly to: string }
   | { readonly kind: 'remove'; readonly path: string }
 
+/** Copies the bytes of a write. It avoids `slice`, which on a `Buffer` returns a view of the same memory. */
+export function withOwnBytes(operation: DiskOperation): DiskOperation {
+  return operation.kind === 'write' ? { ...operation, bytes: new Uint8Array(operation.bytes) } : operation
+}
+
 /** Returns a file's contents after the queued operations. `read` returns the contents before them. */
 export function readThrough(
   path: string,

@@ -1,6 +1,6 @@
 import { DiskError, type Disk } from '../../sim/machine/machine.ts'
 import { DiskFolder } from './disk-folder.ts'
-import { pathsAfter, readThrough, type DiskOperation } from './disk-queue.ts'
+import { pathsAfter, readThrough, withOwnBytes, type DiskOperation } from './disk-queue.ts'
 import { HeldFolder } from './held-folder.ts'
 import type { DiskFaults } from './disk-faults.ts'
 
@@ -180,8 +180,8 @@ export class FileDisk implements Disk {
       return
     }
     this.expect(operation)
-    // Copy the bytes, because the caller may reuse its buffer.
-    this.queue.push(operation.kind === 'write' ? { ...operation, bytes: operation.bytes.slice() } : operation)
+    // The caller may reuse its buffer.
+    this.queue.push(withOwnBytes(operation))
   }
 
   private perform(operation: DiskOperation): void {

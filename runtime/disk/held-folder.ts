@@ -1,4 +1,4 @@
-import { pathsAfter, readThrough, type DiskOperation } from './disk-queue.ts'
+import { pathsAfter, readThrough, withOwnBytes, type DiskOperation } from './disk-queue.ts'
 import type { DiskFolder } from './disk-folder.ts'
 
 /**
@@ -34,8 +34,8 @@ export class HeldFolder implements Pick<DiskFolder, keyof DiskFolder> {
   }
 
   perform(operation: DiskOperation): void {
-    // Copy the bytes, because the caller may reuse its buffer.
-    this.held.push(operation.kind === 'write' ? { ...operation, bytes: operation.bytes.slice() } : operation)
+    // The caller may reuse its buffer.
+    this.held.push(withOwnBytes(operation))
   }
 
   /** Enables group commit. Without it, a slow disk would be much slower than in simulation. */

@@ -67,6 +67,27 @@ describe.each([
     return stage.heard('a').filter((words) => !/^(start|timer)/.test(words))
   }
 
+  test('a Buffer can be reused while its bytes wait for a sync', async () => {
+    room.bytes = Infinity
+    const stage: Stage = newStage()
+    await stage.begin({
+      a: {
+        start: (ctx) => {
+          const record = Buffer.alloc(1)
+          for (const letter of 'abc') {
+            record.write(letter)
+            ctx.disk.append('log', record)
+            ctx.disk.sync()
+          }
+          ctx.send('a', { type: 'local', n: 1 })
+        },
+        onMessage: (ctx, _message, _from, say) => say(all(ctx.disk)),
+      },
+    })
+    await stage.until(() => stage.heard('a').length === 3)
+    expect(stage.heard('a').at(-1)).toBe('log=abc')
+  })
+
   test.each([
     ['an append', (disk: Disk) => disk.append('log', bytes('abcdefghijkl'))],
     ['an overwrite that extends the file', (disk: Disk) => disk.write('log', 5, bytes('abcdefghijkl'))],

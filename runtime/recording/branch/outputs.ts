@@ -158,7 +158,7 @@ function copyOf(effect: Effect): Waiting {
         bytes: encodePlain(effect.message as unknown as PlainData),
       }
     case 'write':
-      return { ...effect, bytes: effect.bytes.slice() }
+      return { ...effect, bytes: new Uint8Array(effect.bytes) }
     case 'exit':
       return { kind: 'exit', reason: effect.reason }
     default:
