@@ -6,7 +6,7 @@ import { type ActionRecord, describeAction } from '../run/actions.ts'
 import type { RunInput } from '../run/nodes.ts'
 import type { NodeProcess, RunState } from '../run/process.ts'
 import type { Baseline } from './baseline.ts'
-import { failsByDesign, type QuietResult } from './quiet-run.ts'
+import { failsByDesign, isRefusedWithoutFaults, type QuietResult } from './quiet-run.ts'
 import type { Finding } from './finding.ts'
 
 /** The wait after the first failed retry. It doubles after each, so that a broken node costs about eight of them. */
@@ -56,20 +56,23 @@ export class ActingAgain {
     return true
   }
 
-  /** Has a node perform each of these actions once. */
-  begin(process: NodeProcess, actions: readonly string[]): void {
+  /** Has a node perform each of these actions once. Returns their ids. */
+  begin(process: NodeProcess, actions: readonly string[]): readonly number[] {
     const operations = actions.map((action): PlannedOperation => {
       const id = ++this.lastId
       const input: PlannedAction = { role: process.role.name, action, seed: id }
       return { id, client: this.input.layout.indexOfClient(process.id, this.input.settings), atMs: 0, input }
     })
     this.start(process, operations)
+    return operations.map(({ id }) => id)
   }
 
-  /** An action counts as broken only if it never fails without faults, since it may fail by design. */
+  /** An action counts as broken only if it does not fail in the same way without faults. */
   judge(withoutFaults: () => QuietResult): Finding | undefined {
     if (this.retries === 0) return undefined
-    const broken = this.listBroken().find((record) => !failsByDesign(withoutFaults(), record))
+    const broken = this.listBroken().find(
+      (record) => !failsByDesign(withoutFaults(), record) && !isRefusedWithoutFaults(withoutFaults(), record),
+    )
     if (broken === undefined) return undefined
     const seconds = Math.round((broken.startMs - this.firstAtMs!) / 1000)
     return {

@@ -72,6 +72,8 @@ export function measureBaseline(input: RunInput, faultPhaseMs: Millis): Baseline
       error,
       ignoredMocks: findIgnoredMocks(state),
       ...awaitLateTimers(run),
+      // Slow polls have only shown by now.
+      habits: run.describeHabits(),
     }
   })
   const kinds = survey.listKinds(faultPhaseMs)

@@ -12,7 +12,9 @@ const LOOP_FACTOR = 3
 /** Fewer attempts than this in a period are neither a loop nor polling. */
 const MIN_REPEATS = 3
 /** One late request may be a retry. A second one is polling. */
-const MIN_POLLS = 2
+export const MIN_POLLS = 2
+/** Jitter stretches a delay by less than this. */
+export const JITTER_FACTOR = 1.5
 /** A client that polls more often than this does not wait between its requests. */
 const MIN_POLL_INTERVAL_MS = 200
 
@@ -20,8 +22,12 @@ const MIN_POLL_INTERVAL_MS = 200
 export function findSymptom(usage: Usage, usual: readonly Usage[], periodMs: Millis): Symptom | undefined {
   if (usual.length === 0) return undefined
   const polls = hasFallenBack(usage, usual) ? countPatientPolls(usage, periodMs) : 0
-  if (usage.attempts - polls >= LOOP_FACTOR * maxOf(usual, 'attempts') + MIN_REPEATS) return 'loops'
+  if (isLoop(usage.attempts - polls, maxOf(usual, 'attempts'))) return 'loops'
   return findLastingSymptom(usage, usual)
+}
+
+export function isLoop(attempts: number, usualAttempts: number): boolean {
+  return attempts >= LOOP_FACTOR * usualAttempts + MIN_REPEATS
 }
 
 /** The symptoms that show at a single point in time. */

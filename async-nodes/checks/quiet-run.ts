@@ -6,7 +6,7 @@ import type { WorldOptions } from '../../sim/world-options.ts'
 import type { ActionRecord } from '../run/actions.ts'
 import { createNodes, type RunInput } from '../run/nodes.ts'
 import type { NodeProcess, RunState } from '../run/process.ts'
-import type { Usage } from '../run/connection-log.ts'
+import type { Habits, Usage } from '../run/connection-log.ts'
 import { TimerCensus } from './timers.ts'
 
 /** The usage of each node, by role. */
@@ -16,6 +16,8 @@ export type UsageByRole = ReadonlyMap<string, readonly Usage[]>
 export interface QuietResult {
   /** The usage in its last period, of the nodes that were ready. */
   readonly usage: UsageByRole
+  /** How the same nodes were using each address at its end, by role. */
+  readonly habits: ReadonlyMap<string, readonly Habits[]>
   /** The most timers that each site had at once. */
   readonly timers: TimerCensus
   readonly actions: readonly ActionRecord[]
@@ -57,11 +59,13 @@ export class QuietRun {
   }
 
   measure(periodMs: Millis): QuietResult {
-    const { processes, log, actions } = this.state
-    const usage = new Map<string, Usage[]>()
-    for (const { id, role, isReady } of processes.values())
-      if (isReady) usage.set(role.name, [...(usage.get(role.name) ?? []), log.measure(id, periodMs)])
-    return { usage, timers: this.timers, actions: [...actions.values()] }
+    const { log, actions } = this.state
+    const usage = this.listByRole((id) => log.measure(id, periodMs))
+    return { usage, habits: this.describeHabits(), timers: this.timers, actions: [...actions.values()] }
+  }
+
+  describeHabits(): QuietResult['habits'] {
+    return this.listByRole((id) => this.state.log.describeHabits(id))
   }
 
   /** Releases the nodes once `work` has ended. */
@@ -71,6 +75,13 @@ export class QuietRun {
     } finally {
       this.world.kernels.dispose()
     }
+  }
+
+  private listByRole<Item>(describe: (id: string) => Item): ReadonlyMap<string, readonly Item[]> {
+    const byRole = new Map<string, Item[]>()
+    for (const { id, role, isReady } of this.state.processes.values())
+      if (isReady) byRole.set(role.name, [...(byRole.get(role.name) ?? []), describe(id)])
+    return byRole
   }
 
   private countTimers(process: NodeProcess): void {
@@ -90,10 +101,17 @@ export function repeatWithoutFaults(input: RunInput, seed: number, endMs: Millis
   })
 }
 
-/** Whether an action fails by design: with an error that `mayFail` accepts, or whenever it is tried. */
-export function failsByDesign(quiet: QuietResult, { role, action }: ActionRecord): boolean {
-  const attempts = quiet.actions.filter((one) => one.role === role && one.action === action)
+/** Whether an action fails as it does without faults: with the same accepted error, or whenever it is tried. */
+export function failsByDesign(quiet: QuietResult, record: ActionRecord): boolean {
+  const attempts = quiet.actions.filter(({ role, action }) => role === record.role && action === record.action)
   const failed = attempts.filter(({ status }) => status === 'failed')
-  const hasSucceeded = attempts.some(({ status }) => status === 'finished')
-  return failed.some(({ failure }) => failure?.excuse !== 'fault' || !hasSucceeded)
+  if (!attempts.some(({ status }) => status === 'finished')) return failed.length > 0
+  return failed.some(({ failure }) => failure?.excuse !== 'fault' && failure?.kind === record.failure!.kind)
+}
+
+/** Whether the very same attempt gets an accepted error without faults too. Its values may give it another message. */
+export function isRefusedWithoutFaults(quiet: QuietResult, { id, failure }: ActionRecord): boolean {
+  return (
+    failure!.excuse === 'mayFail' && quiet.actions.some((one) => one.id === id && one.failure?.excuse === 'mayFail')
+  )
 }

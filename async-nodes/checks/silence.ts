@@ -1,28 +1,25 @@
 import type { Fault } from '../../sim/faults/faults.ts'
 import { effectOnPage, isTabFault } from '../../sim/faults/tab-faults.ts'
-import type { Millis } from '../../sim/machine/machine.ts'
+import type { Millis, NodeId } from '../../sim/machine/machine.ts'
 import type { SimulatedNode } from '../../sim/node/node.ts'
+import type { Step } from '../../sim/traffic/step.ts'
 import type { TrafficObserver } from '../../sim/traffic/traffic.ts'
 import type { World } from '../../sim/world.ts'
-import { seconds } from '../../explore/run/recovery.ts'
 import type { RunState } from '../run/process.ts'
-import type { ClientObserver, ConnectionLog, Outgoing } from '../run/connection-log.ts'
+import { AFTER_ACTION_MS, type ClientObserver, type ConnectionLog, type Outgoing } from '../run/connection-log.ts'
+import { type DeadConnection, describeSilence, isRequest } from './dead-connection.ts'
 import type { Finding } from './finding.ts'
-import { FINAL_CLOSE_FRAME } from '../../sim/traffic/frames.ts'
+import { Reaction } from './reactions.ts'
 
-/** A connection that has died without a reset. */
-interface DeadConnection {
-  readonly node: SimulatedNode
-  readonly incarnation: number
-  readonly socket: Outgoing
-  /** Where the client opened it, or made its request. */
-  readonly site: () => string | undefined
-  /** From when the client expects something of it. Undefined while it lies unused in a pool. */
-  waitsFromMs: Millis | undefined
-  noticedAtMs: Millis | undefined
-}
+/** A client that reconnects within this time of a close event was waiting for it. It is a common cap on that delay. */
+const RECONNECT_MS = 30_000
+/** After this time, Node's `fetch` gives up by itself, whether or not any code waits for it. */
+const FETCH_TIMEOUT_MS = 300_000
 
-/** Checks that clients notice a dead connection within `maxSilenceMs`: they close it, or open it or its request again. */
+/**
+ * Checks that clients notice a dead connection within `maxSilenceMs`: they close it, or open it or its request again.
+ * A request may also be abandoned, so one that hangs is a violation only once its node shows that it was waiting.
+ */
 export class SilenceWatch implements TrafficObserver, ClientObserver {
   private readonly world: World
   private readonly state: RunState
@@ -31,6 +28,8 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
   private readonly dead = new Map<Outgoing, DeadConnection>()
   /** The faults during which a node cannot notice anything. */
   private readonly pauses: Extract<Fault, { readonly node: string; readonly forMs: Millis }>[] = []
+  /** Until then, a node may still repeat a request that `failUnanswered` has ended. */
+  private watchesUntilMs = -Infinity
 
   constructor(world: World, state: RunState, maxSilenceMs: Millis) {
     this.world = world
@@ -41,26 +40,48 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
     this.log.observer = this
   }
 
-  /** Whether a client is waiting on a dead connection, so that the run must continue. */
+  /** Whether a client may be waiting on a dead connection, so that the run must continue. */
   get isWaiting(): boolean {
-    return this.listAwaited().some(({ noticedAtMs }) => noticedAtMs === undefined)
+    const { nowMs } = this.world
+    const mayWaitForClose = ({ closing, isReplaced }: DeadConnection): boolean =>
+      closing !== undefined && !isReplaced && nowMs <= (closing.closedAtMs ?? Infinity) + RECONNECT_MS
+    const isOpen = (one: DeadConnection): boolean => one.noticedAtMs === undefined && !this.isLate(one)
+    return nowMs < this.watchesUntilMs || this.listAwaited().some((one) => isOpen(one) || mayWaitForClose(one))
   }
 
   findOverdue(): Finding | undefined {
-    const overdue = this.listAwaited().find((one) => this.waitedMs(one) > this.maxSilenceMs)
-    if (overdue === undefined) return undefined
-    const { node, socket, site, waitsFromMs, noticedAtMs } = overdue
-    const what = socket.stage === 'other protocol' ? 'a reply' : socket.request
-    const waits = noticedAtMs === undefined ? 'still waits' : `waited until ${seconds(noticedAtMs)}`
-    const place = site() === undefined ? '' : `, at ${site()}`
-    return {
-      shape: `${node.role} waits on a dead connection`,
-      summary: `${node.id} ${waits} on a dead connection to ${socket.to} (${what}${place}), silent since ${seconds(waitsFromMs!)}`,
-      nodes: [node.id],
-      because: [
-        `A client must notice within ${this.maxSilenceMs} ms (maxSilenceMs). Give it a heartbeat or a timeout.`,
-      ],
+    const overdue = this.listAwaited().find((one) => this.isLate(one) && this.hasWaited(one))
+    return overdue && describeSilence(overdue, this.maxSilenceMs)
+  }
+
+  /** Like `findOverdue`, but also finds a request that still hangs, although nothing shows that its node waits. */
+  findCause(): Finding | undefined {
+    const [unanswered] = this.listUnanswered()
+    return this.findOverdue() ?? (unanswered && describeSilence(unanswered, this.maxSilenceMs))
+  }
+
+  /**
+   * Ends the requests that still hang, as TCP would in the end, to see whether their nodes react. That may repair a
+   * node, so call it after all other checks. Returns whether there was one.
+   */
+  failUnanswered(): boolean {
+    const { world } = this
+    const unanswered = this.listUnanswered()
+    for (const { node, peer, socket, socketId } of unanswered) {
+      if (this.log.socketsOf(node).get(socketId) !== socket) continue
+      const event = { kind: 'failed', socket: socketId, error: 'ETIMEDOUT' } as const
+      world.kernels.heard(node, peer, event, world.kernels.nextMessage(), 0)
+      this.watchesUntilMs = world.nowMs + this.maxSilenceMs
     }
+    return this.watchesUntilMs > world.nowMs
+  }
+
+  handled(node: NodeId): void {
+    for (const { reaction } of this.dead.values()) reaction?.handled(node)
+  }
+
+  stepped(step: Step): void {
+    for (const { reaction } of this.dead.values()) reaction?.stepped(step)
   }
 
   faultBegan(fault: Fault): void {
@@ -70,51 +91,109 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
     const { world } = this
     const node = world.node(fault.node)
     for (const conversation of world.traffic!.listKillable(node)) {
-      const socket = this.log.socketsOf(node).get(conversation.client.id)
+      const { id: socketId, flows } = conversation.client
+      const socket = this.log.socketsOf(node).get(socketId)
       if (socket === undefined) continue
       const isAwaited = socket.stage === 'subscribed' || socket.stage === 'requested' || conversation.isInResponse
       this.dead.set(socket, {
         node,
         incarnation: node.incarnation,
+        peer: world.nodes[flows!.out.to.node.index]!,
         socket,
+        socketId,
         site: () => conversation.site?.label,
         waitsFromMs: isAwaited ? world.nowMs : undefined,
-        noticedAtMs: undefined,
+        isReplaced: false,
+        showsWaiting: false,
       })
     }
   }
 
-  wrote(node: SimulatedNode, socket: Outgoing, bytes: Uint8Array): void {
+  wrote(node: SimulatedNode, socket: Outgoing): void {
+    const { nowMs } = this.world
     const own = this.dead.get(socket)
     if (own !== undefined) {
-      own.waitsFromMs ??= this.world.nowMs
-      if (socket.stage === 'subscribed' && bytes[0] === FINAL_CLOSE_FRAME) this.ended(socket)
+      own.waitsFromMs ??= nowMs
+      if (!socket.isClosing || own.noticedAtMs !== undefined) return
+      own.noticedAtMs = nowMs
+      // A user who closes a connection waits for nothing.
+      if (!this.hasActed(node, nowMs - AFTER_ACTION_MS)) own.closing = { atMs: nowMs }
     } else if (socket.stage === 'requested' || socket.stage === 'other protocol')
       for (const other of this.dead.values())
-        if (other.node === node && this.replaces(socket, other)) this.ended(other.socket)
+        if (other.node === node && this.replaces(socket, other)) this.replace(other)
   }
 
-  ended(socket: Outgoing): void {
+  ended(node: SimulatedNode, socket: Outgoing, isByClient: boolean): void {
     const dead = this.dead.get(socket)
-    if (dead !== undefined) dead.noticedAtMs ??= this.world.nowMs
+    if (dead === undefined) return this.noteFailedAttempt(node, socket)
+    const { nowMs } = this.world
+    if (dead.closing !== undefined) dead.closing.closedAtMs = nowMs
+    if (dead.noticedAtMs !== undefined) return
+    const hasWaited = dead.waitsFromMs !== undefined && this.hasWaited(dead)
+    dead.noticedAtMs = nowMs
+    if (dead.waitsFromMs === undefined || !this.isLate(dead)) return
+    dead.showsWaiting = hasWaited || (isByClient && nowMs - socket.sinceMs < FETCH_TIMEOUT_MS - AFTER_ACTION_MS)
+    if (!dead.showsWaiting) dead.reaction = new Reaction(this.state.processes.get(node.id)!, this.state.cascades)
+  }
+
+  /** A client that tries to reach the server again has moved on, even if a fault keeps it from getting there. */
+  private noteFailedAttempt(node: SimulatedNode, { stage, to, sinceMs }: Outgoing): void {
+    if (stage !== 'connecting') return
+    for (const dead of this.dead.values())
+      if (dead.node === node && dead.socket.to === to && sinceMs >= (dead.closing?.atMs ?? Infinity))
+        this.replace(dead, sinceMs)
   }
 
   /** A later action may send the same request, while the action that sent the first one still waits. */
-  private replaces({ to, request }: Outgoing, { node, socket, waitsFromMs }: DeadConnection): boolean {
-    if (waitsFromMs === undefined || to !== socket.to || request !== socket.request) return false
+  private replaces(next: Outgoing, { node, socket, waitsFromMs, closing }: DeadConnection): boolean {
+    if (waitsFromMs === undefined) return false
+    if (closing !== undefined) return next.address?.route === socket.address?.route
+    if (next.to !== socket.to || next.request !== socket.request) return false
     const running = this.state.processes.get(node.id)?.runningAction
     return socket.stage !== 'requested' || running === undefined || running.startMs > socket.sinceMs
+  }
+
+  private replace(dead: DeadConnection, atMs = this.world.nowMs): void {
+    if (dead.isReplaced) return
+    const { node, closing } = dead
+    dead.isReplaced = true
+    dead.noticedAtMs ??= atMs
+    // A request that is repeated although no user has asked for it was still needed.
+    dead.showsWaiting ||= !this.hasActed(node, atMs - AFTER_ACTION_MS)
+    if (closing?.closedAtMs === undefined || this.hasActed(node, closing.closedAtMs)) return
+    closing.wasAwaited = atMs >= closing.closedAtMs && atMs <= closing.closedAtMs + RECONNECT_MS
+    if (closing.wasAwaited) dead.noticedAtMs = closing.closedAtMs
+  }
+
+  private hasWaited(dead: DeadConnection): boolean {
+    const { node, socket, noticedAtMs, showsWaiting, reaction } = dead
+    if (!isRequest(dead) || showsWaiting || reaction?.hasOccurred === true) return true
+    if (noticedAtMs !== undefined) return false
+    const process = this.state.processes.get(node.id)
+    // A service has no actions or page by which it could show that it waits.
+    if (process === undefined || !process.hasStarted) return true
+    return (process.runningAction?.startMs ?? Infinity) <= socket.sinceMs
+  }
+
+  private hasActed({ id }: SimulatedNode, sinceMs: Millis): boolean {
+    return (this.state.processes.get(id)?.begun.at(-1)?.startMs ?? -Infinity) >= sinceMs
+  }
+
+  private listUnanswered(): readonly DeadConnection[] {
+    return this.listAwaited().filter((one) => one.noticedAtMs === undefined && this.isLate(one))
   }
 
   private listAwaited(): readonly DeadConnection[] {
     // A process that has ended waits for nothing.
     const isCurrent = ({ node, incarnation }: DeadConnection): boolean => node.up && node.incarnation === incarnation
-    return [...this.dead.values()].filter((one) => one.waitsFromMs !== undefined && isCurrent(one))
+    return [...this.dead.values()].filter(
+      (one) => one.waitsFromMs !== undefined && !one.socket.isBeacon && isCurrent(one),
+    )
   }
 
-  private waitedMs({ node, waitsFromMs, noticedAtMs = this.world.nowMs }: DeadConnection): Millis {
+  private isLate({ node, waitsFromMs, noticedAtMs = this.world.nowMs }: DeadConnection): boolean {
     const pauses = this.pauses.filter((pause) => pause.node === node.id && pause.atMs < noticedAtMs)
     const resumedAtMs = pauses.map(({ atMs, forMs }) => Math.min(noticedAtMs, atMs + forMs))
-    return noticedAtMs - Math.max(waitsFromMs!, ...resumedAtMs)
+    return noticedAtMs - Math.max(waitsFromMs!, ...resumedAtMs) > this.maxSilenceMs
   }
 }

@@ -1,3 +1,4 @@
+import type { Violation } from '../../checks/verdict.ts'
 import type { Supervisor } from '../../explore/scenario/scenario.ts'
 import type { RunCoverage } from '../../explore/scenario/survey.ts'
 import type { ReplicaValue, Trace } from '../../sim/events/trace.ts'
@@ -15,6 +16,7 @@ import type { Finding } from './finding.ts'
 import { listGaps } from './gaps.ts'
 import { checkInvariant } from './invariants.ts'
 import { Deadlines } from './deadlines.ts'
+import { describeOverlap } from './overlaps.ts'
 import { type QuietResult, repeatWithoutFaults } from './quiet-run.ts'
 import { ConnectionRecovery } from './recovery.ts'
 import { Replicas } from './replicas.ts'
@@ -78,7 +80,7 @@ export class RunSupervisor implements Supervisor {
     this.coverage = new StepCoverageLog(world, baseline.kinds, baseline.unreachedTimers)
     this.silence = maxSilenceMs === undefined ? undefined : new SilenceWatch(world, state, maxSilenceMs)
     if (longOutages !== false) {
-      const connections = new ConnectionRecovery(state, world, baseline.usage, this.actingAgain)
+      const connections = new ConnectionRecovery(state, world, baseline, this.actingAgain, this.deadlines.recoveryMs)
       this.usage = { connections, timers: new TimerLeaks(state, world, baseline) }
     }
     if (world.options.trace === true) state.payloads = []
@@ -91,6 +93,7 @@ export class RunSupervisor implements Supervisor {
 
   handled(node: NodeId): void {
     this.replicas.forget(node)
+    this.silence?.handled(node)
     if (this.world.options.trace !== true) return
     const process = listReplicas(this.state).find(({ id }) => id === node)
     const reading = process?.read()
@@ -119,6 +122,13 @@ export class RunSupervisor implements Supervisor {
       return false
     }
     this.verdict ??= verdictOf('actions succeed again', this.actingAgain.judge(this.repeatLater()))
+    if (this.verdict === undefined && this.silence?.failUnanswered() === true) {
+      deadlines.restart()
+      return false
+    }
+    // A request that hangs is the likely cause of any other violation.
+    if (this.verdict !== undefined)
+      this.verdict = verdictOf('dead connections are noticed', this.silence?.findCause()) ?? this.verdict
     this.hasEnded = true
     return true
   }
@@ -135,6 +145,10 @@ export class RunSupervisor implements Supervisor {
 
   describeCoverage(): RunCoverage {
     return { steps: this.coverage.list(), unsetOptions: listUnsetOptions(this.input.definition, this.baseline.kinds) }
+  }
+
+  explain(violation: Violation): Violation {
+    return { ...violation, because: [...violation.because, ...describeOverlap(this.state, violation)] }
   }
 
   annotate(trace: Trace): Trace {
@@ -180,7 +194,7 @@ export class RunSupervisor implements Supervisor {
     const { connections, timers } = this.usage
     const withoutFaults = this.repeatLater(connections.periodMs)
     return (
-      verdictOf('connections settle', connections.judge(withoutFaults().usage)) ??
+      verdictOf('connections settle', connections.judge(withoutFaults())) ??
       verdictOf('timers settle', timers.judge(withoutFaults))
     )
   }

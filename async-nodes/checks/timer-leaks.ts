@@ -4,6 +4,7 @@ import { NEWCOMER } from '../layout.ts'
 import type { NodeProcess, RunState } from '../run/process.ts'
 import type { Baseline } from './baseline.ts'
 import type { QuietResult } from './quiet-run.ts'
+import { JITTER_FACTOR } from './connections.ts'
 import type { Finding } from './finding.ts'
 import { TimerCensus, type TimerGroup } from './timers.ts'
 
@@ -28,7 +29,9 @@ export class TimerLeaks {
     // The baseline has no newcomer, for which its peers and its server keep timers too.
     const members = newcomer === undefined ? Infinity : this.listOfRole(newcomer.role.name).length - 1
     const growth = 1 + 1 / members
-    const groups = TimerCensus.of(this.listChecked()).list()
+    const groups = TimerCensus.of(this.listChecked())
+      .list()
+      .map((group) => this.withSlowChains(group))
     const surplus = groups.filter((group) => group.count > this.countAllowed(group, this.baseline.timers) * growth)
     this.suspects = surplus.map((group) => {
       const earlier = this.suspects.find(({ role, site }) => role === group.role && site === group.site)
@@ -42,7 +45,7 @@ export class TimerLeaks {
   judge(withoutFaults: () => QuietResult): Finding | undefined {
     for (const group of this.suspects.filter(({ role, site }) => this.keepsGoing(role, site))) {
       const { timers } = withoutFaults()
-      const usual = timers.get(group.role, group.site)?.count
+      const usual = this.countIn(timers, group)
       // An action that has failed may be one that would have stopped a timer.
       const failed = [...this.state.actions.values()].filter(({ status }) => status === 'failed').length
       const dependsOnActions = usual !== undefined && usual > this.listOfRole(group.role).length
@@ -53,12 +56,29 @@ export class TimerLeaks {
   }
 
   /** A line that only faults reach, such as a fallback to polling, may keep a timer for each node and connection. */
-  private countAllowed({ role, site }: TimerGroup, usual: TimerCensus): number {
+  private countAllowed(group: TimerGroup, usual: TimerCensus): number {
+    const { role } = group
     const nodes = this.listOfRole(role).length
     const usages = this.baseline.usage.get(role) ?? []
     const perNode = 1 + Math.max(0, ...usages.map(({ standing }) => standing))
-    const count = usual.get(role, site)?.count
+    const count = this.countIn(usual, group)
     return count === undefined ? nodes * perNode : Math.max(nodes, count)
+  }
+
+  private countIn(census: TimerCensus, { role, site }: TimerGroup): number | undefined {
+    const group = census.get(role, site)
+    return group && this.withSlowChains(group).count
+  }
+
+  /**
+   * Counts the late timers too, if each node has at most one without faults, as a slow poll has. A line that sets one
+   * for each item, such as an expiry, would keep most runs waiting.
+   */
+  private withSlowChains(group: TimerGroup): TimerGroup {
+    const { role, site, count, slowCount, longestMs } = group
+    if (slowCount === 0 || longestMs > JITTER_FACTOR * this.baseline.longestTimerMs) return group
+    const isChain = (this.baseline.timers.get(role, site)?.slowCount ?? 0) <= this.listOfRole(role).length
+    return isChain ? { ...group, count: count + slowCount } : group
   }
 
   /** The timeout of a request that has long been answered stays pending, but does nothing when it fires. */

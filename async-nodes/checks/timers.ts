@@ -3,7 +3,7 @@ import type { Millis } from '../../sim/machine/machine.ts'
 import type { CallSite } from '../../sim/process/call-site.ts'
 import type { PendingTimer } from '../steps/process-sites.ts'
 import type { NodeProcess } from '../run/process.ts'
-import { PERIOD_MS } from './connections.ts'
+import { JITTER_FACTOR, PERIOD_MS } from './connections.ts'
 
 /** The timers that one role has set at one site. */
 export interface TimerGroup {
@@ -11,11 +11,10 @@ export interface TimerGroup {
   readonly site: CallSite
   /** How many were pending at once, on all nodes of the role. Those that fire only once, and late, do not count. */
   readonly count: number
+  /** How many of those late ones were pending at once. */
+  readonly slowCount: number
   readonly longestMs: Millis
 }
-
-/** Jitter stretches a delay by less than this. */
-const JITTER_FACTOR = 1.5
 
 /** The timers of a scenario's nodes, by role and site. */
 export class TimerCensus {
@@ -27,9 +26,9 @@ export class TimerCensus {
       for (const { site, lengthMs, repeats } of process.listTimers()) {
         if (site === undefined) continue
         const role = process.role.name
-        const { count, longestMs } = census.get(role, site) ?? { count: 0, longestMs: 0 }
-        const isCounted = repeats || lengthMs <= PERIOD_MS
-        census.set({ role, site, count: count + Number(isCounted), longestMs: Math.max(longestMs, lengthMs) })
+        const group = census.get(role, site) ?? { role, site, count: 0, slowCount: 0, longestMs: 0 }
+        const field = repeats || lengthMs <= PERIOD_MS ? 'count' : 'slowCount'
+        census.set({ ...group, [field]: group[field] + 1, longestMs: Math.max(group.longestMs, lengthMs) })
       }
     return census
   }
@@ -44,17 +43,18 @@ export class TimerCensus {
 
   /** Whether no group of the other census is larger or longer than here. */
   covers(other: TimerCensus): boolean {
-    return other.list().every(({ role, site, count, longestMs }) => {
+    return other.list().every(({ role, site, count, slowCount, longestMs }) => {
       const own = this.get(role, site)
-      return own !== undefined && own.count >= count && own.longestMs >= longestMs
+      return own !== undefined && own.count >= count && own.slowCount >= slowCount && own.longestMs >= longestMs
     })
   }
 
   /** Keeps the larger count and length of each group. */
   raiseTo(other: TimerCensus): void {
     for (const group of other.list()) {
-      const { count, longestMs } = this.get(group.role, group.site) ?? group
-      this.set({ ...group, count: Math.max(count, group.count), longestMs: Math.max(longestMs, group.longestMs) })
+      const own = this.get(group.role, group.site) ?? group
+      const larger = (field: 'count' | 'slowCount' | 'longestMs'): number => Math.max(own[field], group[field])
+      this.set({ ...group, count: larger('count'), slowCount: larger('slowCount'), longestMs: larger('longestMs') })
     }
   }
 

@@ -16,10 +16,12 @@ export class IoHost {
   readonly payloads: Uint8Array[] | undefined
   /** True while `read` or an invariant runs. */
   isInspected = false
-  /** Hears of a connection that waits in a pool, and so says nothing about what the node is doing. */
-  onIdleConnection: ((socket: number) => void) | undefined
   /** How often such a function has tried to use the network or the disk. */
   refusedCalls = 0
+  /** Hears of a connection that waits in a pool, and so says nothing about what the node is doing. */
+  onIdleConnection: ((socket: number) => void) | undefined
+  /** Hears of each request that a browser is about to write. */
+  onRequest: ((socket: number, isBeacon: boolean) => void) | undefined
 
   constructor(program: Program, payloads: Uint8Array[] | undefined) {
     this.program = program

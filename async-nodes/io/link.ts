@@ -43,8 +43,8 @@ export interface Upgrade {
 /** The connect timeout and the TCP keep-alive are those of Node's own client. */
 const CONNECT_TIMEOUT_MS = 10_000
 const KEEP_ALIVE_MS = 60_000
-/** How long `close()` waits for the other end, as in the package ws. */
-const CLOSE_TIMEOUT_MS = 30_000
+/** How long `close()` waits for the other end. Node's own client has no such timeout, and gets that of Chromium here. */
+export const CLOSE_TIMEOUTS_MS = { ws: 30_000, chromium: 60_000, node: 60_000 } as const
 /** Events never fire inside the call that causes them. */
 const NEXT_TASK_MS = 0.01
 
@@ -118,12 +118,12 @@ export class Link {
     this.host.program.ctx.kernel.write(this.socket, encodeFrame(this.side, opcode, payload))
   }
 
-  close(code: number | undefined, reason: string): void {
+  close(code: number | undefined, reason: string, timeoutMs: number = CLOSE_TIMEOUTS_MS.chromium): void {
     if (this.state === ReadyState.CONNECTING) this.terminate()
     if (this.state !== ReadyState.OPEN) return
     this.send(Opcode.close, encodeClose(code, reason))
     this.state = ReadyState.CLOSING
-    this.cancelTimeout = this.host.program.wake(() => this.fail('ETIMEDOUT'), CLOSE_TIMEOUT_MS)
+    this.cancelTimeout = this.host.program.wake(() => this.fail('ETIMEDOUT'), timeoutMs)
   }
 
   terminate(): void {

@@ -6,7 +6,7 @@ import { decodeData, encodeData } from '../data.ts'
 import type { NodeSocket } from '../types.ts'
 import { CloseCode, Opcode } from './frames.ts'
 import { fatal, type IoHost } from './host.ts'
-import { Link, type LinkFailure, ReadyState } from './link.ts'
+import { CLOSE_TIMEOUTS_MS, Link, type LinkFailure, ReadyState } from './link.ts'
 
 type Listener = (...items: never[]) => unknown
 
@@ -43,6 +43,7 @@ class BaseSocket extends nodeGlobals.EventTarget {
   binaryType = 'blob'
   readonly extensions = ''
   readonly #link: Link
+  readonly #client: Client
   readonly #handlers = new Map<string, unknown>()
   #buffered = { atMs: -1, bytes: 0 }
 
@@ -66,6 +67,7 @@ class BaseSocket extends nodeGlobals.EventTarget {
   constructor(link: Link, client: Client, emitter?: EventEmitter) {
     super()
     this.#link = link
+    this.#client = client
     link.listener = {
       opened: () => {
         emitter?.emit('open')
@@ -121,7 +123,8 @@ class BaseSocket extends nodeGlobals.EventTarget {
   }
 
   close(code?: number, reason = ''): void {
-    this.#link.close(code ?? (reason === '' ? undefined : CloseCode.normal), String(reason))
+    const sentCode = code ?? (reason === '' ? undefined : CloseCode.normal)
+    this.#link.close(sentCode, String(reason), CLOSE_TIMEOUTS_MS[this.#client])
   }
 
   #send(opcode: number, payload: Uint8Array): void {

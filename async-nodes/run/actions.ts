@@ -18,8 +18,17 @@ export interface ActionRecord extends PlannedAction {
   /** Unlike the history, this follows an action beyond its timeout. */
   status: 'running' | 'finished' | 'failed' | 'skipped'
   readonly startMs: Millis
-  /** Has no excuse if the error has failed the run. */
-  failure?: { readonly message: string; readonly excuse: Excuse | undefined }
+  /** Set if an earlier action of the process was still running, because it had exceeded its timeout. */
+  readonly overlap?: { readonly earlier: ActionRecord; readonly timeoutMs: Millis } | undefined
+  failure?: ActionFailure
+}
+
+export interface ActionFailure {
+  readonly message: string
+  /** Equal for errors that differ only in the values that they name. */
+  readonly kind: string
+  /** Undefined if the error has failed the run. */
+  readonly excuse: Excuse | undefined
 }
 
 /** Why an error does not fail the run. */
@@ -33,6 +42,9 @@ export interface ActionContext {
   /** `sinceMs` is when the work that has thrown began. */
   readonly findExcuse: (error: unknown, sinceMs: Millis) => Excuse | undefined
 }
+
+/** Quoted text, or a word with a digit. */
+const VALUE_IN_MESSAGE = /"[^"]*"|'[^']*'|(?<![\w.-])[\w.-]*\d[\w.-]*/g
 
 /** Unwinds an action that has nothing to pick from. */
 class Skipped extends Error {}
@@ -76,7 +88,7 @@ export function performAction(
       record.status = error instanceof Skipped ? 'skipped' : 'failed'
       const message = shortMessageOf(error)
       if (record.status === 'failed' && !program.hasEnded) {
-        record.failure = { message, excuse: context.findExcuse(error, record.startMs) }
+        record.failure = { message, kind: kindOf(error, record), excuse: context.findExcuse(error, record.startMs) }
         if (record.failure.excuse === undefined) program.crash(error)
       }
       end(() => history.info(record.id, message))
@@ -86,6 +98,14 @@ export function performAction(
     const cancelTimeout = isPromise(returned) ? program.wake(timeOut, timeoutMs) : undefined
     result.then(succeed, fail)
   })
+}
+
+function kindOf(error: unknown, { drawn }: ActionRecord): string {
+  const { name, code, status, statusCode } = Object(error) as Readonly<Record<string, unknown>>
+  const values = drawn.map(decodeData).filter((value) => typeof value === 'string' && value !== '') as string[]
+  const text = values.reduce((rest, value) => rest.replaceAll(value, '0'), shortMessageOf(error))
+  const fields = [name, code, status, statusCode].map((field) => (typeof field === 'object' ? '' : String(field)))
+  return JSON.stringify([...fields, text.replace(VALUE_IN_MESSAGE, '·')])
 }
 
 function defaultInput({ action, drawn }: ActionRecord): PlainData {

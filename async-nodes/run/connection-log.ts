@@ -3,9 +3,10 @@ import type { Millis, NodeId } from '../../sim/machine/machine.ts'
 import type { SimulatedNode } from '../../sim/node/node.ts'
 import type { KernelObserver } from '../../sim/process/kernel.ts'
 import type { KernelCall } from '../../sim/process/process-kernel.ts'
-import { readRequestLine } from '../../sim/traffic/conversation.ts'
+import { readRequestTarget } from '../../sim/traffic/conversation.ts'
 import type { World } from '../../sim/world.ts'
 import { FINAL_CLOSE_FRAME } from '../../sim/traffic/frames.ts'
+import { type Address, AddressLog, type Attempt, countAfter } from './address-log.ts'
 
 /** How a node is using the network as a client. */
 export interface Usage {
@@ -21,9 +22,22 @@ export interface Usage {
   readonly polls: number
 }
 
+/** How a node is using each address at one time. */
+export interface Habits {
+  readonly nowMs: Millis
+  readonly addresses: AddressLog
+  /** The number of standing connections, by route. A pool of connections with another protocol counts as one. */
+  readonly standing: ReadonlyMap<string, number>
+  /** The routes and exact addresses of the requests that have no response yet. */
+  readonly pending: ReadonlySet<Address>
+}
+
 /** A connection as its client sees it. */
 export interface Outgoing {
   readonly to: NodeId
+  readonly port: number
+  /** That of its latest request. Undefined until it has written something. */
+  address: Address | undefined
   stage: 'connecting' | 'connected' | 'requested' | 'answered' | 'subscribed' | 'other protocol'
   /** The method and the path of its latest request. */
   request: string
@@ -32,6 +46,12 @@ export interface Outgoing {
   isReused: boolean
   /** Whether a browser keeps it for later requests. Node's `fetch` closes its own within seconds. */
   isIdle: boolean
+  /** Whether its latest request is a beacon, whose result no code can see. */
+  isBeacon: boolean
+  /** Whether the client has sent a close frame. */
+  isClosing: boolean
+  /** Whether the server has sent one first. */
+  isClosedByServer: boolean
   /** When it began to connect, or sent its latest request. */
   sinceMs: Millis
 }
@@ -39,14 +59,15 @@ export interface Outgoing {
 /** Hears what clients do with their connections. */
 export interface ClientObserver {
   /** Called when a client writes to a connection, after its stage has been updated. */
-  wrote(node: SimulatedNode, socket: Outgoing, bytes: Uint8Array): void
+  wrote(node: SimulatedNode, socket: Outgoing): void
   /** Called when a client closes a connection, or is told that it has ended. */
-  ended(socket: Outgoing): void
+  ended(node: SimulatedNode, socket: Outgoing, isByClient: boolean): void
 }
 
 interface Client {
   readonly incarnation: number
   readonly sockets: Map<number, Outgoing>
+  readonly addresses: AddressLog
   readonly attemptsMs: Millis[]
   /** When each successful request began. */
   readonly successesMs: Millis[]
@@ -56,13 +77,18 @@ interface Client {
   hasLostRaceWithClose: boolean
 }
 
+interface Ending {
+  readonly isFailure: boolean
+  readonly isByClient: boolean
+}
+
 /** Enough for the head of a response. */
 const HEAD_BYTES = 16_384
 const SUBSCRIPTION = /^HTTP\/1\.1 101|\r\ncontent-type: *text\/event-stream/i
 const STATUS = /^HTTP\/1\.[01] (\d{3})/
 const TOO_MANY_REQUESTS = 429
 /** The requests of an action follow it within this time, unless a fault holds them up. */
-const AFTER_ACTION_MS = 1000
+export const AFTER_ACTION_MS = 1000
 
 /** Follows outgoing connections in the kernel, so that it does not matter which library opens them. */
 export class ConnectionLog implements KernelObserver {
@@ -82,14 +108,27 @@ export class ConnectionLog implements KernelObserver {
     const countAlike = ({ to, request }: Outgoing): number =>
       subscribed.filter((one) => one.to === to && one.request === request).length
     const sinceMs = this.world.nowMs - periodMs
-    const lastActionMs = this.world.history.operations.at(-1)?.invokedAtMs ?? -Infinity
     return {
       standing: subscribed.length + open.filter(({ stage }) => stage === 'other protocol').length,
       parallel: Math.max(0, ...subscribed.map(countAlike)),
       open: open.length,
       attempts: countAfter(attemptsMs, sinceMs),
-      polls: countAfter(successesMs, Math.max(sinceMs, lastActionMs + AFTER_ACTION_MS)),
+      polls: countAfter(successesMs, Math.max(sinceMs, this.lastActionMs + AFTER_ACTION_MS)),
     }
+  }
+
+  describeHabits(id: NodeId): Habits {
+    const { sockets, addresses } = this.clientOf(this.world.node(id))
+    const standing = new Map<string, number>()
+    const pending = new Set<Address>()
+    for (const { stage, address } of sockets.values()) {
+      if (address === undefined) continue
+      const route = address.route ?? address
+      if (stage === 'subscribed') standing.set(route.name, (standing.get(route.name) ?? 0) + 1)
+      else if (stage === 'other protocol') standing.set(route.name, 1)
+      else if (stage === 'requested') pending.add(address).add(route)
+    }
+    return { nowMs: this.world.nowMs, addresses, standing, pending }
   }
 
   /** When the node last opened a standing connection. */
@@ -99,6 +138,11 @@ export class ConnectionLog implements KernelObserver {
 
   markIdle(id: NodeId, socket: number): void {
     this.clientOf(this.world.node(id)).sockets.get(socket)!.isIdle = true
+  }
+
+  /** Call this before each request that a browser writes. */
+  markRequest(id: NodeId, socket: number, isBeacon: boolean): void {
+    this.clientOf(this.world.node(id)).sockets.get(socket)!.isBeacon = isBeacon
   }
 
   socketsOf(node: SimulatedNode): ReadonlyMap<number, Outgoing> {
@@ -125,13 +169,15 @@ export class ConnectionLog implements KernelObserver {
     const { nowMs } = this.world
     const socket = client.sockets.get(call.socket)
     if (call.call === 'connect' && call.port !== MESH_PORT) {
-      const fields = { request: '', head: '', isReused: false, isIdle: false, sinceMs: nowMs }
-      client.sockets.set(call.socket, { to: call.to, stage: 'connecting', ...fields })
+      const flags = { isReused: false, isIdle: false, isBeacon: false, isClosing: false, isClosedByServer: false }
+      const fields = { request: '', address: undefined, head: '', sinceMs: nowMs, ...flags }
+      client.sockets.set(call.socket, { to: call.to, port: call.port, stage: 'connecting', ...fields })
       client.attemptsMs.push(nowMs)
-    } else if (call.call === 'close' && socket !== undefined) this.end(client, call.socket, socket.stage !== 'answered')
+    } else if (call.call === 'close' && socket !== undefined)
+      this.end(node, call.socket, { isFailure: socket.stage !== 'answered', isByClient: true })
     else if (call.call === 'write' && socket !== undefined) {
       this.wrote(client, socket, call.bytes)
-      this.observer?.wrote(node, socket, call.bytes)
+      this.observer?.wrote(node, socket)
     }
   }
 
@@ -144,7 +190,10 @@ export class ConnectionLog implements KernelObserver {
     else if (event.kind === 'data') this.received(client, socket, event.bytes)
     else if (event.kind === 'failed' || event.kind === 'ended') {
       client.hasLostRaceWithClose ||= socket.isReused && socket.stage === 'requested'
-      this.end(client, event.socket, event.kind === 'failed' || socket.stage !== 'answered')
+      this.end(node, event.socket, {
+        isFailure: event.kind === 'failed' || socket.stage !== 'answered',
+        isByClient: false,
+      })
     }
   }
 
@@ -152,6 +201,7 @@ export class ConnectionLog implements KernelObserver {
     const atMs = this.world.nowMs
     if (socket.stage === 'subscribed' || socket.stage === 'other protocol')
       client.outcome = { isFailure: socket.stage === 'subscribed' && bytes[0] === FINAL_CLOSE_FRAME, atMs }
+    socket.isClosedByServer ||= socket.stage === 'subscribed' && bytes[0] === FINAL_CLOSE_FRAME && !socket.isClosing
     if (socket.stage !== 'requested') return
     socket.head += Buffer.from(bytes.subarray(0, HEAD_BYTES)).toString('latin1')
     const end = socket.head.indexOf('\r\n\r\n')
@@ -161,28 +211,61 @@ export class ConnectionLog implements KernelObserver {
     client.outcome = { isFailure: status >= 500 || status === TOO_MANY_REQUESTS, atMs }
     if (socket.stage === 'subscribed') client.lastConnectedMs = atMs
     else if (status < 400) client.successesMs.push(socket.sinceMs)
+    for (const address of listAddresses(socket)) {
+      address.hasFailed = client.outcome.isFailure
+      if (socket.stage === 'answered' && status < 400) address.successesMs.push(socket.sinceMs)
+    }
   }
 
   private wrote(client: Client, socket: Outgoing, bytes: Uint8Array): void {
     if (socket.stage === 'other protocol') return
     const { nowMs } = this.world
     const isFirstWrite = socket.stage === 'connected'
-    const request = readRequestLine(bytes)?.join(' ')
-    if (request !== undefined) {
-      // The first request was counted with its connection.
-      if (!isFirstWrite) client.attemptsMs.push(nowMs)
-      const sinceMs = isFirstWrite ? socket.sinceMs : nowMs
-      Object.assign(socket, { stage: 'requested', request, head: '', isReused: !isFirstWrite, isIdle: false, sinceMs })
-    } else if (isFirstWrite) {
-      socket.stage = 'other protocol'
-      client.lastConnectedMs = nowMs
+    const line = readRequestTarget(bytes)
+    if (line === undefined && !isFirstWrite) {
+      socket.isClosing ||= socket.stage === 'subscribed' && bytes[0] === FINAL_CLOSE_FRAME
+      return
     }
+    const sinceMs = isFirstWrite ? socket.sinceMs : nowMs
+    const attempt: Attempt = { atMs: sinceMs, isPrompted: this.isPrompted(sinceMs) }
+    // The name of a role behind a gateway is no node.
+    const server = { id: socket.to, role: this.world.find(socket.to)?.role ?? socket.to }
+    if (line === undefined) {
+      socket.stage = 'other protocol'
+      socket.address = client.addresses.connected(socket.port, server, attempt)
+      client.lastConnectedMs = nowMs
+      return
+    }
+    // The first request was counted with its connection.
+    if (!isFirstWrite) client.attemptsMs.push(nowMs)
+    const request = `${line.method} ${line.path}`
+    Object.assign(socket, { stage: 'requested', request, head: '', isReused: !isFirstWrite, isIdle: false, sinceMs })
+    socket.address = client.addresses.requested(line.method, line.path + line.query, server, attempt)
   }
 
-  private end(client: Client, id: number, isFailure: boolean): void {
-    this.observer?.ended(client.sockets.get(id)!)
+  private get lastActionMs(): Millis {
+    return this.world.history.operations.at(-1)?.invokedAtMs ?? -Infinity
+  }
+
+  /** Whether an action began shortly before this time, so that it may be the reason for a request. */
+  private isPrompted(atMs: Millis): boolean {
+    const { operations } = this.world.history
+    let index = operations.length - 1
+    while (index >= 0 && operations[index]!.invokedAtMs > atMs) index--
+    return index >= 0 && atMs - operations[index]!.invokedAtMs < AFTER_ACTION_MS
+  }
+
+  private end(node: SimulatedNode, id: number, { isFailure, isByClient }: Ending): void {
+    const client = this.clientOf(node)
+    const socket = client.sockets.get(id)!
+    const atMs = this.world.nowMs
+    this.observer?.ended(node, socket, isByClient)
     client.sockets.delete(id)
-    if (isFailure) client.outcome = { isFailure, atMs: this.world.nowMs }
+    if (isFailure) client.outcome = { isFailure, atMs }
+    for (const address of listAddresses(socket))
+      if (socket.stage === 'requested') address.hasFailed = true
+      else if (socket.stage !== 'answered')
+        address.ended = { atMs, isByClient: (isByClient || socket.isClosing) && !socket.isClosedByServer }
   }
 
   private clientOf(node: SimulatedNode): Client {
@@ -191,6 +274,7 @@ export class ConnectionLog implements KernelObserver {
       this.clients.set(node, {
         incarnation,
         sockets: new Map(),
+        addresses: new AddressLog(this.world.nowMs),
         attemptsMs: [],
         successesMs: [],
         lastConnectedMs: -Infinity,
@@ -205,9 +289,6 @@ function isPending({ stage }: Outgoing): boolean {
   return stage === 'connecting' || stage === 'requested'
 }
 
-/** `timesMs` is nearly in order, and may be long. */
-function countAfter(timesMs: readonly Millis[], sinceMs: Millis): number {
-  let count = 0
-  while (count < timesMs.length && timesMs.at(-1 - count)! > sinceMs) count++
-  return count
+function listAddresses({ address }: Outgoing): readonly Address[] {
+  return [address, address?.route].filter((one) => one !== undefined)
 }

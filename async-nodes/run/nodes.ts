@@ -6,6 +6,7 @@ import { type NodePlan, NodeProcess, type RunState } from './process.ts'
 import { Profile } from '../browser/profile.ts'
 import type { TrafficOptions } from '../../sim/traffic/traffic.ts'
 import type { World } from '../../sim/world.ts'
+import { Cascades } from './cascades.ts'
 import { ConnectionLog } from './connection-log.ts'
 import type { Sites } from '../steps/sites.ts'
 import { FaultReach } from './excuses.ts'
@@ -44,6 +45,7 @@ export function createNodes(input: RunInput, hasLateGlobals: boolean): RunNodes 
     sites,
     aliases,
     siteNeedsOf: undefined!,
+    cascades: undefined!,
     log: undefined!,
     reach: undefined!,
     pageUrl: choosePageUrl(definition, members),
@@ -56,6 +58,7 @@ export function createNodes(input: RunInput, hasLateGlobals: boolean): RunNodes 
       locatesSteps: namesConnections || (sites.locatedRoles?.has(role) ?? true),
       timersFromMs: Number.isFinite(calmAtMs) ? calmAtMs : 0,
     })
+    state.cascades = new Cascades(world)
     state.log = new ConnectionLog(world)
     state.reach = new FaultReach(world, state.log)
   }

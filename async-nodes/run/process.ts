@@ -2,7 +2,7 @@ import type { PlannedOperation } from '../../explore/scenario/scenario.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import type { AnyMachine, Millis, NodeId } from '../../sim/machine/machine.ts'
 import type { CallSite } from '../../sim/process/call-site.ts'
-import { isConnectionFailure, messageOf, shortMessageOf } from '../../nodejs/client-errors.ts'
+import { bugBehind, isConnectionFailure, messageOf, shortMessageOf } from '../../nodejs/client-errors.ts'
 import type { Program } from '../../nodejs/host/program.ts'
 import { examine, type Thrown } from '../../nodejs/host/thrown.ts'
 import { machineOf } from '../../nodejs/machine.ts'
@@ -19,6 +19,7 @@ import { fetchTimers } from '../../nodejs/builtins/http/fetch/connection.ts'
 import { MAX_TIMEOUT_MS, type ProgramTimer, type ProgramTimers, type Timeout } from '../../nodejs/host/timers.ts'
 import { isBrowserTimer, Tab } from '../browser/tab.ts'
 import type { Profile } from '../browser/profile.ts'
+import type { Cascades } from './cascades.ts'
 import type { ConnectionLog } from './connection-log.ts'
 import { type PendingTimer, ProcessSites, type SiteNeeds } from '../steps/process-sites.ts'
 import type { Sites } from '../steps/sites.ts'
@@ -36,8 +37,9 @@ export interface RunState {
   readonly sites: Sites
   /** The nodes that the name of a role reaches through a gateway. */
   readonly aliases: ReadonlyMap<string, readonly NodeId[]>
-  /** This field and the next two are set once the world exists. */
+  /** This field and the next three are set once the world exists. */
   siteNeedsOf: (role: string) => SiteNeeds
+  cascades: Cascades
   log: ConnectionLog
   reach: FaultReach
   /** While timers are suspected of piling up: the sites whose timers have done something when they fired. */
@@ -131,6 +133,11 @@ export class NodeProcess {
     return this.hasActionsLeft || this.runningAction !== undefined
   }
 
+  /** Undefined unless the node shows a page. */
+  get pageHtml(): string | undefined {
+    return this.tab?.page?.window['document'].documentElement?.outerHTML as string | undefined
+  }
+
   get hasLateGlobals(): boolean {
     return this.scope.hasLateGlobals
   }
@@ -211,16 +218,19 @@ export class NodeProcess {
     return this.program.hasEnded ? [] : this.timers.timeouts.filter((timer) => !fetchTimers.has(timer))
   }
 
-  /** A timer does something if it sets a timer, opens a socket or is refreshed. */
+  private countCalls(): number {
+    return this.program.family.lastNumber + this.host.kernel.calls
+  }
+
+  /** A timer does something if it sets a timer, uses the network or the storage, or is refreshed. */
   private followTimer({ id }: ProgramTimer, fire: () => void): void {
     const { firedSites } = this.run
     const timer = firedSites && this.listTimeouts().find((one) => one.id === id)
-    const { lastNumber } = this.program.family
+    const callsBefore = this.countCalls()
     fire()
     if (timer === undefined) return
     const site = this.sites.ofTimer(timer)
-    if (site !== undefined && (this.program.family.lastNumber > lastNumber || this.timers.isArmed(timer)))
-      firedSites!.add(site)
+    if (site !== undefined && (this.countCalls() > callsBefore || this.timers.isArmed(timer))) firedSites!.add(site)
   }
 
   private attach(program: Program, globals: Record<string, unknown>): NodeScope {
@@ -249,6 +259,7 @@ export class NodeProcess {
       else program.crash(error)
     }
     this.host.onIdleConnection = (socket) => run.log.markIdle(this.id, socket)
+    this.host.onRequest = (socket, isBeacon) => run.log.markRequest(this.id, socket, isBeacon)
     return new Tab(this.host, {
       profile: run.profiles.get(role.browser)!,
       url: new URL(role.url ?? role.site?.().base ?? '/', run.pageUrl),
@@ -320,6 +331,7 @@ export class NodeProcess {
         uniques: [],
         status: 'running',
         startMs: this.host.elapsedMs,
+        overlap: this.runningAction && { earlier: this.runningAction, timeoutMs: context.timeoutMs },
       }
       const action = this.role.actions?.[name]
       if (action === undefined)
@@ -349,6 +361,9 @@ export class NodeProcess {
     else if (accepts) return 'mayFail'
     else if (isConnectionFailure(error) && !reach.hasReached(this.id))
       this.program.crashAdvice = `No fault had reached ${this.id}. If this error is expected without one, accept it with mayFail.`
+    else if (bugBehind(error) === undefined && reach.hasReached(this.id))
+      this.program.crashAdvice =
+        'No failed request or connection explains this error. If it is expected after a fault, accept it with mayFail.'
     return undefined
   }
 }

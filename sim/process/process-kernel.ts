@@ -87,6 +87,8 @@ export class ProcessKernel implements Kernel {
   readonly choices: Choices
   /** Set by an async node: finds the code that is making a call. `bytes` are those of a write. */
   findSite?: ((bytes?: Uint8Array) => CallSite | undefined) | undefined
+  /** How often it has connected, sent, synced or posted a task. */
+  calls = 0
   private readonly host: KernelCaller
   private readonly node: SimulatedNode
   /** Bytes written to each socket during the current event, which have not been sent yet. */
@@ -252,6 +254,7 @@ export class ProcessKernel implements Kernel {
   /** For a tab and its browser: a message between processes of one host, which no fault of the network affects. */
   post(to: NodeId, timer: TimerName, afterMs: Millis): void {
     const receiver = this.host.nodes.find(({ id }) => id === to)!
+    this.calls++
     if (receiver !== this.node) this.host.kernels.nextMessage()
     this.host.timers.set(receiver, timer, afterMs)
   }
@@ -269,6 +272,7 @@ export class ProcessKernel implements Kernel {
 
   /** Remembers where a system call or a datagram was made, until its turn in the handler's output comes. */
   locate(output: object, bytes?: Uint8Array): void {
+    this.calls++
     const site = this.findSite?.(bytes)
     if (site !== undefined) this.host.traffic?.sites.set(output, site)
   }

@@ -16,7 +16,7 @@ export type Phase = 'new' | 'requested' | 'answered' | 'stream' | 'websocket' | 
 /** Enough for a request line with a token in its query, or for the head of a response. */
 const HEAD_BYTES = 16_384
 const METHOD = /^[A-Z]{3,} \S/
-const REQUEST_LINE = /^([A-Z]+) ([^\s?]+)\S* HTTP\/1\./
+const REQUEST_LINE = /^([A-Z]+) ([^\s?]+)(\S*) HTTP\/1\./
 const FINAL_STATUS = /^HTTP\/1\.[01] (101|[2-5]\d\d)/
 const EVENT_CONTENT = /\r\ncontent-type: *(?:text\/event-stream|application\/(?:x-ndjson|jsonl|json-seq))/i
 export const LAST_CHUNK = '0\r\n\r\n'
@@ -24,9 +24,17 @@ const CHUNKED = /\r\ntransfer-encoding: *chunked/i
 
 /** The method and the path of a request that begins with these bytes. */
 export function readRequestLine(bytes: Uint8Array): readonly [method: string, path: string] | undefined {
+  const line = readRequestTarget(bytes)
+  return line && [line.method, line.path]
+}
+
+/** Like `readRequestLine`, with the query. That is empty, or begins with `?`. */
+export function readRequestTarget(
+  bytes: Uint8Array,
+): Readonly<Record<'method' | 'path' | 'query', string>> | undefined {
   if (!METHOD.test(latin1Of(bytes, 12))) return undefined
-  const [, method, path] = REQUEST_LINE.exec(latin1Of(bytes, Math.min(HEAD_BYTES, bytes.indexOf(10)))) ?? []
-  return method === undefined ? undefined : [method, path!]
+  const [, method, path, query] = REQUEST_LINE.exec(latin1Of(bytes, Math.min(HEAD_BYTES, bytes.indexOf(10)))) ?? []
+  return method === undefined ? undefined : { method, path: path!, query: query! }
 }
 
 /** Follows what both ends write to one TCP connection. */

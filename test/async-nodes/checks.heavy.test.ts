@@ -121,6 +121,33 @@ describe('actions', () => {
     ])
   })
 
+  test.each([
+    [
+      undefined,
+      [expect.stringMatching(/Two actions overlapped on only: act\(\) began at 1\.01.*1000 ms \(timeoutMs\)/)],
+    ],
+    [3_600_000, []],
+  ])('overlap only after a timeoutMs of %s, and the violation says so', async (timeoutMs, sentences) => {
+    const act = async (self) => {
+      if (self.isBusy) throw new Error('two calls at once')
+      self.isBusy = true
+      await sleep(1500)
+      self.isBusy = false
+    }
+    const scenario = define({ only: role({ start: () => ({}), actions: { act } }) }, { timeoutMs })
+    const { violations } = await runWith(scenario, { actions: [10, 20].map((atMs) => [0, 'only', 'act', atMs]) })
+    expect(violations.map(({ because }) => because.at(-1))).toEqual(sentences)
+  })
+
+  test("a call's own timeout after a fault fails the run, with a hint at mayFail", async () => {
+    const act = () => Promise.reject(new Error('Request timed out'))
+    const { violations } = await runWith(define({ only: role({ start: idle, actions: { act } }) }), {
+      actions: [[0, 'only', 'act', 100]],
+      faults: [{ kind: 'pause', node: 'only', atMs: 10, forMs: 10 }],
+    })
+    expect(violations[0].because[0]).toContain('accept it with mayFail')
+  })
+
   test('an error fails the run even after the timeout, unless it is expected', async () => {
     const act = () => sleep(2000).then(() => Promise.reject(new Error('conflict')))
     expect(summariesOf(await run(act))).toEqual([expect.stringContaining('Error: conflict')])

@@ -70,7 +70,14 @@ export function createSendBeacon(network: TabNetwork): (address: unknown, data?:
     const knownBytes = 'bytes' in body ? (body.bytes?.length ?? 0) : data instanceof Blob ? data.size : 0
     if (!network.hasKeepaliveRoom(knownBytes)) return false
     network.announce('POST', url)
-    const request = { ...REQUEST_DEFAULTS, url, method: 'POST', credentials: 'include', keepalive: true } as const
+    const request = {
+      ...REQUEST_DEFAULTS,
+      url,
+      method: 'POST',
+      credentials: 'include',
+      keepalive: true,
+      isBeacon: true,
+    } as const
     void whenRead(body, (read) => void network.send(withBody(request, read), listener))
     return true
   }

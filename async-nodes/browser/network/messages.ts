@@ -14,6 +14,8 @@ export interface TabRequest {
   readonly cache: string
   /** Whether the browser sends it even if the page ends first. */
   readonly keepalive: boolean
+  /** Set by `sendBeacon`, which gives the page no result and cannot have a timeout. */
+  readonly isBeacon?: boolean
 }
 
 export const REQUEST_DEFAULTS = {

@@ -167,12 +167,18 @@ export class TabNetwork {
 
   private load(request: TabRequest, listener: messages.ResponseListener<Head>): messages.Cancel {
     const { cache, findFile } = this.setup
-    const { url, method, keepalive } = request
+    const { url, method, keepalive, isBeacon = false } = request
     if (isLocal(url)) return loadLocal(request, listener)
     if (!isHttp(url)) return this.later(() => listener.onError(new Error('Unknown scheme.')))
     const local = cache.find(request, this.host.elapsedMs) ?? (method === 'GET' ? findFile(url) : undefined)
     if (local !== undefined) return this.later(() => replay(local, listener))
-    const wire = { to: this.destinationOf(url), bytes: this.encode(request), isHead: method === 'HEAD', keepalive }
+    const wire = {
+      to: this.destinationOf(url),
+      bytes: this.encode(request),
+      isHead: method === 'HEAD',
+      keepalive,
+      isBeacon,
+    }
     const parts: Buffer[] = []
     let store: ((body: Buffer) => void) | undefined
     let decode: BodyDecoder

@@ -19,6 +19,7 @@ export interface WireRequest {
   readonly bytes: Uint8Array
   readonly isHead: boolean
   readonly keepalive: boolean
+  readonly isBeacon: boolean
 }
 
 interface Job {
@@ -142,6 +143,7 @@ class Connection {
   private write(): void {
     this.cancelTimeout()
     const job = this.job!
+    this.host.onRequest?.(this.socket, job.request.isBeacon)
     // A request that has waited for a connection is written during the event of another.
     withSourceOf(job, () => this.host.kernel.write(this.socket, job.request.bytes))
   }

@@ -1,0 +1,17 @@
+import { describe, expect, test } from 'vitest'
+import { sized } from '../support/extended.ts'
+import { sweep } from './support.ts'
+import { TWINS } from './systems/twins.mjs'
+
+describe.each(Object.entries(TWINS))('%s', (_name, [summary, create]) => {
+  test('a default sweep finds it', async () => {
+    const { failures } = await sweep(create(true), 100)
+    expect(failures[0]?.violation.summary).toMatch(summary)
+  })
+
+  test('its correct twin passes', async () => {
+    const { verdict, failures } = await sweep(create(false), sized(20, 1000))
+    expect(failures.map(({ seed, violation }) => `${seed}: ${violation.summary}`)).toEqual([])
+    expect(verdict).toBe('ok')
+  })
+})
