@@ -1,6 +1,6 @@
 /** Validates the definition of a scenario of async nodes, and resolves its files. */
 import { existsSync } from 'node:fs'
-import { faultMenu, someProperties } from '../explore/scenario/checked-scenario.ts'
+import { faultMenu, someKnown, someProperties } from '../explore/scenario/checked-scenario.ts'
 import { UsageError } from '../explore/usage-error.ts'
 import { aPartOfANetwork } from '../sim/checked-options.ts'
 import type { AnyMachine } from '../sim/machine/machine.ts'
@@ -92,6 +92,7 @@ const aDefinition = record({
     timeoutMs: aFactor,
     maxRecoveryMs: aMoment,
     mayFail: aFunction,
+    known: someKnown,
     always: valuesOf(aFunction),
     eventually: valuesOf(aFunction),
     gateway: aFlag,

@@ -1,5 +1,5 @@
 import { NETWORK } from '../explore/scenario/define-scenario.ts'
-import type { Scenario, ScenarioInput, Topology } from '../explore/scenario/scenario.ts'
+import type { FailurePolicy, Scenario, ScenarioInput, Topology } from '../explore/scenario/scenario.ts'
 import { planOperations } from '../explore/scenario/topology.ts'
 import { unknownHosts } from '../nodejs/builtins/sockets/unknown-hosts.ts'
 import { running } from '../nodejs/host/current.ts'
@@ -28,6 +28,7 @@ const DEFAULTS = { actions: 30, durationMs: 5000, calmAt: 0.6 }
 const WITH_PAGE = { actions: 8, runs: 60 }
 /** Lower than for state machines, because actions are skipped and most of them fall into the fault phase. */
 const DEFAULT_EVIDENCE = 0.25
+const NONE_KNOWN: FailurePolicy = { passes: () => false, hasPassed: () => false }
 
 // This cannot wait for the first scenario: by then, the test file has imported its libraries.
 forwardSavedFunctions()
@@ -69,8 +70,8 @@ export function defineAsyncScenario<Roles extends Readonly<Record<string, Role>>
   const topology = ({ settings, operations }: ScenarioInput): Topology => {
     const input = { definition, layout, sites, settings, operations }
     const { nodes, state, traffic } = createNodes(input, baseline?.hasLateGlobals ?? true)
-    const supervise: Topology['supervise'] = (world) => {
-      const supervisor = new RunSupervisor(input, state, world, getBaseline())
+    const supervise: Topology['supervise'] = (world, failures = NONE_KNOWN) => {
+      const supervisor = new RunSupervisor(input, state, world, getBaseline(), failures)
       supervisors.set(world.nodes, supervisor)
       return supervisor
     }
@@ -89,6 +90,8 @@ export function defineAsyncScenario<Roles extends Readonly<Record<string, Role>>
     calmAt: DEFAULTS.calmAt,
     evidence: definition.evidence ?? DEFAULT_EVIDENCE,
     faults: createFaultModel(definition),
+    definedIn: definition.file,
+    known: definition.known,
     hiddenState: true,
     nodesAreGiven: true,
     real: { clientsArePeers: true },
@@ -104,6 +107,7 @@ export function defineAsyncScenario<Roles extends Readonly<Record<string, Role>>
       build: () => roles.forEach(({ build }) => build?.()),
       ...(hasPage && { defaultRuns: WITH_PAGE.runs }),
       survey: getSurvey,
+      listLoadedFiles: () => getBaseline().loadedFiles,
       longOutageMs: () => getSurvey().outagesMs[0],
       assign: (settings) => layout.assign(settings),
       listRemovable: (settings) => layout.listRemovable(settings),

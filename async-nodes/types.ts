@@ -183,6 +183,8 @@ export interface AsyncScenarioDefinition<Roles = Readonly<Record<string, Role>>>
   readonly maxRecoveryMs?: number
   /** Accepts errors of actions, `start` and request handlers that no fault explains. Any other fails the run. */
   readonly mayFail?: (error: any) => boolean
+  /** Failures that do not fail a run: a fingerprint, or part of the message. The run continues past them. */
+  readonly known?: readonly (string | RegExp)[]
   /** Invariants by name, checked after every event. One fails by throwing, or by returning false or a message. */
   readonly always?: Readonly<Record<string, (objects: RoleObjects<Roles>, notes: readonly NodeNote[]) => unknown>>
   /** Conditions by name that must hold once the run has settled. They have the form of `always`. */

@@ -8,6 +8,8 @@ export interface Violation {
   readonly shape: string
   /** Identifies the code that threw. If set, it replaces `shape` in the fingerprint. */
   readonly place?: string | undefined
+  /** Says what is wrong without any values. If set, it replaces `shape` in the fingerprint, and adds to `place`. */
+  readonly kind?: string | undefined
   /** The fingerprint that older tokens recorded, if a secret has been masked in `shape`. */
   readonly formerFingerprint?: string | undefined
   /** True if something did not happen in time. The report then says what each service is waiting for. */

@@ -55,6 +55,11 @@ export function addSweepOptions(command: Command): void {
       parseDuration('--time-limit', 168 * HOUR_MS),
     )
     .option('--bail', 'Stop after the first failure')
+    .addOption(
+      new Option('--all-failures', 'Also list the failures that others hide (default for async nodes)').conflicts(
+        'bail',
+      ),
+    )
     .option('--verify', 'Check determinism: repeat each run in a fresh worker and report the first difference')
     .optionsGroup('Scenario options:')
     .option('--nemesis <kinds>', 'Fault kinds to inject, e.g. partition,kill, or none', parseNemesis)

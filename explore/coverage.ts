@@ -45,7 +45,7 @@ export type FactKind =
   | 'possible' | 'tried' | 'faulted' | 'write' | 'late write' | 'source'
   | 'status' | 'server' | 'called' | 'exit' | 'unprovoked exit' | 'timer'
   | 'window' | 'target' | 'succeeded' | 'refused' | 'watched' | 'examined' | 'status read' | 'requests read'
-  | 'matched' | 'unmatched' | 'swallowed' | 'known' | 'notice' | 'warning' | 'unknown'
+  | 'matched' | 'unmatched' | 'swallowed' | 'known' | 'ended at known' | 'notice' | 'warning' | 'unknown'
   | 'unanswered' | 'unreadable'
 
 export const SEPARATOR = '\u001f'
@@ -65,6 +65,7 @@ interface Totals {
   readonly runs: number
   readonly facts?: Facts | undefined
   readonly check?: CheckResult | undefined
+  readonly known?: SimulationSummary['known'] | undefined
 }
 
 /** Summarizes what a script test exercised, from the counters ("facts") of all its runs and the result of its search. */
@@ -73,12 +74,15 @@ export class Coverage {
   private readonly checkText: CheckText
   private readonly facts: Facts
   private readonly runs: number
+  private readonly known: SimulationSummary['known']
 
-  constructor({ runs, facts = {}, check }: Totals, search: DirectedSearch | undefined) {
+  constructor({ runs, facts = {}, check, known }: Totals, search: DirectedSearch | undefined) {
     this.check = check
     this.checkText = (check && search?.describe?.(check)) ?? NO_TEXT
     this.facts = facts
     this.runs = runs
+    // The shards of earlier releases count their known failures among the facts.
+    this.known = { ...known, ...Object.fromEntries(this.list('known').map(([one]) => [one, this.count('known', one)])) }
   }
 
   count(kind: FactKind, ...details: readonly string[]): number {
@@ -87,7 +91,10 @@ export class Coverage {
 
   /** The reasons why a pass would prove nothing. Empty if there are none. */
   gaps(): readonly string[] {
-    const known = this.list('known').reduce((sum, [entry]) => sum + this.count('known', entry), 0)
+    const known = this.list('known').reduce(
+      (sum, [entry]) => sum + this.count('known', entry),
+      this.count('ended at known'),
+    )
     const undeclared = this.isOfJourneys ? this.undeclared() : []
     return [
       ...(undeclared.length > 0 ? [undeclaredText(undeclared)] : []),
@@ -139,10 +146,7 @@ export class Coverage {
         count: this.count('exit', service, reason),
       })),
       neverCalled: this.list('server').flatMap(([service]) => (this.count('called', service) > 0 ? [] : service)),
-      known: {
-        ...Object.fromEntries(this.list('known').map(([entry]) => [entry, this.count('known', entry)])),
-        ...check?.operations.known,
-      },
+      known: { ...this.known, ...check?.operations.known },
       notes: [...new Set([...this.checkText.notes, ...this.notices()])],
       warnings: this.warnings(),
       ...(check && { routes: check.routes, operations: check.operations }),
@@ -223,17 +227,22 @@ export class Coverage {
           `sim.settle() returned while ${service} had a timer of ${Number(ms) / 1000} s pending. If that is a retry, raise "quiet".`,
       ),
     ]
-    const unseen = this.list('known').filter(([entry]) => this.count('known', entry) === 0 && this.runs > 1)
+    const unseen = Object.keys(this.known).filter((entry) => this.known[entry] === 0 && this.runs > 1)
     // Tests of operations passed with such calls in earlier versions, so only journeys lose their verdict.
     const undeclared = this.isOfJourneys ? [] : this.undeclared()
     return [
       ...(undeclared.length > 0 ? [undeclaredText(undeclared)] : []),
       ...groups.flatMap((group) => group.slice(0, MAX_EXAMPLES)),
-      ...unseen.map(([entry]) => `The known failure "${entry}" did not occur. If it is fixed, remove it from "known".`),
+      ...unseen.map(describeUnseen),
       ...this.checkText.warnings,
       ...this.list('warning').map(([warning]) => warning),
     ]
   }
+}
+
+/** The warning about an entry of `known` or of the baseline that no run has matched. */
+export function describeUnseen(entry: string): string {
+  return `The known failure "${entry}" did not occur. If it is fixed, remove it from "known", or from the baseline with petrel accept.`
 }
 
 /** The trials with a fault. A check that was stopped does not say how many of its untried ones have one, so all count. */

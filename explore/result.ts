@@ -36,6 +36,24 @@ export interface RunPlan {
   readonly endMs: number
   /** Set for version 1 tokens, which need the correlated random streams that they were recorded with. */
   readonly relatedStreams?: true
+  /** Set to reproduce a failure, whichever failures the scenario accepts by now. */
+  readonly failures?: PlannedFailures | undefined
+}
+
+/** What a run does about failures, by their fingerprints. */
+export interface PlannedFailures {
+  /** The run continues past these, as it does past known ones. */
+  readonly passed: readonly string[]
+  /** This one fails the run even if it is known. */
+  readonly sought?: string | undefined
+}
+
+/** A failure that a run has continued past. */
+export interface PassedFailure {
+  readonly fingerprint: string
+  readonly violation: Violation
+  /** The entries of `known` that match it. */
+  readonly entries: readonly string[]
 }
 
 /** A node at the end of a run. */
@@ -63,6 +81,8 @@ export interface RunResult {
   readonly verdict: VerdictName
   /** The violations, earliest first. */
   readonly violations: readonly Violation[]
+  /** The failures that the run has continued past, in order. Undefined if there were none. */
+  readonly passed?: readonly PassedFailure[] | undefined
   /** The first violation that clients can observe. Not determined if an invariant stopped the run. */
   readonly clientVisible?: Violation | undefined
   /** Why the verdict is unknown. */
@@ -199,6 +219,12 @@ export interface Failure {
   /** 8 hex digits that identify the failure across seeds. */
   readonly fingerprint: string
   readonly count: number
+  /** True if it has only ever followed another failure of its run, known or not. */
+  readonly isSecondary?: boolean | undefined
+  /** The fingerprints of the other failures of the sweep that come before it in the reported run. */
+  readonly after?: readonly string[] | undefined
+  /** How many of its runs had already failed otherwise. */
+  readonly laterCount?: number | undefined
   /** The settings it failed under. */
   readonly settings: Settings
   /** Undefined under `--no-shrink`. */
@@ -245,6 +271,8 @@ export interface SweepSummary {
   readonly unknownNodes?: { readonly [node: string]: number } | undefined
   readonly unknown: number
   readonly failures: readonly Failure[]
+  /** For each entry of `known` and of the baseline: in how many runs of all passes it matched. */
+  readonly known?: Readonly<Record<string, number>> | undefined
   /** The seeds that behaved differently when they ran again. */
   readonly diverged?: readonly DivergedSeed[]
   /**

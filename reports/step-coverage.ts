@@ -1,6 +1,7 @@
 import type { SweepSummary } from '../explore/result.ts'
 import type { DeploymentOption } from '../explore/scenario/survey.ts'
 import { sectionLines } from './coverage.ts'
+import { knownLines } from './known.ts'
 import type { Style } from './text/style.ts'
 import { count, plural } from './text/words.ts'
 import { safe } from './text/text.ts'
@@ -25,11 +26,11 @@ export function stepCoverageLines(
   return sectionLines(sections, style)
 }
 
-/** What a test prints when it has passed. Undefined unless its scenario has steps. */
+/** What a test prints when it has passed. Undefined unless its scenario has steps or known failures. */
 export function describePass(summary: SweepSummary, style: Style): string | undefined {
-  const lines = stepCoverageLines(summary, style)
-  const { scenario, runs, secondPass, thirdPass } = summary
-  const allRuns = runs + (secondPass?.runs ?? 0) + (thirdPass?.runs ?? 0)
+  const lines = [...stepCoverageLines(summary, style), ...knownLines(summary, style)]
+  const { scenario, runs, secondPass, thirdPass, fourthPass } = summary
+  const allRuns = runs + (secondPass?.runs ?? 0) + (thirdPass?.runs ?? 0) + (fourthPass?.runs ?? 0)
   return lines.length === 0
     ? undefined
     : [safe(`${scenario} passed ${plural(allRuns, 'run')}`, style), ...lines].join('\n')

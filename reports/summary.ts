@@ -10,6 +10,8 @@ import { readableViolation } from './failure/readable-story.ts'
 import { coverageLines } from './coverage.ts'
 import { undeclaredLines } from './undeclared.ts'
 import { countPassRuns, LATER_PASSES, type LaterPass } from '../explore/sweep/later-passes.ts'
+import { knownLines, listWarnings } from './known.ts'
+import { followsNewFailure } from '../explore/sweep/raw-failures.ts'
 import { failingPass } from './failure/story.ts'
 import { stepCoverageLines } from './step-coverage.ts'
 
@@ -36,8 +38,9 @@ export function sweepSummary(
     stepCoverageLines(summary, style),
     sometimesLines(summary, style),
     LATER_PASSES.flatMap((pass) => laterPassLines(summary, pass, style)),
+    knownLines(summary, style),
     failureLines(summary, style, recap.length > 0),
-    (summary.warnings ?? [])
+    listWarnings(summary)
       .flatMap((warning) => wrap(safe(`  warning     ${warning}`, style), columnsOf(style), 14))
       .map((line) => colours(style).yellow(line)),
     [...recap, ...wrap(safe(exitLine(summary, exitCode), style), columnsOf(style), 4)],
@@ -141,13 +144,14 @@ function failureLines(summary: SweepSummary, style: Style, hasRecap: boolean): r
   const { failures } = summary
   const { runs } = failingPass(summary)
   const unknown = LATER_PASSES.reduce((sum, { field }) => sum + (summary[field]?.unknown ?? 0), summary.unknown)
-  const failing = failures.reduce((sum, failure) => sum + failure.count, 0)
+  const failing = failures.reduce((sum, failure) => sum + failure.count - (failure.laterCount ?? 0), 0)
   const lines: string[] = []
   if (failures.length > 0) {
     lines.push(`  failures    ${plural(failures.length, 'kind')} in ${count(failing)} of ${plural(runs, 'run')}`)
     for (const failure of failures.slice(0, MAX_FAILURES)) {
       lines.push(...failureEntry(failure, style))
-      if (!hasRecap || failure !== failures[0]) lines.push(...replayLines(failure.token, style))
+      const isRecapped = hasRecap && failure === failures[0]
+      if (!isRecapped && !followsNewFailure(failure)) lines.push(...replayLines(failure.token, style))
     }
     if (failures.length > MAX_FAILURES) lines.push(`    and ${plural(failures.length - MAX_FAILURES, 'more kind')}`)
   }
@@ -155,14 +159,15 @@ function failureLines(summary: SweepSummary, style: Style, hasRecap: boolean): r
   return lines.map((line) => heading(line, style))
 }
 
-function failureEntry(failure: Failure, style: Style): readonly string[] {
+export function failureEntry(failure: Failure, style: Style): readonly string[] {
   const violation = readableViolation(failure)
   // A shape such as "lost update" is read from the history or the values alone, and may contradict the trace.
   const { explanation, trace } = failure.shrunk?.result ?? {}
   const isExplained = explanation !== undefined || trace?.asyncNodes !== undefined
   const title = safe(isExplained ? `${violation.property}: ${violation.summary}` : violationTitle(violation), style)
   const times = `${count(failure.count)}${glyphsOf(style).times}`.padStart(6)
-  const entry = `    ${times} ${title}  (${failure.fingerprint}, ${firstSeedText(failure)})`
+  const after = followsNewFailure(failure) ? `, only after another failure such as ${failure.after![0]}` : ''
+  const entry = `    ${times} ${title}  (${failure.fingerprint}, ${firstSeedText(failure)}${after})`
   return wrap(entry, columnsOf(style), 11)
 }
 

@@ -1,5 +1,6 @@
 /** The run without faults that shows what is usual for a scenario. */
 import type { Millis } from '../../sim/machine/machine.ts'
+import type { Finding } from '../../sim/world-options.ts'
 import { describeIgnoredMocks, listMocks } from '../ignored-mocks.ts'
 import { announceWork } from '../../nodejs/helpers/long-work.ts'
 import type { RunInput } from '../run/nodes.ts'
@@ -23,10 +24,12 @@ export interface Baseline extends QuietResult {
   readonly idleEventsPerSecond: number
   /** The timers that it did not wait for, so that their steps are unknown. */
   readonly unreachedTimers: readonly PendingTimer[]
+  /** The host's paths of the modules that the nodes have imported, and of their pages' files. */
+  readonly loadedFiles: readonly string[]
   /** Says which mocks of the test runner have no effect. */
   readonly ignoredMocks: readonly string[]
-  /** The error that ended the run, if any. */
-  readonly error: string | undefined
+  /** What its nodes have thrown. */
+  readonly errors: readonly Finding[]
 }
 
 /** Outages do not wait for timers above this, such as a daily clean-up, unless one changes a replica. */
@@ -64,13 +67,13 @@ export function measureBaseline(input: RunInput, faultPhaseMs: Millis): Baseline
     const activeEvents = world.hash.events
     run.runTo(durationMs + PERIOD_MS)
     const idleEventsPerSecond = (world.hash.events - activeEvents) / (PERIOD_MS / 1000)
-    const [finding] = world.findings
-    const error = finding && `${finding.node} threw ${finding.summary} after ${Math.round(finding.atMs)} ms`
+    const loadedFiles = new Set([...state.processes.values()].flatMap((process) => process.listLoadedFiles()))
     return {
       ...run.measure(PERIOD_MS),
       idleEventsPerSecond,
-      error,
-      ignoredMocks: findIgnoredMocks(state),
+      errors: [...run.outlivedErrors, ...world.findings],
+      loadedFiles: [...loadedFiles],
+      ignoredMocks: findIgnoredMocks(state, loadedFiles),
       ...awaitLateTimers(run),
       // Slow polls have only shown by now.
       habits: run.describeHabits(),
@@ -82,7 +85,7 @@ export function measureBaseline(input: RunInput, faultPhaseMs: Millis): Baseline
   // A response has the site of its request.
   input.sites.locatedRoles = new Set(bySite.flatMap(({ aim }) => [aim.role, aim.peerRole]))
   refuseDifferentRerun(input, world)
-  const { neededTimerMs, error, ...quiet } = measured
+  const { neededTimerMs, ...quiet } = measured
   const shortTimersMs = [...timerLengthsMs].filter((ms) => ms <= MAX_TIMER_MS)
   return {
     ...quiet,
@@ -91,15 +94,14 @@ export function measureBaseline(input: RunInput, faultPhaseMs: Millis): Baseline
     values,
     hasLateGlobals: [...state.processes.values()].some(({ hasLateGlobals }) => hasLateGlobals),
     kinds,
-    error: error && world.secrets.mask(error),
   }
 }
 
-function findIgnoredMocks({ definition, processes }: RunState): readonly string[] {
+function findIgnoredMocks({ definition }: RunState, loadedFiles: ReadonlySet<string>): readonly string[] {
   const files = new Set([definition.file, ...definition.roles.map(({ spec }) => spec.file)])
   const mocks = [...files].flatMap(listMocks)
   if (mocks.length === 0) return []
-  return describeIgnoredMocks(mocks, new Set([...processes.values()].flatMap((process) => process.listLoadedFiles())))
+  return describeIgnoredMocks(mocks, loadedFiles)
 }
 
 /** Continues until each timer that is longer than the run so far has fired, so that the survey sees its steps. */

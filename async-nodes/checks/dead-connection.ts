@@ -1,8 +1,10 @@
 import { seconds } from '../../explore/run/recovery.ts'
 import type { Millis } from '../../sim/machine/machine.ts'
 import type { SimulatedNode } from '../../sim/node/node.ts'
+import type { ActionRecord } from '../run/actions.ts'
 import type { Outgoing } from '../run/connection-log.ts'
 import type { Finding } from './finding.ts'
+import { kindOfRequest } from './message-words.ts'
 import type { Reaction } from './reactions.ts'
 
 /** A connection that has died without a reset. */
@@ -39,15 +41,17 @@ export function isRequest({ socket: { stage } }: DeadConnection): boolean {
   return stage === 'requested' || stage === 'answered'
 }
 
-export function describeSilence(dead: DeadConnection, maxSilenceMs: Millis): Finding {
+export function describeSilence(dead: DeadConnection, maxSilenceMs: Millis, actions: Iterable<ActionRecord>): Finding {
   const { node, socket, site, waitsFromMs, noticedAtMs, closing } = dead
   const what = socket.stage === 'other protocol' ? 'a reply' : socket.request
   const place = site() === undefined ? '' : `, at ${site()}`
   const connection = `a dead connection to ${socket.to} (${what}${place}), silent since ${seconds(waitsFromMs!)}`
+  const kind = `${node.role} waits for ${closing?.wasAwaited === true ? 'the close event of ' : ''}${kindOfRequest(what, actions)}`
   const rule = `A client must notice within ${maxSilenceMs} ms (maxSilenceMs).`
   if (closing?.wasAwaited === true)
     return {
       shape: `${node.role} waits for the close event of a dead connection`,
+      kind,
       summary: `${node.id} waited until ${seconds(noticedAtMs!)} for the close event of ${connection}`,
       nodes: [node.id],
       because: [
@@ -58,6 +62,7 @@ export function describeSilence(dead: DeadConnection, maxSilenceMs: Millis): Fin
   const waits = noticedAtMs === undefined ? 'still waits' : `waited until ${seconds(noticedAtMs)}`
   return {
     shape: `${node.role} waits on a dead connection`,
+    kind,
     summary: `${node.id} ${waits} on ${connection}`,
     nodes: [node.id],
     because: [`${rule} Give it a heartbeat or a timeout.`],

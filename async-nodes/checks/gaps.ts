@@ -1,3 +1,5 @@
+import { violationOfFinding } from '../../explore/run/violations.ts'
+import type { FailurePolicy } from '../../explore/scenario/scenario.ts'
 import type { World } from '../../sim/world.ts'
 import type { RunState } from '../run/process.ts'
 import type { Baseline } from './baseline.ts'
@@ -8,12 +10,16 @@ export function listGaps(
   world: World,
   baseline: Baseline,
   finalTexts: readonly string[],
+  failures: FailurePolicy,
 ): readonly string[] {
   const { roles, exactlyOnce, always, eventually, properties } = state.definition
   const actions = [...state.actions.values()]
   const gaps: string[] = []
-  if (baseline.error !== undefined)
-    gaps.push(`in a longer run without faults, ${baseline.error}. Raise durationMs to see it.`)
+  const error = baseline.errors.find((one) => !failures.hasPassed(violationOfFinding(one)))
+  if (error !== undefined) {
+    const thrown = `${error.node} threw ${world.secrets.mask(error.summary)} after ${Math.round(error.atMs)} ms`
+    gaps.push(`in a longer run without faults, ${thrown}. Raise durationMs to see it.`)
+  }
   if (finalTexts.length > 0 && new Set([...baseline.values, ...finalTexts]).size === 1)
     gaps.push('read always returned the same value, so the replicas had nothing to agree on.')
   if (finalTexts.length > 1 && world.messages === 0)

@@ -3,8 +3,14 @@ import { UsageError } from '../../explore/usage-error.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { positionOf } from '../../sim/process/stack.ts'
 import { type Thrown, userFrames } from '../../nodejs/host/thrown.ts'
+import { placeOf } from '../../nodejs/host/source-files.ts'
 import type { Definition } from '../definition.ts'
 import type { RunState } from '../run/process.ts'
+import type { Finding } from './finding.ts'
+import { listWords } from './message-words.ts'
+
+/** What is wrong, and what tells it from other failures of the same invariant. */
+export type Broken = Pick<Finding, 'summary' | 'kind' | 'place'>
 
 export type Invariant = NonNullable<Definition['always']>[string]
 
@@ -17,22 +23,32 @@ export function checkInvariant(
   invariant: Invariant,
   state: RunState,
   changed?: NodeId,
-): string | undefined {
+): Broken | undefined {
   const alive = [...state.processes.values()].filter(({ program }) => !program.hasEnded)
   const host = alive.find(({ id }) => id === changed) ?? alive[0]
   if (host === undefined) return undefined
   const objects = Object.fromEntries(state.definition.roles.map((role): [string, unknown[]] => [role.name, []]))
   for (const { role, isReady, object } of alive) if (isReady) objects[role.name]!.push(object)
   const result = host.inspect(`The invariant "${name}"`, () => invariant(objects, state.notes))
-  if ('thrown' in result) return describeThrown(result.thrown) + hintAtEmptyRoles(result.thrown, objects)
+  if ('thrown' in result) {
+    const { thrown } = result
+    const frames = userFrames(thrown.frames)
+    const summary = describeThrown(thrown) + hintAtEmptyRoles(thrown, objects)
+    // An assertion is known by its line, because its message is mostly values.
+    return frames.length === 0 ? byWords(summary, state) : { summary, kind: thrown.name, place: placeOf('', frames) }
+  }
   const { value } = result
-  if (value === false) return 'the invariant returned false'
-  if (typeof value === 'string') return value === '' ? undefined : value
+  if (value === false) return { summary: 'the invariant returned false', kind: 'returned false' }
+  if (typeof value === 'string') return value === '' ? undefined : byWords(value, state)
   if (value === true || value === undefined || isAssertion(value)) return undefined
   throw new UsageError(
     'bad-scenario',
     `${state.definition.name}: the invariant "${name}" returned ${inspect(value, { depth: 1, breakLength: Infinity, maxArrayLength: 3 }).split('\n')[0]}. Return true or nothing if it holds, and false or a message if not.`,
   )
+}
+
+function byWords(summary: string, { actions }: RunState): Broken {
+  return { summary, kind: listWords(summary, actions.values()).join(' ') }
 }
 
 export function describeThrown({ heading, frames }: Thrown): string {

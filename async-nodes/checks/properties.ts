@@ -2,7 +2,6 @@ import { always, type ClusterView, type HistoryProperty, type Property } from '.
 import type { History } from '../../checks/index.ts'
 import { type Definition, hasActions } from '../definition.ts'
 import { isArrival } from '../layout.ts'
-import { checkInvariant } from './invariants.ts'
 import { type Check, type CheckName, CHECKS, type RunSupervisor } from './supervisor.ts'
 
 /** The supervisor of each run, by the list of nodes that its properties see. */
@@ -22,9 +21,7 @@ export function createProperties(definition: Definition): readonly Property[] {
     ...CHECKS.filter((name) => applies[name]).map((builtIn) => createFinalCheck(builtIn, { builtIn })),
     ...Object.keys(definition.eventually ?? {}).map((eventually) => createFinalCheck(eventually, { eventually })),
     ...Object.entries(definition.always ?? {}).map(([name, invariant]) =>
-      always(name, (view, _memory, changed) =>
-        checkInvariant(name, invariant, supervisors.get(view.nodes)!.state, changed.id),
-      ),
+      always(name, (view, _memory, changed) => supervisors.get(view.nodes)!.checkAlways(name, invariant, changed.id)),
     ),
     ...(definition.properties ?? []).map(withoutArrival),
   ]
@@ -35,13 +32,8 @@ function createFinalCheck(name: string, check: Check): HistoryProperty {
     kind: 'history',
     name,
     check: (history, view) => {
-      const supervisor = supervisors.get(view.nodes)!
-      const finding = supervisor.find(check)
-      if (finding === undefined) return { verdict: 'ok', steps: history.length }
-      const { subject, because = [], ...described } = finding
-      const origins = [...supervisor.state.actions.values()].filter(({ uniques }) => uniques.includes(subject!))
-      const operations = origins.map(({ id }) => id)
-      const violation = { ...described, property: name, because, operations, atMs: view.nowMs }
+      const violation = supervisors.get(view.nodes)!.find(check)
+      if (violation === undefined) return { verdict: 'ok', steps: history.length }
       return { verdict: 'violated', steps: history.length, violations: [violation] }
     },
   }

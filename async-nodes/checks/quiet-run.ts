@@ -2,7 +2,7 @@ import { SUPERVISE_MS } from '../../explore/plan/world-options.ts'
 import { NETWORK } from '../../explore/scenario/define-scenario.ts'
 import type { Millis } from '../../sim/machine/machine.ts'
 import { World } from '../../sim/world.ts'
-import type { WorldOptions } from '../../sim/world-options.ts'
+import type { Finding, WorldOptions } from '../../sim/world-options.ts'
 import type { ActionRecord } from '../run/actions.ts'
 import { createNodes, type RunInput } from '../run/nodes.ts'
 import type { NodeProcess, RunState } from '../run/process.ts'
@@ -29,11 +29,16 @@ export interface QuietOptions extends Pick<WorldOptions, 'seed' | 'verify'> {
   readonly handled?: (process: NodeProcess) => void
 }
 
+/** One for each action of a scenario of the default size. A node restarts after each, which is slow. */
+const MAX_OUTLIVED_ERRORS = 30
+
 /** A run without faults or checks. */
 export class QuietRun {
   readonly state: RunState
   readonly world: World
   readonly timers = new TimerCensus()
+  /** The errors after which their node has restarted. They may be known, and the run must not depend on that. */
+  readonly outlivedErrors: Finding[] = []
   /** The pending timers of each node after its latest event. */
   private readonly latest = new Map<string, TimerCensus>()
 
@@ -47,7 +52,16 @@ export class QuietRun {
       handled?.(process)
     }
     this.state = state
-    this.world = new World({ ...options, protocol: {}, nodes, network, traffic, observe, superviseMs: SUPERVISE_MS })
+    this.world = new World({
+      ...options,
+      protocol: {},
+      nodes,
+      network,
+      traffic,
+      observe,
+      continuesAfter: (finding) => this.outlives(finding),
+      superviseMs: SUPERVISE_MS,
+    })
   }
 
   /** Runs until that time, an error, or the given number of events. Returns whether it has reached the time. */
@@ -82,6 +96,14 @@ export class QuietRun {
     for (const { id, role, isReady } of this.state.processes.values())
       if (isReady) byRole.set(role.name, [...(byRole.get(role.name) ?? []), describe(id)])
     return byRole
+  }
+
+  private outlives(finding: Finding): boolean {
+    const { node, crash } = finding
+    const isOfRunningNode = crash?.place !== undefined && this.state.processes.get(node)?.hasStarted !== false
+    if (!isOfRunningNode || crash.wholeRun === true || this.outlivedErrors.length >= MAX_OUTLIVED_ERRORS) return false
+    this.outlivedErrors.push(finding)
+    return true
   }
 
   private countTimers(process: NodeProcess): void {

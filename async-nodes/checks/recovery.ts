@@ -80,11 +80,11 @@ export class ConnectionRecovery {
       const usage = this.log.measure(process.id, periodMs)
       const usual = withoutFaults.usage.get(process.role.name) ?? []
       const symptom = this.unlessExcused(process, findSymptom(usage, usual, periodMs), withoutFaults)
-      if (symptom !== undefined) return describeSymptom(symptom, process.id, usage, usual, periodMs)
+      if (symptom !== undefined) return withKind(describeSymptom(symptom, process.id, usage, usual, periodMs), process)
     }
     for (const process of this.state.processes.values()) {
       const finding = this.judgeAddresses(process, this.compare(process, withoutFaults))
-      if (finding !== undefined) return finding
+      if (finding !== undefined) return withKind(finding, process)
     }
     return undefined
   }
@@ -195,4 +195,9 @@ export class ConnectionRecovery {
       this.actingAgain.begin(process, Object.keys(process.role.actions ?? {})),
     )
   }
+}
+
+/** One symptom in two roles has two causes. */
+function withKind(finding: Finding, { role }: NodeProcess): Finding {
+  return { ...finding, kind: `${role.name}, ${finding.kind ?? finding.shape}` }
 }

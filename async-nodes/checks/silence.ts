@@ -49,15 +49,17 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
     return nowMs < this.watchesUntilMs || this.listAwaited().some((one) => isOpen(one) || mayWaitForClose(one))
   }
 
-  findOverdue(): Finding | undefined {
-    const overdue = this.listAwaited().find((one) => this.isLate(one) && this.hasWaited(one))
-    return overdue && describeSilence(overdue, this.maxSilenceMs)
+  listOverdue(): readonly Finding[] {
+    return this.describe(this.listAwaited().filter((one) => this.isLate(one) && this.hasWaited(one)))
   }
 
-  /** Like `findOverdue`, but also finds a request that still hangs, although nothing shows that its node waits. */
-  findCause(): Finding | undefined {
-    const [unanswered] = this.listUnanswered()
-    return this.findOverdue() ?? (unanswered && describeSilence(unanswered, this.maxSilenceMs))
+  /** Like `listOverdue`, but also has the requests that still hang, although nothing shows that their nodes wait. */
+  listCauses(): readonly Finding[] {
+    return [...this.listOverdue(), ...this.describe(this.listUnanswered())]
+  }
+
+  private describe(connections: readonly DeadConnection[]): readonly Finding[] {
+    return connections.map((one) => describeSilence(one, this.maxSilenceMs, this.state.actions.values()))
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { Violation } from '../../checks/verdict.ts'
-import type { Supervisor } from '../../explore/scenario/scenario.ts'
+import type { FailurePolicy, Supervisor } from '../../explore/scenario/scenario.ts'
 import type { RunCoverage } from '../../explore/scenario/survey.ts'
 import type { ReplicaValue, Trace } from '../../sim/events/trace.ts'
 import type { Millis, NodeId } from '../../sim/machine/machine.ts'
@@ -14,7 +14,7 @@ import { areEqual, findDivergence } from './divergence.ts'
 import { findLost, findRepeated } from './exactly-once.ts'
 import type { Finding } from './finding.ts'
 import { listGaps } from './gaps.ts'
-import { checkInvariant } from './invariants.ts'
+import { type Broken, checkInvariant, type Invariant } from './invariants.ts'
 import { Deadlines } from './deadlines.ts'
 import { describeOverlap } from './overlaps.ts'
 import { type QuietResult, repeatWithoutFaults } from './quiet-run.ts'
@@ -22,10 +22,10 @@ import { ConnectionRecovery } from './recovery.ts'
 import { Replicas } from './replicas.ts'
 import { SilenceWatch } from './silence.ts'
 import { TimerLeaks } from './timer-leaks.ts'
-import { findUnfinished } from './unfinished.ts'
+import { listUnfinished } from './unfinished.ts'
 import { listUnsetOptions } from '../steps/unset-options.ts'
 
-/** The checks that need no assertion, in the order in which they apply. Each relies on those before it. */
+/** The checks that need no assertion, in the order in which they apply. One may fail because an earlier one has. */
 export const CHECKS = [
   'dead connections are noticed',
   'nodes start and actions finish',
@@ -54,6 +54,8 @@ export class RunSupervisor implements Supervisor {
   private readonly input: RunInput
   private readonly world: World
   private readonly baseline: Baseline
+  private readonly failures: FailurePolicy
+  private readonly brokenInvariants = new Map<string, Broken>()
   private readonly replicas: Replicas
   private readonly deadlines: Deadlines
   private readonly actingAgain: ActingAgain
@@ -68,12 +70,13 @@ export class RunSupervisor implements Supervisor {
   private finalTexts: readonly string[] = []
   private verdict: Verdict | undefined
 
-  constructor(input: RunInput, state: RunState, world: World, baseline: Baseline) {
+  constructor(input: RunInput, state: RunState, world: World, baseline: Baseline, failures: FailurePolicy) {
     const { longOutages, maxSilenceMs } = input.definition
     this.input = input
     this.state = state
     this.world = world
     this.baseline = baseline
+    this.failures = failures
     this.replicas = new Replicas(state)
     this.deadlines = new Deadlines(input, state, world, baseline)
     this.actingAgain = new ActingAgain(input, state, world, baseline, this.deadlines.recoveryMs)
@@ -113,34 +116,42 @@ export class RunSupervisor implements Supervisor {
     }
     if (deadlines.isAboutToEnd()) this.replicas.forget()
     const isSteady = deadlines.isSteady(() => this.isQuiet())
-    if (!isSteady && !deadlines.isOver() && this.silence?.findOverdue() === undefined) return false
+    if (!isSteady && !deadlines.isOver() && this.findFailing(this.judgeSilence()) === undefined) return false
     if (!isSteady) this.replicas.forget()
-    this.verdict = this.judgeState() ?? (isSteady ? undefined : this.judgeUsage())
+    this.verdict = this.findFailing(this.judgeState()) ?? (isSteady ? undefined : this.findFailing(this.judgeUsage()))
     if (this.verdict === undefined && !isSteady) this.usage = undefined
     if (this.verdict === undefined && this.actingAgain.act()) {
       deadlines.restart()
       return false
     }
-    this.verdict ??= verdictOf('actions succeed again', this.actingAgain.judge(this.repeatLater()))
+    this.verdict ??= this.findFailing([verdictOf('actions succeed again', this.actingAgain.judge(this.repeatLater()))])
     if (this.verdict === undefined && this.silence?.failUnanswered() === true) {
       deadlines.restart()
       return false
     }
-    // A request that hangs is the likely cause of any other violation.
-    if (this.verdict !== undefined)
-      this.verdict = verdictOf('dead connections are noticed', this.silence?.findCause()) ?? this.verdict
     this.hasEnded = true
     return true
   }
 
   /** The violation of one check. There is none in a run that was cut off before the end of its recovery phase. */
-  find(check: Check): Finding | undefined {
+  find(check: Check): Violation | undefined {
     const isSame = JSON.stringify(check) === JSON.stringify(this.verdict?.check)
-    return isSame ? this.verdict!.finding : undefined
+    return isSame ? this.violationOf(this.verdict!) : undefined
+  }
+
+  /** Evaluates a function of `always`, and says what is wrong. */
+  checkAlways(name: string, invariant: Invariant, changed: NodeId): string | undefined {
+    const broken = checkInvariant(name, invariant, this.state, changed)
+    if (broken !== undefined) this.brokenInvariants.set(name, broken)
+    return broken?.summary
+  }
+
+  identify(property: string): Broken | undefined {
+    return this.brokenInvariants.get(property)
   }
 
   listGaps(): readonly string[] {
-    return listGaps(this.state, this.world, this.baseline, this.finalTexts)
+    return listGaps(this.state, this.world, this.baseline, this.finalTexts, this.failures)
   }
 
   describeCoverage(): RunCoverage {
@@ -165,48 +176,75 @@ export class RunSupervisor implements Supervisor {
 
   private isQuiet(): boolean {
     const { replicas, usage } = this
-    if (findUnfinished(this.state, this.world) !== undefined) return false
+    if (listUnfinished(this.state, this.world).length > 0) return false
     const readings = replicas.readAll()
     if (!Array.isArray(readings) || !areEqual(readings)) return false
-    if (replicas.checkItems(readings, findLost) !== undefined || this.checkEventually() !== undefined) return false
+    if (replicas.checkItems(readings, findLost) !== undefined || this.judgeEventually().next().done !== true)
+      return false
     if (this.silence?.isWaiting === true) return false
     return usage === undefined || [usage.connections, usage.timers].map((one) => one.looksUsual()).every(Boolean)
   }
 
-  private judgeState(): Verdict | undefined {
-    const { replicas } = this
-    const overdue = verdictOf('dead connections are noticed', this.silence?.findOverdue())
-    if (overdue !== undefined) return overdue
-    const unfinished = findUnfinished(this.state, this.world)
-    if (unfinished !== undefined) return this.explained('nodes start and actions finish', unfinished)
-    const readings = replicas.readAll()
-    if (!Array.isArray(readings)) return verdictOf('replicas converge', readings)
-    this.finalTexts = readings.map(({ text }) => text)
-    const divergence = findDivergence(readings, [...this.state.actions.values()])
-    if (divergence !== undefined) return this.explained('replicas converge', divergence)
-    const notOnce = replicas.checkItems(readings, findRepeated) ?? replicas.checkItems(readings, findLost)
-    if (replicas.exactlyOnceError !== undefined) return verdictOf('exactly once', replicas.exactlyOnceError)
-    return notOnce === undefined ? this.checkEventually() : this.explained('exactly once', notOnce)
-  }
-
-  private judgeUsage(): Verdict | undefined {
-    if (this.usage === undefined) return undefined
-    const { connections, timers } = this.usage
-    const withoutFaults = this.repeatLater(connections.periodMs)
-    return (
-      verdictOf('connections settle', connections.judge(withoutFaults())) ??
-      verdictOf('timers settle', timers.judge(withoutFaults))
-    )
-  }
-
-  private checkEventually(): Verdict | undefined {
-    for (const [name, condition] of Object.entries(this.input.definition.eventually ?? {})) {
-      const summary = checkInvariant(name, condition, this.state)
-      if (summary === undefined) continue
-      const because = ['It still did not hold at the limit for recovery (maxRecoveryMs).']
-      return { check: { eventually: name }, finding: { shape: 'never holds', summary, because, nodes: [] } }
+  /** The first verdict that fails the run. The checks after it are not made, and known failures are passed. */
+  private findFailing(verdicts: Iterable<Verdict | undefined>): Verdict | undefined {
+    for (const verdict of verdicts) {
+      if (verdict === undefined) continue
+      // A request that hangs is the likely cause of any other violation.
+      const causes = (this.silence?.listCauses() ?? []).map((cause) =>
+        verdictOf('dead connections are noticed', cause)!,
+      )
+      const failing = [...causes, verdict].find((one) => !this.failures.passes(this.violationOf(one)))
+      if (failing !== undefined) return failing
     }
     return undefined
+  }
+
+  private violationOf({ check, finding }: Verdict): Violation {
+    const { subject, because = [], ...described } = finding
+    const origins = [...this.state.actions.values()].filter(({ uniques }) => uniques.includes(subject!))
+    const property = 'builtIn' in check ? check.builtIn : check.eventually
+    return { ...described, property, because, operations: origins.map(({ id }) => id), atMs: this.world.nowMs }
+  }
+
+  private *judgeSilence(): Generator<Verdict | undefined> {
+    for (const overdue of this.silence?.listOverdue() ?? []) yield verdictOf('dead connections are noticed', overdue)
+  }
+
+  private *judgeState(): Generator<Verdict | undefined> {
+    yield* this.judgeSilence()
+    for (const unfinished of listUnfinished(this.state, this.world))
+      yield this.explained('nodes start and actions finish', unfinished)
+    yield* this.judgeReplicas()
+    yield* this.judgeEventually()
+  }
+
+  private *judgeReplicas(): Generator<Verdict | undefined> {
+    const { replicas } = this
+    const readings = replicas.readAll()
+    if (!Array.isArray(readings)) return yield verdictOf('replicas converge', readings)
+    this.finalTexts = readings.map(({ text }) => text)
+    yield this.explained('replicas converge', findDivergence(readings, [...this.state.actions.values()]))
+    for (const find of [findRepeated, findLost]) {
+      const notOnce = replicas.checkItems(readings, find)
+      yield verdictOf('exactly once', replicas.exactlyOnceError) ?? this.explained('exactly once', notOnce)
+    }
+  }
+
+  private *judgeUsage(): Generator<Verdict | undefined> {
+    if (this.usage === undefined) return
+    const { connections, timers } = this.usage
+    const withoutFaults = this.repeatLater(connections.periodMs)
+    yield verdictOf('connections settle', connections.judge(withoutFaults()))
+    yield verdictOf('timers settle', timers.judge(withoutFaults))
+  }
+
+  private *judgeEventually(): Generator<Verdict> {
+    const because = ['It still did not hold at the limit for recovery (maxRecoveryMs).']
+    for (const [name, condition] of Object.entries(this.input.definition.eventually ?? {})) {
+      const broken = checkInvariant(name, condition, this.state)
+      if (broken === undefined) continue
+      yield { check: { eventually: name }, finding: { ...broken, shape: 'never holds', because, nodes: [] } }
+    }
   }
 
   /** Returns a function that repeats this run's actions without its faults, once. */
@@ -217,7 +255,8 @@ export class RunSupervisor implements Supervisor {
     return () => (result ??= repeatWithoutFaults({ ...input, operations }, world.options.seed, world.nowMs, periodMs))
   }
 
-  private explained(builtIn: CheckName, finding: Finding): Verdict {
+  private explained(builtIn: CheckName, finding: Finding | undefined): Verdict | undefined {
+    if (finding === undefined) return undefined
     const because = [...(finding.because ?? []), ...(this.usage?.connections.describeDisconnected() ?? [])]
     return { check: { builtIn }, finding: { ...finding, because } }
   }

@@ -1,4 +1,5 @@
 import type { CallSite } from '../../sim/process/call-site.ts'
+import { placeOf } from '../../nodejs/host/source-files.ts'
 import type { World } from '../../sim/world.ts'
 import { NEWCOMER } from '../layout.ts'
 import type { NodeProcess, RunState } from '../run/process.ts'
@@ -101,8 +102,10 @@ export class TimerLeaks {
   private describe({ role, site, count }: TimerGroup, usual: number): Finding {
     const countOn = (process: NodeProcess): number => process.listTimers().filter((one) => one.site === site).length
     const [worst] = [...this.listOfRole(role)].sort((a, b) => countOn(b) - countOn(a))
+    const frames = site.frame === undefined ? [] : [{ ...site.frame, file: worst!.program.place.real(site.frame.file) }]
     return {
       shape: `timers of ${role} pile up`,
+      place: placeOf(role, frames),
       summary: `timers pile up on ${worst!.id}: ${role} keeps ${count} that were set at ${site.label}, and ${usual} without faults`,
       nodes: [worst!.id],
     }

@@ -3,15 +3,13 @@ import { describeAction } from '../run/actions.ts'
 import type { NodeProcess, RunState } from '../run/process.ts'
 import type { Finding } from './finding.ts'
 
-/** Finds a node that has not started, or has not finished its actions. */
-export function findUnfinished({ processes }: RunState, world: World): Finding | undefined {
-  for (const process of processes.values()) {
+/** Lists the nodes that have not started, or have not finished their actions. */
+export function listUnfinished({ processes }: RunState, world: World): readonly Finding[] {
+  return [...processes.values()].flatMap((process) => {
     // The fault model may allow a node to be lost permanently.
-    if (world.node(process.id).lost) continue
-    const finding = describeUnfinished(process)
-    if (finding !== undefined) return { ...finding, nodes: [process.id], isStall: true }
-  }
-  return undefined
+    const finding = world.node(process.id).lost ? undefined : describeUnfinished(process)
+    return finding === undefined ? [] : [{ ...finding, nodes: [process.id], isStall: true }]
+  })
 }
 
 function describeUnfinished(process: NodeProcess): Finding | undefined {

@@ -160,7 +160,7 @@ export class NodeProcess {
   /** The host's paths of the modules that it has imported, or that its page has. */
   listLoadedFiles(): readonly string[] {
     const { family, place } = this.program
-    const imported = Object.keys(family.members[0]!.loader.Module._cache).map((path) => place.real(path))
+    const imported = Object.keys(family.members[0]?.loader.Module._cache ?? {}).map((path) => place.real(path))
     return [...imported, ...(this.role.site?.().inputs ?? [])]
   }
 

@@ -56,7 +56,7 @@ export class Sites {
       if (own.push(frame) === FRAMES_PER_SITE) break
     }
     if (own.length === 0) return undefined
-    branch.site ??= { label: labelOf(own), number: this.isNumbering ? this.count++ : undefined }
+    branch.site ??= { label: labelOf(own), frame: own[0]!, number: this.isNumbering ? this.count++ : undefined }
     if (periodMs === undefined) return branch.site
     const intervals = (this.root.next.get(own[0]!)!.intervals ??= new Map<Millis, CallSite>())
     if (this.isNumbering && !intervals.has(periodMs)) intervals.set(periodMs, branch.site)

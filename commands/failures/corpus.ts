@@ -8,6 +8,7 @@ import { UsageError } from '../../explore/usage-error.ts'
 import { corpusDocument, corpusList, corpusReport, entryLines, type KeptRun } from '../../reports/corpus.ts'
 import { codeOf, findScenario, loadCatalogue, type Catalogue } from '../../runner/project/catalogue.ts'
 import { addToCorpus, badLine, corpusPath, readCorpus, type CorpusLine } from '../../runner/project/corpus-file.ts'
+import { describeChange } from '../../runner/project/dependencies.ts'
 import { ExitCode, worstExitCode } from '../../runner/terminal/exit-code.ts'
 import { tokenOf } from '../../runner/sweep/failures.ts'
 import { print, printJson, sendConsoleToStderr } from '../../runner/terminal/output.ts'
@@ -112,7 +113,7 @@ const EXIT_CODES: { readonly [Outcome in CorpusOutcome]: number } = {
 export function keptRun(catalogue: Catalogue, path: string, { line, entry }: CorpusLine): KeptRun {
   const { scenario, content } = opened(catalogue, path, line, entry)
   const result = executeRun(scenario, content.plan, { wire: content.wire === true })
-  const otherCode = content.code !== codeOf(catalogue, scenario)
+  const otherCode = describeChange(scenario, content, codeOf(catalogue, scenario)) !== undefined
   return { line, entry, result, outcome: corpusOutcome(entry, content, result, otherCode) }
 }
 

@@ -3,7 +3,6 @@ import { executeRun } from '../../explore/run/run.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { differenceDocument, differenceReport } from '../../reports/difference.ts'
-import { codeOf } from '../../runner/project/catalogue.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { tokenOf } from '../../runner/sweep/failures.ts'
 import { print, printJson, sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
@@ -57,11 +56,8 @@ function nameOf({ token, result }: OpenRun): { readonly token: string; readonly 
   return { token, traceHash: result.traceHash }
 }
 
-function warnOfOtherCode({ content, otherCode, catalogue, scenario }: TokenRun): void {
-  if (otherCode)
-    warn(
-      `the code has changed since a token was recorded (${content.code}, now ${codeOf(catalogue, scenario)}). Comparing with the current code.`,
-    )
+function warnOfOtherCode({ change }: TokenRun): void {
+  if (change !== undefined) warn(`${change}. Comparing with the current code.`)
 }
 
 const MODE = { trace: true, verify: true, nodesAtEnd: true } as const

@@ -6,7 +6,6 @@ import { topologyOf } from '../../explore/plan/plan-run.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { exploreReport, type Exploration, type ExploredFuture } from '../../reports/explore.ts'
 import { exploreDocument } from '../../reports/documents/json.ts'
-import { codeOf } from '../../runner/project/catalogue.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { tokenOf } from '../../runner/sweep/failures.ts'
 import { print, printJson, sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
@@ -62,7 +61,7 @@ export async function exploreCommand(given: string, options: ExploreOptions): Pr
 }
 
 /** Divergence with unchanged code makes event numbers meaningless. With changed code, the run may still be similar. */
-function diverged({ content, otherCode, catalogue, scenario }: TokenRun, { traceHash }: RunResult): boolean {
+function diverged({ content, otherCode, change }: TokenRun, { traceHash }: RunResult): boolean {
   if (traceHash === content.traceHash) return false
   if (!otherCode) {
     warn(
@@ -70,10 +69,7 @@ function diverged({ content, otherCode, catalogue, scenario }: TokenRun, { trace
     )
     return true
   }
-  const own = codeOf(catalogue, scenario)
-  warn(
-    `the code has changed since the token was recorded (${content.code}, now ${own}), and so has the run. Event numbers may differ.`,
-  )
+  warn(`${change}, and so has the run. Event numbers may differ.`)
   return false
 }
 

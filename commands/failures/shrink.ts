@@ -31,10 +31,7 @@ export interface ShrinkOptions {
 export async function shrinkCommand(given: string, options: ShrinkOptions): Promise<number> {
   const run = await openToken(given, options.config)
   sendConsoleToStderr()
-  if (run.otherCode)
-    warn(
-      `the code has changed since the token was recorded (${run.content.code}, now ${codeOf(run.catalogue, run.scenario)}). Shrinking with the current code.`,
-    )
+  if (run.otherCode) warn(`${run.change}. Shrinking with the current code.`)
   const [violation] = (await outsidePromises(() => executeRun(run.scenario, run.content.plan))).violations
   if (violation === undefined) {
     if (run.content.wire === true)

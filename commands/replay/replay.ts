@@ -9,7 +9,6 @@ import type { Violation } from '../../checks/verdict.ts'
 import { failureReport } from '../../reports/failure/failure.ts'
 import { fullTrace } from '../../reports/trace/full-trace.ts'
 import { replayDocument, type ReplayOutcome } from '../../reports/documents/json.ts'
-import { codeOf } from '../../runner/project/catalogue.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { print, printJson, sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
@@ -74,10 +73,7 @@ export async function replayCommand(given: string, options: ReplayOptions): Prom
   if (options.at !== undefined) return await outsidePromises(() => breakAt(run, options.at!, json))
   const otherDatabases = changedDatabases(run.scenario, run.content)
   if (otherDatabases !== undefined) warn(otherDatabases)
-  else if (run.otherCode)
-    warn(
-      `the code has changed since the token was recorded (${run.content.code}, now ${codeOf(run.catalogue, run.scenario)}). Replaying with the current code.`,
-    )
+  else if (run.otherCode) warn(`${run.change}. Replaying with the current code.`)
   const startedMs = performance.now()
   const verify = run.contents !== undefined || options.save !== undefined
   const mode = { trace: true, verify, wire: run.content.wire === true }

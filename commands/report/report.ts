@@ -3,7 +3,6 @@ import { join, resolve } from 'node:path'
 import type { RunResult } from '../../explore/result.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import { UsageError } from '../../explore/usage-error.ts'
-import { codeOf } from '../../runner/project/catalogue.ts'
 import { openToken, type TokenRun } from '../../runner/project/token-run.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { print, printPieces, sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
@@ -59,7 +58,7 @@ export async function reportCommand(given: string, options: ReportOptions): Prom
 }
 
 /** Divergence with unchanged code makes the report meaningless. With changed code, it shows the current behaviour. */
-function diverged({ content, otherCode, catalogue, scenario }: TokenRun, { traceHash }: RunResult): boolean {
+function diverged({ content, otherCode, change }: TokenRun, { traceHash }: RunResult): boolean {
   if (traceHash === content.traceHash) return false
   if (!otherCode) {
     warn(
@@ -67,10 +66,7 @@ function diverged({ content, otherCode, catalogue, scenario }: TokenRun, { trace
     )
     return true
   }
-  const own = codeOf(catalogue, scenario)
-  warn(
-    `the code has changed since the token was created (${content.code}, now ${own}) and the run differs. The report shows the current behavior.`,
-  )
+  warn(`${change}, and the run differs. The report shows the current behavior.`)
   return false
 }
 

@@ -78,7 +78,7 @@ function mergeScenario(catalogue: Catalogue, files: readonly ShardFile[], index:
   const later: FinishedPass[] = []
   for (const pass of LATER_PASSES) {
     // A single process would not have started another pass after a failure.
-    if (endsSweep((later.at(-1)?.merge ?? merge).part())) break
+    if (endsSweep((later.at(-1)?.merge ?? merge).part(), request)) break
     const merged = mergeLaterPass(scenario, pass, files, index)
     if (merged !== undefined) later.push(merged)
   }

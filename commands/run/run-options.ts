@@ -16,6 +16,7 @@ export interface RunOptions {
   readonly jobs?: number
   readonly routes?: readonly string[]
   readonly bail?: boolean
+  readonly allFailures?: boolean
   readonly verify?: boolean
   readonly nemesis?: readonly FaultKind[]
   readonly strategy?: StrategyName

@@ -1,4 +1,7 @@
 import { appendFileSync, statSync } from 'node:fs'
+import { isDeepStrictEqual } from 'node:util'
+import { followsNewFailure } from '../../explore/sweep/raw-failures.ts'
+import { saveSweepRecord } from '../../runner/project/sweep-records.ts'
 import { failureReport } from '../../reports/failure/failure.ts'
 import { type CodeCoverage, codeCoverageReport } from '../../reports/code-coverage.ts'
 import { githubAnnotations, githubSummary } from '../../reports/documents/github.ts'
@@ -13,7 +16,7 @@ import type { Style } from '../../reports/text/style.ts'
 import { sweepSummary } from '../../reports/summary.ts'
 import { seedText } from '../../reports/text/words.ts'
 import type { Shard } from '../../runner/terminal/arguments.ts'
-import { codeOf, configOption, type Catalogue } from '../../runner/project/catalogue.ts'
+import { codeOf, configOf, configOption, type Catalogue } from '../../runner/project/catalogue.ts'
 import { ExitCode, worstExitCode } from '../../runner/terminal/exit-code.ts'
 import type { TracedFailure } from '../../runner/sweep/failures.ts'
 import { print, warn } from '../../runner/terminal/output.ts'
@@ -54,6 +57,7 @@ export function reportRun(catalogue: Catalogue, given: readonly ScenarioOutcome[
     if (options.shard === undefined) saveRecord(sourceOfScenario(outcome.scenario), record)
     return withFindings(outcome, record)
   })
+  for (const outcome of outcomes) saveFailures(catalogue, outcome, options)
   const reporter = options.json === true ? 'json' : (options.reporter ?? 'terminal')
   const codes = outcomes.map((outcome) => exitCodeOf(outcome, options))
   const { codeCoverage } = options
@@ -76,6 +80,20 @@ export function reportRun(catalogue: Catalogue, given: readonly ScenarioOutcome[
   if (process.env['GITHUB_ACTIONS'] === 'true')
     reportToGithub(outcomes, reporter === 'terminal' || options.outputFile !== undefined)
   return options.interrupted ? ExitCode.interrupted : worstExitCode(codes)
+}
+
+/** Lets `petrel accept` accept the failures of a user's scenario, unless they are wanted or the sweep is partial. */
+function saveFailures(
+  catalogue: Catalogue,
+  { scenario, request, summary }: ScenarioOutcome,
+  options: ReportOptions,
+): void {
+  const usedIn = configOf(catalogue, scenario)
+  const isPartial = options.shard !== undefined || options.interrupted
+  const isWanted = options.expectFail === true || request.settings.bug !== undefined
+  if (usedIn === undefined || scenario.search?.isFinite === true || isPartial || isWanted) return
+  const isAltered = request.nemesis !== undefined || !isDeepStrictEqual(request.settings, scenario.defaults)
+  saveSweepRecord(scenario, summary, { ...request, usedIn, isAltered })
 }
 
 function exitCodeOf({ summary }: ScenarioOutcome, { interrupted, expectFail = false }: ReportOptions): number {
@@ -193,6 +211,7 @@ function terminalReport(
   }
   const shown = (one: string): string => shownToken({ token: one, catalogue, scenario })
   const stories = failures
+    .filter(({ failure }) => !followsNewFailure(failure))
     .slice(0, MAX_REPORTS)
     .map(({ failure, plan, result }) =>
       storyOf({ ...failure, token: shown(failure.token) }, { ...context, plan, result }),

@@ -82,7 +82,19 @@ export function shardOf(range: SweepRange, { index, of }: Shard): SweepRange {
 
 /** Converts the command-line options to the request shared by all runs of a scenario. */
 export function requestOf(scenario: Scenario, options: Omit<RunOptions, 'shard' | 'jobs'>): SweepRequest {
-  const { nodes, clients, operations, duration, bug, nemesis, strategy = 'default', wire, verify, bail } = options
+  const {
+    nodes,
+    clients,
+    operations,
+    duration,
+    bug,
+    nemesis,
+    strategy = 'default',
+    wire,
+    verify,
+    bail,
+    allFailures,
+  } = options
   const [unusable] =
     Object.entries({ nodes, clients, operations, duration, nemesis }).find(([, value]) => value !== undefined) ?? []
   if (scenario.scripted === true && unusable !== undefined)
@@ -112,5 +124,9 @@ export function requestOf(scenario: Scenario, options: Omit<RunOptions, 'shard' 
     operations: operations ?? base.operations,
     durationMs: duration ?? base.durationMs,
   }
-  return { settings, nemesis, strategy, wire: wire === true, verify: verify === true, bail: bail === true }
+  // Async nodes are existing code with many independent bugs. One bug of a state machine breaks one property after another.
+  const listsAll =
+    scenario.scripted !== true && bail !== true && (allFailures === true || scenario.asyncNodes !== undefined)
+  const request = { settings, nemesis, strategy, wire: wire === true, verify: verify === true, bail: bail === true }
+  return listsAll ? { ...request, listsAll } : request
 }

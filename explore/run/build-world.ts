@@ -21,7 +21,7 @@ export function buildWorld(
   scenario: Scenario,
   plan: RunPlan,
   mode: RunMode,
-  watch: Pick<WorldOptions, 'observe' | 'noted'>,
+  watch: Pick<WorldOptions, 'observe' | 'noted' | 'continuesAfter'>,
 ): { readonly world: World; readonly topology: Topology } {
   checkScenario(scenario)
   const topology = topologyOf(scenario, plan.seed, plan.settings, plan.operations)

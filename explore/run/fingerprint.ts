@@ -10,11 +10,19 @@ export function withoutNames(message: string): string {
 /** Identifies a failure across seeds, as 8 hex digits. */
 export function fingerprintOf(scenario: string, violation: Violation): string {
   const property = violation.property.replace(/\(.*\)/, '')
-  return hex(mixText(mixText(mixText(0, scenario), property), violation.place ?? violation.shape))
+  const { place, kind, shape } = violation
+  const general = mixText(mixText(mixText(0, scenario), property), place ?? kind ?? shape)
+  return hex(place === undefined || kind === undefined ? general : mixText(general, kind))
 }
 
-/** Whether a violation has this fingerprint. Older tokens hashed its text instead of the code location that threw. */
+/** Whether a violation has this fingerprint. Older releases left out its kind, or its place too. */
 export function hasFingerprint(scenario: string, violation: Violation, fingerprint: string | undefined): boolean {
   if (fingerprintOf(scenario, violation) === fingerprint) return true
-  return (violation.formerFingerprint ?? fingerprintOf(scenario, { ...violation, place: undefined })) === fingerprint
+  if (violation.kind !== undefined && fingerprintOf(scenario, { ...violation, kind: undefined }) === fingerprint)
+    return true
+  return (violation.formerFingerprint ?? fingerprintOfShape(scenario, violation)) === fingerprint
+}
+
+export function fingerprintOfShape(scenario: string, violation: Violation): string {
+  return fingerprintOf(scenario, { ...violation, place: undefined, kind: undefined })
 }

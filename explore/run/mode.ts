@@ -17,6 +17,8 @@ export interface RunMode {
    * reported.
    */
   readonly keepGoing?: boolean
+  /** Continues past every failure as if it were known, and reports them all. */
+  readonly listsAll?: boolean
   /** Records the abstract states reached, for guided search. */
   readonly features?: boolean
 }

@@ -7,7 +7,7 @@ import { independentStream, randomStream } from '../../sim/random/random.ts'
 import { chooserOf, planOperations } from '../scenario/topology.ts'
 import { checkScenario } from '../scenario/checked-scenario.ts'
 import { describeDatabases, programsOf } from '../plan/programs.ts'
-import type { RunPlan } from '../result.ts'
+import type { PassedFailure, RunPlan } from '../result.ts'
 import type { NetworkOptions, PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
 import { type ByTabFault, isTabFault } from '../../sim/faults/tab-faults.ts'
 import { CONNECTION_FAULT_KINDS } from '../../sim/faults/connection-faults.ts'
@@ -38,6 +38,10 @@ export interface TokenContent {
   readonly code: string
   /** The versions and schemas of the databases that it was made with. */
   readonly databases?: string | undefined
+  /** The hash of the installed packages, as 7 hex digits. Older tokens and those of bundled scenarios have none. */
+  readonly dependencies?: string | undefined
+  /** The failures that the run has continued past. A token that is read has them in its plan. */
+  readonly passed?: readonly Pick<PassedFailure, 'fingerprint'>[] | undefined
   readonly traceHash: string
   readonly checkpoints: Checkpoints
   /** The fingerprint of the failure. Undefined if the run passed. */
@@ -77,6 +81,10 @@ interface Payload {
   readonly w?: true
   /** From version 5 on: the version that decides how the run is replayed. */
   readonly v?: RunVersion
+  /** The hash of the dependencies. */
+  readonly q?: string
+  /** The fingerprints of the failures that the run has continued past. */
+  readonly g?: readonly string[]
   /** The databases. */
   readonly b?: string
   /** Set if scheduling is fixed, except for the choices listed among the faults. */
@@ -127,6 +135,7 @@ export function divergedWithin(
 export function writeToken(scenario: Scenario, content: TokenContent): string {
   const { plan } = content
   const databases = describeDatabases(scenario)
+  const passed = content.passed?.map(({ fingerprint }) => fingerprint) ?? plan.failures?.passed ?? []
   const runVersion = versionOf(scenario, plan)
   const version = hasAsyncFeatures(scenario, plan) ? 'v6' : selectsMessages(plan) ? 'v5' : runVersion
   const payload: Payload = {
@@ -135,6 +144,8 @@ export function writeToken(scenario: Scenario, content: TokenContent): string {
     h: content.traceHash,
     k: [content.checkpoints.every, ...content.checkpoints.hashes],
     ...(content.fingerprint === undefined ? {} : { f: content.fingerprint }),
+    ...(content.dependencies === undefined ? {} : { q: content.dependencies }),
+    ...(passed.length === 0 ? {} : { g: passed }),
     ...(content.wire === true ? { w: true } : {}),
     ...(plan.scheduling === 'fixed' ? { x: true } : {}),
     ...(databases === '' ? {} : { b: databases }),
@@ -201,11 +212,14 @@ export function readToken(scenario: Scenario, token: string): TokenContent {
   const origin: Origin = { seed, settings: value.s, ...(version === 'v1' ? { relatedStreams: true } : {}) }
   const operations = restoreOperations(scenario, origin, value)
   const [every, ...hashes] = value.k
+  const passed = Array.isArray(value.g) ? value.g.map(String) : []
+  const passesFailures = passed.length > 0 || (scenario.known ?? []).length > 0
   return {
     scenario: scenario.name,
     seed,
     code: value.c,
     ...(typeof value.b === 'string' ? { databases: value.b.replaceAll(/[^ -~]/g, '?') } : {}),
+    ...(typeof value.q === 'string' ? { dependencies: value.q } : {}),
     traceHash: value.h,
     fingerprint: value.f,
     wire: value.w === true,
@@ -221,6 +235,7 @@ export function readToken(scenario: Scenario, token: string): TokenContent {
       ...(version === 'v4' && { script: { random: value.t?.random === true, experiment: value.t?.experiment } }),
       ...(version < 'v3' && programsOf(scenario, seed, value.s).length > 0 ? { scheduling: 'legacy' } : {}),
       ...(value.r === undefined ? {} : { forks: value.r }),
+      ...(passesFailures && { failures: { passed, sought: value.f } }),
       calmAtMs: value.m,
       endMs: value.e,
       operations,

@@ -93,6 +93,30 @@ export class Watch {
     }
   }
 
+  /** False for the name under which a gate that has thrown is reported. */
+  has(name: string): boolean {
+    const groups = [...this.all.invariants, ...this.all.sightings]
+    return groups.some(({ members }) => members.some((member) => member.name === name))
+  }
+
+  /** Stops evaluating the properties of this name. */
+  drop(name: string): void {
+    for (const { members, concerned } of [...this.all.invariants, ...this.all.sightings]) {
+      for (let place = members.length - 1; place >= 0; place--)
+        if (members[place]!.name === name) members.splice(place, 1)
+      concerned.clear()
+    }
+  }
+
+  /** Evaluates the remaining invariants for the event of the last `look`, which has stopped at a dropped one. */
+  lookAgain(changed: NodeView): Wrong | undefined {
+    try {
+      return this.firstBroken(this.all.invariants, changed)
+    } catch (error) {
+      return thrownBy(this.evaluating, error)
+    }
+  }
+
   private firstBroken(groups: PropertyGroups['invariants'], changed: NodeView): Wrong | undefined {
     for (let group = 0; group < groups.length; group++) {
       const members = concernedOf(groups[group]!)

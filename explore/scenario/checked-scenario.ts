@@ -93,7 +93,17 @@ const aProperty = fits(
 )
 export const someProperties = listOf(aProperty)
 
+export const someKnown = listOf(
+  fits(
+    'a non-empty string or a regular expression',
+    // A test runner may have a RegExp class of its own.
+    (value) =>
+      Object.prototype.toString.call(value) === '[object RegExp]' || (typeof value === 'string' && value !== ''),
+  ),
+)
+
 const common: Fields = {
+  known: someKnown,
   bugs: listOf(aVariant),
   controls: listOf(aVariant),
   goingOn: aRecord,

@@ -1,6 +1,7 @@
 import type { AnyMachine, NodeId, PlainData, Random } from '../../sim/machine/machine.ts'
 import type { Protocol } from '../../sim/machine/protocol.ts'
 import type { Property } from '../../checks/property.ts'
+import { userFile } from '../../sim/process/user-frame.ts'
 import { mustPass } from '../../sim/validation/checked.ts'
 import { scenarioDefinition } from './checked-scenario.ts'
 import type {
@@ -96,6 +97,8 @@ export interface ScenarioDefinition {
   readonly hiddenState?: boolean
   /** Asynchronous setup outside the simulation. It is awaited before the first run in each thread, and may be repeated. */
   readonly prepare?: () => unknown
+  /** Failures that do not fail a run: a fingerprint, or part of the message. The run continues past them. */
+  readonly known?: readonly (string | RegExp)[]
 }
 
 /** Describes a scenario that has only servers, such as an election. */
@@ -116,6 +119,7 @@ export function defineScenario(given: ScenarioDefinition | ServersOnlyDefinition
   const definition = given?.defaults?.clients === 0 ? withoutClients(given) : (given as ScenarioDefinition)
   mustPass(scenarioDefinition, definition, 'bad-scenario', `defineScenario(${definition?.name ?? ''})`)
   const { properties } = definition
+  const definedIn = userFile(new Error('called'))
   return {
     name: definition.name,
     about: definition.about,
@@ -128,6 +132,8 @@ export function defineScenario(given: ScenarioDefinition | ServersOnlyDefinition
     ...(definition.isOperatorCommand === undefined ? {} : { isOperatorCommand: definition.isOperatorCommand }),
     ...(definition.hiddenState === undefined ? {} : { hiddenState: definition.hiddenState }),
     ...(definition.prepare === undefined ? {} : { prepare: definition.prepare }),
+    ...(definition.known === undefined ? {} : { known: definition.known }),
+    ...(definedIn === undefined ? {} : { definedIn }),
     ...(definition.system === undefined ? {} : { system: definition.system }),
     ...(definition.goingOn === undefined ? {} : { goingOn: definition.goingOn }),
     ...(definition.real === undefined ? {} : { real: definition.real }),

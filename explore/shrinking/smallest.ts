@@ -118,8 +118,10 @@ export class Smallest {
     const violation = first?.violations[0]
     if (first === undefined || violation === undefined) return 'miss'
     if (!this.shows(first)) {
-      const { shape, place } = this.result.violations[0]!
-      return hasFingerprint(this.scenario.name, { ...violation, shape, place }, this.fingerprint) ? 'near miss' : 'miss'
+      const { shape, place, kind } = this.result.violations[0]!
+      return hasFingerprint(this.scenario.name, { ...violation, shape, place, kind }, this.fingerprint)
+        ? 'near miss'
+        : 'miss'
     }
     const plan = plainPlan(aimed, first)
     const result = this.showing(plan)

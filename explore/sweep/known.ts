@@ -1,32 +1,36 @@
 import { factKey } from '../coverage.ts'
-import type { RawFailure, SweepPart } from './sweep.ts'
+import { listMatchingEntries } from '../run/known-entries.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import type { RawFailure } from './raw-failures.ts'
 
-/** Returns the entry that is the failure's fingerprint, or that occurs in its message or source position. */
-export function knownEntry(
-  known: readonly (string | RegExp)[],
-  { fingerprint, violation }: Pick<RawFailure, 'fingerprint' | 'violation'>,
-): string | RegExp | undefined {
-  const text = `${violation.property}: ${violation.summary} ${violation.source ?? ''}`.trim()
-  // `api.ts:1` must not cover `api.ts:12`.
-  const occurs = (entry: string): boolean =>
-    text
-      .split(entry)
-      .slice(1)
-      .some((rest) => !(/\d$/.test(entry) && /^\d/.test(rest)))
-  return known.find((entry) =>
-    typeof entry === 'string' ? entry === fingerprint || occurs(entry) : text.search(entry) >= 0,
-  )
+type Counts = Readonly<Record<string, number>>
+
+interface Counted {
+  readonly failures: readonly RawFailure[]
+  readonly facts?: Counts | undefined
 }
 
-/** Removes the failures that match an entry of `known`, and counts them in `facts`. */
-export function withoutKnown(part: SweepPart, known: readonly (string | RegExp)[] = []): SweepPart {
-  if (known.length === 0) return part
-  const facts = { ...part.facts }
-  for (const entry of known) facts[factKey('known', String(entry))] = 0
-  const failures = part.failures.filter((failure) => {
-    const entry = knownEntry(known, failure)
-    if (entry !== undefined) facts[factKey('known', String(entry))]! += failure.count
-    return entry === undefined
+/** Moves the known failures of a script test to `known`. Any other run has continued past them by itself. */
+export function withoutKnown<Part extends Counted>(part: Part, scenario: Scenario): Part {
+  if (scenario.scripted !== true || (scenario.known ?? []).length === 0) return part
+  const known = new Map<string, number>()
+  const failures = part.failures.filter(({ violation, count }) => {
+    const entries = listMatchingEntries(scenario, violation)
+    for (const entry of entries) known.set(entry, (known.get(entry) ?? 0) + count)
+    return entries.length === 0
   })
-  return { ...part, failures, facts }
+  const facts = { ...part.facts, [factKey('ended at known')]: part.failures.length - failures.length }
+  return { ...part, failures, facts, known: Object.fromEntries(known) }
+}
+
+/** The number of runs in which each of the scenario's entries matched. Undefined if it has none. */
+export function countKnown({ known = [] }: Scenario, counts: Counts | undefined): Counts | undefined {
+  return known.length === 0 ? undefined : addCounts(Object.fromEntries(known.map((entry) => [entry, 0])), counts)
+}
+
+export function addCounts(...all: readonly (Counts | undefined)[]): Counts {
+  const totals = new Map<string, number>()
+  for (const [entry, runs] of all.flatMap((counts) => Object.entries(counts ?? {})))
+    totals.set(entry, (totals.get(entry) ?? 0) + runs)
+  return Object.fromEntries(totals)
 }

@@ -7,6 +7,8 @@ import type { LaterStrategy } from '../strategies/names.ts'
 import type { SweepRequest, SweepTotals } from './sweep.ts'
 import { STEP_FAULT_KINDS } from '../faults/step-faults.ts'
 import { hasFailovers } from '../plan/failover-plan.ts'
+import { addCounts } from './known.ts'
+import { addFailure } from './raw-failures.ts'
 import { mergeSteps } from './step-coverage.ts'
 
 /**
@@ -48,16 +50,19 @@ export function countPassRuns({ share }: LaterPass, sweepRuns: number): number {
   return Math.ceil(share * sweepRuns)
 }
 
-/** A pass that has found a failure or a divergence ends the sweep. */
-export function endsSweep({ failures, diverged }: Pick<SweepTotals, 'failures' | 'diverged'>): boolean {
-  return failures.length > 0 || diverged.length > 0
+/** A pass that has found a divergence ends the sweep. So does a failure, unless the sweep is to list them all. */
+export function endsSweep(
+  { failures, diverged }: Pick<SweepTotals, 'failures' | 'diverged'>,
+  { listsAll = false }: Pick<SweepRequest, 'listsAll'>,
+): boolean {
+  return (failures.length > 0 && !listsAll) || diverged.length > 0
 }
 
 /** The passes that suit the scenario and may follow the first. */
 export function chooseLaterPasses(scenario: Scenario, request: SweepRequest, first: SweepTotals): readonly LaterPass[] {
   const { settings } = request
   if (scenario.scripted === true) return []
-  if (endsSweep(first) || first.messages === 0) return []
+  if (endsSweep(first, request) || first.messages === 0) return []
   // Harsher faults show nothing more about a system that never answers.
   if (first.verdict === 'unknown' && settings.operations > 0 && first.operations.ok === 0) return []
   const strategies = LATER_STRATEGIES_OF[kindOf(scenario, 1, settings)](scenario, request)
@@ -100,11 +105,15 @@ const LATER_STRATEGIES_OF: Readonly<Record<ScenarioKind, typeof chooseForMachine
  */
 export function addLaterPass(before: SweepTotals, pass: LaterPass, totals: SweepTotals, wallMs: number): SweepTotals {
   const { strategy, field } = pass
-  const { runs, events, messages, virtualMs, traceHash, operations, faults, unknown, failures, diverged } = totals
+  const { runs, events, messages, virtualMs, traceHash, operations, faults, unknown, diverged } = totals
+  const distinct = new Map(before.failures.map((failure) => [failure.fingerprint, failure]))
+  for (const failure of totals.failures) addFailure(distinct, { ...failure, strategy })
+  const failures = [...distinct.values()]
   const combined: SweepTotals = {
     ...before,
     failures,
     diverged,
+    ...(totals.known && { known: addCounts(before.known, totals.known) }),
     ...(totals.steps && { steps: mergeSteps(before.steps ?? [], totals.steps) }),
     [field]: { strategy, runs, events, messages, virtualMs, wallMs, traceHash, operations, faults, unknown },
   }

@@ -1,12 +1,10 @@
 import { type CheckResult, joinShards } from '../../checks/check-result.ts'
 import { failsCheck } from '../../checks/operation-results.ts'
-import type { Violation } from '../../checks/verdict.ts'
 import { chainHashes, NO_RUNS } from './chained-hash.ts'
 import { latenciesOf, type LatencyCounts, LatencyTally } from './latencies.ts'
 import type { Shown } from '../guided/knowledge.ts'
-import { type Recipe, recipeOf } from '../guided/recipe.ts'
+import { recipeOf } from '../guided/recipe.ts'
 import { type PlanChoice, planOf, planRun } from '../plan/plan-run.ts'
-import { fingerprintOf } from '../run/fingerprint.ts'
 import { executeRun, type RunMode } from '../run/run.ts'
 import type { DivergedSeed, RunPlan, RunResult, SweepSummary } from '../result.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'
@@ -15,6 +13,8 @@ import { type Observation, observationsOf, ObservationTally } from './observatio
 import { type EarlyGap, findEarlyGap, verdictWithoutViolations } from './sweep-verdict.ts'
 import type { Facts } from '../scenario/directed-search.ts'
 import { Coverage } from '../coverage.ts'
+import { countKnown } from './known.ts'
+import { addFailure, listFailures, type RawFailure } from './raw-failures.ts'
 import { mergeSteps } from './step-coverage.ts'
 
 /** The options of a sweep, as plain data that can be sent to a worker. */
@@ -25,22 +25,14 @@ export interface SweepRequest extends PlanChoice {
   readonly verify?: boolean
   /** Stop at the first failing seed. */
   readonly bail?: boolean
+  /** Continue each run past its failures, and make the later passes even after one. */
+  readonly listsAll?: boolean
 }
 
 /** @deprecated Use {@link SweepRequest}. */
 export type SweepOrder = SweepRequest
 
-/** A distinct failure, before shrinking. */
-export interface RawFailure {
-  readonly seed: number
-  /** The first few failing seeds, in order. Some shrink better than others. */
-  readonly seeds: readonly number[]
-  /** The plans of those seeds, if guided search generated them. They cannot be derived from the seeds. */
-  readonly recipes?: readonly Recipe[] | undefined
-  readonly fingerprint: string
-  readonly violation: Violation
-  readonly count: number
-}
+export type { RawFailure }
 
 /**
  * The totals for a range of seeds, as compact plain data. Parts are merged in seed order, so the result does not depend
@@ -65,6 +57,7 @@ export interface SweepPart {
   readonly sometimes: { readonly [name: string]: number }
   readonly metrics?: SweepSummary['metrics']
   readonly failures: readonly RawFailure[]
+  readonly known?: SweepSummary['known']
   readonly unknown: number
   readonly unknownReason?: string | undefined
   readonly observations?: readonly Observation[] | undefined
@@ -97,8 +90,9 @@ export function sweepSeeds(scenario: Scenario, request: SweepRequest, firstSeed:
 /** Checking the contents of its messages makes a run a few times slower, so a sweep does it for only some runs. */
 const CHECK_CONTENTS_EVERY = 100
 
-export function modeOf({ wire, strategy }: SweepRequest): RunMode {
+export function modeOf({ wire, strategy, listsAll }: SweepRequest): RunMode {
   return {
+    ...(listsAll === true && { listsAll }),
     wire: wire === true,
     features: strategy === 'guided',
     checkContentsEvery: wire === true ? 1 : CHECK_CONTENTS_EVERY,
@@ -109,13 +103,16 @@ export function modeOf({ wire, strategy }: SweepRequest): RunMode {
 export function* plansOf(
   scenario: Scenario,
   request: SweepRequest,
-  { seeds, recipes }: RawFailure,
+  { seeds, recipes, strategy, fingerprint, after }: RawFailure,
 ): Generator<RunPlan> {
+  const choice = strategy === undefined ? request : { ...request, strategy }
   for (const [index, seed] of seeds.entries()) {
     const recipe = recipes?.[index]
-    yield recipe === undefined
-      ? planRun(scenario, seed, request.settings, request)
-      : planOf(scenario, recipe, request.settings)
+    const plan =
+      recipe === undefined
+        ? planRun(scenario, seed, request.settings, choice)
+        : planOf(scenario, recipe, request.settings)
+    yield after === undefined ? plan : { ...plan, failures: { passed: after, sought: fingerprint } }
   }
 }
 
@@ -135,6 +132,7 @@ export class Tally {
   private readonly unknownNodes = new Map<string, number>()
   private readonly metrics = new Map<string, { readonly min: number; readonly max: number }>()
   private readonly failures = new Map<string, RawFailure>()
+  private readonly known = new Map<string, number>()
   private readonly diverged: DivergedSeed[] = []
   private readonly shown: Shown[] = []
   private readonly observations = new ObservationTally()
@@ -161,10 +159,9 @@ export class Tally {
         result.metrics &&
         Object.fromEntries(Object.entries(result.metrics).map(([name, value]) => [name, { min: value, max: value }])),
       okCounts: [[result.operations.ok, 1]],
-      failures:
-        result.verdict === 'violated'
-          ? [failureOf(result, seed, plan.scenario, plan.script ? recipeOf(plan) : shown?.recipe)]
-          : [],
+      failures: listFailures(plan.scenario, result, seed, plan.script ? recipeOf(plan) : shown?.recipe),
+      known:
+        result.passed && Object.fromEntries(result.passed.flatMap(({ entries }) => entries.map((one) => [one, 1]))),
       unknown: unknown ? 1 : 0,
       unknownReason: unknown ? result.reason : undefined,
       observations: observationsOf(result, plan, seed),
@@ -197,6 +194,7 @@ export class Tally {
       this.metrics.set(name, { min: Math.min(min, range.min), max: Math.max(max, range.max) })
     }
     for (const failure of part.failures) addFailure(this.failures, failure)
+    if (part.known !== undefined) addAll(this.known, part.known)
     this.unknown += part.unknown
     this.unknownReason ??= part.unknownReason
     for (const observation of part.observations ?? []) this.observations.add(observation)
@@ -238,6 +236,7 @@ export class Tally {
       ...(this.checkpoints === undefined ? {} : { checkpoints: this.checkpoints }),
       ...(this.unknownNodes.size === 0 ? {} : { unknownNodes: sorted(this.unknownNodes) }),
       ...(this.metrics.size === 0 ? {} : { metrics: Object.fromEntries(this.metrics) }),
+      ...(this.known.size === 0 ? {} : { known: sorted(this.known) }),
       ...(this.facts.size === 0 ? {} : { facts: sorted(this.facts) }),
       ...(this.check === undefined ? {} : { check: this.check }),
       ...(this.steps === undefined ? {} : { steps: this.steps, unsetOptions: this.unsetOptions }),
@@ -245,13 +244,6 @@ export class Tally {
       ...(this.shown.length === 0 ? {} : { shown: this.shown }),
     }
   }
-}
-
-function failureOf(result: RunResult, seed: number, scenario: string, recipe: Recipe | undefined): RawFailure {
-  const violation = result.violations[0]!
-  const fingerprint = fingerprintOf(scenario, violation)
-  const recipes = recipe === undefined ? {} : { recipes: [recipe] }
-  return { seed, seeds: [seed], ...recipes, fingerprint, violation, count: 1 }
 }
 
 /** The merged result of all parts of a sweep. */
@@ -316,8 +308,9 @@ export class SweepMerge {
       .properties(this.settings)
       .flatMap((property) => (property.kind === 'sometimes' ? [property.name] : []))
     const medianOk = medianOf(okCounts, part.runs)
+    const known = countKnown(this.scenario, part.known)
     const coverage =
-      (facts ?? this.scenario.search) && new Coverage({ facts, check, runs: part.runs }, this.scenario.search)
+      (facts ?? this.scenario.search) && new Coverage({ facts, check, known, runs: part.runs }, this.scenario.search)
     const latencyMs = latenciesOf(latencyCounts)
     return {
       scenario: this.scenario.name,
@@ -334,6 +327,7 @@ export class SweepMerge {
           })),
       ...(coverage && { coverage: coverage.summary() }),
       ...part,
+      ...(known && { known }),
       operations: { ...operations, medianOk },
       ...(latencyMs === undefined ? {} : { latencyMs }),
       neverSeen: names.filter((name) => part.sometimes[name] === undefined),
@@ -348,25 +342,6 @@ function medianOf(okCounts: SweepPart['okCounts'], runs: number): number {
     rest -= times
   }
   return 0
-}
-
-const MAX_SEEDS = 12
-
-function addFailure(failures: Map<string, RawFailure>, failure: RawFailure): void {
-  const before = failures.get(failure.fingerprint)
-  failures.set(
-    failure.fingerprint,
-    before === undefined
-      ? failure
-      : {
-          ...before,
-          count: before.count + failure.count,
-          seeds: [...before.seeds, ...failure.seeds].slice(0, MAX_SEEDS),
-          ...(before.recipes === undefined || failure.recipes === undefined
-            ? {}
-            : { recipes: [...before.recipes, ...failure.recipes].slice(0, MAX_SEEDS) }),
-        },
-  )
 }
 
 /** Rounds the sum to whole microseconds, so that it does not depend on how runs are grouped. */

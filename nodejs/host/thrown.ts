@@ -5,6 +5,7 @@ import type { CodeSite, Crash } from '../../sim/machine/kernel.ts'
 import { isPackageFrame, parseStack, siteText, type StackFrame } from '../../sim/process/stack.ts'
 import type { Place } from '../helpers/place.ts'
 import { awaitersOf } from './call-sites.ts'
+import { requestOf } from './failed-requests.ts'
 import { placeOf, shownPath } from './source-files.ts'
 import type { Origin } from './source-lines.ts'
 import { stacksOf, withRealPaths } from './stacks.ts'
@@ -21,6 +22,8 @@ export interface Thrown {
   readonly heading: string
   readonly frames: readonly StackFrame[]
   readonly causes: readonly Thrown[]
+  /** For an error of `fetch`: the method and the path, without ids. */
+  readonly request?: string | undefined
   /** Set if an emitter threw the error because it had no `error` listener. */
   readonly emitted?: { readonly by: string; readonly frames: readonly StackFrame[] } | undefined
 }
@@ -57,6 +60,7 @@ export function examine(value: unknown, place: Place, seen = new Set<unknown>())
     heading: shortened(stripVTControlCharacters(heading), MAX_MESSAGE_LENGTH),
     frames: framesOf(ownStack + stacksOf(place)('', awaitersOf(error))),
     causes,
+    request: requestOf(error),
     emitted:
       by === undefined ? undefined : { by: by.replace(/Simulated| instance$/g, ''), frames: framesOf(emittedAt!) },
   }
@@ -107,7 +111,7 @@ export interface Uncaught {
 
 /** Describes the crash of the program whose main module is `file`. */
 export function crashOf({ thrown, isRejection, origin }: Uncaught, place: Place, file: string): Crash {
-  const { heading, frames, emitted } = thrown
+  const { heading, frames, emitted, request } = thrown
   const kind = isRejection
     ? 'an unhandled promise rejection'
     : emitted === undefined
@@ -126,7 +130,12 @@ export function crashOf({ thrown, isRejection, origin }: Uncaught, place: Place,
     ),
     ...section('It was handling a socket that was opened:', isRejection ? [] : origin?.socketStack),
   ]
-  return { place: crashPlace(thrown, basename(file)), because: [`The process crashed on ${kind}.`, ...verbatim(lines)] }
+  const crash = {
+    place: crashPlace(thrown, basename(file)),
+    because: [`The process crashed on ${kind}.`, ...verbatim(lines)],
+  }
+  const isPlaced = request === undefined || userFrames(frames).length > 0
+  return isPlaced ? crash : { ...crash, kind: `${request} fails` }
 }
 
 /** Identifies a crash for its fingerprint. It uses no trace data, because a sweep and a replay must agree. */

@@ -8,6 +8,7 @@ import { fenced, plainName } from './markdown.ts'
 import { failureReport } from '../failure/failure.ts'
 import { quoted } from '../text/quoted.ts'
 import { sweepSummary } from '../summary.ts'
+import { listWarnings } from '../known.ts'
 import { failingPass, storyOf } from '../failure/story.ts'
 import type { Style } from '../text/style.ts'
 import { firstSeedText, plural } from '../text/words.ts'
@@ -109,7 +110,7 @@ function annotationsOf(summary: SweepSummary): readonly Annotation[] {
     title: `${scenario}: never seen`,
     text: `${name} was not seen in ${plural(runs, 'run')}`,
   }))
-  const warnings = (summary.warnings ?? []).map((text): Annotation => ({ level: 'warning', title: scenario, text }))
+  const warnings = listWarnings(summary).map((text): Annotation => ({ level: 'warning', title: scenario, text }))
   return [...diverged, ...found, ...unknown, ...warnings, ...unseen]
 }
 

@@ -46,6 +46,8 @@ export interface FailureEntry {
   readonly fingerprint: string
   /** The number of runs with this failure. */
   readonly count: number
+  /** Present if it has only followed other failures of its runs: those that come before it in the reported run. */
+  readonly after?: readonly string[]
   readonly token: string
   /** The size of the shrunk run. Absent without shrinking. */
   readonly faults?: number
@@ -65,6 +67,7 @@ interface SweepFields {
   readonly verdict: VerdictName
   readonly reason?: string
   readonly warnings?: SweepSummary['warnings']
+  readonly known?: SweepSummary['known']
   readonly coverage?: SweepSummary['coverage']
   readonly steps?: SweepSummary['steps']
   readonly unsetOptions?: SweepSummary['unsetOptions']
@@ -181,6 +184,7 @@ export function failureEntry(failure: Failure): FailureEntry {
     ...(nodes === undefined ? {} : { atNodes: nodes }),
     fingerprint,
     count,
+    ...(failure.after?.length ? { after: failure.after } : {}),
     token,
     ...(shrunk === undefined ? {} : sizes(shrunk)),
     ...(shrunk?.bakedIn === undefined ? {} : { bakedIn: shrunk.bakedIn }),

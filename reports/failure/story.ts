@@ -41,10 +41,16 @@ export type StoryContext = Pick<
   'plan' | 'result' | 'runs' | 'wallMs' | 'codeHash' | 'version' | 'next' | 'replay' | 'reportPath'
 >
 
-/** The size of the pass in which a sweep's failures were found. */
+/** The size of the pass in which a sweep's first failure was found, and of those after it. */
 export function failingPass(summary: SweepSummary): Pick<SweepSummary, 'runs' | 'wallMs'> {
-  const { runs, wallMs } = summary.fourthPass ?? summary.thirdPass ?? summary.secondPass ?? summary
-  return { runs, wallMs }
+  const later = [summary.secondPass, summary.thirdPass, summary.fourthPass].flatMap((pass) => pass ?? [])
+  const passes = [summary, ...later]
+  const indexes = summary.failures.map(({ strategy }) => 1 + later.findIndex((pass) => pass.strategy === strategy))
+  const failing = passes.slice(Math.min(later.length, ...indexes))
+  return {
+    runs: failing.reduce((sum, { runs }) => sum + runs, 0),
+    wallMs: failing.reduce((sum, { wallMs }) => sum + wallMs, 0),
+  }
 }
 
 /** Builds the report data for a failure. If it was not shrunk, the run comes from `context`. */

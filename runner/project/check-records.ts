@@ -138,13 +138,18 @@ export function saveRecord(source: CheckSource, record: CheckRecord): void {
 }
 
 /** The results in a folder of reports, apart from those whose test file has been removed. A project needs no package.json. */
-export function readRecords(reports: string = reportsFolder()): readonly SavedCheck[] {
+export function listRecords(reports: string = reportsFolder()): readonly SavedCheck[] {
   const folder = join(reports, FOLDER)
   const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith('.json')) : []
-  const checks = names
+  return names
     .sort()
     .map((name) => readRecord(folder, name))
     .filter(({ definedIn }) => existsSync(basename(definedIn) === 'package.json' ? dirname(definedIn) : definedIn))
+}
+
+/** Like `listRecords`, but throws if there are none. */
+export function readRecords(reports: string = reportsFolder()): readonly SavedCheck[] {
+  const checks = listRecords(reports)
   if (checks.length > 0) return checks
   throw new UsageError(
     'no-such-folder',

@@ -35,7 +35,7 @@ export function shippedFiles(folders: readonly string[]): readonly string[] {
 }
 
 /** Hashes the length-prefixed contents, normalizing line endings. */
-function digestOf(paths: readonly string[]): Buffer {
+export function digestOf(paths: readonly string[]): Buffer {
   const hash = createHash('sha256')
   for (const path of paths) {
     const bytes = readFileSync(path)

@@ -5,6 +5,7 @@ import { readToken, scenarioOfToken, TokenError, type TokenContent } from '../..
 import { UsageError } from '../../explore/usage-error.ts'
 import type { Story } from '../../reports/failure/story.ts'
 import { codeOf, configOption, findScenario, loadCatalogue, type Catalogue } from './catalogue.ts'
+import { describeChange } from './dependencies.ts'
 import { withTypedProgram } from './typed-program.ts'
 import { type Medium, tokenForPeople } from './report-files.ts'
 import { recordedFrom } from './token-file.ts'
@@ -18,8 +19,10 @@ export interface TokenRun {
   readonly catalogue: Catalogue
   readonly scenario: Scenario
   readonly content: TokenContent
-  /** Whether the code has changed since the token was created. */
+  /** Whether the code or a dependency has changed since the token was created. */
   readonly otherCode: boolean
+  /** Says which. */
+  readonly change?: string | undefined
 }
 
 /** Loads a token, or a file that contains one, with its scenario. Throws a UsageError for invalid input. */
@@ -31,7 +34,8 @@ export async function openToken(given: string, configPath: string | undefined): 
     const found = findScenario(catalogue, name)
     const content = readToken(found, token)
     const scenario = withTypedProgram(found, content.plan.settings)
-    return { token, contents, catalogue, scenario, content, otherCode: content.code !== codeOf(catalogue, scenario) }
+    const change = describeChange(scenario, content, codeOf(catalogue, scenario))
+    return { token, contents, catalogue, scenario, content, otherCode: change !== undefined, change }
   } catch (error) {
     if (error instanceof TokenError) throw new UsageError('not-a-token', sentence(error.message), { cause: error })
     if (error instanceof UsageError && error.code === 'unknown-scenario' && !/^v[125]\./.test(token))

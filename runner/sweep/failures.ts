@@ -6,6 +6,8 @@ import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { plansOf, type RawFailure, type SweepRequest } from '../../explore/sweep/sweep.ts'
 import { readToken, thinCheckpoints, writeToken } from '../../explore/run/token.ts'
 import { codeOf, type Catalogue } from '../project/catalogue.ts'
+import { dependencyHash } from '../project/dependencies.ts'
+import { redactorOf } from '../../reports/activity/readable.ts'
 import type { TokenRun } from '../project/token-run.ts'
 import { unlessAborted } from '../terminal/interruption.ts'
 import type { OpenRunner, Runner } from './task.ts'
@@ -13,6 +15,7 @@ import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { hasVanished } from '../../explore/run/corpus.ts'
 import { withBaseline } from '../../explore/causes/baseline.ts'
 import { isLaterStrategy } from '../../explore/strategies/names.ts'
+import { followsNewFailure, inOrderOfReport, MAX_SHRUNK } from '../../explore/sweep/raw-failures.ts'
 import { controlShrinking, type ShrinkControl } from './shrink-control.ts'
 
 /** A failure with the run that shows it best: the shrunk one if there is one. */
@@ -40,15 +43,13 @@ export interface FailureJob {
   readonly onProgress: (shrunk: number, of: number, replays: number) => void
 }
 
-/** Shrinking takes seconds per failure, so any beyond this number are reported unshrunk. */
-const MAX_SHRUNK = 8
-
 /** Shrinks each kind of failure, several at a time, and gives each its token. */
 export async function describeFailures(
   job: FailureJob,
   found: readonly RawFailure[],
 ): Promise<readonly TracedFailure[]> {
-  const wanted = job.shrink && job.scenario.search?.isFinite !== true ? Math.min(found.length, MAX_SHRUNK) : 0
+  const leading = found.filter((failure) => !followsNewFailure(failure))
+  const wanted = job.shrink && job.scenario.search?.isFinite !== true ? Math.min(leading.length, MAX_SHRUNK) : 0
   const runner = job.openRunner(wanted)
   let done = 0
   const describe = async (failure: RawFailure, index: number, control: ShrinkControl): Promise<TracedFailure> => {
@@ -64,7 +65,7 @@ export async function describeFailures(
     return await controlShrinking(
       job.signal,
       (replays) => job.onProgress(done, wanted, replays),
-      (control) => Promise.all(found.map((failure, index) => describe(failure, index, control))),
+      (control) => Promise.all(inOrderOfReport(found).map((failure, index) => describe(failure, index, control))),
     )
   } finally {
     await runner.close()
@@ -80,7 +81,8 @@ function shrinkOn(
 ): Promise<Failure['shrunk']> {
   const { deadlineMs } = job
   const input = { failure, ...(deadlineMs !== undefined && { deadlineMs }) }
-  const task = { kind: 'shrink', scenario: job.scenario.name, order: job.request, input } as const
+  const order = { ...job.request, strategy: failure.strategy ?? job.request.strategy }
+  const task = { kind: 'shrink', scenario: job.scenario.name, order, input } as const
   if (runner.sharesMemory !== true) return unlessAborted(runner.run(task), job.signal)
   return runner.run({ ...task, input: { ...input, control: control.memory } })
 }
@@ -93,6 +95,8 @@ function traced(job: FailureJob, raw: RawFailure, shrunk: Failure['shrunk']): Tr
   const isFixed =
     job.otherCode === true && hasVanished({ scenario: scenario.name, fingerprint: raw.fingerprint }, result)
   const fingerprint = isFixed ? undefined : raw.fingerprint
+  const violation = result.violations[0] ?? raw.violation
+  const { strategy = request.strategy, isSecondary, after, laterCount } = raw
   return {
     plan,
     result,
@@ -101,10 +105,13 @@ function traced(job: FailureJob, raw: RawFailure, shrunk: Failure['shrunk']): Tr
       seed: plan.seed,
       ...(raw.recipes !== undefined || raw.seed === plan.seed ? {} : { firstSeed: raw.seed }),
       run: (raw.recipes === undefined ? plan.seed : raw.seed) - job.firstSeed + 1,
-      ...(isLaterStrategy(request.strategy) && { strategy: request.strategy }),
-      violation: result.violations[0] ?? raw.violation,
+      ...(isLaterStrategy(strategy) && { strategy }),
+      // Reports mask a failure with the help of its shrunk run, so one without that is masked now.
+      violation: shrunk === undefined && after !== undefined ? redactorOf(result.trace)(violation) : violation,
       fingerprint: raw.fingerprint,
       count: raw.count,
+      ...(isSecondary === true && { isSecondary }),
+      ...(after !== undefined && { after, laterCount }),
       settings: request.settings,
       shrunk: shrunk === undefined ? undefined : { ...shrunk, result },
       token: tokenOf(job.catalogue, scenario, { plan, result, fingerprint, wire: request.wire }),
@@ -145,6 +152,8 @@ export function tokenOf(
     code: codeOf(catalogue, scenario),
     traceHash: result.traceHash,
     checkpoints: thinCheckpoints(result.checkpoints),
+    dependencies: dependencyHash(scenario),
+    passed: result.passed ?? [],
     fingerprint,
     wire,
   })

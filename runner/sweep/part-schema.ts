@@ -73,6 +73,9 @@ export const rawFailureSchema = z.looseObject({
   fingerprint: name,
   violation: violationSchema,
   count,
+  isSecondary: z.boolean().optional(),
+  after: z.array(name).max(MAX_ITEMS).optional(),
+  laterCount: count.optional(),
 })
 
 export const sweepPartSchema: z.ZodType<SweepPart> = z.looseObject({
@@ -93,6 +96,7 @@ export const sweepPartSchema: z.ZodType<SweepPart> = z.looseObject({
   sometimes: counts,
   metrics: z.record(name, z.object({ min: z.number(), max: z.number() })).optional(),
   failures: z.array(rawFailureSchema).max(MAX_ITEMS),
+  known: z.record(z.string(), count).optional(),
   unknown: count,
   unknownReason: sentence.optional(),
   observations: z
@@ -129,4 +133,5 @@ export const sweepRequestSchema = z.looseObject({
   wire: z.boolean().optional(),
   verify: z.boolean().optional(),
   bail: z.boolean().optional(),
+  listsAll: z.boolean().optional(),
 }) as z.ZodType<SweepRequest>

@@ -8,6 +8,7 @@ import type { OpenRunner, Runner, TaskResults, Tasks } from './task.ts'
 import { directedSweep, type SweepRange } from './directed.ts'
 import { finiteSweep } from './finite.ts'
 import { chooseLaterPasses, countPassRuns, endsSweep, type LaterPass } from '../../explore/sweep/later-passes.ts'
+import { followsNewFailure } from '../../explore/sweep/raw-failures.ts'
 import { isLaterStrategy } from '../../explore/strategies/names.ts'
 import { MIN_CONCLUSIVE_RUNS } from '../../explore/sweep/fault-evidence.ts'
 import { announceFailure, announceInterruption } from '../../reports/progress.ts'
@@ -90,7 +91,7 @@ async function runLaterPasses(job: SweepJob, runner: Runner, first: SweepPass): 
     const result = await runPass({ ...job, request: { ...job.request, strategy: pass.strategy }, range }, runner)
     finished.push({ ...result, pass })
     elapsedMs += result.wallMs
-    if (endsSweep(result.merge.part())) break
+    if (endsSweep(result.merge.part(), job.request)) break
   }
   return finished
 }
@@ -271,7 +272,7 @@ class SweepDriver {
 
   private announceFailures({ failures }: SweepPart): void {
     for (const failure of failures) {
-      if (this.announced.has(failure.fingerprint)) continue
+      if (this.announced.has(failure.fingerprint) || followsNewFailure(failure)) continue
       this.announced.add(failure.fingerprint)
       this.job.onFinding?.(announceFailure(failure, this.job.request))
     }

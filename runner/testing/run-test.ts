@@ -17,8 +17,12 @@ import { type SearchOptions, simulate } from '../vitest/simulate.ts'
 import type { CurrentTest } from './test-runner.ts'
 import type { SweepSummary } from '../../explore/result.ts'
 import { fingerprintOf } from '../../explore/run/fingerprint.ts'
-import type { SimulationSummary } from '../../explore/coverage.ts'
-import { knownEntry } from '../../explore/sweep/known.ts'
+import { Coverage, type SimulationSummary } from '../../explore/coverage.ts'
+import { listMatchingEntries } from '../../explore/run/known-entries.ts'
+import { listWarnings } from '../../reports/known.ts'
+import { describeChange } from '../project/dependencies.ts'
+import { withVariable } from '../terminal/shell-command.ts'
+import { describeOtherFailures, saveTestRecord } from '../vitest/other-failures.ts'
 import { bodyHook } from '../../service-checks/script/test-machine.ts'
 import { coverageLines } from '../../reports/coverage.ts'
 import { plural } from '../../reports/text/words.ts'
@@ -77,13 +81,24 @@ async function sweep(job: Job, codeHash: string): Promise<void> {
   const { scenario, options, test } = job
   const summary = await simulate(scenario, options, codeHash, test.signal)
   const { runs, wallMs, failures } = summary
+  saveTestRecord(scenario, summary, options, job.site, test.title ?? scenario.name)
   if (failures.length === 0) return await conclude(job, summary, codeHash)
   await passSummary(job, summary)
-  await fail(job, ...failures.map((failure) => storyOf(failure, { runs, wallMs, codeHash })))
+  const shrunk = failures.filter((failure) => failure.shrunk !== undefined)
+  const stories = shrunk.map((failure) => storyOf(failure, { runs, wallMs, codeHash }))
+  const commandWith = ({ PETREL_ALL_FAILURES }: { readonly PETREL_ALL_FAILURES: string }): string =>
+    withVariable('PETREL_ALL_FAILURES', PETREL_ALL_FAILURES, test.command)
+  throw await errorOf(job, stories, describeOtherFailures(summary, options, commandWith))
+}
+
+/** Only a script test has a coverage, but `onSummary` learns of the known failures of any scenario. */
+function coverageOf({ coverage, known, runs }: SweepSummary): SimulationSummary | undefined {
+  return coverage ?? (known && new Coverage({ runs, known }, undefined).summary())
 }
 
 /** Calls `onSummary` for a failed test. Its errors are only warnings, so that they do not hide the failure. */
-export async function passSummary({ options }: Job, { coverage }: SweepSummary): Promise<void> {
+export async function passSummary({ options }: Job, summary: SweepSummary): Promise<void> {
+  const coverage = coverageOf(summary)
   try {
     if (coverage !== undefined) await options.onSummary?.(coverage)
   } catch (error) {
@@ -98,10 +113,11 @@ export async function conclude(
   codeHash: string,
   report?: readonly string[],
 ): Promise<void> {
-  const { coverage, runs, warnings = [] } = summary
+  const { coverage, runs } = summary
+  const exercised = coverageOf(summary)
   const style = styleFor({})
   const lines = report ?? (coverage === undefined ? [] : coverageLines(coverage, style))
-  if (coverage !== undefined) await options.onSummary?.(coverage)
+  if (exercised !== undefined) await options.onSummary?.(exercised)
   const message = failureMessage(summary, seedRange(options).single, codeHash, site)
   if (message !== undefined)
     throw new SimulationFailure(withUndeclared([safe(message, style), ...lines].join('\n'), coverage, style), site)
@@ -110,7 +126,7 @@ export async function conclude(
     warn([safe(`${scenario.name} passed ${plural(runs, 'run')}`, style), ...lines].join('\n'))
   const tried = describePass(summary, style)
   if (tried !== undefined) warn(tried)
-  for (const warning of warnings) warn(safe(`${scenario.name}: warning: ${warning}`, style))
+  for (const warning of listWarnings(summary)) warn(safe(`${scenario.name}: warning: ${warning}`, style))
 }
 
 async function replay(job: Job, token: string, codeHash: string): Promise<void> {
@@ -124,7 +140,8 @@ async function replay(job: Job, token: string, codeHash: string): Promise<void> 
   const [violation] = result.violations
   const fingerprint = violation && fingerprintOf(scenario.name, violation)
   const isRegression = job.options.regressions?.some((given) => regressionToken(given) === token) === true
-  if (isRegression && violation && knownEntry(scenario.known ?? [], { violation, fingerprint: fingerprint! })) return
+  if (isRegression && violation && listMatchingEntries(scenario, violation, result.passed !== undefined).length > 0)
+    return
   if (violation !== undefined)
     await fail(job, { scenario: scenario.name, seed, token, violation, plan, result, codeHash, fingerprint })
   if (process.env['PETREL_REPLAY'])
@@ -136,11 +153,19 @@ async function replay(job: Job, token: string, codeHash: string): Promise<void> 
     warn(
       `${scenario.name}: the replay passed, but some of its faults no longer apply. Run all seeds to confirm the fix.`,
     )
-  if (!isRegression && content.code === codeHash && hasVanished(content, result))
+  if (!isRegression && hasVanished(content, result) && describeChange(scenario, content, codeHash) === undefined)
     warn(`${scenario.name} may not be deterministic: ${VANISHED}. ${VANISHED_ADVICE}`)
 }
 
-export async function fail({ scenario, test, site }: Job, ...stories: readonly Story[]): Promise<never> {
+export async function fail(job: Job, ...stories: readonly Story[]): Promise<never> {
+  throw await errorOf(job, stories, '')
+}
+
+async function errorOf(
+  { scenario, test, site }: Job,
+  stories: readonly Story[],
+  ending: string,
+): Promise<SimulationFailure> {
   const { reportFailure } = await import('../vitest/report.ts')
   const reports = stories.length > 1 ? [`${scenario.name} has ${stories.length} different failures.\n`] : []
   for (const story of stories) {
@@ -151,8 +176,8 @@ export async function fail({ scenario, test, site }: Job, ...stories: readonly S
     reports.push((await reportFailure(scenario, story, test.command)) + hint)
   }
   const { failureOfStory, reportedFinding } = await import('../../reports/findings/report.ts')
-  throw new SimulationFailure(
-    reports.join('\n'),
+  return new SimulationFailure(
+    reports.join('\n') + ending,
     site,
     stories.flatMap((story) => reportedFinding(failureOfStory(story)) ?? []),
   )

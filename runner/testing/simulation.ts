@@ -1,7 +1,5 @@
-import { existsSync } from 'node:fs'
-import { basename, resolve } from 'node:path'
-import { isRegExp } from 'node:util/types'
-import { checkScenario, someProperties } from '../../explore/scenario/checked-scenario.ts'
+import { basename } from 'node:path'
+import { checkScenario, someKnown, someProperties } from '../../explore/scenario/checked-scenario.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import type { SimulationSummary } from '../../explore/coverage.ts'
 import { JOURNEYS_FIELDS, journeysScenario } from '../../service-checks/journeys/check/journeys-scenario.ts'
@@ -12,8 +10,9 @@ import type { OperationsSetup } from '../../service-checks/search/types.ts'
 import { scriptScenario } from '../../service-checks/script/script-scenario.ts'
 import type { SimulationBody, SimulationSetup } from '../../service-checks/script/types.ts'
 import { aFunction, aRecord, aText, fits, listOf, mustPass, record, wholeFrom } from '../../sim/validation/checked.ts'
+import { withKnown } from '../project/accepted.ts'
 import { type PortableCheck, portableCheck } from '../sweep/portable-check.ts'
-import { type CallSite, callSite } from '../vitest/failure.ts'
+import { type CallSite, callSite, fileOf } from '../vitest/failure.ts'
 import { someRuns } from '../vitest/options.ts'
 import { sweepOperations } from './check-operations.ts'
 import { runTest } from './run-test.ts'
@@ -40,12 +39,6 @@ const MAX_NAME_LENGTH = 60
 /** By the result of `defineJourneys`. */
 const portableChecks = new WeakMap<Scenario, PortableCheck | undefined>()
 
-const someKnown = listOf(
-  fits(
-    'a non-empty string or a regular expression',
-    (value) => isRegExp(value) || (typeof value === 'string' && value !== ''),
-  ),
-)
 const RUN_FIELDS = {
   runs: someRuns,
   seed: wholeFrom(0),
@@ -90,20 +83,15 @@ export async function simulation(
       const portable = portableChecks.get(scenario)
       return runTest({ scenario, options, site, portable, test: currentTest(fileOf(site)) }, sweepOperations)
     }
-    const known = [...(scenario.known ?? []), ...(options.known ?? [])]
-    return runTest({
-      scenario: options.known ? { ...scenario, known } : scenario,
-      options,
-      site,
-      test: currentTest(fileOf(site)),
-    })
+    const accepting = withKnown(scenario, fileOf(site), options.known)
+    return runTest({ scenario: accepting, options, site, test: currentTest(fileOf(site)) })
   }
   const options: SimulationSetup & RunOptions = given
   mustPass(TEST_OPTIONS, options, 'bad-option', 'the options of simulation')
   mustPass(aFunction, body, 'bad-option', 'the body of simulation')
   const test = currentTest(fileOf(site))
   const scenario = scenarioOf(options.name ?? nameOf(test), options, body as SimulationBody, site)
-  return runTest({ scenario, options, site, test })
+  return runTest({ scenario: withKnown(scenario, fileOf(site)), options, site, test })
 }
 
 /**
@@ -189,15 +177,11 @@ export function defineJourneys<Context = undefined>(
 }
 
 function scenarioOf(name: string, setup: SimulationSetup, body: SimulationBody, site: CallSite): Scenario {
-  return scriptScenario(name, setup, (sim) => body(sim), fileOf(site), body)
+  return { ...scriptScenario(name, setup, (sim) => body(sim), fileOf(site), body), definedIn: fileOf(site) }
 }
 
 function nameOf({ title = '', file }: CurrentTest): string {
   return slug(title) || slug(basename(file).split('.')[0]!) || 'simulation'
-}
-
-function fileOf({ file }: CallSite): string {
-  return file !== undefined && existsSync(file) ? resolve(file) : resolve('package.json')
 }
 
 function slug(title: string): string {

@@ -1,4 +1,5 @@
-import { dirname, normalize, relative } from 'node:path'
+import { existsSync } from 'node:fs'
+import { dirname, normalize, relative, resolve } from 'node:path'
 import { type Medium, replayArgument } from '../project/report-files.ts'
 import type { ReportedFinding } from '../../checks/operation-results.ts'
 import type { Failure, SweepSummary } from '../../explore/result.ts'
@@ -42,6 +43,11 @@ export function callSite(callee: (...args: never[]) => unknown): CallSite {
   const frames = (holder.stack ?? '').split('\n').slice(1).join('\n')
   const file = parseStack(frames)[0]?.file
   return { frames, file: file && normalize(file) }
+}
+
+/** The file of a call. If the stack has none, the project stands in. */
+export function fileOf({ file }: CallSite): string {
+  return file !== undefined && existsSync(file) ? resolve(file) : resolve('package.json')
 }
 
 /** The error message for a sweep, or undefined if it passed. */
@@ -90,7 +96,7 @@ function seedCommand({ seed, strategy }: Pick<Story, 'seed' | 'strategy'>, site:
   return testCommand({ ...(strategy && { PETREL_STRATEGY: strategy }), PETREL_SEED: seedText(seed) }, site)
 }
 
-function testCommand(variables: Readonly<Record<string, string>>, { file }: CallSite): string {
+export function testCommand(variables: Readonly<Record<string, string>>, { file }: CallSite): string {
   const files = file === undefined ? [] : [relative(process.cwd(), file)]
   return shellCommand(['npx', 'vitest', 'run', ...files], variables)
 }

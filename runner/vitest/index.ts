@@ -5,11 +5,20 @@ import { checkScenario } from '../../explore/scenario/checked-scenario.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { checkPeerVersion } from '../project/optional-peers.ts'
 import { scenarioCode } from './code.ts'
-import { callSite, failureMessage, SimulationFailure, storyOfTest, type CallSite } from './failure.ts'
+import {
+  callSite,
+  failureMessage,
+  fileOf,
+  SimulationFailure,
+  storyOfTest,
+  testCommand,
+  type CallSite,
+} from './failure.ts'
 import { addVerdictMatchers } from './matchers.ts'
 import {
   checkOptions,
   checkTestOptions,
+  maxFailuresOf,
   searchOptions,
   seedRange,
   timeoutMsFor,
@@ -23,6 +32,10 @@ import { styleFor } from '../terminal/style-for.ts'
 import { watchProjectFiles } from './watch-mode.ts'
 import { replayIfRequested } from './replay-test.ts'
 import { programsOf } from '../../explore/plan/programs.ts'
+import { MAX_SHRUNK } from '../../explore/sweep/raw-failures.ts'
+import { listWarnings } from '../../reports/known.ts'
+import { withEntries, withKnown } from '../project/accepted.ts'
+import { describeOtherFailures, saveTestRecord } from './other-failures.ts'
 import { describePass } from '../../reports/step-coverage.ts'
 
 export { faultPlans } from '../../explore/plan/arbitraries.ts'
@@ -44,6 +57,8 @@ type DefineTest = (name: string, scenario: Scenario, options?: SimulationTestOpt
  * counterexample and a replay command. It also fails if the verdict is unknown or a `sometimes` property is never
  * reached.
  *
+ * Failures in `known` or in the baseline of `petrel accept` do not fail it.
+ *
  * The environment variables `PETREL_SEED` and `PETREL_RUNS` override the options, and `PETREL_REPLAY` replays
  * one token instead. `.only` and `.skip` work as in
  * vitest.
@@ -59,7 +74,17 @@ export const simulationTest: DefineTest & { readonly only: DefineTest; readonly 
  */
 export async function simulate(scenario: Scenario, options: SimulationOptions = {}): Promise<SweepSummary> {
   checkOptions(options)
-  return run(scenario, { ...options, analyse: true }, await scenarioCode(scenario, callSite(simulate).file))
+  const site = callSite(simulate)
+  return run(accepting(scenario, options, site), { ...options, analyse: true }, await scenarioCode(scenario, site.file))
+}
+
+/** A test that wants a failure does not read the baseline. */
+function accepting(scenario: Scenario, options: SimulationTestOptions, site: CallSite): Scenario {
+  return wantsFailure(options) ? withEntries(scenario, options.known) : withKnown(scenario, fileOf(site), options.known)
+}
+
+function wantsFailure({ expectFail, bug }: SimulationTestOptions): boolean {
+  return expectFail === true || bug !== undefined
 }
 
 function testDefiner(define: typeof test | typeof test.only | typeof test.skip): DefineTest {
@@ -68,21 +93,24 @@ function testDefiner(define: typeof test | typeof test.only | typeof test.skip):
     checkTestOptions(options)
     checkScenario(scenario)
     const hasPrograms = programsOf(scenario, 1, scenario.defaults).length > 0
-    const timeout = options.timeoutMs ?? timeoutMsFor(seedRange(searchOptions(options)), hasPrograms)
+    const shrunkFailures = Math.min(MAX_SHRUNK, maxFailuresOf(options))
+    const timeout = options.timeoutMs ?? timeoutMsFor(seedRange(searchOptions(options)), hasPrograms, shrunkFailures)
     // Before vitest 3.2, the context has no abort signal.
     define(name, { timeout }, (context: { readonly signal?: AbortSignal }) =>
-      judge(scenario, options, site, context.signal),
+      judge(name, scenario, options, site, context.signal),
     )
   }
 }
 
 async function judge(
-  scenario: Scenario,
+  testName: string,
+  given: Scenario,
   options: SimulationTestOptions,
   site: CallSite,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const code = await scenarioCode(scenario, site.file)
+  const code = await scenarioCode(given, site.file)
+  const scenario = accepting(given, options, site)
   if (await replayIfRequested(scenario, code, site, options.expectFail === true)) return
   const summary = await run(scenario, searchOptions(options), code, signal)
   const { runs, single } = seedRange(options)
@@ -101,13 +129,17 @@ async function judge(
       )
     return
   }
+  if (!wantsFailure(options)) saveTestRecord(scenario, summary, options, site, testName)
   const reportPath =
     failure &&
     (await (await import('./report.ts')).writePage(scenario, storyOfTest(failure, summary, code, site, 'document')))
   const message = failureMessage(summary, single, code, site, reportPath)
-  if (message !== undefined) throw new SimulationFailure(message, site)
+  const next = wantsFailure(options)
+    ? ''
+    : describeOtherFailures(summary, options, (variables) => testCommand(variables, site))
+  if (message !== undefined) throw new SimulationFailure(message + next, site)
   const tried = describePass(summary, styleFor({}))
   if (tried !== undefined) warn(tried)
-  for (const warning of summary.reason === undefined ? (summary.warnings ?? []) : [summary.reason])
+  for (const warning of summary.reason === undefined ? listWarnings(summary) : [summary.reason])
     warn(safe(`${scenario.name}: ${warning}`, styleFor({})))
 }

@@ -1,5 +1,5 @@
 import type { FaultKind } from '../../sim/faults/faults.ts'
-import { someSettings } from '../../explore/scenario/checked-scenario.ts'
+import { someKnown, someSettings } from '../../explore/scenario/checked-scenario.ts'
 import type { Settings } from '../../explore/scenario/scenario.ts'
 import {
   aFlag,
@@ -32,6 +32,13 @@ export interface SimulationOptions {
    * `PETREL_STRATEGY` overrides it.
    */
   readonly strategy?: 'default' | 'messages' | 'aftermath' | 'failovers'
+  /** Failures that do not fail the test, besides those of the scenario: a fingerprint, or part of the message. */
+  readonly known?: readonly (string | RegExp)[]
+  /**
+   * Keeps searching until it has found this many different failures, and lists them all. Default: 1.
+   * `PETREL_ALL_FAILURES=1` lifts the limit.
+   */
+  readonly maxFailures?: number
 }
 
 export interface SimulationTestOptions extends SimulationOptions {
@@ -78,6 +85,8 @@ const simulationFields: Fields = {
   seed: wholeFrom(0),
   settings: someSettings,
   bug: aText,
+  known: someKnown,
+  maxFailures: (value) => (value === Infinity ? undefined : wholeFrom(1)(value)),
   nemesis: listOf(aKindOfFault),
 }
 const simulationOptions = record({ optional: simulationFields })
@@ -122,11 +131,16 @@ export function chosenStrategy(options: Pick<SimulationOptions, 'strategy'>): Si
   return name as SimulationOptions['strategy']
 }
 
+/** How many different failures end a sweep. */
+export function maxFailuresOf({ maxFailures = 1 }: Pick<SimulationOptions, 'maxFailures'>): number {
+  return ['', '0', 'false'].includes(process.env['PETREL_ALL_FAILURES'] ?? '') ? maxFailures : Infinity
+}
+
 /** The test timeout for this number of runs. */
-export function timeoutMsFor({ runs }: SeedRange, hasPrograms = false): number {
+export function timeoutMsFor({ runs }: SeedRange, hasPrograms = false, shrunkFailures = 1): number {
   const perRunMs = hasPrograms ? TIMEOUT_MS_PER_PROGRAM_RUN : TIMEOUT_MS_PER_RUN
   // A longer delay overflows Node's timers and fires at once.
-  return Math.min(TIMEOUT_MS + runs * perRunMs, 0x7fffffff)
+  return Math.min(shrunkFailures * TIMEOUT_MS + runs * perRunMs, 0x7fffffff)
 }
 
 /** A change to the scenario or to Petrel can move the first failing seed without making the bug harder to find. */

@@ -4,6 +4,7 @@ import { executeRun } from '../../explore/run/run.ts'
 import { changedDatabases, readToken, scenarioOfToken } from '../../explore/run/token.ts'
 import { failureReport } from '../../reports/failure/failure.ts'
 import { quoted } from '../../reports/text/quoted.ts'
+import { describeChange } from '../project/dependencies.ts'
 import { findConfig } from '../project/find-config.ts'
 import { openToken, storyOfToken, type TokenRun } from '../project/token-run.ts'
 import { styleFor } from '../terminal/style-for.ts'
@@ -68,7 +69,8 @@ export async function replayIfRequested(
   const story = { scenario: scenario.name, bug: plan.settings.bug, seed, plan, token, codeHash, next: [] }
   const command = replayCommand(token, site)
   const storyOf: StoryOf = (result, violation) => ({ ...story, result, violation, replay: command, showsOutput: true })
-  await judgeReplay({ scenario, content, otherCode: content.code !== codeHash }, storyOf, site, expectFail)
+  const otherCode = describeChange(scenario, content, codeHash) !== undefined
+  await judgeReplay({ scenario, content, otherCode }, storyOf, site, expectFail)
   return true
 }
 
@@ -84,7 +86,7 @@ async function judgeReplay(
   const mode = { trace: true, wire: content.wire === true }
   const result = await outsidePromises(() => executeRun(scenario, content.plan, mode))
   const [violation] = result.violations
-  // Only a warning: the code hash does not cover packages, and upgrading one is a valid way to make this test pass.
+  // Only a warning: something that no hash covers, such as an environment variable, may have fixed the failure.
   if (!run.otherCode && hasVanished(content, result))
     warn(`${scenario.name} may not be deterministic: ${VANISHED}. ${VANISHED_ADVICE}`)
   if (expectFail) {

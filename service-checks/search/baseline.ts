@@ -58,7 +58,7 @@ export function entriesOf(baseline: Baseline, file: string, name: string): reado
 }
 
 /** The options of a check, with its entries of the baseline added to `known`. */
-export function withAccepted<Setup extends { readonly known?: readonly (string | RegExp)[] }>(
+export function withAccepted<Setup extends { readonly known?: readonly (string | RegExp)[] | undefined }>(
   setup: Setup,
   name: string,
   testFile: string,

@@ -101,6 +101,7 @@ export interface CodeSite {
 /** The details of a program's uncaught error that are added to the violation. */
 export interface Crash {
   readonly place: string | undefined
+  readonly kind?: string
   readonly because: readonly string[]
   /** True if the failure is not worth shrinking. */
   readonly wholeRun?: boolean

@@ -56,7 +56,7 @@ export interface ProcessHost extends ResumeHost {
   readonly kernels: ResumeHost['kernels'] & { crash(node: SimulatedNode, ending: Ending): void }
   emit(node: SimulatedNode, kind: number, body?: unknown): void
   count(effect: string): void
-  finding(property: string, summary: string, node: SimulatedNode, thrownAt?: string, crash?: Crash): void
+  finding(property: string, summary: string, node: SimulatedNode, thrownAt?: string, crash?: Crash): boolean
 }
 
 const SUPERVISOR = 0x50000000
@@ -249,7 +249,7 @@ export class Processes {
     this.restartLater(node, fault, restartPolicy)
   }
 
-  /** Stops a node after an uncaught error. Anything but a disk error is a violation, and the node is not restarted. */
+  /** Stops a node after an uncaught error. Anything but a disk error is a violation, and only a known one lets it restart. */
   stopAfter(node: SimulatedNode, error: unknown, crash?: Crash): void {
     // A usage error is a mistake in the test rather than a failure of this run.
     if (error instanceof UsageError) throw error
@@ -258,8 +258,7 @@ export class Processes {
     const isDiskFailure = error instanceof DiskError || (error instanceof CorruptDataError && node.diskHarmed)
     if (!isDiskFailure && this.host.director?.restartsAfter?.(node, error) !== true) {
       const property = error instanceof InvariantError ? 'invariant of the machine' : 'no machine throws'
-      this.host.finding(property, message, node, userFrame(error), crash)
-      node.ended = true
+      if (this.host.finding(property, message, node, userFrame(error), crash)) node.ended = true
     }
     this.stop(node, message)
   }

@@ -19,6 +19,12 @@ export function userFrame(error: unknown): string | undefined {
   return frame && positionOf(frame)
 }
 
+/** The file of the user's code that has called Petrel. Undefined if Petrel has called itself. */
+export function userFile({ stack }: Error): string | undefined {
+  const caller = parseStack(stack).find((frame) => !ownPath(frame)?.startsWith('explore/'))
+  return caller === undefined || ownPath(caller) !== undefined ? undefined : caller.file
+}
+
 /** The frames of a stack that belong to the code under test or to its packages. */
 export function framesUnderTest(stack: unknown): readonly StackFrame[] {
   const frames = parseStack(stack)

@@ -1,4 +1,5 @@
 /** `fetch`, `Request` and `sendBeacon` of a tab. */
+import { ofRequest } from '../../../nodejs/host/failed-requests.ts'
 import { HeldAnswer } from '../../../nodejs/builtins/http/fetch/held-answer.ts'
 import { responseOf } from '../../../nodejs/builtins/http/fetch/response.ts'
 import { adopt } from '../../../nodejs/host/realm/adopt.ts'
@@ -122,7 +123,7 @@ function exchange(
   }
   const answer = new HeldAnswer({
     onFirst: (head) => {
-      if (head === undefined) return reject(typeError('Failed to fetch'))
+      if (head === undefined) return reject(ofRequest(typeError('Failed to fetch'), method, draft.url.pathname))
       const isEmpty = method === 'HEAD' || EMPTY_STATUSES.has(head.status)
       resolve(createResponse(head as FinalHead, isEmpty ? undefined : answer))
     },

@@ -1,4 +1,5 @@
 import type zlib from 'node:zlib'
+import { ofRequest } from '../../../host/failed-requests.ts'
 import { forms } from '../../../host/running.ts'
 import type { ProgramTimers } from '../../../host/timers.ts'
 import type { NetClasses } from '../../sockets/net.ts'
@@ -50,7 +51,8 @@ async function ask(
     }
     const answer = new HeldAnswer({
       onFirst: (head, error) => {
-        if (head === undefined) reject(new TypeError('fetch failed', { cause: error }))
+        if (head === undefined)
+          reject(ofRequest(new TypeError('fetch failed', { cause: error }), asked.method, asked.path))
         else resolve([head, answer])
       },
       onLast: () => signal?.removeEventListener('abort', abort),

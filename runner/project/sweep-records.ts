@@ -1,0 +1,127 @@
+/** Each sweep of a user's scenario saves its failures among the reports, where `petrel accept` finds them. */
+import { createHash } from 'node:crypto'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { basename, dirname, join, relative, resolve } from 'node:path'
+import type { SweepSummary } from '../../explore/result.ts'
+import { readEntry } from '../../explore/run/known-entries.ts'
+import type { Scenario } from '../../explore/scenario/scenario.ts'
+import { LATER_PASSES } from '../../explore/sweep/later-passes.ts'
+import type { SweepRequest } from '../../explore/sweep/sweep.ts'
+import { UsageError } from '../../explore/usage-error.ts'
+import { divergenceSentence, isDiverged } from '../../reports/divergence.ts'
+import { entryOf } from '../../reports/known.ts'
+import { warn } from '../terminal/output.ts'
+import { homeOf } from './accepted.ts'
+import { writeReportFile } from './report-files.ts'
+import { reportsFolder } from './saved-page.ts'
+
+/** What one sweep says about the baseline of its scenario. */
+export interface SweepRecord {
+  readonly name: string
+  /** Absolute, but saved relative to the record. */
+  readonly definedIn: string
+  readonly isOfTest: boolean
+  /** An entry for each failure that it has found. */
+  readonly found: readonly string[]
+  /** The entries that it has matched. */
+  readonly seen: readonly string[]
+  /** The entries that it has not matched, although it has repeated the run that showed their failure. */
+  readonly gone: readonly string[]
+  /** The entries that it has not matched, and whose run it did not include. */
+  readonly untried: readonly string[]
+  /** Whether it ended at a failure, so that there may be others. */
+  readonly isCutShort: boolean
+  /** Why it has no verdict. */
+  readonly problem?: string | undefined
+}
+
+/** Who has made a sweep, and how. */
+export interface SweepOrigin extends Pick<SweepRequest, 'strategy' | 'listsAll'> {
+  /** The test file or the configuration. */
+  readonly usedIn: string
+  readonly testName?: string | undefined
+  /** True if options of the command have changed the runs, so that a failure may be missing without being fixed. */
+  readonly isAltered?: boolean
+}
+
+const FOLDER = 'failures'
+
+/** Replaces the earlier record of the same test or command. */
+export function saveSweepRecord(scenario: Scenario, summary: SweepSummary, origin: SweepOrigin): void {
+  const folder = resolve(reportsFolder(), FOLDER)
+  const record = recordOf(scenario, summary, origin)
+  const definedIn = relative(folder, record.definedIn)
+  const test = origin.testName === undefined ? [] : [relative(folder, origin.usedIn), origin.testName]
+  const hash = createHash('sha256').update(JSON.stringify([definedIn, scenario.name, ...test]))
+  const path = join(folder, `${scenario.name.replaceAll(/[^\w-]/g, '_')}-${hash.digest('hex').slice(0, 8)}.json`)
+  try {
+    writeReportFile(path, `${JSON.stringify({ schema: 1, record: { ...record, definedIn } }, undefined, 2)}\n`)
+  } catch (error) {
+    // Only warn, so that this error does not hide the verdict. After a clean pass, nothing is lost.
+    if (record.found.length + record.gone.length > 0)
+      warn(`could not write the result ${path}: ${String(error)}. PETREL_REPORT_DIR selects another folder.`)
+  }
+}
+
+function recordOf(scenario: Scenario, summary: SweepSummary, origin: SweepOrigin): SweepRecord {
+  const { failures, known = {}, verdict, reason } = summary
+  const isCutShort = failures.length > 0 && origin.listsAll !== true
+  const problem = isDiverged(summary) ? divergenceSentence(summary) : verdict === 'unknown' ? reason : undefined
+  const isWhole = !isCutShort && problem === undefined && origin.isAltered !== true && summary.runs > 1
+  const unseen = Object.keys(known).filter((entry) => known[entry] === 0)
+  // The search of a script test chooses its own seeds.
+  const gone = unseen.filter((entry) => isWhole && (scenario.scripted === true || hasTried(summary, origin, entry)))
+  return {
+    name: scenario.name,
+    definedIn: homeOf(scenario, origin.usedIn),
+    isOfTest: origin.testName !== undefined,
+    found: problem === undefined ? failures.map(entryOf) : [],
+    seen: Object.keys(known).filter((entry) => !unseen.includes(entry)),
+    gone,
+    untried: unseen.filter((entry) => !gone.includes(entry)),
+    isCutShort,
+    problem,
+  }
+}
+
+function hasTried(summary: SweepSummary, origin: SweepOrigin, entry: string): boolean {
+  const accepted = readEntry(entry)
+  if (accepted === undefined) return true
+  const { seed, strategy = 'default' } = accepted
+  const laterPass = LATER_PASSES.find((pass) => pass.strategy === strategy)
+  const pass = strategy === (origin.strategy ?? 'default') ? summary : laterPass && summary[laterPass.field]
+  return pass !== undefined && seed >= summary.firstSeed && seed < summary.firstSeed + pass.runs
+}
+
+/**
+ * The records of each scenario whose file still exists. Several tests may sweep one scenario. If `petrel run` has swept
+ * it too, only the one of the two that ran last counts, because the other may predate a fix.
+ */
+export function readSweepRecords(reports: string = reportsFolder()): readonly (readonly SweepRecord[])[] {
+  const folder = join(reports, FOLDER)
+  const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith('.json')) : []
+  const newestFirst = names
+    .map((name) => ({ path: join(folder, name), savedAtMs: statSync(join(folder, name)).mtimeMs }))
+    .sort((a, b) => b.savedAtMs - a.savedAtMs)
+  const byScenario = new Map<string, readonly SweepRecord[]>()
+  for (const record of newestFirst.map(({ path }) => readRecord(path))) {
+    const { definedIn, name, isOfTest } = record
+    if (!existsSync(basename(definedIn) === 'package.json' ? dirname(definedIn) : definedIn)) continue
+    const key = JSON.stringify([name, definedIn])
+    const newer = byScenario.get(key) ?? []
+    if (newer.every((one) => one.isOfTest === isOfTest)) byScenario.set(key, [...newer, record])
+  }
+  return [...byScenario.keys()].sort().map((key) => byScenario.get(key)!)
+}
+
+function readRecord(path: string): SweepRecord {
+  try {
+    const { schema, record } = JSON.parse(readFileSync(path, 'utf8')) as { schema: unknown; record: SweepRecord }
+    const isWhole = [record.found, record.seen, record.gone, record.untried].every(Array.isArray)
+    if (schema !== 1 || !isWhole) throw new Error('its form is unknown')
+    return { ...record, definedIn: resolve(dirname(path), record.definedIn) }
+  } catch (cause) {
+    const message = `${path} is not a result of this version of Petrel. Delete it and run the scenario again.`
+    throw new UsageError('bad-option', message, { cause })
+  }
+}

@@ -1,0 +1,109 @@
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { spawnSync } from '../../support/child-process.ts'
+import { ROOT } from '../../support/compiler.ts'
+import { temporaryFolder } from '../../support/temp-folder.ts'
+import { petrel } from '../support/petrel.ts'
+
+const library = (limit: number) => `export const add = (items, item) => items.length < ${limit} && items.push(item)`
+const CONFIG = `import assert from 'node:assert'
+import { defineAsyncScenario, role } from 'petrel'
+const list = role({
+  start: async (node) => ({ ...(await node.import('lists')), items: [], count: 0 }),
+  actions: { add: (list, draw) => void (list.count++, list.add(list.items, draw.unique())) },
+})
+export default defineAsyncScenario({
+  name: 'lists', roles: { list }, actions: 4, longOutages: false, faults: { kinds: ['pause'] },
+  always: { 'is short': ({ list }) => assert(list.every(({ count }) => count < 2)) },
+  eventually: { 'keeps all': ({ list: [{ items, count }] }) => items.length === count || 'an item is missing' },
+})`
+
+function createProject(files: Readonly<Record<string, string>> = {}): string {
+  const folder = temporaryFolder({ 'package.json': '{ "type": "module" }', 'petrel.config.mjs': CONFIG, ...files })
+  mkdirSync(join(folder, 'node_modules/lists'), { recursive: true })
+  install(folder, '1.0.0', 3)
+  symlinkSync(ROOT, join(folder, 'node_modules/petrel'))
+  symlinkSync(join(ROOT, 'node_modules/vitest'), join(folder, 'node_modules/vitest'))
+  return folder
+}
+
+function install(folder: string, version: string, limit: number): void {
+  writeFileSync(
+    join(folder, 'node_modules/lists/package.json'),
+    JSON.stringify({ version, type: 'module', main: 'index.js' }),
+  )
+  writeFileSync(join(folder, 'node_modules/lists/index.js'), library(limit))
+}
+
+const run = (folder: string, ...more: readonly string[]) =>
+  petrel(folder, ['run', '--runs', '4', '--jobs', '1', ...more])
+const entriesIn = (folder: string): readonly string[] =>
+  Object.values<object>(JSON.parse(readFileSync(join(folder, 'petrel-baseline.json'), 'utf8')).accepted)
+    .flatMap((scenarios) => Object.values(scenarios))
+    .flat()
+
+function vitest(folder: string, variables: Readonly<Record<string, string>> = {}) {
+  const { VITEST: _inside, ...inherited } = process.env
+  const options = { cwd: folder, encoding: 'utf8', env: { ...inherited, NO_COLOR: '1', ...variables } } as const
+  return spawnSync(process.execPath, [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run'], options)
+}
+
+test('accepted failures survive an unrelated edit, and one that has gone is reported and removed', () => {
+  const folder = createProject()
+  expect(run(folder)).toMatchObject({ status: 1, stdout: expect.stringContaining('2 kinds in 4 of 4 runs') })
+  expect(petrel(folder, ['accept']).status).toBe(0)
+  expect(
+    entriesIn(folder)
+      .map((entry) => entry.slice(9))
+      .sort(),
+  ).toEqual(['(seed 0x1) is short: AssertionError', '(seed 0x1, secondary) keeps all: an item is missing'])
+  writeFileSync(join(folder, 'petrel.config.mjs'), `// A comment that moves every line.\n\n${CONFIG}`)
+  install(folder, '1.0.1', 99)
+  const elsewhere = run(folder, '--seed', '50')
+  expect(elsewhere).toMatchObject({ status: 0, stdout: expect.stringMatching(/keeps all[^]*did\s+not\s+occur/) })
+  expect(petrel(folder, ['accept']).stderr).toContain('did not repeat that run')
+  expect(entriesIn(folder)).toHaveLength(2)
+  run(folder)
+  expect(petrel(folder, ['accept']).stdout).toMatch(/removed .* keeps all/)
+  expect(entriesIn(folder)).toHaveLength(1)
+})
+
+test('a failed simulationTest says how to list the other failures, which petrel accept then accepts', () => {
+  const folder = createProject({
+    'lists.test.mjs': `import { simulationTest } from 'petrel/vitest'
+import lists from './petrel.config.mjs'
+simulationTest('lists', lists, { runs: 4 })`,
+  })
+  const first = vitest(folder)
+  expect(first.stderr).toContain('PETREL_ALL_FAILURES=1 npx vitest run lists.test.mjs')
+  expect(first.stderr).not.toContain('keeps all')
+  expect(vitest(folder, { PETREL_ALL_FAILURES: '1' }).stderr).toContain('keeps all')
+  petrel(folder, ['accept'])
+  expect(vitest(folder).status).toBe(0)
+  expect(run(folder).status).toBe(0)
+})
+
+test('petrel accept accepts the failure of a simulation()', () => {
+  const folder = createProject({
+    'script.test.mjs': `import { simulation } from 'petrel/testing'
+import { expect, test } from 'vitest'
+test('is lucky', () => simulation({ runs: 20 }, () => expect(Math.random()).toBeLessThan(0.7)))`,
+  })
+  expect(vitest(folder).status).toBe(1)
+  petrel(folder, ['accept'])
+  expect(vitest(folder).status).toBe(0)
+})
+
+test.each([
+  ['upgraded', '1.0.1'],
+  ['patched', '1.0.0'],
+])('a replay says that a dependency has been %s, and that its failure has gone', (_, version) => {
+  const folder = createProject({ 'petrel.config.mjs': CONFIG.replace(/ +always: .*/, '') })
+  const [token] = /v\d\.lists\.\S+/.exec(run(folder, '--bail').stdout)!
+  expect(petrel(folder, ['replay', token])).toMatchObject({ status: 1, stderr: '' })
+  install(folder, version, 99)
+  const { status, stdout, stderr } = petrel(folder, ['replay', token])
+  expect(stderr).toContain('a dependency, or a file that the scenario loads, has changed')
+  expect([status, stdout.includes('GONE')]).toEqual([0, true])
+})
