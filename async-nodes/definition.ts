@@ -97,6 +97,7 @@ const aDefinition = record({
     eventually: valuesOf(aFunction),
     gateway: aFlag,
     maxSilenceMs: aFactor,
+    workLimit: aFactor,
     exactlyOnce: aFunction,
     properties: someProperties,
     newcomer: aFlag,

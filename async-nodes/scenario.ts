@@ -13,6 +13,7 @@ import { RunSupervisor } from './checks/supervisor.ts'
 import { resolveDefinition } from './definition.ts'
 import { createFaultModel } from './fault-model.ts'
 import { unknownHost } from './io/host.ts'
+import { countPromiseSteps } from './isolation/promise-steps.ts'
 import { forwardSavedFunctions } from './isolation/saved-functions.ts'
 import { watchdog } from './isolation/watchdog.ts'
 import { isArrival, Layout } from './layout.ts'
@@ -56,6 +57,7 @@ export function defineAsyncScenario<Roles extends Readonly<Record<string, Role>>
     if (baseline !== undefined) return baseline
     for (const { site } of roles) site?.()
     watchdog.start()
+    for (const realm of [globalThis, definition.realm]) countPromiseSteps(realm)
     limitInlining()
     const settings = scenario.defaults
     const operations = planOperations(scenario, 1, settings, (_name, options) => options[0]!).filter(
@@ -68,7 +70,7 @@ export function defineAsyncScenario<Roles extends Readonly<Record<string, Role>>
   let survey: Survey | undefined
   const getSurvey = (): Survey => (survey ??= createSurvey(definition, getBaseline()))
   const topology = ({ settings, operations }: ScenarioInput): Topology => {
-    const input = { definition, layout, sites, settings, operations }
+    const input = { definition, layout, sites, settings, operations, usualWork: baseline?.work }
     const { nodes, state, traffic } = createNodes(input, baseline?.hasLateGlobals ?? true)
     const supervise: Topology['supervise'] = (world, failures = NONE_KNOWN) => {
       const supervisor = new RunSupervisor(input, state, world, getBaseline(), failures)

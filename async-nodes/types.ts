@@ -204,6 +204,8 @@ export interface AsyncScenarioDefinition<Roles = Readonly<Record<string, Role>>>
   readonly gateway?: boolean
   /** Lets connections die without a reset. A client must notice that within this time. By default, none dies so. */
   readonly maxSilenceMs?: number
+  /** Multiplies the budget of work, beyond which a run fails as a livelock or an endless loop. Default: 1. */
+  readonly workLimit?: number
   /** Turns a binary message into text or plain data, for reports. */
   readonly decode?: (bytes: Uint8Array) => unknown
   /** Default: network faults, pauses and clock skew, and crashes of the roles that allow them. */

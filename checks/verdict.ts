@@ -18,6 +18,8 @@ export interface Violation {
   readonly implementationRule?: boolean | undefined
   /** True for a statistic of the run, such as messages per operation. Shrinking would distort it, and is skipped. */
   readonly wholeRun?: boolean | undefined
+  /** True if the run has used up its budget of work. Each such run takes seconds, so a sweep stops at the first. */
+  readonly isEndless?: boolean | undefined
   /** True if an `inHistory` property found it, so that nothing after the last response can be its cause. */
   readonly isInHistory?: boolean
   /** A one-sentence description. */

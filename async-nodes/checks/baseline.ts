@@ -8,9 +8,12 @@ import type { PendingTimer } from '../steps/process-sites.ts'
 import { listReplicas, type NodeProcess, type RunState } from '../run/process.ts'
 import type { NamedKind } from '../steps/kind-names.ts'
 import { StepSurvey } from '../steps/survey.ts'
-import { PERIOD_MS } from './connections.ts'
+import { JITTER_FACTOR, PERIOD_MS } from './connections.ts'
+import type { FailingStarts } from './failing-starts.ts'
 import { readText, refuseDifferentRerun, refuseSharing } from './isolation.ts'
 import { type QuietResult, QuietRun } from './quiet-run.ts'
+import type { Contacts } from '../steps/contacts.ts'
+import { type UsualWork, WORK_ENDS } from '../run/work.ts'
 
 /** The result of the run without faults. Its `usage` is what the nodes do when they have no actions. */
 export interface Baseline extends QuietResult {
@@ -28,10 +31,15 @@ export interface Baseline extends QuietResult {
   readonly loadedFiles: readonly string[]
   /** Says which mocks of the test runner have no effect. */
   readonly ignoredMocks: readonly string[]
+  readonly work: UsualWork
+  readonly contacts: Contacts
+  readonly failingStarts: FailingStarts
   /** What its nodes have thrown. */
   readonly errors: readonly Finding[]
 }
 
+/** TCP keep-alive finds a half-open connection after 70 s, and the client must then reconnect and catch up. */
+export const BASE_RECOVERY_MS = 120_000
 /** Outages do not wait for timers above this, such as a daily clean-up, unless one changes a replica. */
 const MAX_TIMER_MS = 600_000
 /** Reading replicas around each event is slow. Shared state shows in the first actions. */
@@ -77,6 +85,7 @@ export function measureBaseline(input: RunInput, faultPhaseMs: Millis): Baseline
       ...awaitLateTimers(run),
       // Slow polls have only shown by now.
       habits: run.describeHabits(),
+      failingStarts: awaitStarts(run, durationMs + (input.definition.maxRecoveryMs ?? BASE_RECOVERY_MS)),
     }
   })
   const kinds = survey.listKinds(faultPhaseMs)
@@ -84,7 +93,8 @@ export function measureBaseline(input: RunInput, faultPhaseMs: Millis): Baseline
   input.sites.isNumbering = false
   // A response has the site of its request.
   input.sites.locatedRoles = new Set(bySite.flatMap(({ aim }) => [aim.role, aim.peerRole]))
-  refuseDifferentRerun(input, world)
+  const isOverworked = world.findings[0]?.property === WORK_ENDS
+  if (!isOverworked) refuseDifferentRerun(input, world)
   const { neededTimerMs, ...quiet } = measured
   const shortTimersMs = [...timerLengthsMs].filter((ms) => ms <= MAX_TIMER_MS)
   return {
@@ -94,6 +104,8 @@ export function measureBaseline(input: RunInput, faultPhaseMs: Millis): Baseline
     values,
     hasLateGlobals: [...state.processes.values()].some(({ hasLateGlobals }) => hasLateGlobals),
     kinds,
+    work: isOverworked ? 'too much' : state.work.most,
+    contacts: state.contacts,
   }
 }
 
@@ -102,6 +114,13 @@ function findIgnoredMocks({ definition }: RunState, loadedFiles: ReadonlySet<str
   const mocks = [...files].flatMap(listMocks)
   if (mocks.length === 0) return []
   return describeIgnoredMocks(mocks, loadedFiles)
+}
+
+/** A start may keep failing until its server is ready, so it gets more than the time for recovery. */
+function awaitStarts(run: QuietRun, limitMs: Millis): FailingStarts {
+  const { starts, state, world } = run
+  if (starts.listFailing(state, world).size > 0) run.runTo(JITTER_FACTOR * limitMs)
+  return starts.listFailing(state, world)
 }
 
 /** Continues until each timer that is longer than the run so far has fired, so that the survey sees its steps. */

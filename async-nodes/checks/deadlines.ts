@@ -3,10 +3,8 @@ import type { World } from '../../sim/world.ts'
 import type { RunInput } from '../run/nodes.ts'
 import type { PendingTimer } from '../steps/process-sites.ts'
 import type { RunState } from '../run/process.ts'
-import type { Baseline } from './baseline.ts'
+import { BASE_RECOVERY_MS, type Baseline } from './baseline.ts'
 
-/** TCP keep-alive finds a half-open connection after 70 s, and the client must then reconnect and catch up. */
-const BASE_RECOVERY_MS = 120_000
 /** A back-off is as long as the outage before it, up to the time after which TCP gives up. */
 const MAX_BACK_OFF_MS = 930_000
 /** Nodes that were late to settle must stay so for a while, in case they only passed through such a state. */

@@ -1,12 +1,14 @@
 import { SUPERVISE_MS } from '../../explore/plan/world-options.ts'
 import { NETWORK } from '../../explore/scenario/define-scenario.ts'
 import type { Millis } from '../../sim/machine/machine.ts'
+import type { SimulatedNode } from '../../sim/node/node.ts'
 import { World } from '../../sim/world.ts'
 import type { Finding, WorldOptions } from '../../sim/world-options.ts'
 import type { ActionRecord } from '../run/actions.ts'
 import { createNodes, type RunInput } from '../run/nodes.ts'
 import type { NodeProcess, RunState } from '../run/process.ts'
 import type { Habits, Usage } from '../run/connection-log.ts'
+import { StartLog } from './failing-starts.ts'
 import { TimerCensus } from './timers.ts'
 
 /** The usage of each node, by role. */
@@ -39,14 +41,16 @@ export class QuietRun {
   readonly timers = new TimerCensus()
   /** The errors after which their node has restarted. They may be known, and the run must not depend on that. */
   readonly outlivedErrors: Finding[] = []
+  readonly starts = new StartLog()
   /** The pending timers of each node after its latest event. */
   private readonly latest = new Map<string, TimerCensus>()
 
   constructor(input: RunInput, { countsTimers = false, handled, ...options }: QuietOptions) {
     const { nodes, state, traffic } = createNodes(input, true)
     const network = { ...NETWORK, ...input.definition.network, loss: 0, duplication: 0 }
-    const observe = ({ id }: { readonly id: string }): void => {
-      const process = state.processes.get(id)
+    const observe = (node: SimulatedNode): void => {
+      this.starts.handled(node, state, this.world)
+      const process = state.processes.get(node.id)
       if (process === undefined || process.program.hasEnded) return
       if (countsTimers) this.countTimers(process)
       handled?.(process)

@@ -12,6 +12,7 @@ import { annotateTrace } from './annotate.ts'
 import type { Baseline } from './baseline.ts'
 import { areEqual, findDivergence } from './divergence.ts'
 import { findLost, findRepeated } from './exactly-once.ts'
+import { reportFailingStart } from './failing-starts.ts'
 import type { Finding } from './finding.ts'
 import { listGaps } from './gaps.ts'
 import { type Broken, checkInvariant, type Invariant } from './invariants.ts'
@@ -97,6 +98,7 @@ export class RunSupervisor implements Supervisor {
   handled(node: NodeId): void {
     this.replicas.forget(node)
     this.silence?.handled(node)
+    reportFailingStart(this.world.node(node), this.baseline.failingStarts, this.state, this.world)
     if (this.world.options.trace !== true) return
     const process = listReplicas(this.state).find(({ id }) => id === node)
     const reading = process?.read()

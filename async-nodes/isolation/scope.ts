@@ -51,10 +51,10 @@ export class NodeScope implements InlineScope {
   private readonly window: object | undefined
   private readonly hostPrototype = Object.getPrototypeOf(globalThis) as object
 
-  /** `testRealm` is the global object of the role's functions. `window` has the further globals of a tab. */
-  constructor(program: Program, globals: Record<string, unknown>, testRealm: Scope, window?: object) {
+  /** `label` names the node and its run. `testRealm` is the global object of the role's functions. `window` has the further globals of a tab. */
+  constructor(program: Program, label: string, globals: Record<string, unknown>, testRealm: Scope, window?: object) {
     this.window = window
-    this.encodedName = encodeNodeName(program.ctx.self)
+    this.encodedName = encodeNodeName(label)
     this.realms = [...new Set([globalThis, testRealm])]
     this.added = new AddedGlobals(this.realms)
     if (testRealm !== globalThis) mirrorGlobals(testRealm, Object.getOwnPropertyNames(window ?? {}))

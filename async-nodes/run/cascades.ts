@@ -13,7 +13,9 @@ export const MAX_YIELD_MS = 1.5
 export interface Cascade {
   /** Its events and writes so far, by their weight. */
   work: number
-  writes: number
+  /** The size of its largest write, and how often that has grown. */
+  largestBytes: number
+  growths: number
 }
 
 export interface CascadeEvent {
@@ -27,7 +29,7 @@ export interface CascadeEvent {
 /** Assigns each event of a run to its cascade. */
 export class Cascades implements EventObserver {
   /** The cascade of the latest event. */
-  current: Cascade = { work: 0, writes: 0 }
+  current: Cascade = beginCascade()
   onEvent: ((event: CascadeEvent) => void) | undefined
   private readonly world: World
   /** These two are indexed by the number of each event. */
@@ -44,9 +46,13 @@ export class Cascades implements EventObserver {
     const isBrowserTask = kind === Kind.timer && isBrowserTimer(body as { readonly type?: string })
     const hasWaited = kind === Kind.timer && !isBrowserTask && nowMs - this.timesMs[cause]! > MAX_YIELD_MS
     const isBeginning = hasWaited || kind === Kind.invoke || cause === 0
-    this.current = (isBeginning ? undefined : this.cascades[cause]) ?? { work: 0, writes: 0 }
+    this.current = (isBeginning ? undefined : this.cascades[cause]) ?? beginCascade()
     this.cascades[hash.events] = this.current
     this.timesMs[hash.events] = nowMs
     this.onEvent?.({ kind, node, hasWaited, isBrowserTask })
   }
+}
+
+function beginCascade(): Cascade {
+  return { work: 0, largestBytes: 0, growths: 0 }
 }

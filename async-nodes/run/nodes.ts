@@ -6,6 +6,8 @@ import { type NodePlan, NodeProcess, type RunState } from './process.ts'
 import { Profile } from '../browser/profile.ts'
 import type { TrafficOptions } from '../../sim/traffic/traffic.ts'
 import type { World } from '../../sim/world.ts'
+import { Contacts } from '../steps/contacts.ts'
+import { type UsualWork, WorkMeter } from './work.ts'
 import { Cascades } from './cascades.ts'
 import { ConnectionLog } from './connection-log.ts'
 import type { Sites } from '../steps/sites.ts'
@@ -16,6 +18,8 @@ export interface RunInput extends Pick<ScenarioInput, 'settings' | 'operations'>
   readonly definition: Definition
   readonly layout: Layout
   readonly sites: Sites
+  /** Undefined until the run without faults has ended. */
+  readonly usualWork?: UsualWork | undefined
 }
 
 export interface RunNodes {
@@ -46,19 +50,27 @@ export function createNodes(input: RunInput, hasLateGlobals: boolean): RunNodes 
     aliases,
     siteNeedsOf: undefined!,
     cascades: undefined!,
+    work: undefined!,
+    contacts: undefined!,
     log: undefined!,
     reach: undefined!,
+    runName: '',
     pageUrl: choosePageUrl(definition, members),
   }
   const watch = (world: World): void => {
     const { plan, calmAtMs } = world.faultDriver
     // The report of a dead connection names the line that waits on it.
     const namesConnections = plan.some(({ kind }) => kind === 'dead-connection')
-    state.siteNeedsOf = (role) => ({
+    state.siteNeedsOf = (role, id) => ({
       locatesSteps: namesConnections || (sites.locatedRoles?.has(role) ?? true),
+      isSampling: () => state.work.isSampling,
+      sampleTimer: (site) => state.work.sampleTimer(world.node(id), site),
       timersFromMs: Number.isFinite(calmAtMs) ? calmAtMs : 0,
     })
     state.cascades = new Cascades(world)
+    state.work = new WorkMeter(world, state, input.usualWork)
+    state.contacts = new Contacts(world)
+    state.runName = input.usualWork === undefined ? 'without faults' : `with seed 0x${world.options.seed.toString(16)}`
     state.log = new ConnectionLog(world)
     state.reach = new FaultReach(world, state.log)
   }

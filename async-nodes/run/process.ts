@@ -19,6 +19,8 @@ import { fetchTimers } from '../../nodejs/builtins/http/fetch/connection.ts'
 import { MAX_TIMEOUT_MS, type ProgramTimer, type ProgramTimers, type Timeout } from '../../nodejs/host/timers.ts'
 import { isBrowserTimer, Tab } from '../browser/tab.ts'
 import type { Profile } from '../browser/profile.ts'
+import type { Contacts } from '../steps/contacts.ts'
+import type { WorkMeter } from './work.ts'
 import type { Cascades } from './cascades.ts'
 import type { ConnectionLog } from './connection-log.ts'
 import { type PendingTimer, ProcessSites, type SiteNeeds } from '../steps/process-sites.ts'
@@ -37,9 +39,13 @@ export interface RunState {
   readonly sites: Sites
   /** The nodes that the name of a role reaches through a gateway. */
   readonly aliases: ReadonlyMap<string, readonly NodeId[]>
-  /** This field and the next three are set once the world exists. */
-  siteNeedsOf: (role: string) => SiteNeeds
+  /** This field and the next six are set once the world exists. */
+  siteNeedsOf: (role: string, id: NodeId) => SiteNeeds
   cascades: Cascades
+  work: WorkMeter
+  contacts: Contacts
+  /** For example `with seed 0x1b`. */
+  runName: string
   log: ConnectionLog
   reach: FaultReach
   /** While timers are suspected of piling up: the sites whose timers have done something when they fired. */
@@ -79,7 +85,7 @@ export class NodeProcess {
   readonly begun: ActionRecord[] = []
   object: unknown
   hasStarted = false
-  /** The expected error with which `start` has failed, in this process or the one before. */
+  /** The error with which `start` has failed, in this process or the one before. */
   startError: string | undefined
   private readonly plan: NodePlan
   private readonly run: RunState
@@ -237,13 +243,16 @@ export class NodeProcess {
     this.host = new IoHost(program, this.run.payloads)
     this.startError = this.run.processes.get(this.id)?.startError
     this.run.processes.set(this.id, this)
-    this.sites = new ProcessSites(program, this.run.sites, this.run.siteNeedsOf(this.role.name))
+    this.sites = new ProcessSites(program, this.run.sites, this.run.siteNeedsOf(this.role.name, this.id))
     globals['fetch'] = this.sites.watchFetch(globals['fetch'] as typeof fetch)
     globals['WebSocket'] = createWebSocketClass(this.host)
     // Clients that were written for browsers do not connect without this.
     Object.assign(globals['navigator'] as object, { onLine: true })
     this.tab = this.openTab()
-    this.scope = new NodeScope(program, globals, this.run.definition.realm, this.tab?.install(globals))
+    const { name, realm, workLimit = 1 } = this.run.definition
+    const label = `${this.id} of ${name} ${this.run.runName}`
+    this.scope = new NodeScope(program, label, globals, realm, this.tab?.install(globals))
+    program.maxSteps *= workLimit
     // An idle object stays alive.
     program.references++
     return this.scope
@@ -288,9 +297,9 @@ export class NodeProcess {
       this.object = await this.start(createNode(this.host, { members, notes, aliases, isExpected }))
     } catch (error) {
       if (program.hasEnded) return
+      this.startError = shortMessageOf(error)
       if (!isExpected(error, startMs)) return program.crash(error)
       // A service that cannot reach its server while it starts exits, and its supervisor starts it again.
-      this.startError = shortMessageOf(error)
       program.ctx.note(`start failed: ${this.startError}`)
       program.die(1)
     }
@@ -348,6 +357,12 @@ export class NodeProcess {
     this.hasActionsLeft = false
   }
 
+  /** A call over a socket times out without any connection failing. */
+  private mayHaveTimedOut(sinceMs: Millis): boolean {
+    const { log, reach } = this.run
+    return this.host.elapsedMs > sinceMs && log.lastConnectedMs(this.id) > -Infinity && reach.hasReached(this.id)
+  }
+
   private readonly isExpected = (error: unknown, sinceMs: Millis): boolean =>
     this.findExcuse(error, sinceMs) !== undefined
 
@@ -361,7 +376,7 @@ export class NodeProcess {
     else if (accepts) return 'mayFail'
     else if (isConnectionFailure(error) && !reach.hasReached(this.id))
       this.program.crashAdvice = `No fault had reached ${this.id}. If this error is expected without one, accept it with mayFail.`
-    else if (bugBehind(error) === undefined && reach.hasReached(this.id))
+    else if (bugBehind(error) === undefined && this.mayHaveTimedOut(sinceMs))
       this.program.crashAdvice =
         'No failed request or connection explains this error. If it is expected after a fault, accept it with mayFail.'
     return undefined

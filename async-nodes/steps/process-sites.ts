@@ -22,35 +22,40 @@ export interface SiteNeeds {
   readonly locatesSteps: boolean
   /** A timer that fires before this time is not looked at. */
   readonly timersFromMs: Millis
+  /** Whether the run is about to fail for its work, so that every site matters. */
+  readonly isSampling: () => boolean
+  readonly sampleTimer: (site: CallSite | undefined) => void
 }
 
 /** Finds where one process sends, writes and sets timers. */
 export class ProcessSites {
   private readonly program: Program
   private readonly sites: Sites
-  private readonly locatesSteps: boolean
+  private readonly locatesSteps: () => boolean
   /** The site of the latest call of `fetch`, by method and path. Its request leaves when the caller has returned. */
   private readonly requests = new Map<string, CallSite | undefined>()
   private readonly captures = new WeakMap<object, Capture>()
   private readonly timers = new WeakMap<Timeout, CallSite | undefined>()
 
-  constructor(program: Program, sites: Sites, { locatesSteps, timersFromMs }: SiteNeeds) {
+  constructor(program: Program, sites: Sites, { locatesSteps, timersFromMs, isSampling, sampleTimer }: SiteNeeds) {
     this.program = program
     this.sites = sites
-    this.locatesSteps = locatesSteps
+    this.locatesSteps = () => locatesSteps || isSampling()
     const kernel = program.ctx.kernel as ProcessKernel
-    if (locatesSteps) kernel.findSite = (bytes) => this.findForCall(bytes)
+    const sample = (): void => (isSampling() ? sampleTimer(this.find(captureStack())) : undefined)
+    kernel.findSite = (bytes) => (this.locatesSteps() ? this.findForCall(bytes) : undefined)
+    program.onImmediateSet = sample
     program.onTimeoutSet = (timer) => {
+      sample()
       const { _idleTimeout: lengthMs, _repeat: periodMs } = timer as Timeout
       if (periodMs !== null || kernel.elapsedMs + lengthMs >= timersFromMs) this.captures.set(timer, captureStack())
     }
   }
 
   watchFetch(nodeFetch: typeof fetch): typeof fetch {
-    if (!this.locatesSteps) return nodeFetch
     return new Proxy(nodeFetch, {
       apply: (target, self, items: Parameters<typeof fetch>) => {
-        this.rememberRequest(...items)
+        if (this.locatesSteps()) this.rememberRequest(...items)
         return Reflect.apply(target, self, items)
       },
     })
@@ -58,7 +63,7 @@ export class ProcessSites {
 
   /** Call this while the code that makes the request is on the stack. */
   remember(method: string, path: string): void {
-    if (this.locatesSteps) this.requests.set(`${method} ${path}`, this.find(captureStack()))
+    if (this.locatesSteps()) this.requests.set(`${method} ${path}`, this.find(captureStack()))
   }
 
   ofTimer(timer: Timeout): CallSite | undefined {

@@ -16,6 +16,7 @@ import { outcomeOf } from './run-scenario.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import type { FinishedPass } from '../../runner/sweep/sweep.ts'
 import { endsSweep, LATER_PASSES, type LaterPass } from '../../explore/sweep/later-passes.ts'
+import { cutsSweepShort } from '../../explore/sweep/raw-failures.ts'
 
 export type MergeOptions = Pick<
   RunOptions,
@@ -67,7 +68,7 @@ function mergeScenario(catalogue: Catalogue, files: readonly ShardFile[], index:
   const merge = new SweepMerge(scenario, request.settings, request.nemesis)
   for (const file of files) {
     const entry = file.shard.scenarios[index]!
-    const bailed = request.bail === true && entry.part.failures.length > 0
+    const bailed = cutsSweepShort(entry.part.failures, request.bail)
     if (scenario.search?.isFinite === true) checkFinished(file, entry)
     else checkRange(file, entry, bailed)
     merge.add(entry.part)
@@ -98,7 +99,7 @@ function mergeLaterPass(
   const merge = new SweepMerge(scenario, settings)
   for (const { part } of passes) {
     merge.add(part)
-    if (bail === true && part.failures.length > 0) break
+    if (cutsSweepShort(part.failures, bail)) break
   }
   return { pass, merge, wallMs: Math.max(...passes.map(({ wallMs }) => wallMs)) }
 }

@@ -1,3 +1,4 @@
+import { cutsSweepShort } from './raw-failures.ts'
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import { allowedKinds, offeredKinds } from '../faults/fault-menu.ts'
 import { kindOf, type ScenarioKind } from '../plan/planners.ts'
@@ -55,7 +56,7 @@ export function endsSweep(
   { failures, diverged }: Pick<SweepTotals, 'failures' | 'diverged'>,
   { listsAll = false }: Pick<SweepRequest, 'listsAll'>,
 ): boolean {
-  return (failures.length > 0 && !listsAll) || diverged.length > 0
+  return cutsSweepShort(failures, !listsAll) || diverged.length > 0
 }
 
 /** The passes that suit the scenario and may follow the first. */

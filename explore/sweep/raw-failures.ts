@@ -69,6 +69,11 @@ export function followsNewFailure({ after = [] }: Pick<RawFailure, 'after'>): bo
   return after.length > 0
 }
 
+/** Whether a sweep stops at once. A run that uses up its budget of work takes seconds, so one of those is enough. */
+export function cutsSweepShort(failures: Iterable<RawFailure>, bail = false): boolean {
+  return [...failures].some(({ violation }) => bail || violation.isEndless === true)
+}
+
 /** Puts the failures that only follow others last. */
 export function inOrderOfReport(failures: readonly RawFailure[]): readonly RawFailure[] {
   return [...failures.filter((one) => !followsNewFailure(one)), ...failures.filter(followsNewFailure)]

@@ -14,7 +14,7 @@ import { type EarlyGap, findEarlyGap, verdictWithoutViolations } from './sweep-v
 import type { Facts } from '../scenario/directed-search.ts'
 import { Coverage } from '../coverage.ts'
 import { countKnown } from './known.ts'
-import { addFailure, listFailures, type RawFailure } from './raw-failures.ts'
+import { addFailure, cutsSweepShort, listFailures, type RawFailure } from './raw-failures.ts'
 import { mergeSteps } from './step-coverage.ts'
 
 /** The options of a sweep, as plain data that can be sent to a worker. */
@@ -80,7 +80,7 @@ export interface SweepPart {
 /** Runs consecutive seeds. */
 export function sweepSeeds(scenario: Scenario, request: SweepRequest, firstSeed: number, count: number): SweepPart {
   const tally = new Tally()
-  for (let seed = firstSeed; seed < firstSeed + count && !(request.bail === true && tally.failed); seed++) {
+  for (let seed = firstSeed; seed < firstSeed + count && !tally.cutsShort(request); seed++) {
     const plan = planRun(scenario, seed, request.settings, request)
     tally.add(executeRun(scenario, plan, modeOf(request)), seed, plan)
   }
@@ -210,8 +210,8 @@ export class Tally {
     this.check = this.check === undefined ? result : joinShards(this.check, result)
   }
 
-  get failed(): boolean {
-    return this.failures.size > 0
+  cutsShort({ bail }: SweepRequest): boolean {
+    return cutsSweepShort(this.failures.values(), bail)
   }
 
   part(firstSeed: number): SweepPart {

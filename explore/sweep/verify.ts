@@ -21,7 +21,7 @@ export function printSeeds(
 ): { readonly part: SweepPart; readonly prints: readonly RunPrint[] } {
   const tally = new Tally()
   const prints: RunPrint[] = []
-  for (let seed = firstSeed; seed < firstSeed + count && !(request.bail === true && tally.failed); seed++) {
+  for (let seed = firstSeed; seed < firstSeed + count && !tally.cutsShort(request); seed++) {
     const plan = planRun(scenario, seed, request.settings, request)
     const result = executeRun(scenario, plan, { ...modeOf(request), verify: true })
     tally.add(result, seed, plan)

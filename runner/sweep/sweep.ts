@@ -8,7 +8,7 @@ import type { OpenRunner, Runner, TaskResults, Tasks } from './task.ts'
 import { directedSweep, type SweepRange } from './directed.ts'
 import { finiteSweep } from './finite.ts'
 import { chooseLaterPasses, countPassRuns, endsSweep, type LaterPass } from '../../explore/sweep/later-passes.ts'
-import { followsNewFailure } from '../../explore/sweep/raw-failures.ts'
+import { cutsSweepShort, followsNewFailure } from '../../explore/sweep/raw-failures.ts'
 import { isLaterStrategy } from '../../explore/strategies/names.ts'
 import { MIN_CONCLUSIVE_RUNS } from '../../explore/sweep/fault-evidence.ts'
 import { announceFailure, announceInterruption } from '../../reports/progress.ts'
@@ -118,7 +118,7 @@ class SweepDriver {
   private taskRuns = 1
   private nextSeed: number
   private mergedSeed: number
-  /** Aborted at the first failure if `bail` is set. */
+  /** Aborted at the first failure if `bail` is set, and at the first run that does not end. */
   private readonly bailed = new AbortController()
   /** Aborted when the grace period after the time limit expires. */
   private readonly late = new AbortController()
@@ -242,7 +242,7 @@ class SweepDriver {
       this.early.delete(this.mergedSeed)
       this.merge.add(next.part)
       this.shown.push(...(next.part.shown ?? []))
-      if (this.job.request.bail === true && next.part.failures.length > 0) this.bailed.abort()
+      if (cutsSweepShort(next.part.failures, this.job.request.bail)) this.bailed.abort()
       this.announceFailures(next.part)
       if (this.mergedSeed < this.earlyCheckSeed && next.nextSeed >= this.earlyCheckSeed) this.checkEarlyEvidence()
       this.mergedSeed = next.nextSeed

@@ -102,9 +102,13 @@ export interface CodeSite {
 export interface Crash {
   readonly place: string | undefined
   readonly kind?: string
+  /** Replaces the one that is derived from the summary. */
+  readonly shape?: string
   readonly because: readonly string[]
   /** True if the failure is not worth shrinking. */
   readonly wholeRun?: boolean
+  /** True if the run has used up its budget of work. */
+  readonly isEndless?: boolean
 }
 
 /** When a connection with keep-alive gives up. Default: Node's settings, 10 probes at intervals of a second. */

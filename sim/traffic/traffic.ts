@@ -23,6 +23,10 @@ export interface TrafficOptions {
 export interface TrafficObserver {
   /** Called before any fault that is aimed at the step. */
   stepped?(step: Step): void
+  /** Called for each write to a connection with another node. */
+  sentBytes?(bytes: number): void
+  listened?(node: SimulatedNode, port: number): void
+  connects?(node: SimulatedNode, peer: SimulatedNode, port: number): void
   /** `step` is the one at which the fault was aimed, if any. */
   faultBegan?(fault: Fault, step: Step | undefined): void
 }
@@ -77,6 +81,7 @@ export class Traffic {
   connect(node: SimulatedNode, call: Extract<KernelCall, { call: 'connect' }>, cause: number): void {
     const peer = this.route(node, call.to)
     const site = this.sites.get(call)
+    for (const observer of this.observers) observer.connects?.(node, peer, call.port)
     if (peer !== node) this.reach({ type: 'connect', name: '', node, peer, site })
     const socket = this.host.kernels.connections.connect(node, call, peer, cause)
     this.conversations.set(socket, new Conversation(socket, site))
@@ -85,9 +90,11 @@ export class Traffic {
   /** Called before a system call other than `connect` takes effect. */
   called(node: SimulatedNode, call: KernelCall): void {
     if (call.call === 'sync-file') this.reach({ type: 'write', name: '', node, site: this.sites.get(call) })
+    if (call.call === 'listen') for (const observer of this.observers) observer.listened?.(node, call.port)
     if (call.call !== 'write') return
     const flow = this.host.kernels.connections.outgoingFlow(node, call.socket)
     if (flow === undefined || flow.from.node === flow.to.node) return
+    for (const observer of this.observers) observer.sentBytes?.(call.bytes.length)
     const conversation = this.conversationOf(flow)
     const named = conversation.wrote(flow, call.bytes, this.sites.get(call), this.host.nowUs)
     if (named === undefined) return

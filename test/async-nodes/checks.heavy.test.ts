@@ -140,8 +140,10 @@ describe('actions', () => {
   })
 
   test("a call's own timeout after a fault fails the run, with a hint at mayFail", async () => {
-    const act = () => Promise.reject(new Error('Request timed out'))
-    const { violations } = await runWith(define({ only: role({ start: idle, actions: { act } }) }), {
+    const act = () => sleep(500).then(() => Promise.reject(new Error('Request timed out')))
+    const api = role({ start: (node) => node.listen(idle) })
+    const only = role({ start: (node) => node.connect('api'), actions: { act } })
+    const { violations } = await runWith(define({ api, only }), {
       actions: [[0, 'only', 'act', 100]],
       faults: [{ kind: 'pause', node: 'only', atMs: 10, forMs: 10 }],
     })

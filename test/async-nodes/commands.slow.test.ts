@@ -72,17 +72,44 @@ test('the Yjs example passes, and fails without its resync', () => {
   expect(stdout).toMatch(/^PASS yjs [^]*^FAIL yjs-no-resync > replicas converge/m)
 })
 
-test('the watchdog ends a turn that never yields, and names the node and the remedy', () => {
-  const module = pathToFileURL(join(ROOT, 'dist/async-nodes/isolation/watchdog.js'))
-  const script = `import('${module}').then(({ watchdog, encodeNodeName }) => {
-    watchdog.start(2, 1)
-    watchdog.progress(encodeNodeName('device2'))
-    for (;;);
-  })`
-  expect(spawnSync(process.execPath, ['-e', script], { encoding: 'utf8' })).toMatchObject({
-    signal: 'SIGKILL',
-    stderr: expect.stringMatching(/device2 has been handling one event.*\n.*device2 has not yielded.*node\.import/),
+test.each(['the main thread', 'a worker'])(
+  'the watchdog ends a turn of %s that never yields, with its seed and line',
+  (where) => {
+    const module = pathToFileURL(join(ROOT, 'dist/async-nodes/isolation/watchdog.js'))
+    const project = temporaryFolder({
+      'package.json': '{ "type": "module" }',
+      'the main thread.js': `import { watchdog } from '${module}'
+import { defineAsyncScenario, executeRun, outsidePromises, planRun } from '${pathToFileURL(join(ROOT, 'dist/index.js'))}'
+let isPrepared = false
+const start = () => {
+  while (isPrepared);
+}
+const scenario = defineAsyncScenario({ name: 'endless', roles: { device: { start } }, actions: 0 })
+watchdog.start(4, 3)
+await scenario.prepare()
+isPrepared = true
+await outsidePromises(() => executeRun(scenario, planRun(scenario, 27, scenario.defaults)))`,
+      'a worker.js': "import { Worker } from 'node:worker_threads'\nnew Worker('./the main thread.js')",
+    })
+    const { signal, stderr } = spawnSync(process.execPath, [`${where}.js`], { cwd: project, encoding: 'utf8' })
+    expect(signal).toBe('SIGKILL')
+    expect(stderr).toMatch(/device of endless with seed 0x1b has been handling one event.*thread\.js:5:/)
+    expect(stderr).toMatch(/has not yielded for 4 seconds, at .*node\.import/)
+  },
+)
+
+test('a livelock ends a sweep even without --bail, and its shards can be merged', () => {
+  const project = temporaryFolder({
+    'petrel.config.mjs': `import { defineAsyncScenario } from 'petrel'
+const spin = () => void setImmediate(spin)
+export default defineAsyncScenario({ name: 'busy', roles: { only: { start: spin } }, actions: 0, workLimit: 0.1 })`,
   })
+  const run = ['run', '--runs', '40', '--jobs', '1']
+  const failed = { status: 1, stdout: expect.stringMatching(/livelock in only[^]*FAIL busy +1 run,/) }
+  expect(petrel(project, run)).toMatchObject(failed)
+  for (const shard of [1, 2])
+    writeFileSync(join(project, `${shard}.json`), petrel(project, [...run, '--shard', `${shard}/2`, '--json']).stdout)
+  expect(petrel(project, ['merge', '1.json', '2.json'])).toMatchObject(failed)
 })
 
 test('Ctrl+C in an endless chain of promises says what was running', async () => {

@@ -14,6 +14,7 @@ import type { StoredResponse } from '../network/cache.ts'
 import { buildPage, findPeer } from './build.ts'
 import type { Bundle } from './bundle.ts'
 import type { DomObject, Jsdom } from './dom.ts'
+import { countDomSteps } from './dom-steps.ts'
 import { loadLocationPrototype } from './navigation.ts'
 
 /** A script of the HTML file that is not a module. */
@@ -58,6 +59,7 @@ export class Site {
     const jsdomFolder = findPeer('jsdom', entry)
     this.jsdom = createRequire(entry)(jsdomFolder) as Jsdom
     this.locationPrototype = loadLocationPrototype(jsdomFolder)
+    countDomSteps(jsdomFolder)
     const bundle = needsBuild(entry) ? buildPage(entry, spec) : undefined
     this.base = bundle?.base ?? '/'
     this.assets = bundle?.assets ?? {}

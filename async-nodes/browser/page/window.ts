@@ -5,6 +5,7 @@ import { mustBeFunction } from '../../../nodejs/host/arguments.ts'
 import type { Program } from '../../../nodejs/host/program.ts'
 import { BYTES, simulateRealm } from '../../../nodejs/host/realm/realm.ts'
 import { reclaimMemory } from '../../../nodejs/host/realm/reclaim.ts'
+import { countPromiseSteps } from '../../isolation/promise-steps.ts'
 import { watchNavigator, watchWindow } from '../missing.ts'
 import { type Dom, type DomObject, type JsdomError, put } from './dom.ts'
 import { installLayout } from './layout.ts'
@@ -76,6 +77,7 @@ function simulateWindowRealm(dom: Dom, program: Program): void {
     importModule: (name) =>
       Promise.reject(new TypeError(`Failed to fetch dynamically imported module: ${String(name)}`)),
   })
+  countPromiseSteps(scope)
   Reflect.deleteProperty(scope, 'global')
   program.prototypeOf = (name) => (Reflect.get(scope, name) as { readonly prototype: object }).prototype
 }

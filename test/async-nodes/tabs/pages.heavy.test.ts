@@ -227,7 +227,7 @@ describe('the user of a page', () => {
     const start = (_, { document }) => within(document.body).findByText('Never shown')
     const scenario = define({ api, tab: tabOf(builtPage(SHOW_ITEMS), { start }) }, { actions: 0, maxRecoveryMs: 3000 })
     const [summary] = summariesOf(await runWith(scenario, { faults: [refuse(0)] }))
-    expect(summary).toMatch(/start of tab has not succeeded.*Never shown/)
+    expect(summary).toMatch(/tab: start failed.*Never shown/)
     expect(summary).not.toContain('<body>')
   })
 
