@@ -28,7 +28,11 @@ export function annotateTrace(
   const actions = new Map([...state.actions].map(([id, record]) => [id, describeAction(record)]))
   const events = trace.events.map((event) => unwrapEvent(event, decode))
   const missing = [...new Set([...state.processes.values()].flatMap(({ program }) => [...program.absent.all]))]
-  return { ...trace, events, asyncNodes: { values, actions, decoded, missing, subject } }
+  return {
+    ...trace,
+    events,
+    asyncNodes: { values, actions, decoded, missing, subject, storedSecrets: state.storedSecrets },
+  }
 }
 
 function describeBytes(bytes: Uint8Array, decode: NonNullable<Decode>): string {

@@ -87,7 +87,7 @@ export class RunSupervisor implements Supervisor {
       const connections = new ConnectionRecovery(state, world, baseline, this.actingAgain, this.deadlines.recoveryMs)
       this.usage = { connections, timers: new TimerLeaks(state, world, baseline) }
     }
-    if (world.options.trace === true) state.payloads = []
+    if (world.options.trace === true) Object.assign(state, { payloads: [], storedSecrets: [] })
     for (const sentence of baseline.ignoredMocks) world.nodes[0]!.notices.add(sentence)
   }
 

@@ -1,5 +1,6 @@
 import { ISOLATION_ADVICE } from '../../explore/scenario/async-nodes.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
+import { isSecretName } from '../../sim/secrets/policy.ts'
 import { Addresses } from '../../nodejs/builtins/sockets/addresses.ts'
 import { running } from '../../nodejs/host/current.ts'
 import { codedError } from '../../nodejs/host/errors.ts'
@@ -14,6 +15,8 @@ export class IoHost {
   readonly addresses: Addresses
   /** Collects binary payloads for the scenario's `decode`. Undefined unless the run is traced. */
   readonly payloads: Uint8Array[] | undefined
+  /** Collects what is stored under the name of a credential, for reports to mask. Undefined unless the run is traced. */
+  private readonly storedSecrets: unknown[] | undefined
   /** True while `read` or an invariant runs. */
   isInspected = false
   /** How often such a function has tried to use the network or the disk. */
@@ -23,7 +26,8 @@ export class IoHost {
   /** Hears of each request that a browser is about to write. */
   onRequest: ((socket: number, isBeacon: boolean) => void) | undefined
 
-  constructor(program: Program, payloads: Uint8Array[] | undefined) {
+  constructor(program: Program, payloads: Uint8Array[] | undefined, storedSecrets?: unknown[]) {
+    this.storedSecrets = storedSecrets
     this.program = program
     this.kernel = program.ctx.kernel as ProcessKernel
     this.id = program.ctx.self
@@ -34,6 +38,11 @@ export class IoHost {
   /** The time since the run began, whatever the node's clock says. */
   get elapsedMs(): number {
     return this.kernel.elapsedMs
+  }
+
+  /** Called for each value that is written to a store with keys. The value must not change afterwards. */
+  noteStored(key: unknown, value: unknown): void {
+    if (this.storedSecrets !== undefined && typeof key === 'string' && isSecretName(key)) this.storedSecrets.push(value)
   }
 
   /** Throws unless this process is handling an event. */

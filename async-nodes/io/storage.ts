@@ -50,6 +50,7 @@ export class JournalStorage implements NodeStorage {
 
   async #write(record: StorageRecord): Promise<void> {
     this.#host.guard()
+    this.#host.noteStored(record[0], record[1])
     appendRecord(this.#journal, this.#host.program.ctx.disk, record)
     await this.#inOrder(this.#sync(), () => this.#apply(record))
   }

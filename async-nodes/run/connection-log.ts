@@ -1,3 +1,4 @@
+import { findFinalHead, SWITCHING_PROTOCOLS } from '../../sim/protocols/http-lines.ts'
 import { type KernelEvent, MESH_PORT } from '../../sim/machine/kernel.ts'
 import type { Millis, NodeId } from '../../sim/machine/machine.ts'
 import type { SimulatedNode } from '../../sim/node/node.ts'
@@ -84,8 +85,7 @@ interface Ending {
 
 /** Enough for the head of a response. */
 const HEAD_BYTES = 16_384
-const SUBSCRIPTION = /^HTTP\/1\.1 101|\r\ncontent-type: *text\/event-stream/i
-const STATUS = /^HTTP\/1\.[01] (\d{3})/
+const EVENT_STREAM = /\r\ncontent-type: *text\/event-stream/i
 const TOO_MANY_REQUESTS = 429
 /** The requests of an action follow it within this time, unless a fault holds them up. */
 export const AFTER_ACTION_MS = 1000
@@ -204,10 +204,10 @@ export class ConnectionLog implements KernelObserver {
     socket.isClosedByServer ||= socket.stage === 'subscribed' && bytes[0] === FINAL_CLOSE_FRAME && !socket.isClosing
     if (socket.stage !== 'requested') return
     socket.head += Buffer.from(bytes.subarray(0, HEAD_BYTES)).toString('latin1')
-    const end = socket.head.indexOf('\r\n\r\n')
-    if (end < 0) return
-    const status = Number(STATUS.exec(socket.head)?.[1])
-    socket.stage = SUBSCRIPTION.test(socket.head.slice(0, end)) ? 'subscribed' : 'answered'
+    const head = findFinalHead(socket.head)
+    if (head?.isComplete !== true) return
+    const { status = Number.NaN } = head
+    socket.stage = status === SWITCHING_PROTOCOLS || EVENT_STREAM.test(head.text) ? 'subscribed' : 'answered'
     client.outcome = { isFailure: status >= 500 || status === TOO_MANY_REQUESTS, atMs }
     if (socket.stage === 'subscribed') client.lastConnectedMs = atMs
     else if (status < 400) client.successesMs.push(socket.sinceMs)

@@ -54,6 +54,7 @@ export interface RunState {
   /** Whether the nodes may define globals after they have started. */
   hasLateGlobals: boolean
   payloads?: Uint8Array[]
+  storedSecrets?: unknown[]
   /** Wraps the handling of each event. */
   around?: (process: NodeProcess, handle: () => void) => void
 }
@@ -240,7 +241,7 @@ export class NodeProcess {
   }
 
   private attach(program: Program, globals: Record<string, unknown>): NodeScope {
-    this.host = new IoHost(program, this.run.payloads)
+    this.host = new IoHost(program, this.run.payloads, this.run.storedSecrets)
     this.startError = this.run.processes.get(this.id)?.startError
     this.run.processes.set(this.id, this)
     this.sites = new ProcessSites(program, this.run.sites, this.run.siteNeedsOf(this.role.name, this.id))

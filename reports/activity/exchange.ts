@@ -20,6 +20,8 @@ export type Part = Decoded<{
   readonly rows?: number | undefined
   /** How many rows a single SQL statement has changed or returned. */
   readonly changedRows?: number | undefined
+  /** True if the last value of its first row is false or 0, as when a lock is not granted. */
+  readonly isFalse?: boolean
   /** A warning that came with a reply. */
   readonly warning?: string | undefined
   /** See `Step.binary`. */

@@ -69,9 +69,16 @@ function resultOf(message: Message): Part {
     title: rows.length === 1 && results.length === 1 && warnings === 0 ? '' : summary,
     preview: rows.join(', '),
     rows: results.reduce((sum, result) => sum + result.rows.length, 0),
+    isFalse: isFalse(results[0], name !== 'query'),
     changedRows: results.length === 1 ? results[0]!.rows.length + (results[0]!.affectedRows ?? 0) : undefined,
     details: [['Result', [summary, ...rows].join('\n')]],
   }
+}
+
+function isFalse(result: MysqlResult | undefined, isBinary: boolean): boolean {
+  const row = result?.rows[0]
+  const value = row && rowOf(row, result.columns.map(columnOf), isBinary).at(-1)
+  return (value instanceof Uint8Array ? payloadText(value) : String(value)) === '0'
 }
 
 function rowTexts(result: MysqlResult, isBinary: boolean): readonly string[] {

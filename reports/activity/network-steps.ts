@@ -14,6 +14,11 @@ const PEER = { client: 'server', server: 'client' } as const
 /** A message that takes longer is marked, because its row may be far from the point where it was sent. */
 const SLOW_US = 200_000
 
+const CONNECTION_FAILURES: Readonly<Record<string, string>> = {
+  ECONNRESET: 'connection reset',
+  ETIMEDOUT: 'connection timed out',
+}
+
 /** What became of a message. */
 interface Transfer {
   readonly sent: Position
@@ -90,7 +95,7 @@ function heldAtEnd({ server }: Connection, exchanges: readonly Exchange[]): Read
     const { request, response, inTransaction } = exchange
     if (response === undefined) continue
     if (inTransaction !== undefined) begin = inTransaction ? (begin ?? exchange) : undefined
-    if (response.isError === true || /: (?:false|0)\}/.test(response.preview ?? '')) continue
+    if (response.isError === true || response.isFalse === true) continue
     if (/\b(?:pg_(?:try_)?advisory_lock|get_lock)/i.test(request.title)) locks.push(exchange)
     // Which lock was released is not decoded, so none is claimed to be held.
     if (/pg_advisory_unlock|release_(?:all_)?lock|^discard all/i.test(request.title)) locks = []
@@ -131,16 +136,17 @@ function lossReason(connection: Connection, from: Side, sent: Position): string 
   const sender = connection[from]
   if (sender.ended?.reason === 'crash' && sender.ended.at.order < (ended?.at.order ?? Infinity))
     return `${sender.node} crashed`
+  // Only a failure of the sender's connection ends the transmission.
+  if (ended === undefined) return sender.ended && CONNECTION_FAILURES[sender.ended.reason]
   const reasons: Readonly<Record<string, string>> = {
+    ...CONNECTION_FAILURES,
     close: `${node} closed the connection first`,
     // The receiver may be running again by now.
-    crash: `${node} crashed${sent.atUs > (ended?.at.atUs ?? 0) ? ' earlier' : ''}`,
+    crash: `${node} crashed${sent.atUs > ended.at.atUs ? ' earlier' : ''}`,
     exit: `${node} exited`,
     end: 'connection closed',
-    ECONNRESET: 'connection reset',
-    ETIMEDOUT: 'connection timed out',
   }
-  return reasons[ended?.reason ?? (sender.ended?.reason.startsWith('E') === true ? sender.ended.reason : '')]
+  return reasons[ended.reason]
 }
 
 function delayOf(sent: Position, arrived: Position | undefined, subject = ''): string | undefined {

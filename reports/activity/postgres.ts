@@ -120,6 +120,7 @@ function resultOf(messages: readonly Message[], described: readonly PostgresColu
     title: total === 1 && ends.length === 1 ? '' : summary,
     preview: rows.join(', '),
     rows: total,
+    isFalse: isFalse(messages.find(({ type }) => type === 'D')),
     changedRows: ends.length === 1 ? rowCount : undefined,
     warning: notices.find((text) => text.startsWith('WARNING')),
     details: [
@@ -140,6 +141,12 @@ function errorOf(message: Message): Part {
     errorCode: notice.C,
     details: [['Error', `${title}\n${notice.D ?? ''}`.trim()]],
   }
+}
+
+/** A boolean is `f` in the text format, and a zero byte in the binary one. */
+function isFalse(row: Message | undefined): boolean {
+  const value = row && readDataRow(row.body).at(-1)
+  return value?.length === 1 && ['f', '0', '\0'].includes(String.fromCharCode(value[0]!))
 }
 
 function rowOf(body: Uint8Array, columns: readonly PostgresColumn[]): string {

@@ -99,6 +99,7 @@ function redactedAsyncNodes(
 
 function redactedSteps(trace: Trace, secrets: Secrets): readonly Step[] {
   const raw = stepsOf(trace, secrets)
+  for (const value of trace.asyncNodes?.storedSecrets ?? []) secrets.learnStored(value)
   // A first pass finds the credentials, which may appear without a name before they appear with one.
   for (const event of trace.events) secrets.redactData(event.body)
   for (const step of raw) redacted(step, secrets)

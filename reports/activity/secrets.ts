@@ -71,6 +71,14 @@ export class Secrets {
     this.learnField('', body)
   }
 
+  /** Registers what was stored under the name of a credential: a text, or each text of a structure that may be JSON. */
+  learnStored(stored: unknown): void {
+    const value = typeof stored === 'string' ? (parseJson(stored) ?? stored) : stored
+    if (typeof value === 'string') this.mask(value)
+    else if (typeof value === 'number' && !FENCING_TOKEN.test(`token=${value}`)) this.mask(String(stored))
+    else for (const text of listTexts(value)) if (!WORD.test(text)) this.mask(text)
+  }
+
   private learnField(name: string, value: unknown): void {
     if (typeof value === 'object' && value !== null)
       for (const [key, item] of Object.entries(value)) this.learnField(Array.isArray(value) ? name : key, item)
@@ -128,4 +136,20 @@ function basicPassword(value: string): readonly string[] {
     // It is not base64.
     return []
   }
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
+function listTexts(value: unknown, seen = new Set<unknown>()): readonly string[] {
+  if (typeof value === 'string') return [value]
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || seen.has(value)) return []
+  seen.add(value)
+  const items = Symbol.iterator in value ? [...(value as Iterable<unknown>)] : Object.values(value)
+  return items.flatMap((item) => listTexts(item, seen))
 }

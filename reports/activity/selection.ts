@@ -272,7 +272,10 @@ function foldPeriodic(groups: readonly (readonly Row[])[]): void {
       ([row], index) => index > 0 && row!.atUs - alike[index - 1]![0]!.atUs >= MIN_PERIOD_US,
     )
     if (repeated.length + 1 < MIN_REPEATS) continue
-    alike[0]![0]!.repeats = repeated.length + 1
+    const [first] = alike[0]!
+    first!.repeats = repeated.length + 1
+    const isEqual = repeated.every(([row]) => row!.title === first!.title && row!.preview === first!.preview)
+    if (!isEqual) Object.assign(first!, { remark: 'the others have other times or numbers' })
     for (const row of repeated.flat()) if (row.change === undefined) row.rank = Infinity
   }
 }

@@ -1,8 +1,7 @@
+import { SWITCHING_PROTOCOLS } from '../../sim/protocols/http-lines.ts'
 import type { Connection } from './connections.ts'
 import type { Exchange } from './exchange.ts'
 import { groupsOf, type Socket } from './step.ts'
-
-export const SWITCHING_PROTOCOLS = 101
 
 /** Numbers the WebSockets between each client and server, so that a report can tell a leaked one from its successor. */
 export function numberSockets(

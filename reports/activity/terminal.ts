@@ -113,8 +113,8 @@ function textLines(row: Row, width: number, style: Style): readonly string[] {
     ...previewLines.map((text) => [text, paint] as const),
     [row.result === undefined ? '' : fit(`${arrow} ${row.result}`), colour.cyan],
     [row.change === undefined ? '' : row.change === 'extra' ? '[extra]' : '[differs]', colour.magenta],
-    [row.remark === undefined ? '' : fit(`(${row.remark})`), colour.dim],
     [row.repeats === undefined ? '' : `(${plural(row.repeats, 'time')})`, colour.dim],
+    [row.remark === undefined ? '' : fit(`(${row.remark})`), colour.dim],
     ...wrap(row.problem === undefined ? '' : fit(`<== ${row.problem}`, 2 * width - 20), width - 2).map(
       (text) => [text, row.kind === 'wait' ? colour.yellow : colour.bold.red] as const,
     ),

@@ -1,3 +1,4 @@
+import { printable } from '../text/text.ts'
 import { escapeMarkup } from './markup.ts'
 
 export interface HtmlFileParts {
@@ -18,7 +19,7 @@ export function htmlFile({ title, policy, style, body }: HtmlFileParts): string 
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="${policy}">
-<title>${escapeMarkup(title)}</title>
+<title>${escapeMarkup(printable(title, { colour: 0, unicode: true }))}</title>
 <style>${style}</style>
 </head>
 ${body}

@@ -9,23 +9,19 @@ import {
   type TraceEvent,
 } from '../../sim/events/trace.ts'
 import { rankedRows, type Row } from '../activity/selection.ts'
-import { SWITCHING_PROTOCOLS } from '../activity/sockets.ts'
+import { SWITCHING_PROTOCOLS } from '../../sim/protocols/http-lines.ts'
 import { groupsOf, hasProblem, type Step } from '../activity/step.ts'
 import { moment, plural } from '../text/words.ts'
+import { foldCopies, groupCopies, MAX_COPIES } from './async-copies.ts'
 import type { Activity } from '../activity/readable.ts'
 
 /** The ranks of `rankedRows` are above these. */
 const RANKS = { deciding: -3, related: -2, hidden: Infinity }
-/** A message and two retries show the pattern. Further copies only take room. */
-const MAX_COPIES = 3
 const MAX_TIMES_LISTED = 3
 /** Before a violation, these last notes show what the invariant saw. */
 const LAST_NOTES = 3
 /** Two tabs that each take a lock, read, write and release it need about this many rows. */
 const LAST_TAB_STEPS = 14
-
-/** A number that is not a part of a word, as that of `draw.unique()` is. */
-const COUNTER = /(?<![a-z\d.])[\d.]+/gi
 
 /** Ranks the steps. Messages keep their whole payloads, and say what value they gave their receiver. */
 export function asyncRows({ steps, trace }: Activity, violation: Violation): readonly Row[] {
@@ -39,32 +35,35 @@ export function asyncRows({ steps, trace }: Activity, violation: Violation): rea
   const isSetup = (row: Row): boolean => row.event < (firstEvent ?? 0) && !hasProblem(row) && row.kind !== 'browser'
   for (const row of rows.filter(isSetup)) row.rank = RANKS.hidden
   const relevant = rows.filter((row) => !isSetup(row) && row.isRoutine !== true)
-  // Heartbeats often differ in a counter or a time.
-  const wording = (row: Row): string => {
-    const { node, to, title, preview = '' } = row
-    const isPlain = isMessage(row) && row.result === undefined && !hasProblem(row) && !mentions(row, asyncNodes.subject)
-    return JSON.stringify([node, to, title, isPlain ? preview.replaceAll(COUNTER, '') : preview])
-  }
-  for (const copies of groupsOf(relevant, wording))
-    for (const [index, row] of copies.entries()) {
-      const isDeciding =
-        row.kind === 'operation' || row.kind === 'fault' || (isMessage(row) && row.result !== undefined)
-      const isRelated = mentions(row, asyncNodes.subject)
-      const isRepetitive = copies.length > MAX_COPIES && row.kind !== 'process'
-      // A retry of the value in question may be the bug, but one heartbeat stands for all.
-      const isSurplus = isRepetitive && index >= (isRelated || row.kind === 'connection' ? MAX_COPIES : 1)
-      if (isDeciding) row.rank = RANKS.deciding
-      else if (isSurplus) row.rank = RANKS.hidden
-      else if (isRelated || row.isLost === true) row.rank = RANKS.related
-      else row.rank = Math.min(row.rank, rows.length)
-      if (isRepetitive && index === 0 && !isDeciding) row.repeats = copies.length
-    }
+  const isPlain = (row: Row): boolean =>
+    isMessage(row) && row.result === undefined && !hasProblem(row) && !mentions(row, asyncNodes.subject)
+  for (const copies of groupCopies(relevant, isPlain)) rankCopies(copies, asyncNodes.subject, rows.length)
   for (const note of rows.filter(({ kind }) => kind === 'log').slice(-LAST_NOTES)) note.rank = RANKS.related
   const tabSteps = rows.filter(({ kind, rank }) => kind === 'browser' && rank !== RANKS.hidden)
   for (const step of tabSteps.slice(-LAST_TAB_STEPS)) step.rank = RANKS.related
   const bystanders = findBystanders(rows, violation)
   for (const row of rows) if (bystanders.has(row.node) || bystanders.has(row.to)) row.rank += 2 * rows.length
   return rows
+}
+
+/** Ranks rows that are alike, none worse than `worstRank` unless another stands for it. */
+function rankCopies(copies: readonly Row[], subject: string | undefined, worstRank: number): void {
+  const isDeciding = (row: Row): boolean =>
+    row.kind === 'operation' || row.kind === 'fault' || (isMessage(row) && row.result !== undefined)
+  const others = copies.filter((row) => !isDeciding(row))
+  const isRepetitive = others.length > MAX_COPIES && others[0]!.kind !== 'process'
+  const folded = isRepetitive ? foldCopies(others) : undefined
+  for (const row of copies) {
+    const isRelated = mentions(row, subject)
+    // A retry of the value in question may be the bug, but one heartbeat stands for all.
+    const isEarlyRetry = (isRelated || row.kind === 'connection') && others.indexOf(row) < MAX_COPIES
+    delete row.repeats
+    Object.assign(row, folded?.get(row))
+    if (isDeciding(row)) row.rank = RANKS.deciding
+    else if (folded?.has(row) === false && !isEarlyRetry) row.rank = RANKS.hidden
+    else if (isRelated || row.isLost === true) row.rank = RANKS.related
+    else row.rank = Math.min(row.rank, worstRank)
+  }
 }
 
 /** The nodes that only followed along: the violation does not name them, and they neither acted, failed nor served. */

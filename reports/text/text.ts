@@ -10,15 +10,19 @@ const NARROW =
   /[ -~\u00a1-\u00ac\u00ae-\u02ff\u0370-\u03ff\u0400-\u0482\u048a-\u04ff\u2013\u2014\u2018-\u201d\u2026\u2190-\u2193\u2500-\u257f]/
 const ESCAPED_UNICODE = new RegExp(`(?!${NARROW.source})[\\s\\S]`, 'gu')
 const ESCAPED_ASCII = /[^ -~]/gu
+/** The first colon of a word such as `::error::`, which GitHub Actions obeys if it comes to begin a line. */
+const WORKFLOW_COMMAND = /(?<!\S):(?=:[a-z][a-z-]+(?:::| \w+=))/g
 
 /** Escapes every character that is not printable and one column wide. */
 export function safe(text: string, style: Style): string {
-  return text.replace(style.unicode ? ESCAPED_UNICODE : ESCAPED_ASCII, escape)
+  return text.replace(style.unicode ? ESCAPED_UNICODE : ESCAPED_ASCII, escape).replace(WORKFLOW_COMMAND, escape)
 }
 
 /** For text that need not fit into columns: only what could control the terminal is escaped. */
 export function printable(text: string, style: Style): string {
-  return text.replace(style.unicode ? /(?!\t)[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu : /[^\t -~]/gu, escape)
+  return text
+    .replace(style.unicode ? /(?!\t)[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu : /[^\t -~]/gu, escape)
+    .replace(WORKFLOW_COMMAND, escape)
 }
 
 function escape(character: string): string {

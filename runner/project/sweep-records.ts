@@ -65,7 +65,7 @@ export function saveSweepRecord(scenario: Scenario, summary: SweepSummary, origi
 
 function recordOf(scenario: Scenario, summary: SweepSummary, origin: SweepOrigin): SweepRecord {
   const { failures, known = {}, verdict, reason } = summary
-  const isCutShort = failures.length > 0 && origin.listsAll !== true
+  const isCutShort = failures.some(({ violation }) => origin.listsAll !== true || violation.isEndless === true)
   const problem = isDiverged(summary) ? divergenceSentence(summary) : verdict === 'unknown' ? reason : undefined
   const isWhole = !isCutShort && problem === undefined && origin.isAltered !== true && summary.runs > 1
   const unseen = Object.keys(known).filter((entry) => known[entry] === 0)

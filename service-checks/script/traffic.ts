@@ -1,3 +1,4 @@
+import { readRequestLine } from '../../sim/protocols/http-lines.ts'
 import { hasReceivedDatagrams } from '../../nodejs/machine.ts'
 import type { Flow, Segment, Socket } from '../../sim/delivery/connection.ts'
 import type { SourceLine } from '../../sim/machine/kernel.ts'
@@ -79,13 +80,13 @@ interface Connection extends Link {
   requests: number
 }
 
-const REQUEST_LINE = /^([A-Z-]+ [^\s?]+)\S* HTTP\/1/
 const MAX_REQUEST_LINE_BYTES = 8192
 const FIRST_CONTROL_OPCODE = 8
 const UNKNOWN: StepRequest = { label: 'data', key: 'data', effect: 'commit' }
 
 function requestLine(bytes: Uint8Array): string | undefined {
-  return REQUEST_LINE.exec(Buffer.from(bytes.subarray(0, MAX_REQUEST_LINE_BYTES)).toString('latin1'))?.[1]
+  const request = readRequestLine(Buffer.from(bytes.subarray(0, MAX_REQUEST_LINE_BYTES)).toString('latin1'))
+  return request && `${request.method} ${request.target.split('?')[0]}`
 }
 
 type HttpResponse = Extract<HttpMessage, { type: 'response' }>

@@ -1,4 +1,5 @@
 /** Edits a request on its way out of the test, so that derived arguments work with any HTTP client. */
+import { readRequestLine } from '../../sim/protocols/http-lines.ts'
 import type { ArgumentEdit } from '../../checks/operation-results.ts'
 import type { Flow } from '../../sim/delivery/connection.ts'
 import { headerOf, httpDecoder, type HttpMessage } from '../../sim/protocols/http.ts'
@@ -8,7 +9,6 @@ import { withEdit } from '../search/data/arguments.ts'
 
 type Request = Extract<HttpMessage, { type: 'request' }>
 
-const REQUEST_START = /^[A-Z]+ \S+ HTTP\/1/
 /** Longer than the request line that servers accept by default. */
 const MAX_REQUEST_LINE_BYTES = 16_384
 const FRAMING_HEADERS = new Set(['content-length', 'transfer-encoding'])
@@ -33,7 +33,7 @@ export function editNextRequest(run: ScriptRun, edit: ArgumentEdit): () => void 
 }
 
 function startsRequest(bytes: Uint8Array): boolean {
-  return REQUEST_START.test(Buffer.from(bytes.subarray(0, MAX_REQUEST_LINE_BYTES)).toString('latin1'))
+  return readRequestLine(Buffer.from(bytes.subarray(0, MAX_REQUEST_LINE_BYTES)).toString('latin1')) !== undefined
 }
 
 export function editedRequest({ method, path, headers, body }: Request, edit: ArgumentEdit): Uint8Array {

@@ -150,6 +150,8 @@ export interface AsyncNodesTrace {
   readonly missing?: readonly string[]
   /** The result of `draw.unique()` that the violation is about. */
   readonly subject?: string | undefined
+  /** The values that were stored under the name of a credential. A readable trace has none. */
+  readonly storedSecrets?: readonly unknown[] | undefined
 }
 
 /** Whether a text contains a result of `draw.unique()`. `v1` is neither `v12` nor `v1.2`. */

@@ -1,4 +1,5 @@
 import { asciiCase, concat, Decoder, type Input, integerOf, type Parsing } from './decoder.ts'
+import { isInterim, readRequestLine, readStatusLine } from './http-lines.ts'
 
 /** Names are in lower case. */
 export type HttpHeaders = readonly (readonly [name: string, value: string])[]
@@ -38,17 +39,18 @@ export function httpDecoder(): Decoder<HttpMessage> {
     const line = yield* input.line()
     if (line === '') return undefined
     if (from === 'client') {
-      const [, method, path] = /^([A-Z-]+) (\S+) HTTP\/1\.[01]$/.exec(line) ?? []
-      if (method === undefined) throw new SyntaxError('invalid request line')
+      const request = readRequestLine(line)
+      if (request === undefined) throw new SyntaxError('invalid request line')
+      const { method, target: path } = request
       methods.push(method)
-      return yield* readBody(input, { type: 'request', method, path: path!, headers: yield* readHeaders(input) })
+      return yield* readBody(input, { type: 'request', method, path, headers: yield* readHeaders(input) })
     }
-    const [, code, statusText = ''] = /^HTTP\/1\.[01] (\d{3})(?: (.*))?$/.exec(line) ?? []
-    if (code === undefined) throw new SyntaxError('invalid status line')
-    const status = Number(code)
+    const statusLine = readStatusLine(line)
+    if (statusLine === undefined) throw new SyntaxError('invalid status line')
+    const { status, statusText } = statusLine
     const head: Head = { type: 'response', status, statusText, headers: yield* readHeaders(input) }
     if (status === 101) upgrade = asciiCase(headerOf(head.headers, 'upgrade') ?? '', 'lower')
-    else if (status < 200) return undefined
+    else if (isInterim(status)) return undefined
     const isEmpty = methods.shift() === 'HEAD' || [101, 204, 304].includes(status)
     return isEmpty ? { ...head, body: concat([]) } : yield* readBody(input, head)
   })

@@ -1,8 +1,9 @@
+import { findFinalHead, readRequestLine as readLine, SWITCHING_PROTOCOLS } from '../protocols/http-lines.ts'
 import type { Flow, Socket } from '../delivery/connection.ts'
 import { MESH_PORT } from '../machine/kernel.ts'
 import { httpStep } from '../protocols/http-steps.ts'
 import { FrameNamer } from './frames.ts'
-import { latin1Of, NAMED_BYTES, nameOfBytes } from './message-names.ts'
+import { latin1Of, nameOfBytes } from './message-names.ts'
 import type { StepType } from '../faults/step-aims.ts'
 import type { CallSite } from '../process/call-site.ts'
 
@@ -16,8 +17,6 @@ export type Phase = 'new' | 'requested' | 'answered' | 'stream' | 'websocket' | 
 /** Enough for a request line with a token in its query, or for the head of a response. */
 const HEAD_BYTES = 16_384
 const METHOD = /^[A-Z]{3,} \S/
-const REQUEST_LINE = /^([A-Z]+) ([^\s?]+)(\S*) HTTP\/1\./
-const FINAL_STATUS = /^HTTP\/1\.[01] (101|[2-5]\d\d)/
 const EVENT_CONTENT = /\r\ncontent-type: *(?:text\/event-stream|application\/(?:x-ndjson|jsonl|json-seq))/i
 export const LAST_CHUNK = '0\r\n\r\n'
 const CHUNKED = /\r\ntransfer-encoding: *chunked/i
@@ -33,8 +32,10 @@ export function readRequestTarget(
   bytes: Uint8Array,
 ): Readonly<Record<'method' | 'path' | 'query', string>> | undefined {
   if (!METHOD.test(latin1Of(bytes, 12))) return undefined
-  const [, method, path, query] = REQUEST_LINE.exec(latin1Of(bytes, Math.min(HEAD_BYTES, bytes.indexOf(10)))) ?? []
-  return method === undefined ? undefined : { method, path: path!, query: query! }
+  const line = readLine(latin1Of(bytes, Math.min(HEAD_BYTES, bytes.indexOf(10))))
+  if (line === undefined) return undefined
+  const path = line.target.split('?')[0]!
+  return { method: line.method, path, query: line.target.slice(path.length) }
 }
 
 /** Follows what both ends write to one TCP connection. */
@@ -104,11 +105,11 @@ export class Conversation {
     this.respondedAtUs = nowUs
     this.hasLastChunk = latin1Of(bytes.subarray(-LAST_CHUNK.length), LAST_CHUNK.length) === LAST_CHUNK
     if (this.phase !== 'requested') return isLater ? { type: 'message', ...step } : undefined
-    const status = FINAL_STATUS.exec(latin1Of(bytes, NAMED_BYTES))?.[1]
-    if (status === undefined) return undefined
-    const [head = ''] = latin1Of(bytes, HEAD_BYTES).split('\r\n\r\n', 1)
-    this.phase = status === '101' ? 'websocket' : EVENT_CONTENT.test(head) ? 'stream' : 'answered'
-    this.isChunked = CHUNKED.test(head)
+    const head = findFinalHead(latin1Of(bytes, HEAD_BYTES))
+    if (head?.status === undefined) return undefined
+    this.phase =
+      head.status === SWITCHING_PROTOCOLS ? 'websocket' : EVENT_CONTENT.test(head.text) ? 'stream' : 'answered'
+    this.isChunked = CHUNKED.test(head.text)
     return { type: 'response', ...step }
   }
 }

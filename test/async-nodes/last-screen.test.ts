@@ -54,15 +54,79 @@ test.each([
   expect(report.includes('#1 is still open')).toBe(isLeaked)
 })
 
-test('heartbeats that differ in a counter take one row', async () => {
+test('heartbeats that differ in a counter take two rows, the first and the last', async () => {
   const server = serverWith((socket) => {
     let count = 0
     setInterval(() => socket.send(`{"beat":${count++}}`), 200)
   })
   const client = clientWith(() => (new WebSocket('ws://server'), []))
   const { report } = await screensOf(define({ server, client }), ADD)
-  expect(report.match(/"beat"/g)).toHaveLength(1)
-  expect(report).toMatch(/"beat".*\([\d,]+ times\)/)
+  expect(report.match(/"beat"/g)).toHaveLength(2)
+  expect(report.replaceAll(/\s+/g, ' ')).toMatch(/"beat":\d{3}\}[^{]*after [\d,]+ more with other numbers/)
+  expect(report).not.toMatch(/"beat".*times\)/)
+})
+
+/** A client that posts `bodyOf(count)` every two seconds, and a server that answers with `statusOf(count)`. */
+async function pollingReport(bodyOf, statusOf) {
+  const server = role({
+    start(node) {
+      let count = 0
+      node.serve(() => new Response('', { status: statusOf(count++) }))
+    },
+  })
+  const client = role({
+    start() {
+      let count = 0
+      setInterval(() => fetch('http://server/since', { method: 'POST', body: bodyOf(count++) }), 2000)
+    },
+    actions: { nothing() {} },
+  })
+  const scenario = define({ server, client }, { eventually: { fails: () => false } })
+  const { report } = await screensOf(scenario, { actions: [[0, 'client', 'nothing', 100]] })
+  return report.replaceAll(/\s+/g, ' ')
+}
+
+test('each cursor of a poll has its own row and count', async () => {
+  const report = await pollingReport(
+    (count) => `{"cursor":${count < 2 ? 0 : 1700000000123}}`,
+    () => 200,
+  )
+  expect(report).toMatch(/"cursor":0\}[^{]*\(2 times\)/)
+  expect(report).toMatch(/"cursor":1700000000123\}[^{]*\(\d\d times\)[^{]*last at 12\d\./)
+})
+
+test('a request that is refused is not folded into the equal ones that succeeded', async () => {
+  const report = await pollingReport(
+    () => 'stale',
+    (count) => (count < 5 ? 200 : 403),
+  )
+  expect(report).toMatch(/stale[^/]*\(5 times\).*POST \/since stale.*403/)
+})
+
+test('a credential is masked in every store, and wherever it is shown later', async () => {
+  const secret = (name) => [name, 'Value', 123].join('')
+  const tab = role({
+    browser: 'default',
+    start: (node) => node,
+    actions: {
+      async logIn(node) {
+        localStorage.setItem('refresh_token', secret('local'))
+        localStorage.setItem('pin', String(9000 + 876))
+        localStorage.setItem('theme', 'dark')
+        sessionStorage.setItem('app:apiKey', JSON.stringify({ value: secret('session') }))
+        await node.storage.set('credentials', { current: secret('node') })
+        const request = indexedDB.open('app')
+        request.onupgradeneeded = () => request.result.createObjectStore('s').put([secret('indexed')], 'accessToken')
+        await new Promise((resolve) => (request.onsuccess = resolve))
+        throw new Error(`rejected ${localStorage.getItem('refresh_token')} and ${secret('session')}`)
+      },
+    },
+  })
+  const { report } = await screensOf(define({ tab }), { actions: [[0, 'tab', 'logIn', 1000]] })
+  expect(report).not.toMatch(/Value123|9876/)
+  for (const key of ['refresh_token', 'pin', 'apiKey', 'credentials', 'accessToken'])
+    expect(report).toMatch(new RegExp(`${key}.*\\[secret-\\d\\]`))
+  expect(report).toContain('theme = dark')
 })
 
 test('a replica that loses an item is named with the message that removed it', async () => {

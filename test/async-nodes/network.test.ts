@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
-import { notesOf, sleep } from './support.ts'
+import { role } from '../../index.ts'
+import { define, notesOf, runWith, sleep } from './support.ts'
 
 const echo = (node) => node.listen((socket) => socket.on('message', (data) => socket.send(data)))
 const next = (socket, type) => new Promise((resolve) => socket.addEventListener(type, resolve, { once: true }))
@@ -172,4 +173,24 @@ test('storage applies calls in order, and keeps finished writes across a power l
   }
   const notes = await notesOf({ only }, [{ kind: 'power-loss', node: 'only', atMs: 100 }])
   expect(notes).toEqual(['[]', '1', '[["k1",1],["k2",[2]]]', '1'])
+})
+
+test('a 503 that follows early hints is a failure, which excuses the error of its action', async () => {
+  const server = role({
+    async start(node) {
+      const { createServer } = await node.import('node:http')
+      createServer((_, response) => {
+        response.writeEarlyHints({ link: '</app.css>; rel=preload' })
+        setTimeout(() => response.writeHead(Date.now() - startedAt < 2000 ? 503 : 200).end(), 50)
+      }).listen(80)
+      const startedAt = Date.now()
+    },
+  })
+  const load = async () => {
+    if (!(await fetch('http://server/')).ok) throw new Error('unavailable')
+  }
+  const scenario = define({ server, client: role({ start: () => ({}), actions: { load } }) })
+  const faults = [{ kind: 'pause', node: 'server', atMs: 90, forMs: 100 }]
+  const { violations } = await runWith(scenario, { faults, actions: [[0, 'client', 'load', 100]] })
+  expect(violations).toEqual([])
 })

@@ -1,4 +1,5 @@
 /** The `Storage` interface, whose items are also its properties. */
+import { isSecretName } from '../../../sim/secrets/policy.ts'
 import { nodeGlobals } from '../../../nodejs/host/dom-environment.ts'
 import { requireArguments } from '../events.ts'
 import type { PagePipes } from '../pipes.ts'
@@ -17,7 +18,12 @@ export class QuotaExceededError extends nodeGlobals.DOMException {
 }
 
 export function describeWrite({ key, newValue }: StorageWrite): string {
-  return key === null ? '(all keys removed)' : `${key} = ${newValue ?? '(removed)'}`
+  return key === null ? '(all keys removed)' : newValue === null ? `${key} = (removed)` : describeItem(key, newValue)
+}
+
+/** Reports mask a named credential only where quotes say how far it goes. */
+function describeItem(key: string, value: string | null): string {
+  return `${key} = ${isSecretName(key) ? JSON.stringify(value) : value}`
 }
 
 /** The operations behind both the methods and the properties. */
@@ -34,7 +40,7 @@ class ItemAccess {
 
   get(key: string): string | null {
     const value = this.area.items.get(key) ?? null
-    this.page.trace(`reads ${this.area.name}`, () => `${key} = ${value}`)
+    this.page.trace(`reads ${this.area.name}`, () => describeItem(key, value))
     return value
   }
 
@@ -60,6 +66,7 @@ class ItemAccess {
 
   private write(write: StorageWrite): void {
     this.page.host.guard()
+    this.page.host.noteStored(write.key, write.newValue)
     const source = this.page.trace(`writes ${this.area.name}`, () => describeWrite(write))
     this.area.write({ ...write, source })
   }

@@ -144,7 +144,7 @@ export class ActivityView {
       result: row.result && `→ ${row.result}`,
       problem: row.problem,
       change: row.change && (row.change === 'extra' ? '[extra]' : '[differs]'),
-      repeats: [row.remark && `(${row.remark})`, row.repeats && `(${row.repeats} times)`].filter(Boolean).join(' '),
+      repeats: [row.repeats && `(${row.repeats} times)`, row.remark && `(${row.remark})`].filter(Boolean).join(' '),
     }
     for (const [name, part] of Object.entries(parts)) if (part) text.append(page.make('span', `${part} `, name))
     const source = row.source === undefined ? '' : `${row.source.file.split('/').at(-1)}:${row.source.line}`

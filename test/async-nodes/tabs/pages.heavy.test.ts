@@ -287,3 +287,17 @@ describe('node.import', () => {
     ])
   })
 })
+
+test('a page whose server listens on another port is told of the refused port, and loads with a url', async () => {
+  const server = "import { createServer } from 'node:http'\ncreateServer((_, response) => response.end()).listen(3000)"
+  const services = { api: { run: join(createProject({ 'server.mjs': server }), 'server.mjs') } }
+  const page = builtPage("const load = () => fetch('/me').catch(() => setTimeout(load, 1000)); load()")
+  const sweepAt = (options) => {
+    const tab = tabOf(page, { ...options, actions: { click: ({ document }) => document.body.click() } })
+    return sweep(define({ tab }, { services, actions: 1, longOutages: false }), 1)
+  }
+  const { verdict, reason } = await sweepAt({})
+  expect(verdict).toBe('unknown')
+  expect(reason).toContain('Nothing listens on port 80 of api')
+  expect(await sweepAt({ url: 'http://api:3000/' })).toMatchObject({ verdict: 'ok' })
+})

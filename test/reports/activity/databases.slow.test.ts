@@ -163,3 +163,17 @@ test.skipIf(REDIS_BIN === '')('the reply to a long poll is among the first that 
     simulation({ services, runs: 3 }, (sim) => sim.withFaults(['network'], () => sim.sleep('20s'))),
   ).rejects.toThrow('the response to BLPOP jobs from db to app is lost')
 })
+
+test.skipIf(POSTGRES_BINS.length === 0)('a report names an advisory lock only where it was granted', async () => {
+  const source = `import pg from ${pathOf('pg')}
+    for (let count = 0; count < 2; count++) {
+      const client = new pg.Client({ host: 'db', user: 'postgres' })
+      await client.connect()
+      await client.query('SELECT pg_try_advisory_lock(1)')
+    }`
+  const db = postgres({ binaries: POSTGRES_BINS[0]! })
+  const { report } = await failingRun({ db, ...servicesOf({ 'app.js': source }) }, (sim) =>
+    sim.eventually(() => false, { timeout: '1s' }),
+  )
+  expect(report.match(/holds an advisory lock/g)).toHaveLength(1)
+})

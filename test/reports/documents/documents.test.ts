@@ -145,5 +145,5 @@ describe('the JSON document', () => {
 test('an annotation escapes what could control a terminal or start another command, and no script', () => {
   const violation = { ...failing.failures[0]!.violation, summary: '订单 \x1b[31m\n::warning::' }
   const [line] = githubAnnotations([{ ...failing, failures: [{ ...failing.failures[0]!, violation }] }])
-  expect(line).toContain('订单 \\x1b[31m%0A::warning::')
+  expect(line).toContain('订单 \\x1b[31m%0A\\x3a:warning::')
 })

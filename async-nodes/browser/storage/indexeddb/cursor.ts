@@ -73,6 +73,7 @@ export class Cursor extends Backing {
       "The value's key differs from the cursor's.",
     )
     transaction.addsData = true
+    transaction.client.pipes.host.noteStored(key, value)
     transaction.noteWrite(`puts in "${storeSchema.name}"`, () => `${show(key)} = ${show(value)}`)
     return this.write((undo) => storeSchema.table.put(value, key, true, undo), keyForPage)
   }

@@ -113,6 +113,7 @@ export class ObjectStore extends Queries<StoreSchema> {
     transaction.requireActive()
     const key = ownKey ?? this.extractKey(value)
     transaction.addsData = true
+    transaction.client.pipes.host.noteStored(key, value)
     transaction.noteWrite(`puts in "${name}"`, () => `${key === undefined ? '(new key)' : show(key)} = ${show(value)}`)
     return this.ask((undo) => table.put(value, key, overwrites, undo), keyForPage)
   }

@@ -1,3 +1,4 @@
+import { isInterim, readStatusLine } from '../../../../sim/protocols/http-lines.ts'
 import { type Head, type Listener, undiciError } from './exchange.ts'
 
 const MAX_HEAD_BYTES = 16_384
@@ -90,14 +91,13 @@ export class AnswerParser {
   }
 
   private readHead([first, ...lines]: readonly string[]): void {
-    const [, minor, code, words = ''] = /^HTTP\/1\.([01]) (\d{3})(?: (.*))?$/.exec(first!) ?? []
-    if (code === undefined) throw protocolError()
-    const status = Number(code)
+    const statusLine = readStatusLine(first!)
+    if (statusLine === undefined) throw protocolError()
+    const { minorVersion, status, statusText: words } = statusLine
     if (status === 101) throw undiciError('bad upgrade', 'UND_ERR_SOCKET', 'SocketError')
-    // Skip other 1xx responses; the final response follows.
-    if (status < 200) return
+    if (isInterim(status)) return
     const headers = lines.flatMap(nameAndValue)
-    this.expectBody(status, minor === '1', headers)
+    this.expectBody(status, minorVersion === 1, headers)
     const hasBody = this.state !== 'done'
     this.listener.onHead({ status, words, headers })
     if (!hasBody) this.listener.onEnd()
