@@ -2,7 +2,7 @@ import { running } from '../../nodejs/host/current.ts'
 import { Program } from '../../nodejs/host/program.ts'
 
 /** A chain keeps its promises alive. With this weight, it ends at about 100 MB. */
-const STEPS_PER_THEN = 80
+const STEPS_PER_THEN = 100
 
 const counted = new WeakSet<object>()
 

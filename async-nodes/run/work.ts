@@ -40,7 +40,7 @@ const TIMES_FOR_A_JOB = 4
 const MARGINS: Work = { surplus: 2000, timersPerSecond: 1000, bytesPerSecond: 16 * MIB }
 const TIMES_THE_USUAL = 4
 /** A retry without a wait ends with the fault, so an active fault raises the limits. Memory has no such room. */
-const TIMES_DURING_A_FAULT: Work = { surplus: 10, timersPerSecond: 10, bytesPerSecond: 2 }
+const TIMES_DURING_A_FAULT: Work = { surplus: 10, timersPerSecond: 5, bytesPerSecond: 2 }
 const SYMPTOMS: Readonly<Record<keyof Work, string>> = {
   surplus: 'the work goes on without waiting for a timer or an action',
   timersPerSecond: 'timers multiply',
@@ -53,7 +53,7 @@ const FREE_WORK = { always: 200, perLink: 8 }
 /** A state that grows needs few events. So once a cascade's largest write has grown this often, further growth is dear. */
 const FREE_GROWTHS = 16
 /** The bytes that count as much as an event. */
-const BYTES_PER_EVENT = { steady: 32_768, growing: 256 }
+const BYTES_PER_EVENT = { steady: 32_768, growing: 128 }
 /** A cursor takes two cheap tasks for each row. A tab's posts, writes and locks count in full. */
 const WEIGHT_OF_BROWSER_TASK = 1 / 16
 const SECOND_MS = 1000

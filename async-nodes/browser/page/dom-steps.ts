@@ -9,7 +9,7 @@ import { Program } from '../../../nodejs/host/program.ts'
 const FOLDERS = ['lib/jsdom/living/generated', 'lib/generated/idl']
 const INTERFACES = ['Node', 'Document', 'Element', 'HTMLElement']
 /** A call of the DOM costs as much as this many iterations without one. */
-const STEPS_PER_USE = 100
+const STEPS_PER_USE = 200
 
 interface DomInterface {
   /** Each member of the interface begins with this check of its receiver, before it has changed anything. */
