@@ -29,12 +29,12 @@ function listTokens(text: string): readonly string[] {
   return (text.match(TOKEN) ?? []).map((token) => token.replace(/\.+$/, ''))
 }
 
-/** A request such as `GET /lists/7/items?after=3` without its query and its ids: `GET /lists/·/items`. */
+/** A request such as `GET /lists/7/items?after=3` without its query and its ids: `GET /lists/:id/items`. */
 export function kindOfRequest(request: string, actions: Iterable<Pick<ActionRecord, 'drawn'>>): string {
   const drawn = drawnTokensOf(actions)
   const [method, ...segments] = request.split('?')[0]!.split('/')
   const isName = (segment: string): boolean => segment === '' || (WORD.test(segment) && !drawn.has(segment))
-  return [method, ...segments.map((segment) => (isName(segment) ? segment : '·'))].join('/')
+  return [method, ...segments.map((segment) => (isName(segment) ? segment : ':id'))].join('/')
 }
 
 function drawnTokensOf(actions: Iterable<Pick<ActionRecord, 'drawn'>>): ReadonlySet<string> {

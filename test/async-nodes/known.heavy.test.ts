@@ -43,7 +43,7 @@ test('drawn values, ids and paths are not words', () => {
   expect(listWords("tab1 lacks milk and eggs, doesn't see 9f1c-ab or xQzKpW in /a/b.ts", actions).join(' ')).toBe(
     'lacks and doesn t see or in',
   )
-  expect(kindOfRequest('GET /lists/7/milk/items?after=3', actions)).toBe('GET /lists/·/·/items')
+  expect(kindOfRequest('GET /lists/7/milk/items?after=3', actions)).toBe('GET /lists/:id/:id/items')
 })
 
 const server = role({ start: (node) => node.serve(async () => (await sleep(1000), new Response('ok'))) })
