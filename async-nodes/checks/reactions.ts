@@ -1,24 +1,27 @@
+import type { SimulatedNode } from '../../sim/node/node.ts'
 import type { Step } from '../../sim/traffic/step.ts'
 import { type Cascade, type Cascades, MAX_YIELD_MS } from '../run/cascades.ts'
-import type { NodeProcess } from '../run/process.ts'
+import type { NodeProcess, RunState } from '../run/process.ts'
 
 /** Half the resolution of virtual time. */
 const SAME_INSTANT_MS = 0.0005
 
 /**
  * Shows whether a node was waiting for a request, by what follows when that request fails. A node reacts if it sends or
- * stores something, sets a timer, ends an action or changes its page.
+ * stores something, sets a timer, ends an action, changes its page, logs something or leaves the error uncaught.
  */
 export class Reaction {
   hasOccurred = false
+  private readonly node: SimulatedNode
   private readonly process: NodeProcess
   private readonly cascades: Cascades
   private readonly cascade: Cascade
   private readonly before: string
 
   /** Create it in the event of the failure, before the node handles that. */
-  constructor(process: NodeProcess, cascades: Cascades) {
-    this.process = process
+  constructor(node: SimulatedNode, { processes, cascades }: RunState) {
+    this.node = node
+    this.process = processes.get(node.id)!
     this.cascades = cascades
     this.cascade = cascades.current
     this.before = this.describeNode()
@@ -41,6 +44,6 @@ export class Reaction {
 
   private describeNode(): string {
     const { hasStarted, runningAction, pageHtml } = this.process
-    return JSON.stringify([hasStarted, runningAction?.id, pageHtml])
+    return JSON.stringify([hasStarted, runningAction?.id, pageHtml, this.node.output.length])
   }
 }

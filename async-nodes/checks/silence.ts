@@ -135,7 +135,7 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
     dead.noticedAtMs = nowMs
     if (dead.waitsFromMs === undefined || !this.isLate(dead)) return
     dead.showsWaiting = hasWaited || (isByClient && nowMs - socket.sinceMs < FETCH_TIMEOUT_MS - AFTER_ACTION_MS)
-    if (!dead.showsWaiting) dead.reaction = new Reaction(this.state.processes.get(node.id)!, this.state.cascades)
+    if (!dead.showsWaiting) dead.reaction = new Reaction(node, this.state)
   }
 
   /** A client that tries to reach the server again has moved on, even if a fault keeps it from getting there. */
@@ -186,8 +186,9 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
   }
 
   private listAwaited(): readonly DeadConnection[] {
-    // A process that has ended waits for nothing.
-    const isCurrent = ({ node, incarnation }: DeadConnection): boolean => node.up && node.incarnation === incarnation
+    // A process that has ended waits for nothing, unless it has already shown that it did.
+    const isCurrent = ({ node, incarnation, reaction }: DeadConnection): boolean =>
+      (node.up && node.incarnation === incarnation) || reaction?.hasOccurred === true
     return [...this.dead.values()].filter(
       (one) => one.waitsFromMs !== undefined && !one.socket.isBeacon && isCurrent(one),
     )

@@ -11,10 +11,10 @@ export async function call(url, body = undefined) {
   return JSON.parse(text)
 }
 
-/** Answers every request, and sends a heartbeat to every socket. */
+/** Answers every request but one for `/expired`, and sends a heartbeat to every socket. */
 export const api = role({
   start(node) {
-    node.serve(() => Response.json(1))
+    node.serve(({ url }) => Response.json(1, { status: url.endsWith('/expired') ? 401 : 200 }))
     node.listen((socket) => {
       const heartbeat = setInterval(() => socket.send('heartbeat'), 10_000)
       socket.on('close', () => clearInterval(heartbeat))

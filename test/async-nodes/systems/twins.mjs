@@ -6,7 +6,12 @@ import { api, call } from './http.mjs'
 const ignore = () => {}
 const work = () => call('http://api/work', {})
 const define = (client, options = {}) =>
-  defineAsyncScenario({ name: 'twin', roles: { api, client: role({ actions: { work }, ...client }) }, ...options })
+  defineAsyncScenario({
+    name: 'twin',
+    roles: { api, client: role({ actions: { work }, ...client }) },
+    actions: 6,
+    ...options,
+  })
 
 function poll(path, everyMs, endsAtError) {
   const again = () => setTimeout(poll, everyMs, path, everyMs, endsAtError)
@@ -116,6 +121,11 @@ const withFallback = (everyMs) => (hasBug) =>
     },
   })
 
+function retryingBesidePoll(hasBug) {
+  const renew = (path) => call(`http://api${path}`).catch(() => setTimeout(renew, 5000, hasBug ? '/expired' : path))
+  return define({ start: () => void (poll('/flags', 5000), renew('/session')) })
+}
+
 /** Each case has the summary of its violation, and its scenario. */
 export const TWINS = {
   'a poll every 30 s ends': [/stopped polling GET \/flags of api/, polling(30_000)],
@@ -132,6 +142,7 @@ export const TWINS = {
     connected(() => connect('/alerts?topic=sport', true)),
   ],
   'a socket stays closed beside a poll': [/lost a connection \(GET \/alerts/, connected(() => poll('/other', 5000))],
+  'a failing request is retried beside a fast poll': [/keeps retrying GET \/expired of api/, retryingBesidePoll],
   'a socket has no fallback to a poll every minute': [/does not reconnect/, withFallback(60_000)],
   'a socket has no fallback to a poll every 5 minutes': [/does not reconnect/, withFallback(300_000)],
   'each online event adds a poll every 15 s': [/timers pile up on client/, pollingTab(15_000)],

@@ -231,6 +231,20 @@ describe('the user of a page', () => {
     expect(summary).not.toContain('<body>')
   })
 
+  test.each([
+    ["document.body.textContent = 'Failed'", [expect.stringContaining('on a dead connection')]],
+    ['setTimeout(() => {}, 1000)', [expect.stringContaining('on a dead connection')]],
+    ["fetch('/failed')", [expect.stringContaining('on a dead connection')]],
+    ['console.error(error)', [expect.stringContaining('on a dead connection')]],
+    ['throw error', [expect.stringContaining('on a dead connection')]],
+    ['', []],
+  ])('waits for a dead request if its failure leads to: %s', async (reaction, summaries) => {
+    const tab = tabOf(builtPage(`fetch('/items').catch((error) => { ${reaction} })`))
+    const faults = [{ kind: 'dead-connection', node: 'tab', atMs: 0, aim: { type: 'request', role: 'tab' } }]
+    const scenario = define({ api, tab }, { actions: 0, maxSilenceMs: 10_000 })
+    expect(summariesOf(await runWith(scenario, { faults }))).toEqual(summaries)
+  })
+
   test('never begins an action while another is pending', async () => {
     const log = []
     const act = async () => {
