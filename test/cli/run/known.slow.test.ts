@@ -69,6 +69,15 @@ test('accepted failures survive an unrelated edit, and one that has gone is repo
   expect(entriesIn(folder)).toHaveLength(1)
 })
 
+test('merged shards list the same failures as one process, and can be accepted', () => {
+  const folder = createProject()
+  for (const shard of [1, 2])
+    writeFileSync(join(folder, `${shard}.json`), run(folder, '--json', '--shard', `${shard}/2`).stdout)
+  expect(petrel(folder, ['merge', '1.json', '2.json']).stdout).toContain('2 kinds in 4 of 4 runs')
+  petrel(folder, ['accept'])
+  expect(run(folder).status).toBe(0)
+})
+
 test('a failed simulationTest says how to list the other failures, which petrel accept then accepts', () => {
   const folder = createProject({
     'lists.test.mjs': `import { simulationTest } from 'petrel/vitest'

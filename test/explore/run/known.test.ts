@@ -94,6 +94,16 @@ test('an entry for a secondary failure does not accept it where it comes first',
   expect([firstFailure(true), firstFailure(false)]).toEqual(['few ticks', 'no ticks'])
 })
 
+test('a known failure at the end of a run does not make an earlier one secondary', () => {
+  const failing = (name: string) => afterwards(name, () => ({ summary: 'it fails' }))
+  const properties = () => [failing('first'), failing('second')]
+  const scenario = { ...flawed(['third tick']), properties, defaults: { ...flawed([]).defaults, durationMs: 200 } }
+  const plan = planRun(scenario, 1, scenario.defaults)
+  const fingerprint = fingerprintOf('flawed', executeRun(scenario, plan).violations[0]!)
+  const known = [writeEntry({ fingerprint, seed: 1, strategy: undefined, isSecondary: true }, 'title'), 'second']
+  expect(executeRun({ ...scenario, known }, plan).violations.map(({ property }) => property)).toEqual(['first'])
+})
+
 test('an entry is read as it was written, whatever its title', () => {
   const failure = fc.record({
     fingerprint: fc.stringMatching(/^[\da-f]{8}$/),
