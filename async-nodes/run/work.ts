@@ -51,9 +51,9 @@ const WORK_PER_EARLIER_TIMER = 12
 /** What is free in each cascade. A flood crosses every link, and may be answered. */
 const FREE_WORK = { always: 200, perLink: 8 }
 /** A state that grows needs few events. So once a cascade's largest write has grown this often, further growth is dear. */
-const FREE_GROWTHS = 16
+const FREE_GROWTHS = 8
 /** The bytes that count as much as an event. */
-const BYTES_PER_EVENT = { steady: 32_768, growing: 128 }
+const BYTES_PER_EVENT = { steady: 32_768, growing: 256 }
 /** A cursor takes two cheap tasks for each row. A tab's posts, writes and locks count in full. */
 const WEIGHT_OF_BROWSER_TASK = 1 / 16
 const SECOND_MS = 1000
