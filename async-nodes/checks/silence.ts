@@ -70,7 +70,8 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
     const { world } = this
     const unanswered = this.listUnanswered()
     for (const { node, peer, socket, socketId } of unanswered) {
-      if (this.log.socketsOf(node).get(socketId) !== socket) continue
+      // The failure of an earlier request may have ended the process.
+      if (!node.up || this.log.socketsOf(node).get(socketId) !== socket) continue
       const event = { kind: 'failed', socket: socketId, error: 'ETIMEDOUT' } as const
       world.kernels.heard(node, peer, event, world.kernels.nextMessage(), 0)
       this.watchesUntilMs = world.nowMs + this.maxSilenceMs

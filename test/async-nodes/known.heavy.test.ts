@@ -77,6 +77,14 @@ test('a known dead connection does not make the other checks judge early', async
   expect([violations, passed.length]).toEqual([[], 1])
 })
 
+test('a known crash at the end of one hanging request leaves its other requests alone', async () => {
+  const client = role({ start: () => void ['token', 'events'].map((path) => fetch(`http://server/${path}`)) })
+  const options = { actions: 0, maxSilenceMs: 5000, longOutages: false, known: ['fetch failed', 'dead connection'] }
+  const { violations, passed } = await runWith(define({ server, client }, options), DIES)
+  expect(violations).toEqual([])
+  expect(passed.map(({ violation }) => violation.property)).toContain('no machine throws')
+})
+
 test('two requests whose failure nothing handles are two kinds', async () => {
   const client = role({
     start: () => ({}),
