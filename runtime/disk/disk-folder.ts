@@ -12,11 +12,12 @@ import {
   rmSync,
   statSync,
 } from 'node:fs'
-import { dirname, join, relative, resolve, sep } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { DiskError } from '../../sim/machine/machine.ts'
 import { writeAt } from './append-whole.ts'
 import type { DiskOperation } from './disk-queue.ts'
 import { syncFolder, syncWayTo } from './durable.ts'
+import { FilePlaces } from './file-places.ts'
 import { makeFolder } from './make-folder.ts'
 
 const EMPTY = new Uint8Array(0)
@@ -35,6 +36,7 @@ interface OpenFile {
 /** File operations within one directory, with tracking of unsynced changes. Errors are {@link DiskError}s. */
 export class DiskFolder {
   private readonly folder: string
+  private readonly places: FilePlaces
   /** Open files, least recently used first. */
   private readonly open = new Map<string, OpenFile>()
   /** The files with unsynced writes, and the directories with unsynced entries. */
@@ -50,6 +52,7 @@ export class DiskFolder {
 
   constructor(folder: string) {
     this.folder = resolve(folder)
+    this.places = new FilePlaces(this.folder)
     if (existsSync(this.folder)) this.takeInFound()
     else makeFolder(this.folder)
   }
@@ -75,19 +78,8 @@ export class DiskFolder {
     return this.open.get(path)?.durableLength ?? 0
   }
 
-  /** Lists the paths with a prefix. Other directories are not scanned, since they can be large. */
   list(prefix = ''): ReadonlySet<string> {
-    const folder = resolve(this.folder, `./${prefix.slice(0, prefix.lastIndexOf('/') + 1)}`)
-    const paths = new Set<string>()
-    const isInside = folder === this.folder || folder.startsWith(this.folder + sep)
-    if (!isInside || !existsSync(folder)) return paths
-    for (const entry of attempt(prefix, () => readdirSync(folder, { withFileTypes: true }))) {
-      const path = this.pathOf(join(folder, entry.name))
-      if (!path.startsWith(prefix)) continue
-      if (entry.isFile()) paths.add(path)
-      else if (entry.isDirectory()) for (const below of this.list(`${path}/`)) paths.add(below)
-    }
-    return paths
+    return attempt(prefix, () => this.places.list(prefix))
   }
 
   /** Performs an operation. If it fails, nothing has changed. */
@@ -112,11 +104,13 @@ export class DiskFolder {
     if (this.damage !== undefined) throw this.damage
     const syncs = [this.syncFiles([...this.dirty]), ...[...this.dirtyFolders].map(syncFolder)]
     if (!this.isWayDurable) syncs.push(syncWayTo(this.folder))
+    const unused = this.places.listUnused()
     this.dirty.clear()
     this.dirtyFolders.clear()
     this.onlyAppends = true
     await Promise.all(syncs)
     this.isWayDurable = true
+    this.places.release(unused)
   }
 
   close(): void {
@@ -132,8 +126,8 @@ export class DiskFolder {
     for (const entry of attempt('', () => readdirSync(this.folder, { recursive: true, withFileTypes: true }))) {
       const path = join(entry.parentPath, entry.name)
       if (entry.isDirectory()) this.dirtyFolders.add(path)
-      if (entry.isFile()) this.dirty.add(this.pathOf(path))
     }
+    for (const path of this.list()) this.dirty.add(path)
     this.onlyAppends = this.dirty.size === 0
   }
 
@@ -221,9 +215,13 @@ export class DiskFolder {
   private lengthNow(path: string): number | undefined {
     const known = this.open.get(path)
     if (known !== undefined) return known.length
-    const found = statSync(this.fileOf(path), { throwIfNoEntry: false })
-    if (found?.isDirectory() === true) throw new DiskError('EIO', path)
-    return found?.size
+    try {
+      const found = statSync(this.fileOf(path), { throwIfNoEntry: false })
+      return found?.isDirectory() === false ? found.size : undefined
+    } catch (error) {
+      if (isMissing(error)) return undefined
+      throw error
+    }
   }
 
   private openExisting(path: string): OpenFile | undefined {
@@ -239,7 +237,7 @@ export class DiskFolder {
       this.open.set(path, file)
       return file
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+      if (isMissing(error)) return undefined
       throw error
     }
   }
@@ -272,7 +270,7 @@ export class DiskFolder {
 
   /** Creates a file's directory and marks the path to it as dirty, so that the name is synced with the data. */
   private makeFolder(path: string): void {
-    const folder = dirname(this.fileOf(path))
+    const folder = dirname(this.places.reserve(path))
     this.dirtyFolders.add(folder)
     if (this.knownFolders.has(folder)) return
     for (let ancestor = folder; ancestor !== dirname(this.folder); ancestor = dirname(ancestor))
@@ -281,15 +279,15 @@ export class DiskFolder {
     this.knownFolders.add(folder)
   }
 
-  private pathOf(file: string): string {
-    return relative(this.folder, file).split(sep).join('/')
-  }
-
   private fileOf(path: string): string {
-    const file = resolve(this.folder, path)
-    if (!file.startsWith(this.folder + sep)) throw new DiskError('ENOENT', path)
-    return file
+    return this.places.find(path)
   }
+}
+
+/** A file is also missing if its path is that of a folder, or leads through another file. */
+function isMissing(error: unknown): boolean {
+  const { code } = error as NodeJS.ErrnoException
+  return code === 'ENOENT' || code === 'EISDIR' || code === 'ENOTDIR'
 }
 
 function syncFile(fd: number): Promise<void> {

@@ -3,6 +3,7 @@ import { DiskFolder } from './disk-folder.ts'
 import { pathsAfter, readThrough, withOwnBytes, type DiskOperation } from './disk-queue.ts'
 import { HeldFolder } from './held-folder.ts'
 import type { DiskFaults } from './disk-faults.ts'
+import { type FileNameRules, nameUnder } from './file-places.ts'
 
 type Queued =
   | DiskOperation
@@ -18,6 +19,8 @@ export interface FileDiskOptions {
   /** Called with the duration of a successful sync, before the queued output is released. */
   readonly onSynced?: (milliseconds: number) => void
   readonly faults?: DiskFaults | undefined
+  /** Default: `flat`. */
+  readonly names?: FileNameRules
   /** Called before each write or output. Throws if another process has taken over the directory. */
   readonly mustHold?: () => void
 }
@@ -45,7 +48,8 @@ export class FileDisk implements Disk {
     this.options = options
   }
 
-  read(path: string): Uint8Array | undefined {
+  read(name: string): Uint8Array | undefined {
+    const path = this.pathOf(name)
     this.gate('read', path)
     return this.readAsQueued(path)
   }
@@ -60,28 +64,33 @@ export class FileDisk implements Disk {
     return new Map(this.pathsAsQueued().map((path) => [path, this.readAsQueued(path)!]))
   }
 
-  append(path: string, bytes: Uint8Array): void {
+  append(name: string, bytes: Uint8Array): void {
+    const path = this.pathOf(name)
     this.gate('grow', path)
     this.emitWrite({ kind: 'write', path, offset: this.lengthOf(path) ?? 0, bytes, append: true })
   }
 
-  write(path: string, offset: number, bytes: Uint8Array): void {
+  write(name: string, offset: number, bytes: Uint8Array): void {
+    const path = this.pathOf(name)
     this.gate('grow', path)
     this.emitWrite({ kind: 'write', path, offset, bytes, append: offset === (this.lengthOf(path) ?? 0) })
   }
 
-  truncate(path: string, length: number): void {
+  truncate(name: string, length: number): void {
+    const path = this.pathOf(name)
     this.gate('change', path)
     if (length < this.lengthOfExisting(path)) this.emitWrite({ kind: 'truncate', path, length })
   }
 
-  rename(from: string, to: string): void {
+  rename(oldName: string, newName: string): void {
+    const [from, to] = [this.pathOf(oldName), this.pathOf(newName)]
     this.gate('change', from)
     this.lengthOfExisting(from)
     if (from !== to) this.emitWrite({ kind: 'rename', path: from, to })
   }
 
-  remove(path: string): void {
+  remove(name: string): void {
+    const path = this.pathOf(name)
     this.gate('change', path)
     this.lengthOfExisting(path)
     this.emitWrite({ kind: 'remove', path })
@@ -93,7 +102,7 @@ export class FileDisk implements Disk {
   }
 
   durableLength(path: string): number {
-    return this.files.durableLengthOf(path)
+    return this.files.durableLengthOf(this.pathOf(path))
   }
 
   /** Queues an action, such as sending a message, in program order with the disk operations. */
@@ -139,6 +148,10 @@ export class FileDisk implements Disk {
 
   private get waits(): boolean {
     return this.syncing || this.queue.length > 0
+  }
+
+  private pathOf(name: string): string {
+    return nameUnder(this.options.names ?? 'flat', name)
   }
 
   private gate(use: 'read' | 'grow' | 'change', path: string): void {

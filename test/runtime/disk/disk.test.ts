@@ -149,9 +149,11 @@ test.runIf(existsSync(OPEN_FILES))('limits the number of open file descriptors',
 })
 
 test('a path cannot leave the folder', () => {
-  const disk = diskIn(temporaryFolder())
-  expect(() => disk.append('../outside', bytes('x'))).toThrow(DiskError)
-  expect(() => disk.read('/etc/hostname')).toThrow(DiskError)
+  const parent = temporaryFolder({ secret: 'x' })
+  const disk = diskIn(join(parent, 'disk'))
+  disk.append('../outside', bytes('x'))
+  expect([disk.read('../secret'), disk.read(join(parent, 'secret'))]).toEqual([undefined, undefined])
+  expect([disk.list('../'), readdirSync(parent).sort()]).toEqual([['../outside'], ['disk', 'secret']])
 })
 
 test('files from a previous process count as durable only after the first sync', async () => {
