@@ -10,6 +10,7 @@ import { planOperations, subjectOf } from '../scenario/topology.ts'
 import { drawFaults } from '../strategies/fault-plan.ts'
 import type { StrategyName } from '../strategies/names.ts'
 import { databasesOf, programsOf, withIdleGap } from './programs.ts'
+import { withSocketRules } from './socket-rules.ts'
 
 /** Each run draws one network speed and one disk speed. Their ratio decides races, such as a reply against a sync. */
 const LATENCY_SCALES = [0.3, 1, 1, 2] as const
@@ -59,7 +60,7 @@ export function planQuietRun({ scenario, seed, settings }: PlanRequest): RunPlan
 
 /** Expands a recipe into a full plan. */
 export function planOf(scenario: Scenario, recipe: Recipe, settings: Settings): RunPlan {
-  return adjusted(scenario, withIdleGap(scenario, expanded(scenario, recipe, settings)))
+  return adjusted(scenario, withIdleGap(scenario, expanded(scenario, recipe, withSocketRules(scenario, settings))))
 }
 
 function expanded(scenario: Scenario, recipe: Recipe, settings: Settings): RunPlan {

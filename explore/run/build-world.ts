@@ -1,4 +1,5 @@
 import { World, type WorldOptions } from '../../sim/world.ts'
+import { decodesMessages } from '../plan/socket-rules.ts'
 import { createWorldOptions } from '../plan/world-options.ts'
 import type { RunPlan } from '../result.ts'
 import { checkScenario } from '../scenario/checked-scenario.ts'
@@ -32,11 +33,10 @@ export function buildWorld(
     trace: mode.trace === true || plan.script?.role === 'locate' || plan.script?.cached !== undefined,
     verify: mode.verify === true,
     recordFates: mode.recordFates === true,
-    wire: mode.wire === true,
+    wire: mode.wire === true || decodesMessages(plan),
   })
   world.faultDriver.rejectUnknownNodes(knownNames(scenario, plan.seed, plan.settings))
   const { refusals } = world.delivery
-  refusals.clientsArePeers = scenario.real?.clientsArePeers === true
   refusals.checksContents = mode.checkContentsEvery !== undefined && (plan.seed - 1) % mode.checkContentsEvery === 0
   world.director = topology.direct?.(world, plan.script)
   return { world, topology }

@@ -27,6 +27,8 @@ import { CONNECTION_FAULT_KINDS } from '../../sim/faults/connection-faults.ts'
  * Its payload names the version that the run would otherwise have.
  *
  * Version 6 is written, in the same way, if a run of async nodes has final actions or a fault that 0.7 would misread.
+ *
+ * Version 7 is written, in the same way, if the run enforces the socket rules. Earlier releases would ignore that setting.
  */
 
 /** The contents of a replay token, apart from the scenario and seed. */
@@ -137,7 +139,7 @@ export function writeToken(scenario: Scenario, content: TokenContent): string {
   const databases = describeDatabases(scenario)
   const passed = content.passed?.map(({ fingerprint }) => fingerprint) ?? plan.failures?.passed ?? []
   const runVersion = versionOf(scenario, plan)
-  const version = hasAsyncFeatures(scenario, plan) ? 'v6' : selectsMessages(plan) ? 'v5' : runVersion
+  const version = newerVersionOf(scenario, plan) ?? runVersion
   const payload: Payload = {
     ...(version !== runVersion && { v: runVersion }),
     c: content.code,
@@ -165,6 +167,13 @@ export function writeToken(scenario: Scenario, content: TokenContent): string {
   new DataView(bytes.buffer).setUint32(0, crc32(packed))
   bytes.set(packed, 4)
   return `${version}.${content.scenario}.${content.seed.toString(16)}.${toBase64Url(bytes)}`
+}
+
+/** The version of a token whose run an earlier release would misread. */
+function newerVersionOf(scenario: Scenario, plan: RunPlan): 'v5' | 'v6' | 'v7' | undefined {
+  if (plan.settings.socketRules === true) return 'v7'
+  if (hasAsyncFeatures(scenario, plan)) return 'v6'
+  return selectsMessages(plan) ? 'v5' : undefined
 }
 
 function selectsMessages({ faults, forks = [] }: RunPlan): boolean {
@@ -208,7 +217,7 @@ export function scenarioOfToken(token: string): string {
 export function readToken(scenario: Scenario, token: string): TokenContent {
   const { version: format, seed, payload } = split(token)
   const value = unpack(payload)
-  const version = format === 'v5' || format === 'v6' ? (value.v ?? 'v2') : format
+  const version = format === 'v5' || format === 'v6' || format === 'v7' ? (value.v ?? 'v2') : format
   const origin: Origin = { seed, settings: value.s, ...(version === 'v1' ? { relatedStreams: true } : {}) }
   const operations = restoreOperations(scenario, origin, value)
   const [every, ...hashes] = value.k
@@ -254,7 +263,7 @@ export function changedDatabases(scenario: Scenario, { databases }: TokenContent
 
 type RunVersion = 'v1' | 'v2' | 'v3' | 'v4'
 
-const VERSIONS = ['v1', 'v2', 'v3', 'v4', 'v5', 'v6'] as const
+const VERSIONS = ['v1', 'v2', 'v3', 'v4', 'v5', 'v6', 'v7'] as const
 
 interface Parts {
   readonly version: (typeof VERSIONS)[number]

@@ -14,7 +14,7 @@ import {
   record,
 } from '../../sim/validation/checked.ts'
 import { aKindOfFault } from '../../sim/faults/checked-faults.ts'
-import { aNetwork, aPartOfANetwork } from '../../sim/checked-options.ts'
+import { aDeployment, aNetwork, aPartOfANetwork } from '../../sim/checked-options.ts'
 import { NODE_FAULTS } from './node-faults.ts'
 import { topologyOf } from './topology.ts'
 import type { FaultMenu, Scenario } from './scenario.ts'
@@ -107,7 +107,7 @@ const common: Fields = {
   bugs: listOf(aVariant),
   controls: listOf(aVariant),
   goingOn: aRecord,
-  real: aRecord,
+  real: record({ optional: { socketRules: aFlag }, open: true }),
   system: aText,
   prepare: aFunction,
   maxRecoveryMs: aDuration,
@@ -136,6 +136,8 @@ export const scenarioDefinition = record({
     ),
     upgradedServer: aFunction,
     upgradedProtocol: aRecord,
+    deployment: aDeployment,
+    peers: aFunction,
     defaults: someSettings,
     network: aPartOfANetwork,
     faults: faultMenu,

@@ -1,5 +1,6 @@
 import type { AnyMachine, NodeId, PlainData, Random } from '../../sim/machine/machine.ts'
 import type { Protocol } from '../../sim/machine/protocol.ts'
+import type { Deployment } from '../../sim/sockets/deployment.ts'
 import type { Property } from '../../checks/property.ts'
 import { userFile } from '../../sim/process/user-frame.ts'
 import { mustPass } from '../../sim/validation/checked.ts'
@@ -75,6 +76,10 @@ export interface ScenarioDefinition {
   readonly goingOn?: GoingOn
   /** Options for running the machines as real processes. */
   readonly real?: RealRuns
+  /** The options of `hostMachine` with which the machines run in production. */
+  readonly deployment?: Deployment
+  /** The nodes in the `peers` option of a server or client. Default: all servers, as under `petrel up`. */
+  readonly peers?: (setup: ServerSetup) => readonly NodeId[]
   /** The system name that planted bugs are listed under, such as `raft`. Default: the scenario's name. */
   readonly system?: string
   /** The fraction of the run after which faults end and the recovery phase begins. Default: 0.6. */
@@ -144,6 +149,7 @@ export function defineScenario(given: ScenarioDefinition | ServersOnlyDefinition
     topology: (input) => ({
       protocol: { ...definition.upgradedProtocol, ...definition.protocol },
       nodes: nodesOf(definition, input),
+      deployment: definition.deployment,
     }),
   }
 }
@@ -196,6 +202,7 @@ function nodesOf(
       id,
       role: 'server',
       machine: () => definition.server(setupOf(id)),
+      peers: definition.peers?.(setupOf(id)),
       ...versions,
       ...(upgradedServer === undefined ? {} : { upgraded: () => upgradedServer(setupOf(id)) }),
     })),
@@ -203,7 +210,7 @@ function nodesOf(
       const id = `c${client + 1}`
       const own = operations.filter((operation) => operation.client === client)
       const machine = (): AnyMachine => definition.client({ ...setupOf(id), operations: own })
-      return { id, role: 'client', machine, ...versions }
+      return { id, role: 'client', machine, peers: definition.peers?.(setupOf(id)), ...versions }
     }),
   ]
 }

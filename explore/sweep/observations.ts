@@ -1,5 +1,5 @@
 import { hasAnswer, type Operation } from '../../checks/history.ts'
-import { describeRefusal } from '../../sim/delivery/refusals.ts'
+import { describeRefusal, isTransient } from '../../sim/delivery/refusals.ts'
 import type { RunPlan, RunResult } from '../result.ts'
 
 export const OBSERVATION_KINDS = [
@@ -15,6 +15,7 @@ export const OBSERVATION_KINDS = [
   'unchecked',
   'undecided',
   'refused on sockets',
+  'lost on sockets',
   'gap',
   'missing note',
   'notice',
@@ -84,8 +85,10 @@ export function observationsOf(result: RunResult, plan: RunPlan, seed: number): 
     const printed = output.length === 0 ? 'no output' : `last output: ${output.join(' | ')}`
     observe(isCrashLoop ? 'crash loop' : 'exit', node, `${reason}, ${printed}`)
   }
-  for (const refusal of result.refusals ?? [])
-    observe('refused on sockets', `${refusal.reason} ${refusal.type}`, describeRefusal(refusal))
+  for (const refusal of result.refusals ?? []) {
+    const kind = isTransient(refusal) ? 'lost on sockets' : 'refused on sockets'
+    observe(kind, `${refusal.rule} ${refusal.type}`, describeRefusal(refusal))
+  }
   for (const name of result.unchecked ?? []) observe('unchecked', name)
   for (const gap of result.gaps ?? []) observe('gap', gap)
   for (const note of result.missingNotes ?? []) observe('missing note', note)

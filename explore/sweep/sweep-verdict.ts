@@ -1,5 +1,6 @@
 import { counted } from '../../checks/plain.ts'
 import { databaseLimits } from '../plan/programs.ts'
+import { describeUnfitness, findUnfitness } from '../plan/socket-rules.ts'
 import type { SweepSummary } from '../result.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'
 import { MAX_KEYS, type Observation, type ObservationKind } from './observations.ts'
@@ -65,7 +66,7 @@ export function verdictWithoutViolations(
     ...missingNotes(evidence),
     ...ofKind(evidence, 'notice').map(({ key }) => key),
     ...crashLoops(evidence),
-    ...refusals(evidence),
+    ...socketWarnings(scenario, settings, evidence),
     ...listed(evidence, 'error without faults', (one) => `Although no fault was injected, ${describeError(one)}`),
   ]
   return warnings.length === 0 ? { verdict: 'ok' } : { verdict: 'ok', warnings }
@@ -176,12 +177,23 @@ function likelyCauses(evidence: Evidence): readonly string[] {
     ...crashLoops(evidence),
     ...listed(evidence, 'exit', (one) => `${one.key} exited in ${exitDetails(one)}`),
     ...listed(evidence, 'client error', describeError),
-    ...refusals(evidence),
+    ...ofKind(evidence, 'refused on sockets').map(describeRefused),
+    ...listed(evidence, 'lost on sockets', describeRefused),
   ]
 }
 
-function refusals(evidence: Evidence): readonly string[] {
-  return ofKind(evidence, 'refused on sockets').map((one) => `${one.example} ${seedOf(one)}.`)
+/** A scenario that has turned the socket rules off is meant only for simulation, so sockets do not concern it. */
+function socketWarnings(scenario: Scenario, settings: Settings, evidence: Evidence): readonly string[] {
+  if (scenario.real?.socketRules === false) return []
+  const refused = ofKind(evidence, 'refused on sockets')
+  const unfit = findUnfitness(scenario, settings)
+  if (unfit === undefined) return refused.map(describeRefused)
+  const others = refused.filter(({ key }) => key !== `${unfit.refusal?.rule} ${unfit.refusal?.type}`)
+  return [describeUnfitness(unfit), ...others.map(describeRefused)]
+}
+
+function describeRefused(refused: Observation): string {
+  return `${refused.example} ${seedOf(refused)}.`
 }
 
 function crashLoops(evidence: Evidence): readonly string[] {

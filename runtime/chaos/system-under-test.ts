@@ -46,7 +46,7 @@ export function systemUnderTest(request: SystemRequest, given?: RunPlan): System
   const { protocol, nodes, spawn, changeMembers } = topologyOf(
     scenario,
     seed,
-    settings,
+    plan.settings,
     plan.operations,
     TIMEOUT_FACTOR,
   )

@@ -9,7 +9,7 @@ import { MessageTypes } from '../net/message-types.ts'
 import type { StreamTransport } from '../net/streams/stream-transport.ts'
 import { type DataLock, lockDataDirectory } from './data/data-lock.ts'
 import type { DiskFaults } from '../disk/disk-faults.ts'
-import { diskFolderOf, writeDisk } from './data/disk-image.ts'
+import { diskFolderOf, settleFileNames, writeDisk } from './data/disk-image.ts'
 import { Drops } from '../log/drops.ts'
 import { Host, type HostEnd } from './incarnation/host.ts'
 import type { InputTap } from './incarnation/input-tap.ts'
@@ -328,6 +328,7 @@ class HostedNode implements HostedMachine {
             services[to]!.receive(outgoing.message)
           } else this.links.send(to, transport, outgoing)
         },
+        flush: () => this.links.datagrams.flush(),
         introduce: (peer, address) => this.introduce(peer, address),
         outboxLength: (peer) => this.links.streams.outboxLength(peer),
         noted: (event, detail) => {
@@ -340,6 +341,7 @@ class HostedNode implements HostedMachine {
       {
         machine: machine(),
         diskFolder: diskFolderOf(this.options.dataDirectory),
+        fileNames: settleFileNames(this.options.dataDirectory),
         mustHoldDisk: this.lock.mustHold,
         seed: this.seed,
         waitingLimit: this.limits.waiting,

@@ -2,7 +2,7 @@ import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { lookup } from 'node:dns'
 import { isIP, isIPv6 } from 'node:net'
 import type { Address, NodeId } from '../../sim/machine/machine.ts'
-import { decodeMessage } from '../../sim/encoding/wire.ts'
+import { LENGTH_BYTES, maxDatagramPayloadBytes } from '../../sim/sockets/sizes.ts'
 import { formatAddress, numericHost } from './addresses/address-book.ts'
 import { writeUint32 } from './frames.ts'
 import { headerOf, seal, unseal } from './header.ts'
@@ -11,7 +11,6 @@ import { listenError } from './addresses/listen-error.ts'
 import type { Outgoing } from './outgoing.ts'
 import { decodeLabel, encodeLabel, LABEL_BYTES, OTHER_CLUSTER } from './cluster-label.ts'
 
-const LENGTH_BYTES = 4
 /** Messages to one node in the same event loop turn share a datagram up to this size, which fits an Ethernet frame. */
 const PACK_BYTES = 1_400
 const LOOPBACK_PACK_BYTES = 32_768
@@ -19,6 +18,7 @@ const LOOPBACK_PACK_BYTES = 32_768
 const SOCKET_BUFFER_BYTES = 4 * 1024 * 1024
 
 interface Pack {
+  readonly address: Address
   readonly parts: Uint8Array[]
   bytes: number
 }
@@ -29,6 +29,7 @@ export class Datagrams {
   readonly received = { datagrams: 0, bytes: 0, messages: 0 }
   private readonly context: LinkContext
   private header!: Uint8Array
+  private readonly maxPayloadBytes: number
   private readonly sockets: { readonly socket: Socket; readonly isSix: boolean }[] = []
   private readonly packs = new Map<NodeId, Pack>()
   private flushing: NodeJS.Immediate | undefined
@@ -38,6 +39,8 @@ export class Datagrams {
 
   constructor(context: LinkContext) {
     this.context = context
+    const labelBytes = context.cluster === undefined ? 0 : LENGTH_BYTES + LABEL_BYTES
+    this.maxPayloadBytes = maxDatagramPayloadBytes(context.self, context.limits.datagramBytes - labelBytes)
     this.updateLabel()
   }
 
@@ -57,18 +60,24 @@ export class Datagrams {
     const { context } = this
     const { message } = outgoing
     const bytes = partOf(outgoing)
-    if (this.header.length + bytes.length > context.limits.datagramBytes) {
+    if (bytes.length - LENGTH_BYTES > this.maxPayloadBytes) {
       context.drops.count('too large for a datagram', to, `${message.type} of ${bytes.length} bytes`)
       return
     }
+    // Looked up now, because a later event of this turn could introduce the node before the datagram leaves.
+    const address = context.book.addressOf(to)
+    if (address === undefined) {
+      context.drops.count('no address', to)
+      return
+    }
     if (context.faults === undefined) {
-      this.pack(to, bytes)
+      this.pack(to, address, bytes)
       return
     }
     const passesMs = this.passesMs(to, bytes.length)
     for (const delayMs of context.faults.datagram(to, message)) {
-      if (delayMs + passesMs <= 0) this.pack(to, bytes)
-      else this.packLater(to, bytes, delayMs + passesMs)
+      if (delayMs + passesMs <= 0) this.pack(to, address, bytes)
+      else this.packLater(to, address, bytes, delayMs + passesMs)
     }
   }
 
@@ -125,40 +134,35 @@ export class Datagrams {
     })
   }
 
-  private packLater(to: NodeId, bytes: Uint8Array, delayMs: number): void {
+  private packLater(to: NodeId, address: Address, bytes: Uint8Array, delayMs: number): void {
     const timeout = setTimeout(() => {
       this.late.delete(timeout)
-      this.pack(to, bytes)
+      this.pack(to, address, bytes)
     }, delayMs)
     this.late.add(timeout)
   }
 
-  private pack(to: NodeId, bytes: Uint8Array): void {
+  private pack(to: NodeId, address: Address, bytes: Uint8Array): void {
     this.sent.messages++
     this.flushing ??= setImmediate(() => this.flush())
     const pack = this.packs.get(to)
-    if (pack !== undefined && pack.bytes + bytes.length <= this.packBytesFor(to)) {
+    const isSameAddress = pack?.address.host === address.host && pack.address.port === address.port
+    if (isSameAddress && pack.bytes + bytes.length <= this.packBytesFor(address)) {
       pack.parts.push(bytes)
       pack.bytes += bytes.length
       return
     }
     if (pack !== undefined) this.post(to, pack)
-    this.packs.set(to, { parts: [bytes], bytes: this.header.length + bytes.length })
+    this.packs.set(to, { address, parts: [bytes], bytes: this.header.length + bytes.length })
   }
 
-  private packBytesFor(to: NodeId): number {
-    const host = this.context.book.addressOf(to)?.host
+  private packBytesFor({ host }: Address): number {
     const maxBytes = host === '127.0.0.1' || host === '::1' || host === 'localhost' ? LOOPBACK_PACK_BYTES : PACK_BYTES
     return Math.min(maxBytes, this.context.limits.datagramBytes)
   }
 
-  private post(to: NodeId, { parts, bytes }: Pack): void {
+  private post(to: NodeId, { address, parts, bytes }: Pack): void {
     const { book, dialects, drops } = this.context
-    const address = book.addressOf(to)
-    if (address === undefined) {
-      drops.count('no address', to)
-      return
-    }
     const datagram = new Uint8Array(bytes)
     let offset = this.header.length
     for (const part of parts) {
@@ -193,11 +197,7 @@ export class Datagrams {
       return
     }
     const { from } = header
-    const isPeer = context.book.isPeer(from)
-    if (context.reserved.has(from) || (isPeer && !context.book.isFrom(from, host, port))) {
-      context.drops.count('not the sender it claims to be', place(), from)
-      return
-    }
+    if (!this.believes(from, { host, port })) return
     const start = header.end + (header.hasLabel ? LENGTH_BYTES + LABEL_BYTES : 0)
     if (context.cluster?.admits(from, decodeLabel(bytes.subarray(header.end + LENGTH_BYTES, start))) === false) {
       context.drops.count(OTHER_CLUSTER, place(), from)
@@ -205,13 +205,20 @@ export class Datagrams {
     }
     context.dialects.heard(from, header.protocolHash)
     if (context.listener.isBusy()) context.drops.count('too busy', place())
-    else this.unpack(bytes, start, from, isPeer, { host, port })
+    else this.unpack(bytes, start, from, { host, port })
   }
 
-  private unpack(bytes: Uint8Array, start: number, from: NodeId, isPeer: boolean, place: Address): void {
+  /** Whether a sender may have the name that it gives. Counts a drop if not. */
+  private believes(from: NodeId, source: Address): boolean {
+    const { book, drops, reserved } = this.context
+    if (!reserved.has(from) && (!book.isPeer(from) || book.isFrom(from, source, 'datagram'))) return true
+    drops.count('not the sender it claims to be', formatAddress(source), from)
+    return false
+  }
+
+  private unpack(bytes: Uint8Array, start: number, from: NodeId, place: Address): void {
     const { book, drops, listener, types } = this.context
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-    const schemaOf = types.schemaFor('datagram', isPeer)
     for (let offset = start; offset < bytes.length;) {
       const end = offset + LENGTH_BYTES > bytes.length ? Infinity : offset + LENGTH_BYTES + view.getUint32(offset)
       if (end > bytes.length) {
@@ -219,10 +226,13 @@ export class Datagrams {
         return
       }
       const body = bytes.subarray(offset + LENGTH_BYTES, end)
-      const decoded = decodeMessage(body, schemaOf)
+      // An earlier message of this datagram may have made the machine introduce its sender.
+      if (offset > start && !this.believes(from, place)) return
+      const isPeer = book.isPeer(from)
+      const decoded = types.admit(body, 'datagram', isPeer)
       if (decoded.ok) {
         this.received.messages++
-        if (!isPeer) book.learn(from, place.host, place.port)
+        if (!isPeer) book.learn(from, place)
         listener.received(from, decoded.message, body)
       } else drops.count('not a valid message', formatAddress(place), decoded.reason)
       offset = end

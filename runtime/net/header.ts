@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib'
 import type { NodeId } from '../../sim/machine/machine.ts'
+import { describeBadName, FIXED_HEADER_BYTES } from '../../sim/sockets/sizes.ts'
 
 /**
  * The header of every datagram and stream handshake, big-endian: `PT`, the wire version (1 byte), the protocol hash
@@ -18,31 +19,28 @@ export interface Header {
 }
 
 export const WIRE_VERSION = 1
-export const MAX_NAME_BYTES = 64
 
 const MAGIC_HIGH = 0x50
 const MAGIC_LOW = 0x54
 const PROTOCOL_AT = 3
 const CHECKSUM_AT = 7
 const CHECKED_FROM = 11
-const FIXED_BYTES = 18
 const HAS_LABEL = 0x8000
 
 /** Builds an incarnation's header template. `seal` fills in the protocol hash and checksum. */
 export function headerOf(self: NodeId, incarnation: number, hasLabel = false): Uint8Array {
+  const problem = describeBadName(self)
+  if (problem !== undefined) throw new RangeError(problem)
   const name = new TextEncoder().encode(self)
-  if (name.length === 0 || name.length > MAX_NAME_BYTES) {
-    throw new RangeError(`"${self}" is not a valid node name: it must be 1 to ${MAX_NAME_BYTES} bytes long`)
-  }
-  const bytes = new Uint8Array(FIXED_BYTES + name.length)
+  const bytes = new Uint8Array(FIXED_HEADER_BYTES + name.length)
   const view = new DataView(bytes.buffer)
   bytes[0] = MAGIC_HIGH
   bytes[1] = MAGIC_LOW
   bytes[2] = WIRE_VERSION
   view.setUint16(CHECKED_FROM, Math.floor(incarnation / 2 ** 32) | (hasLabel ? HAS_LABEL : 0))
   view.setUint32(CHECKED_FROM + 2, incarnation >>> 0)
-  bytes[FIXED_BYTES - 1] = name.length
-  bytes.set(name, FIXED_BYTES)
+  bytes[FIXED_HEADER_BYTES - 1] = name.length
+  bytes.set(name, FIXED_HEADER_BYTES)
   return bytes
 }
 
@@ -56,12 +54,12 @@ export function seal(bytes: Uint8Array, header: Uint8Array, protocolHash: number
 
 /** Parses and verifies a header, or returns a fixed error reason. Never throws. */
 export function unseal(bytes: Uint8Array): Header | string {
-  if (bytes.length < FIXED_BYTES || bytes[0] !== MAGIC_HIGH || bytes[1] !== MAGIC_LOW) return 'not of this wire'
+  if (bytes.length < FIXED_HEADER_BYTES || bytes[0] !== MAGIC_HIGH || bytes[1] !== MAGIC_LOW) return 'not of this wire'
   if (bytes[2] !== WIRE_VERSION) return 'another version'
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   if (view.getUint32(CHECKSUM_AT) !== crc32(bytes.subarray(CHECKED_FROM))) return 'checksum does not fit'
-  const end = FIXED_BYTES + bytes[FIXED_BYTES - 1]!
-  if (end === FIXED_BYTES || end > bytes.length) return 'no sender'
+  const end = FIXED_HEADER_BYTES + bytes[FIXED_HEADER_BYTES - 1]!
+  if (end === FIXED_HEADER_BYTES || end > bytes.length) return 'no sender'
   const from = nameAt(bytes, end)
   if (from === undefined) return 'no sender'
   const high = view.getUint16(CHECKED_FROM)
@@ -74,7 +72,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true })
 const last = { name: '', bytes: new Uint8Array(0) }
 
 function nameAt(bytes: Uint8Array, end: number): string | undefined {
-  const name = bytes.subarray(FIXED_BYTES, end)
+  const name = bytes.subarray(FIXED_HEADER_BYTES, end)
   if (equal(name, last.bytes)) return last.name
   try {
     last.name = decoder.decode(name)

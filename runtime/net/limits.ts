@@ -33,7 +33,6 @@ export const defaultLimits: HostLimits = {
   ...linkLimits,
   connections: 1_024,
   frameMs: 10_000,
-  outsiders: 4_096,
   waiting: 65_536,
   stopMs: 5_000,
 }

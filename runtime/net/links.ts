@@ -1,4 +1,5 @@
 import type { Address, NodeId } from '../../sim/machine/machine.ts'
+import { carrierOf } from '../../sim/sockets/acceptance.ts'
 import { Datagrams } from './datagrams.ts'
 import type { LinkContext } from './link-context.ts'
 import { ListenError } from './addresses/listen-error.ts'
@@ -52,11 +53,10 @@ export class Links {
 
   send(to: NodeId, transport: 'datagram' | 'stream', outgoing: Outgoing): void {
     const { streams, context } = this
-    if (transport === 'stream') streams.send(to, outgoing)
-    else if (!streams.isAuthenticated) this.datagrams.send(to, outgoing)
+    if (carrierOf(transport, streams.isAuthenticated) === 'datagram') this.datagrams.send(to, outgoing)
+    else if (transport === 'stream') streams.send(to, outgoing)
     // A datagram may be lost, so it must not be what overflows the outbox and breaks the stream.
-    else if (2 * streams.outboxLength(to) >= context.limits.outboxMessages)
-      context.drops.count('stream is congested', to)
+    else if (2 * streams.unsentTo(to) >= context.limits.outboxMessages) context.drops.count('stream is congested', to)
     else streams.send(to, outgoing)
   }
 

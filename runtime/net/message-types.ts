@@ -1,6 +1,8 @@
 import { crc32 } from 'node:zlib'
 import type { Tagged } from '../../sim/machine/machine.ts'
 import type { Protocol, Schema, Transport } from '../../sim/machine/protocol.ts'
+import { applySchema, decodeMessage } from '../../sim/encoding/wire.ts'
+import { breaksStream, type Carrier, findRejection, type Rejection } from '../../sim/sockets/acceptance.ts'
 
 export interface WireType {
   readonly transport: Transport
@@ -8,13 +10,16 @@ export interface WireType {
   readonly isOpen: boolean
 }
 
-function refusing(message: string): Schema<never> {
-  return { safeParse: () => ({ success: false, error: { message } }) }
-}
+/** A message that a node has accepted, or why it has not. */
+export type Admitted =
+  | { readonly ok: true; readonly message: Tagged }
+  | { readonly ok: false; readonly reason: string; readonly breaksStream: boolean }
 
-const UNDECLARED = refusing("this node's protocol does not declare that type")
-const OTHER_TRANSPORT = refusing("this node's protocol declares another transport for that type")
-const NOT_OPEN = refusing('the sender is not a peer. To accept it from clients, declare that type with open: true')
+const REJECTIONS: Readonly<Record<Exclude<Rejection, 'invalid'>, string>> = {
+  'unknown type': "this node's protocol does not declare that type",
+  'other transport': "this node's protocol declares another transport for that type",
+  'not open': 'the sender is not a peer. To accept it from clients, declare that type with open: true',
+}
 
 /** Decides which message types a node accepts, over which transport and from which senders. */
 export class MessageTypes {
@@ -39,18 +44,23 @@ export class MessageTypes {
     return this.types.get(name)
   }
 
-  /** Returns the schema lookup for incoming messages. Disallowed types get a schema that rejects everything. */
-  schemaFor(
-    transport: Transport,
-    isPeer: boolean,
-    carriesDatagrams = false,
-  ): (name: string) => Schema<Tagged> | undefined {
-    return (name) => {
-      const type = this.types.get(name)
-      if (type === undefined) return UNDECLARED
-      const isCarried = type.transport === transport || (carriesDatagrams && type.transport === 'datagram')
-      if (!isCarried) return OTHER_TRANSPORT
-      return isPeer || type.isOpen ? type.schema : NOT_OPEN
+  /** Decodes an incoming message, and checks its type, sender and schema. */
+  admit(body: Uint8Array, carrier: Carrier, isFromPeer: boolean, isAuthenticated = false): Admitted {
+    const decoded = decodeMessage(body, noSchema)
+    // The type is unknown, so the message may be one that the stream must not lose.
+    if (!decoded.ok) return { ...decoded, breaksStream: true }
+    const { message } = decoded
+    const type = this.types.get(message.type)
+    const rejection = findRejection(type, carrier, isAuthenticated, isFromPeer)
+    if (rejection !== undefined) {
+      const reason = `not a ${message.type}: ${REJECTIONS[rejection]}`
+      return { ok: false, reason, breaksStream: breaksStream(rejection, type) }
     }
+    const parsed = applySchema(message, type!.schema)
+    return parsed.ok ? parsed : { ...parsed, breaksStream: breaksStream('invalid', type) }
   }
+}
+
+function noSchema(): undefined {
+  return undefined
 }

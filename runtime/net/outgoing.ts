@@ -6,6 +6,8 @@ import { FRAME_HEADER_BYTES } from './frames.ts'
 export class Outgoing {
   readonly message: Tagged
   readonly offset = FRAME_HEADER_BYTES
+  /** False once encoding has failed. */
+  isEncodable = true
   private encoded: Uint8Array | undefined
 
   constructor(message: Tagged) {
@@ -14,7 +16,11 @@ export class Outgoing {
 
   /** The encoded message, after space for a frame header. Throws a TypeError if it is not plain data. */
   get bytes(): Uint8Array {
-    this.encoded ??= encodePlain(this.message as unknown as PlainData, FRAME_HEADER_BYTES)
-    return this.encoded
+    try {
+      return (this.encoded ??= encodePlain(this.message as unknown as PlainData, FRAME_HEADER_BYTES))
+    } catch (error) {
+      this.isEncodable = false
+      throw error
+    }
   }
 }

@@ -1,8 +1,10 @@
 import { EventKind, type EventQueue } from '../events/event-queue.ts'
 import { linkLimits } from '../network/link-limits.ts'
-import { draw, mix } from '../random/mix.ts'
+import { draw, mix, UNIT } from '../random/mix.ts'
 import type { Network } from '../network/network.ts'
 import { sidesOf, type Line } from '../network/pipe.ts'
+import type { SimulatedLimits } from '../sockets/deployment.ts'
+import { reconnectDelayMs } from '../sockets/reconnection.ts'
 
 const HANDSHAKE_US = linkLimits.handshakeMs * 1000
 const [BACKOFF_FIRST_US, BACKOFF_MAX_US] = linkLimits.backoffMs.map((ms) => ms * 1000) as [number, number]
@@ -11,6 +13,7 @@ const [BACKOFF_FIRST_US, BACKOFF_MAX_US] = linkLimits.backoffMs.map((ms) => ms *
 export interface AttemptHost {
   readonly nowUs: number
   readonly queue: EventQueue
+  readonly sockets: { readonly areEnforced: boolean; readonly limits: SimulatedLimits }
   isUp(node: number): boolean
   isPaused(node: number): boolean
 }
@@ -33,11 +36,17 @@ export class Attempts {
     const { failures } = line
     const { nowUs } = this.host
     const randomKey = mix(mix(mix(this.network.seed, from.key ^ to.key), ++line.attempt), failures)
-    const backoffUs = failures === 0 ? 0 : Math.min(BACKOFF_MAX_US, BACKOFF_FIRST_US * (1 << Math.min(10, failures)))
-    const jitterUs = (draw(randomKey, 2) % (backoffUs + 1)) >> 1
-    line.attemptBeganUs = nowUs + backoffUs + jitterUs
+    line.attemptBeganUs = nowUs + (failures === 0 ? 0 : this.backoffUs(failures, draw(randomKey, 2)))
     line.isBlocked = false
     this.probeAt(line, line.attemptBeganUs + 2 * this.network.streamLatencyUs(from, to, randomKey, nowUs, 0))
+  }
+
+  private backoffUs(failures: number, drawn: number): number {
+    const { areEnforced, limits } = this.host.sockets
+    if (areEnforced) return Math.round(1000 * reconnectDelayMs(limits.backoffMs, failures, drawn * UNIT))
+    // Tokens before version 7 were recorded with these longer delays.
+    const backoffUs = Math.min(BACKOFF_MAX_US, BACKOFF_FIRST_US * (1 << Math.min(10, failures)))
+    return backoffUs + ((drawn % (backoffUs + 1)) >> 1)
   }
 
   /** Handles a `probe` event: completes the attempt or, if it is blocked, waits until the handshake times out. */

@@ -1,9 +1,6 @@
 import type { Tagged } from '../machine/machine.ts'
-import { linkLimits } from '../network/link-limits.ts'
 import type { Endpoint, TypeInfo } from '../network/network.ts'
-
-/** The maximum payload of a datagram. The header takes 18 bytes plus the sender's name, and the length takes 4. */
-const maxPayloadBytes = (sender: string): number => linkLimits.datagramBytes - 22 - sender.length
+import { maxDatagramPayloadBytes } from '../sockets/sizes.ts'
 
 /**
  * Checks that messages fit into a datagram. The last result is cached, because messages are often broadcast or
@@ -13,10 +10,15 @@ export class DatagramLimit {
   /** Caches the last message that passed the size check, and the length of its sender's name. */
   private fitting: Tagged | undefined
   private nameLength = 0
+  private readonly datagramBytes: number
+
+  constructor(datagramBytes: number) {
+    this.datagramBytes = datagramBytes
+  }
 
   holds({ id }: Endpoint, type: TypeInfo, message: Tagged): boolean {
     if (message === this.fitting && id.length <= this.nameLength) return true
-    if (type.sizes.exceeds(message, maxPayloadBytes(id))) return false
+    if (type.sizes.exceeds(message, maxDatagramPayloadBytes(id, this.datagramBytes))) return false
     this.held(id, type, message)
     return true
   }

@@ -1,7 +1,7 @@
 import type { PlainData, Tagged } from '../machine/machine.ts'
 import type { Protocol } from '../machine/protocol.ts'
 import { hashPlain } from '../encoding/hash.ts'
-import { decodeFrame, encodeFrame } from '../encoding/wire.ts'
+import { CHECKSUM_BYTES, decodeFrame, encodeFrame } from '../encoding/wire.ts'
 
 /** A message together with its encoding, or with a hash that detects mutation. */
 export class Parcel {
@@ -9,12 +9,23 @@ export class Parcel {
   readonly bytes: Uint8Array | undefined
   /** The hash of the message when it was sent. */
   readonly content: number
+  readonly isCorrupted: boolean
 
-  constructor(message: Tagged, bytes: Uint8Array | undefined, content: number) {
+  constructor(message: Tagged, bytes: Uint8Array | undefined, content: number, isCorrupted = false) {
     this.message = message
     this.bytes = bytes
     this.content = content
+    this.isCorrupted = isCorrupted
   }
+
+  /** The size of the encoded message, or 0 if it was not encoded. */
+  get encodedBytes(): number {
+    return this.bytes === undefined ? 0 : this.bytes.length - CHECKSUM_BYTES
+  }
+}
+
+export function messageIn(body: Tagged | Parcel): Tagged {
+  return body instanceof Parcel ? body.message : body
 }
 
 /** Wraps messages on sending and unwraps them on arrival. */
@@ -32,7 +43,8 @@ export class Parcels {
 
   pack(message: Tagged): Parcel {
     const plain = message as unknown as PlainData
-    return new Parcel(message, this.wire ? encodeFrame(plain) : undefined, this.watched ? hashPlain(plain, 0) : 0)
+    const bytes = this.wire ? encodeFrame(plain) : undefined
+    return new Parcel(message, bytes, this.watched ? hashPlain(plain, 0) : 0)
   }
 
   /** Encodes the message regardless of `wire`, and flips the bit that `drawn` selects. */
@@ -40,7 +52,7 @@ export class Parcels {
     const plain = message as unknown as PlainData
     const bytes = encodeFrame(plain)
     bytes[drawn % bytes.length]! ^= 1 << ((drawn >>> 16) & 7)
-    return new Parcel(message, bytes, this.watched ? hashPlain(plain, 0) : 0)
+    return new Parcel(message, bytes, this.watched ? hashPlain(plain, 0) : 0, true)
   }
 
   /** Whether the message was mutated after it was sent. */
@@ -48,10 +60,10 @@ export class Parcels {
     return this.watched && hashPlain(parcel.message as unknown as PlainData, 0) !== parcel.content
   }
 
-  /** Returns the message, or the reason why it could not be decoded. */
-  open(parcel: Parcel): Tagged | string {
+  /** Returns the message, or the reason why it could not be decoded. `protocol` is the receiver's, if it has its own. */
+  open(parcel: Parcel, protocol: Protocol = this.protocol): Tagged | string {
     if (parcel.bytes === undefined) return parcel.message
-    const decoded = decodeFrame(parcel.bytes, (name) => this.protocol[name]?.schema)
+    const decoded = decodeFrame(parcel.bytes, (name) => protocol[name]?.schema)
     return decoded.ok ? decoded.message : decoded.reason
   }
 }

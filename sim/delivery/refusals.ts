@@ -1,94 +1,79 @@
-import { decodeMessage } from '../encoding/wire.ts'
-import { encodePlain } from '../encoding/encoding.ts'
-import type { NodeId, PlainData, Tagged } from '../machine/machine.ts'
-import type { Protocol } from '../machine/protocol.ts'
-import type { TypeInfo } from '../network/type-info.ts'
+import type { NodeId } from '../machine/machine.ts'
 import type { SimulatedNode } from '../node/node.ts'
 
 export type RefusalReason = 'undeclared' | 'not open' | 'no address' | 'too large' | 'invalid' | 'stripped'
 
+/** The socket rules, each with the coarser reason that released programs read. */
+const REASONS = {
+  undeclared: 'undeclared',
+  'not open': 'not open',
+  'no address': 'no address',
+  'no connection': 'no address',
+  'wrong address': 'no address',
+  'unchecked address': 'no address',
+  'too large': 'too large',
+  invalid: 'invalid',
+  'node name': 'invalid',
+  stripped: 'stripped',
+  changed: 'stripped',
+} as const satisfies Record<string, RefusalReason>
+
+export type SocketRule = keyof typeof REASONS
+
 /** A message that would not arrive as it was sent if the machines ran on sockets. */
 export interface Refusal {
   readonly reason: RefusalReason
+  /** The rule that the message breaks, which is more precise than `reason`. */
+  readonly rule?: SocketRule
+  /** The type of the message. Empty if the rule concerns a name or an introduction. */
   readonly type: string
   readonly from: NodeId
   readonly to: NodeId
-  /** The error of the encoder or the schema, or the stripped field. */
+  /** The error of the encoder or the schema, the field, the transport or the address. */
   readonly detail?: string | undefined
 }
 
-/** Applies the runtime's rules to simulated messages, without changing what happens to them. */
+/** The socket rules that a run has broken, whether or not it enforces them. */
 export class Refusals {
-  /** The first message for each reason and type. */
+  /** The first message for each rule and type. */
   readonly found: Refusal[] = []
-  /** Whether to encode and validate messages too, which takes longer than simulating them. */
+  /** Whether to compare each message with its decoded copy, which takes longer than simulating it. */
   checksContents = false
-  clientsArePeers = false
-  private readonly protocol: Protocol
-  /** For each node, by index: the clients that it has introduced, and those that have sent it a message. */
-  private readonly introduced: (Set<NodeId> | undefined)[] = []
-  private readonly contactedBy: (Set<NodeId> | undefined)[] = []
 
-  constructor(protocol: Protocol) {
-    this.protocol = protocol
-  }
-
-  introduce(node: SimulatedNode, peer: NodeId): void {
-    ;(this.introduced[node.index] ??= new Set()).add(peer)
-  }
-
-  check(from: SimulatedNode, to: SimulatedNode, type: TypeInfo, message: Tagged): void {
-    if (type.said === 1 && !Object.hasOwn(this.protocol, type.name)) this.add('undeclared', from, to, type)
-    if (from === to) return
-    if ((from.role === 'client' || to.role === 'client') && !this.clientsArePeers) this.checkClient(from, to, type)
-    if (this.checksContents) this.checkContent(from, to, type, message)
-  }
-
-  add(reason: RefusalReason, from: SimulatedNode, to: SimulatedNode, { name }: TypeInfo, detail?: string): void {
-    // A program brings its own sockets, so the runtime's rules do not apply to it.
-    if (from.machine?.onKernel !== undefined) return
-    // A catch-all protocol, such as Maelstrom's, is not meant for this runtime.
-    if ('*' in this.protocol || this.found.some((one) => one.reason === reason && one.type === name)) return
-    this.found.push({ reason, type: name, from: from.id, to: to.id, detail })
-  }
-
-  private checkClient(from: SimulatedNode, to: SimulatedNode, type: TypeInfo): void {
-    if (from.role === 'client') {
-      ;(this.contactedBy[to.index] ??= new Set()).add(from.id)
-      if (type.isOpen !== true && this.introduced[to.index]?.has(from.id) !== true) this.add('not open', from, to, type)
-    }
-    if (to.role !== 'client' || this.contactedBy[from.index]?.has(to.id) === true) return
-    if (this.introduced[from.index]?.has(to.id) !== true) this.add('no address', from, to, type)
-  }
-
-  private checkContent(from: SimulatedNode, to: SimulatedNode, type: TypeInfo, message: Tagged): void {
-    const protocol = (to.upgraded ? to.spec.upgradedProtocol : to.spec.protocol) ?? this.protocol
-    try {
-      const decoded = decodeMessage(encodePlain(message as unknown as PlainData), (name) => protocol[name]?.schema)
-      if (!decoded.ok) return this.add('invalid', from, to, type, decoded.reason)
-      const stripped = Object.entries(message).find(
-        ([field, value]) => value !== undefined && !(field in decoded.message),
-      )
-      if (stripped !== undefined) this.add('stripped', from, to, type, stripped[0])
-    } catch (error) {
-      this.add('invalid', from, to, type, String(error))
-    }
+  add(rule: SocketRule, from: SimulatedNode, to: NodeId, type: string, detail?: string): void {
+    if (this.found.some((one) => one.rule === rule && one.type === type)) return
+    this.found.push({ reason: REASONS[rule], rule, type, from: from.id, to, detail })
   }
 }
 
-export function describeRefusal({ reason, type, from, to, detail = '' }: Refusal): string {
-  switch (reason) {
+/** Whether a correct protocol can break this rule now and then, as when it answers a client after a restart. */
+export function isTransient({ rule }: Refusal): boolean {
+  return rule === 'not open' || rule === 'no address' || rule === 'no connection' || rule === 'wrong address'
+}
+
+export function describeRefusal({ reason, rule = reason, type, from, to, detail = '' }: Refusal): string {
+  switch (rule) {
     case 'undeclared':
       return `On sockets, ${from} would fail when it sends "${type}". Declare that type in the protocol`
     case 'not open':
-      return `On sockets, ${to} would drop "${type}" from the client ${from}. Declare that type with open: true`
+      return `On sockets, ${to} would drop "${type}" from the ${detail} ${from}, which is not its peer. Declare that type with open: true`
     case 'no address':
-      return `On sockets, ${from} could not send "${type}" to the client ${to}, which has not contacted it. Reply through the node that the client asked, or set real: { clientsArePeers: true } if clients have fixed addresses`
+      return `On sockets, ${from} could not send "${type}" to the ${detail} ${to}, which is not its peer and has sent it no datagram. Reply on the transport of the request, and through the node that was asked`
+    case 'no connection':
+      return `On sockets, ${from} could not send "${type}" to the ${detail} ${to}, which is not its peer and has no stream open to it. Reply on the transport of the request, and through the node that was asked`
+    case 'wrong address':
+      return `On sockets, "${type}" from ${from} would not reach ${to}, because one has introduced the other at a wrong address`
+    case 'unchecked address':
+      return `${from} introduces ${to} at ${detail}, which Petrel cannot check. Give the node ${to} its address`
     case 'too large':
-      return `"${type}" from ${from} is too large for a ${detail}, and is dropped in simulation and on sockets. Split it`
+      return `"${type}" from ${from} is too large for a ${detail}, and sockets drop it. Split it`
     case 'invalid':
       return `On sockets, "${type}" from ${from} would not reach ${to}: ${detail.replaceAll(/\s+/g, ' ')}`
+    case 'node name':
+      return `On sockets, a node would not start: ${detail}`
     case 'stripped':
       return `On sockets, "${type}" would arrive without its field "${detail}". Add the field to its schema`
+    case 'changed':
+      return `On sockets, "${type}" would arrive with another value or class in its field "${detail}". Send what its schema returns, and a Uint8Array instead of a Buffer`
   }
 }

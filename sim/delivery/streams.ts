@@ -1,17 +1,20 @@
 import { Attempts, retransmitDelayUs, type AttemptHost } from './attempts.ts'
 import { EventKind } from '../events/event-queue.ts'
 import type { MessageFate } from './forks.ts'
-import { linkLimits } from '../network/link-limits.ts'
 import { draw, mix } from '../random/mix.ts'
 import type { Endpoint, Network } from '../network/network.ts'
 import { SILENCE_US, Silence } from './silence.ts'
 import { endOf, newLine, newPipe, passAtOnce, type End, type Line, type Pipe, type Segment } from '../network/pipe.ts'
+import { countBreaks } from '../sockets/reconnection.ts'
 
 /** How a process ended, which determines how many of its in-flight messages still arrive. */
 export type Ending = 'in good order' | 'killed' | 'without power'
 
 /** The parts of the world that streams use. */
 export interface StreamHost extends AttemptHost {
+  /** Whether a node has an address for another, and whether a connection to that address would be accepted. */
+  isPeer(node: number, other: number): boolean
+  canDial(node: number, other: number): boolean
   /** The effect of a fork (a manual change to the run) on the message that is about to arrive, if any. */
   forkOfSegment(number: number): MessageFate | undefined
   dropped(from: Endpoint, to: Endpoint, body: unknown, number: number, cause: number, reason: string): void
@@ -37,8 +40,9 @@ export class Streams {
   constructor(host: StreamHost, network: Network) {
     this.host = host
     this.network = network
-    this.attempts = new Attempts(host, network, (line, isConnected) => {
-      if (isConnected) this.connect(line)
+    this.attempts = new Attempts(host, network, (line, isAnswered) => {
+      line.isDialled = line.ends.some((end) => this.dialsRight(end))
+      if (isAnswered && (line.isDialled || !host.sockets.areEnforced)) this.connect(line)
       else this.attemptFailed(line)
     })
     this.silence = new Silence(host, network, (pipe) => {
@@ -63,15 +67,18 @@ export class Streams {
     const line = this.lineOf(from, to)
     const end = endOf(line, from)
     const { kept, out } = end
+    const { outboxMessages, outboxBytes } = this.host.sockets.limits
+    // Without the socket rules, the connection may have been opened by an end that could not have dialled.
+    line.isDialled ||= this.host.canDial(from.index, to.index)
     if (end.status === 'down') this.drop(from, to, segment, 'stream is down')
     else if (out === undefined) {
       this.ensureConnecting(line, end)
       kept.push(segment)
-      if (kept.length > linkLimits.outboxMessages) this.giveUp(from, to)
+      if (kept.length > outboxMessages) this.giveUp(from, to)
     } else {
       this.put(out, segment)
       // Disconnect a peer that cannot keep up. Dropping a single message would leave an undetectable gap.
-      if (out.segments.length > linkLimits.outboxMessages || out.bytes > linkLimits.outboxBytes) this.giveUp(from, to)
+      if (out.segments.length > outboxMessages || out.bytes > outboxBytes) this.giveUp(from, to)
     }
   }
 
@@ -81,7 +88,7 @@ export class Streams {
     const end = endOf(line, from)
     this.ensureConnecting(line, end)
     if (end.status === 'up') this.cut(line, from)
-    else if (end.status === 'connecting') this.attemptFailed(line)
+    else if (end.status === 'connecting') this.attemptFailed(line, this.host.sockets.areEnforced ? [end] : line.ends)
   }
 
   /**
@@ -94,6 +101,12 @@ export class Streams {
     this.ensureConnecting(line, end)
     const { breaks } = end
     return end.status === 'down' ? undefined : () => end.breaks === breaks
+  }
+
+  /** Whether a node has a connection to another that it would have on sockets too. */
+  isConnected(from: Endpoint, to: Endpoint): boolean {
+    const line = this.lines.get(pairOf(from, to))
+    return line !== undefined && line.isDialled && endOf(line, from).status === 'up'
   }
 
   outboxLength(from: Endpoint, to: Endpoint): number {
@@ -189,7 +202,13 @@ export class Streams {
   private notifyDown(pipe: Pipe): void {
     if (!this.listen(pipe)) return
     this.shut(pipe)
-    endOf(pipe.line, pipe.to).heard = undefined
+    const end = endOf(pipe.line, pipe.to)
+    end.heard = undefined
+    // An outsider that has been introduced since the break is dialled after all.
+    if (end.status === 'new' && this.host.sockets.areEnforced && this.host.isPeer(end.node.index, end.peer.index)) {
+      end.status = 'down'
+      this.tryAgain(pipe.line, Math.max(1, pipe.line.failures))
+    }
     this.host.peerChanged(pipe.to, pipe.from, 'down')
   }
 
@@ -246,13 +265,18 @@ export class Streams {
   private ensureConnecting(line: Line, end: End): void {
     if (end.status !== 'new') return
     end.status = 'connecting'
+    end.hasDialledRight = this.host.canDial(end.node.index, end.peer.index)
     line.failures = 0
     this.attempts.begin(line)
   }
 
+  private dialsRight({ status, hasDialledRight, node, peer }: End): boolean {
+    return status === 'connecting' ? hasDialledRight : status === 'down' && this.host.canDial(node.index, peer.index)
+  }
+
   /** Drops the messages that were waiting for the connection, notifies their senders and retries. */
-  private attemptFailed(line: Line): void {
-    for (const end of line.ends) {
+  private attemptFailed(line: Line, ends = line.ends): void {
+    for (const end of ends) {
       if (end.status !== 'connecting') continue
       this.lose(end)
       end.status = 'down'
@@ -264,6 +288,7 @@ export class Streams {
 
   private connect(line: Line): void {
     line.attempt++
+    line.upSinceUs = this.host.nowUs
     // Discard earlier connections that their receiver never saw.
     for (const pipe of line.pipes) if (endOf(line, pipe.to).heard !== pipe) this.shut(pipe)
     for (const end of line.ends) {
@@ -279,8 +304,21 @@ export class Streams {
   /** Reconnects if either end has lost a connection or is waiting for one. */
   private tryAgain(line: Line, failures: number): void {
     line.failures = failures
-    if (line.ends.some(({ status }) => status === 'down' || status === 'connecting')) this.attempts.begin(line)
+    if (this.host.sockets.areEnforced) for (const end of line.ends) this.forgetOutsider(end)
+    if (line.ends.some(isWaiting)) this.attempts.begin(line)
     else line.attempt++
+  }
+
+  /** An end does not wait for a node that it has no address for. That node must connect again by itself. */
+  private forgetOutsider(end: End): void {
+    if (end.status === 'down' && !this.host.isPeer(end.node.index, end.peer.index)) end.status = 'new'
+  }
+
+  /** The failures with which reconnecting starts after the current connection has broken. */
+  private countFailuresAtBreak(line: Line): number {
+    if (!this.host.sockets.areEnforced) return 1
+    line.shortConnections = countBreaks(line.shortConnections, (this.host.nowUs - line.upSinceUs) / 1000)
+    return line.shortConnections
   }
 
   // ── Disconnecting ────────────────────────────────────────────────────────────────────────────────────────────
@@ -293,6 +331,14 @@ export class Streams {
     return true
   }
 
+  /** Closes the connection on which a node has refused a message, and discards the messages that follow that one. */
+  close(node: Endpoint, peer: Endpoint): void {
+    const line = this.lineOf(node, peer)
+    const pipe = endOf(line, node).heard!
+    if (!pipe.isEnding) this.cut(line, node)
+    else this.finish(pipe, 0, this.host.nowUs)
+  }
+
   /** Breaks the connection. `by` is the node that closed it, which is notified immediately. */
   private cut(line: Line, by?: Endpoint): void {
     for (const pipe of line.pipes.filter(({ isEnding }) => !isEnding)) {
@@ -303,7 +349,7 @@ export class Streams {
       this.finish(pipe, left, pipe.to === by ? this.host.nowUs : this.closeArrivalUs(pipe))
     }
     for (const end of line.ends) this.disconnect(end)
-    this.tryAgain(line, 1)
+    this.tryAgain(line, this.countFailuresAtBreak(line))
   }
 
   /**
@@ -317,11 +363,13 @@ export class Streams {
         if (pipe.to.index === node.index) this.shut(pipe)
         else if (!pipe.isEnding) this.finishAfter(pipe, ending)
       }
+      const wasUp = line.ends[0]!.out !== undefined
       for (const end of line.ends) if (end.out !== undefined) this.disconnect(end)
       const end = endOf(line, node)
       this.lose(end)
       Object.assign(end, { status: 'new', heard: undefined, owesDown: false })
-      this.tryAgain(line, Math.max(1, line.failures))
+      const startsAgain = wasUp && this.host.sockets.areEnforced
+      this.tryAgain(line, startsAgain ? this.countFailuresAtBreak(line) : Math.max(1, line.failures))
     }
   }
 
@@ -370,6 +418,7 @@ export class Streams {
   goOn(node: Endpoint, peer: Endpoint, isBroken: boolean): void {
     const line = this.lineOf(node, peer)
     if (line.attempt === 0) this.connect(line)
+    line.isDialled = true
     const end = endOf(line, node)
     end.heard = line.pipes.find(({ to }) => to.index === node.index)
     if (isBroken && end.out !== undefined) this.cut(line)
@@ -390,6 +439,11 @@ export class Streams {
   private drop(from: Endpoint, to: Endpoint, { body, number, cause }: Segment, reason: string): void {
     this.host.dropped(from, to, body, number, cause, reason)
   }
+}
+
+/** Whether an end wants a connection that it does not have. */
+function isWaiting({ status }: End): boolean {
+  return status === 'down' || status === 'connecting'
 }
 
 function pairOf(a: Endpoint, b: Endpoint): number {

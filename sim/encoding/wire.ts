@@ -3,7 +3,7 @@ import type { Schema } from '../machine/protocol.ts'
 import { crc32 } from './checksum.ts'
 import { DecodeError, decodePlain, encodePlain } from './encoding.ts'
 
-const CHECKSUM_BYTES = 4
+export const CHECKSUM_BYTES = 4
 
 /** Encodes a message for the wire: a four-byte checksum, followed by the encoded message. */
 export function encodeFrame(message: PlainData): Uint8Array {
@@ -38,7 +38,11 @@ export function decodeMessage(body: Uint8Array, schemaOf: (type: string) => Sche
     return { ok: false, reason: 'not a message' }
   }
   const message = value as Tagged
-  const schema = schemaOf(message.type)
+  return applySchema(message, schemaOf(message.type))
+}
+
+/** Returns what the schema makes of a decoded message. */
+export function applySchema(message: Tagged, schema: Schema<any> | undefined): Decoded {
   if (schema === undefined) return { ok: true, message }
   const parsed = schema.safeParse(message)
   return parsed.success

@@ -9,7 +9,7 @@ export type NodeId = string
 /** A duration or a time in milliseconds. The resolution is one microsecond (0.001). */
 export type Millis = number
 
-/** The network address of a node. Simulation ignores it. */
+/** The network address of a node. */
 export interface Address {
   readonly host: string
   readonly port: number
@@ -154,7 +154,10 @@ export interface Context<Message, Timer = never> {
   /** Starts or restarts a timer. A range gives a random delay in whole microseconds, including both ends. */
   setTimer(timer: Timer, after: Millis | readonly [min: Millis, max: Millis]): void
   cancelTimer(timer: Timer): void
-  /** Registers a peer discovered at run time, with its address. */
+  /**
+   * Registers a peer until this process ends. Without an address it has no effect, unless the host derives addresses
+   * from names.
+   */
   introduce(peer: NodeId, address?: Address): void
   /** Adds an annotation to the trace. */
   note(event: string, detail?: AnyPlainData): void

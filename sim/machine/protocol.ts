@@ -16,7 +16,6 @@ export interface MessageType<Message> {
   readonly schema?: Schema<Message>
   /**
    * Accepts the message from any sender, such as a client. By default, only configured or introduced peers may send it.
-   * Simulation warns if a client sends a message that is not open.
    */
   readonly open?: boolean
   /**

@@ -9,6 +9,8 @@ export const linkLimits = {
   /** The maximum number of unsent messages on a stream. Exceeding it breaks the connection. */
   outboxMessages: 4_096,
   outboxBytes: 64 * 1024 * 1024,
+  /** The number of unknown senders whose addresses are cached for replies. */
+  outsiders: 4_096,
   /** The timeout for a new connection to identify itself. */
   handshakeMs: 3_000,
   /** The keep-alive interval of an idle stream. A stream that stays silent for too long is closed. */

@@ -58,6 +58,8 @@ export interface End {
    */
   status: 'new' | 'connecting' | 'up' | 'down'
   kept: Segment[]
+  /** Whether its first attempt went to the right address. A later introduction does not change that attempt. */
+  hasDialledRight: boolean
   /** The outgoing pipe, while the stream is up. */
   out: Pipe | undefined
   /** The incoming pipe for which the machine has received `up` but not yet `down`. */
@@ -76,6 +78,11 @@ export interface Line {
   pipes: Pipe[]
   /** How often connecting has failed since the last connection. */
   failures: number
+  /** When the current connection opened, and how many before it broke soon after opening. */
+  upSinceUs: number
+  shortConnections: number
+  /** Whether an end could have opened the current connection on sockets. Always true if the socket rules are enforced. */
+  isDialled: boolean
   /** The number of the latest connection attempt. Events of earlier attempts are ignored. */
   attempt: number
   attemptBeganUs: number
@@ -113,7 +120,17 @@ export function newPipe(line: Line, { node, peer }: End, key: number, nowUs: num
 
 export function newLine(from: Endpoint, to: Endpoint): Line {
   const ends = from === to ? [newEnd(from, to)] : [newEnd(from, to), newEnd(to, from)]
-  return { ends, pipes: [], failures: 0, attempt: 0, attemptBeganUs: 0, isBlocked: false }
+  return {
+    ends,
+    pipes: [],
+    failures: 0,
+    upSinceUs: 0,
+    shortConnections: 0,
+    isDialled: false,
+    attempt: 0,
+    attemptBeganUs: 0,
+    isBlocked: false,
+  }
 }
 
 function newEnd(node: Endpoint, peer: Endpoint): End {
@@ -122,6 +139,7 @@ function newEnd(node: Endpoint, peer: Endpoint): End {
     peer,
     status: 'new',
     kept: [],
+    hasDialledRight: false,
     out: undefined,
     heard: undefined,
     owesDown: false,

@@ -1,4 +1,5 @@
 import type { Millis } from '../machine/machine.ts'
+import { clockReadingMs } from '../sockets/clock-reading.ts'
 
 /** The moment every simulated wall clock begins at: 2023-11-14T22:13:20Z, in milliseconds since the epoch. */
 export const EPOCH_MS = 1_700_000_000_000
@@ -38,11 +39,11 @@ export class Clock {
   }
 
   monotonicMs(worldUs: number): number {
-    return (this.localUs(worldUs) - this.bootLocalUs) / 1000
+    return clockReadingMs(this.localUs(worldUs) - this.bootLocalUs)
   }
 
   wallMs(worldUs: number): number {
-    return EPOCH_MS + (this.localUs(worldUs) + this.wallOffsetUs) / 1000
+    return EPOCH_MS + clockReadingMs(this.localUs(worldUs) + this.wallOffsetUs)
   }
 
   /** Converts a local duration to global time at the current rate, rounding up so that no timer fires early. */

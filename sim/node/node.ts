@@ -1,4 +1,4 @@
-import type { AnyMachine, Millis, NodeId, TimerName } from '../machine/machine.ts'
+import type { Address, AnyMachine, Millis, NodeId, TimerName } from '../machine/machine.ts'
 import type { FileSync } from './write.ts'
 import { Clock } from './clock.ts'
 import type { SimulatedDisk } from './disk.ts'
@@ -24,6 +24,10 @@ export interface NodeSpec {
   /** The messages that this node understands, if not all. Others are dropped on arrival. */
   readonly protocol?: Protocol
   readonly upgradedProtocol?: Protocol
+  /** The nodes in its `peers` option. It must introduce others after each start. Default: all but the clients. */
+  readonly peers?: readonly NodeId[] | undefined
+  /** Where it listens. An introduction with another address then fails, as it does on sockets. */
+  readonly address?: Address | undefined
   /** The node's initial files. */
   readonly disk?: ReadonlyMap<string, Uint8Array>
   /** Creates the saved state from which the node resumes instead of starting. Called once per world. */
@@ -43,6 +47,8 @@ export interface ArmedTimer {
   deadlineUs: number
   /** The time of its queued event, or Infinity if there is none. */
   eventAtUs: number
+  /** Whether it was set with a delay of zero under the socket rules. */
+  isZero?: boolean
   generation: number
   draws: number
   /** The key for its random delays, which is derived from the node's key. */

@@ -10,6 +10,7 @@ import type {
   Tagged,
   TimerName,
 } from '../machine/machine.ts'
+import type { SocketRules } from '../delivery/socket-rules.ts'
 import type { Kernel } from '../machine/kernel.ts'
 import type { SimulatedNode } from '../node/node.ts'
 import { type KernelCaller, ProcessKernel } from './process-kernel.ts'
@@ -17,7 +18,7 @@ import { type KernelCaller, ProcessKernel } from './process-kernel.ts'
 /** The parts of the world that a context uses. */
 export interface ContextHost extends KernelCaller {
   readonly nowUs: number
-  readonly delivery: { readonly refusals: { introduce(node: SimulatedNode, peer: NodeId): void } }
+  readonly delivery: { readonly sockets: Pick<SocketRules, 'introduce' | 'reach'> }
   send(node: SimulatedNode, to: NodeId, message: Tagged): void
   setTimer(node: SimulatedNode, timer: TimerName, after: Millis | readonly [Millis, Millis]): void
   cancelTimer(node: SimulatedNode, timer: TimerName): void
@@ -83,9 +84,8 @@ export class NodeContext implements ClientContext<Tagged, TimerName> {
     this.world.cancelTimer(this.node, timer)
   }
 
-  /** In simulation every name can be reached already, so this only prevents warnings about unknown clients. */
-  introduce(peer: NodeId, _address?: Address): void {
-    this.world.delivery.refusals.introduce(this.node, peer)
+  introduce(peer: NodeId, address?: Address): void {
+    this.world.delivery.sockets.introduce(this.node, peer, address)
   }
 
   note(event: string, detail?: PlainData): void {

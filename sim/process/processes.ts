@@ -142,6 +142,7 @@ export class Processes {
     node.buggifyCount = 0
     node.protocol = node.upgraded ? node.spec.upgradedProtocol : node.spec.protocol
     node.context = new NodeContext(this.host, node)
+    this.host.delivery.sockets.reach.started(node)
     node.clock.boot(this.host.nowUs)
     this.armRecoveryCrash(node, request.cause)
     this.host.record(Kind.start, node, undefined, node.incarnation === 1 ? 'start' : 'restart', 0, node.incarnation, 0)

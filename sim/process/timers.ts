@@ -12,21 +12,34 @@ export interface TimerHost {
   readonly handlers: { wake(node: SimulatedNode, armed: ArmedTimer): void }
 }
 
+/** A real timer waits for the event loop's next millisecond, so messages can overtake it. */
+const ZERO_DELAY_MS = [0.001, 1] as const
+/** `setTimeout` waits at least this long, so a node that polls with zero delays lets time pass. */
+const POLLING_DELAY_US = 1_000
+
 /**
  * The timers of all nodes. Postponing a timer queues nothing: its existing event finds the new deadline when it fires.
  */
 export class Timers {
   private readonly host: TimerHost
+  /** Whether a delay of zero takes time, as it does on a real host. */
+  private readonly delaysZero: boolean
+  /** Whether the running handler is that of a timer with a delay of zero. */
+  private isPolling = false
 
-  constructor(host: TimerHost) {
+  constructor(host: TimerHost, delaysZero: boolean) {
     this.host = host
+    this.delaysZero = delaysZero
   }
 
   /** Returns the deadline in microseconds of global time. */
   set(node: SimulatedNode, timer: TimerName, after: Millis | readonly [Millis, Millis]): number {
     const armed = typeof timer === 'string' ? this.named(node, timer) : this.armedOf(node, timer)
-    const localUs =
+    const delayUs =
       typeof after === 'number' ? toUs(after) : drawnDelayUs(after, randomKeyOf(node, armed), armed.draws++)
+    // A program has an event loop of its own.
+    armed.isZero = delayUs === 0 && this.delaysZero && node.machine?.onKernel === undefined
+    const localUs = armed.isZero ? this.zeroDelayUs(node, armed) : delayUs
     armed.timer = timer
     armed.deadlineUs = Math.max(this.host.nowUs, node.busyUntilUs) + node.clock.worldDurationUs(localUs)
     armed.cause = this.host.hash.events
@@ -73,7 +86,15 @@ export class Timers {
     if (typeof armed.timer !== 'string') node.timers.delete(armed.key)
     if (armed.deadlineUs < 0) return
     armed.deadlineUs = -1
+    this.isPolling = armed.isZero === true
     this.host.handlers.wake(node, armed)
+    this.isPolling = false
+  }
+
+  private zeroDelayUs(node: SimulatedNode, armed: ArmedTimer): number {
+    if (this.isPolling) return POLLING_DELAY_US
+    // The timer's own count of draws must stay that of a real host.
+    return drawnDelayUs(ZERO_DELAY_MS, randomKeyOf(node, armed), this.host.nowUs)
   }
 
   private named(node: SimulatedNode, name: string): ArmedTimer {
@@ -92,6 +113,7 @@ export class Timers {
         timer,
         deadlineUs: -1,
         eventAtUs: Infinity,
+        isZero: false,
         generation: 0,
         draws: 0,
         luck: 0,

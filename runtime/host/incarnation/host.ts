@@ -13,6 +13,8 @@ import { decodePlain, encodePlain } from '../../../sim/encoding/encoding.ts'
 import { mix, mixText } from '../../../sim/encoding/hash.ts'
 import { refusePromise } from '../../../sim/machine/promise.ts'
 import { nodeStream } from '../../../sim/random/random.ts'
+import { undeclaredError, unencodableError } from '../../../sim/sockets/acceptance.ts'
+import { BURST_EVENTS } from '../../../sim/sockets/burst.ts'
 import { FileDisk } from '../../disk/disk.ts'
 import type { LinkListener } from '../../net/link-context.ts'
 import type { MessageTypes } from '../../net/message-types.ts'
@@ -22,6 +24,7 @@ import { HostContext, type ContextHost } from './context.ts'
 import { CountedRandom } from './counted-random.ts'
 import { DataDirectoryInUse } from '../data/data-lock.ts'
 import type { DiskFaults } from '../../disk/disk-faults.ts'
+import type { FileNameRules } from '../../disk/file-places.ts'
 import type { Incarnation, Input, InputTap, Look, Output } from './input-tap.ts'
 import { noRecorder, tappedRecorder } from './recorder.ts'
 import { TappedDisk } from './tapped-disk.ts'
@@ -39,6 +42,8 @@ export interface HostCallbacks {
   readonly self: NodeId
   readonly types: MessageTypes
   send(to: NodeId, transport: 'datagram' | 'stream', outgoing: Outgoing): void
+  /** Sends the datagrams that wait for the end of the event loop's turn. */
+  flush(): void
   introduce(peer: NodeId, address: Address | undefined): void
   outboxLength(peer: NodeId): number
   noted(event: string, detail: PlainData): void
@@ -48,6 +53,7 @@ export interface HostCallbacks {
 export interface HostSetup {
   readonly machine: AnyMachine
   readonly diskFolder: string
+  readonly fileNames: FileNameRules
   /** Throws if another process has taken over the data directory. */
   readonly mustHoldDisk: () => void
   readonly seed: number
@@ -57,8 +63,6 @@ export interface HostSetup {
   readonly tap: InputTap | undefined
 }
 
-/** The maximum number of queued events handled before yielding to the event loop. */
-const BURST = 256
 /** The time limit of a burst, for slow handlers such as those that write snapshot slices. */
 const BURST_MS = 5
 
@@ -106,12 +110,14 @@ export class Host implements ContextHost, LinkListener {
     this.random = this.counted ?? random
     this.recorder = tap === undefined ? history : tappedRecorder(history, tap)
     this.disk = new FileDisk(setup.diskFolder, {
+      names: setup.fileNames,
       faults: setup.diskFaults,
       mustHold: setup.mustHoldDisk,
       onFailure: (error) => this.fail(error, 'the disk failed'),
       onSynced: (tookMs) => this.synced(tookMs),
     })
-    this.timers = new HostTimers(this.clock, luck, (timer) => this.take({ kind: 'timer', timer }))
+    // All timers that are due join the queue before the first is handled, as they do in simulation.
+    this.timers = new HostTimers(this.clock, luck, (timer) => this.takeLater({ kind: 'timer', timer }))
     const disk = tap === undefined ? this.disk : new TappedDisk(this.disk, tap)
     this.context = new HostContext(callbacks.self, disk, this)
   }
@@ -188,7 +194,7 @@ export class Host implements ContextHost, LinkListener {
     if (this.hasStarted && !this.isPumping) this.pump()
   }
 
-  /** Queues an event that the node's own output caused, without handling it reentrantly. */
+  /** Queues a timer, or an event that the node's own output caused, without handling it reentrantly. */
   private takeLater(input: Input): void {
     if (!this.takesInput) return
     this.inbox.push(input)
@@ -200,7 +206,7 @@ export class Host implements ContextHost, LinkListener {
     this.isPumping = true
     const endMs = performance.now() + BURST_MS
     let done = 0
-    while (done < this.inbox.length && done < BURST && (done === 0 || performance.now() < endMs))
+    while (done < this.inbox.length && done < BURST_EVENTS && (done === 0 || performance.now() < endMs))
       this.handle(this.inbox[done++]!)
     this.isPumping = false
     this.inbox.splice(0, done)
@@ -334,11 +340,21 @@ export class Host implements ContextHost, LinkListener {
     const outgoing = this.outgoingOf(message)
     this.tap?.said(output, outgoing)
     const transport = types.find(message.type)?.transport
-    if (transport === undefined) throw new Error(`the protocol has no message "${message.type}"`)
+    if (transport === undefined) throw undeclaredError(message.type)
     if (to === self) this.disk.emit(() => this.deliverToSelf(transport, outgoing))
     else if (transport === 'local') {
       throw new Error(`${message.type} is for ${self} alone and was sent to ${to}: local messages touch no wire`)
-    } else this.disk.emit(() => this.callbacks.send(to, transport, outgoing))
+    } else this.disk.emit(() => this.sendToOther(to, transport, outgoing))
+  }
+
+  private sendToOther(to: NodeId, transport: 'datagram' | 'stream', outgoing: Outgoing): void {
+    try {
+      this.callbacks.send(to, transport, outgoing)
+    } catch (error) {
+      this.callbacks.flush()
+      const isUnencodable = error instanceof TypeError && !outgoing.isEncodable
+      this.fail(isUnencodable ? unencodableError(outgoing.message, error) : (error as Error), 'sending failed')
+    }
   }
 
   private outgoingOf(message: Tagged): Outgoing {

@@ -1,6 +1,8 @@
 import { lookup } from 'node:dns'
 import { isIP } from 'node:net'
 import type { Address, Millis, NodeId } from '../../../sim/machine/machine.ts'
+import { type Carrier, isFromPlace } from '../../../sim/sockets/acceptance.ts'
+import { Acquaintances } from '../../../sim/sockets/acquaintances.ts'
 
 /** A host name is resolved again on its next use after this time. */
 const LOOKUP_EVERY_MS: Millis = 10_000
@@ -11,15 +13,10 @@ interface Host {
   lookedUpMs: number
 }
 
-/**
- * Maps node ids to addresses. Peers are configured or introduced by the machine. Any other sender is an outsider, whose
- * last source address is cached for replies.
- */
+/** Maps node ids to addresses, and resolves the host names in them. */
 export class AddressBook {
-  private readonly peers = new Map<NodeId, Address>()
-  private readonly outsiders = new Map<NodeId, Address>()
+  private readonly known: Acquaintances<Address>
   private readonly hosts = new Map<string, Host>()
-  private readonly maxOutsiders: number
   private readonly placeOf: (id: NodeId) => Address | undefined
 
   /** `placeOf` derives an address from a node id, such as a URL. */
@@ -28,7 +25,7 @@ export class AddressBook {
     mostOutsiders: number,
     placeOf: (id: NodeId) => Address | undefined = () => undefined,
   ) {
-    this.maxOutsiders = mostOutsiders
+    this.known = new Acquaintances(mostOutsiders)
     this.placeOf = placeOf
     for (const [id, address] of Object.entries(peers)) this.introduce(id, address)
   }
@@ -42,22 +39,20 @@ export class AddressBook {
   /** Adds a peer, if an address is given or can be derived from its id. */
   introduce(id: NodeId, given?: Address): void {
     const address = given ?? this.placeOf(id)
-    if (address === undefined) return
-    this.peers.set(id, address)
-    this.outsiders.delete(id)
-    if (!this.hosts.has(address.host)) {
+    this.known.introduce(id, address)
+    if (address !== undefined && !this.hosts.has(address.host)) {
       const addresses = isIP(address.host) === 0 ? [] : [address.host]
       this.hosts.set(address.host, { addresses, lookedUpMs: -Infinity })
     }
   }
 
   isPeer(id: NodeId): boolean {
-    return this.peers.has(id)
+    return this.known.placeOfPeer(id) !== undefined
   }
 
   /** Returns the address of a peer or a cached outsider. */
   addressOf(id: NodeId): Address | undefined {
-    return this.peers.get(id) ?? this.outsiders.get(id)
+    return this.known.placeOf(id)
   }
 
   /** Returns a host's cached IP addresses, and refreshes them in the background if they are old. */
@@ -68,21 +63,16 @@ export class AddressBook {
     return known.addresses
   }
 
-  /** Whether a source address matches a peer's address. Omit `port` to accept any source port. */
-  isFrom(id: NodeId, host: string, port?: number): boolean {
-    const address = this.peers.get(id)
-    if (address === undefined || (port !== undefined && port !== address.port)) return false
-    return this.numericOf(address.host).includes(host)
+  /** Whether a source address is that of a peer. */
+  isFrom(id: NodeId, source: Address, carrier: Carrier): boolean {
+    const address = this.known.placeOfPeer(id)
+    if (address === undefined) return false
+    return this.numericOf(address.host).some((host) => isFromPlace({ host, port: address.port }, source, carrier))
   }
 
-  /** Caches an outsider's address, evicting the least recently seen one at the limit. */
-  learn(id: NodeId, host: string, port: number): void {
-    const known = this.outsiders.get(id)
-    this.outsiders.delete(id)
-    this.outsiders.set(id, known?.host === host && known.port === port ? known : { host, port })
-    if (this.outsiders.size <= this.maxOutsiders) return
-    const [oldest] = this.outsiders.keys()
-    this.outsiders.delete(oldest!)
+  /** Caches an outsider's address for replies. */
+  learn(id: NodeId, source: Address): void {
+    this.known.learn(id, source)
   }
 
   private lookUp(name: string, done?: () => void): void {

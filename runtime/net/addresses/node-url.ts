@@ -1,7 +1,7 @@
 import { isIP } from 'node:net'
 import type { Address } from '../../../sim/machine/machine.ts'
 import { formatAddress } from './address-book.ts'
-import { MAX_NAME_BYTES } from '../header.ts'
+import { MAX_NAME_BYTES } from '../../../sim/sockets/sizes.ts'
 
 /** A node's URL scheme. With `https`, traffic between nodes also uses TLS. */
 export type NodeScheme = 'http' | 'https'

@@ -1,8 +1,9 @@
 import type { Socket } from 'node:net'
 import type { Millis } from '../../../sim/machine/machine.ts'
 import type { HostLimits } from '../limits.ts'
-import { FrameKind, FrameReader, frameOf, type PartialBytes } from '../frames.ts'
+import { FrameReader, type PartialBytes } from '../frames.ts'
 import type { ClusterLabel } from '../cluster-label.ts'
+import { Receipts } from './receipts.ts'
 
 const HANDSHAKE_FRAME_BYTES = 256
 /** Frames are joined into writes of about this size. */
@@ -12,7 +13,6 @@ const SLOWEST_BYTES_PER_MS = 4
 /** On a bandwidth-limited link, data is sent in chunks that each take this long. */
 const CHUNK_MS = 50
 const LONGEST_TIMER_MS = 2 ** 31 - 1
-const ALIVE = frameOf(FrameKind.alive, new Uint8Array(0))
 
 /** Receives a connection's events. */
 export interface ConnectionListener {
@@ -20,6 +20,8 @@ export interface ConnectionListener {
   readonly onFrame: (connection: Connection, kind: number, content: Uint8Array) => boolean
   /** Called once when the connection closes for any reason. */
   readonly onClosed: (connection: Connection, reason: string) => void
+  /** Called when the connection has a receipt to send, and no message that could carry it. */
+  readonly keepAlive: (connection: Connection) => void
   readonly isBusy: () => boolean
   /** Called before any bytes are written to the socket. */
   readonly beforeLeaving: (() => void) | undefined
@@ -37,6 +39,7 @@ export class Connection {
   afterLabel: (() => void) | undefined
   /** The number of messages not yet handed to the operating system. */
   unsent = 0
+  readonly receipts = new Receipts(() => this.listener.keepAlive(this))
   /** The size of the frames not yet written to the socket. */
   private waitingBytes = 0
   private readonly listener: ConnectionListener
@@ -77,9 +80,23 @@ export class Connection {
     return this.from
   }
 
+  /** The number of messages that the peer has not received yet. A peer of release 0.8 or earlier does not say. */
+  get unreceived(): number {
+    return this.receipts.outstanding ?? this.unsent
+  }
+
+  /** Completes the handshake. */
+  open(): void {
+    this.isOpen = true
+    this.control(this.receipts.take())
+  }
+
   /** Queues a message. `holdMs` delays it and all later messages, and `bytesPerSecond` limits its rate. */
   send(frame: Uint8Array, holdMs: Millis, bytesPerSecond = Infinity): void {
     if (this.isClosed) return
+    // The receipt goes first, so that a machine which gets a reply finds its request gone from the outbox.
+    if (this.receipts.isOwed) this.live(holdMs)
+    this.receipts.sent()
     this.unsent++
     this.waitingBytes += frame.length
     const bytes = this.waitingBytes + this.socket.writableLength
@@ -96,11 +113,13 @@ export class Connection {
     return this.isOpen && !this.isClosed && isQuiet && nowMs - this.wroteMs >= this.limits.keepAliveMs
   }
 
-  /** Sends a keep-alive, which can be delayed like a message. */
+  /** Sends a keep-alive, which is also a receipt, and can be delayed like a message. */
   live(holdMs: Millis): void {
-    this.waitingBytes += ALIVE.length
-    if (holdMs > 0) this.hold(ALIVE, holdMs, 0)
-    else this.enqueue(ALIVE, 0)
+    if (this.socket.writableEnded) return
+    const frame = this.receipts.take()
+    this.waitingBytes += frame.length
+    if (holdMs > 0 || this.held.length > 0) this.hold(frame, holdMs, 0)
+    else this.enqueue(frame, 0)
   }
 
   /** Queues a handshake frame, which does not count as a message. */
@@ -161,6 +180,7 @@ export class Connection {
   private release(): void {
     clearImmediate(this.flushing)
     clearTimeout(this.holding)
+    this.receipts.stop()
     this.pending = []
     this.held = []
     this.reader.clear()

@@ -1,6 +1,6 @@
 import { type Socket, isIP } from 'node:net'
 import type { Address, NodeId, Tagged } from '../../../sim/machine/machine.ts'
-import { decodeMessage } from '../../../sim/encoding/wire.ts'
+import { countBreaks, reconnectDelayMs } from '../../../sim/sockets/reconnection.ts'
 import { formatAddress, numericHost } from '../addresses/address-book.ts'
 import { Connection, type ConnectionListener } from './connection.ts'
 import { FRAME_HEADER_BYTES, finishFrame, frameOf, FrameKind, type PartialBytes } from '../frames.ts'
@@ -19,8 +19,6 @@ const TICK_MS = 100
 const STALL_MS = 1_000
 /** After this many refusals, stop assuming that the peer is about to connect to this node. */
 const MAX_REFUSALS = 3
-/** Shorter connections count as failed attempts, so two processes with one name back off instead of looping. */
-const LASTING_MS = 1_000
 /** How long a graceful close waits for pending output. */
 const LINGER_MS = 1_000
 
@@ -110,7 +108,14 @@ export class Streams implements ConnectionListener {
     }
   }
 
+  /** The number of messages that a node has not received yet. */
   outboxLength(to: NodeId): number {
+    const peer = this.peers.get(to)
+    return peer === undefined ? 0 : (peer.connection?.unreceived ?? peer.kept.length)
+  }
+
+  /** The number of messages for a node that the operating system has not taken yet. */
+  unsentTo(to: NodeId): number {
     const peer = this.peers.get(to)
     return peer === undefined ? 0 : (peer.connection?.unsent ?? peer.kept.length)
   }
@@ -227,10 +232,9 @@ export class Streams implements ConnectionListener {
       this.peers.delete(peer.id)
       return
     }
-    const [firstMs, longestMs] = this.context.limits.backoffMs
-    const backoffMs = Math.min(longestMs, firstMs * 2 ** Math.min(20, peer.attempts - 1))
+    const delayMs = reconnectDelayMs(this.context.limits.backoffMs, peer.attempts, Math.random())
     clearTimeout(peer.retry)
-    peer.retry = setTimeout(() => this.dial(peer), backoffMs * (0.5 + Math.random() / 2))
+    peer.retry = setTimeout(() => this.dial(peer), delayMs)
   }
 
   private accept(socket: Socket): void {
@@ -246,7 +250,7 @@ export class Streams implements ConnectionListener {
 
   onFrame(connection: Connection, kind: number, content: Uint8Array): boolean {
     if (connection.isOpen && kind === FrameKind.message) this.onMessage(connection, content)
-    else if (connection.isOpen && kind === FrameKind.alive) return true
+    else if (connection.isOpen && kind === FrameKind.alive) connection.receipts.heard(content)
     else if (connection.isOpen ? kind === FrameKind.label : connection.afterLabel !== undefined)
       this.onLabel(connection, content)
     else if (!connection.isOpen && (kind === FrameKind.hello || kind === FrameKind.welcome))
@@ -301,25 +305,25 @@ export class Streams implements ConnectionListener {
   private onMessage(connection: Connection, content: Uint8Array): void {
     const { context } = this
     const { id } = this.connections.get(connection)!
-    const decoded = decodeMessage(
-      content,
-      context.types.schemaFor('stream', context.book.isPeer(id), this.isAuthenticated),
-    )
+    const decoded = context.types.admit(content, 'stream', context.book.isPeer(id), this.isAuthenticated)
+    connection.receipts.received()
     this.received.bytes += content.length
     if (decoded.ok) {
       this.received.messages++
       context.listener.received(id, decoded.message, content)
-    } else context.drops.count('not a valid message', remoteAddressOf(connection), decoded.reason)
+    } else if (decoded.breaksStream) this.refuse(connection, 'not a valid message', decoded.reason)
+    else context.drops.count('not a valid message', remoteAddressOf(connection), decoded.reason)
   }
 
   /** Handles an incoming handshake. It replaces any existing connection, unless it is stale or our own attempt wins. */
   private onHello(connection: Connection, greeting: Greeting): void {
     const { book, cluster, faults, reserved, self } = this.context
     const { from, hasLabel } = greeting
+    const source = { host: numericHost(connection.remote.host ?? ''), port: connection.remote.port ?? 0 }
     if (
       !this.isProved(connection, from) ||
       reserved.has(from) ||
-      (!this.isAuthenticated && book.isPeer(from) && !book.isFrom(from, numericHost(connection.remote.host ?? '')))
+      (!this.isAuthenticated && book.isPeer(from) && !book.isFrom(from, source, 'stream'))
     ) {
       this.refuse(connection, 'not the sender it claims to be', from)
       return
@@ -403,7 +407,9 @@ export class Streams implements ConnectionListener {
     this.connections.set(connection, peer)
     const { kept } = peer
     Object.assign(peer, { status: 'up', upSinceMs: performance.now(), connection, incarnation, attempts: 0, kept: [] })
-    connection.isOpen = true
+    connection.open()
+    // The other end must see this connection open, even if this end breaks it within the same turn.
+    connection.flush()
     for (const { frame, message } of kept) this.write(peer, connection, frame, message)
     this.context.listener.peerChanged(peer.id, 'up')
     if (this.isClosed) connection.end()
@@ -417,7 +423,7 @@ export class Streams implements ConnectionListener {
       for (let count = 0; count < connection.unsent; count++) this.context.drops.count('stream broke', peer.id, reason)
       peer.connection = undefined
       peer.status = 'down'
-      peer.breaks = performance.now() - peer.upSinceMs < LASTING_MS ? peer.breaks + 1 : 1
+      peer.breaks = countBreaks(peer.breaks, performance.now() - peer.upSinceMs)
       peer.attempts = peer.breaks
       this.dialLater(peer)
       this.context.listener.peerChanged(peer.id, 'down')
@@ -443,11 +449,14 @@ export class Streams implements ConnectionListener {
     this.tickedMs = nowMs
     for (const [connection, peer] of this.connections) {
       connection.tick(nowMs, hasListened)
-      if (peer === undefined || !connection.isIdle(nowMs)) continue
-      const hold = this.context.faults?.frame(peer.id, undefined) ?? 0
-      if (hold === 'cut') connection.fail('cut')
-      else connection.live(hold)
+      if (peer !== undefined && connection.isIdle(nowMs)) this.keepAlive(connection)
     }
+  }
+
+  keepAlive(connection: Connection): void {
+    const hold = this.context.faults?.frame(this.connections.get(connection)!.id, undefined) ?? 0
+    if (hold === 'cut') connection.fail('cut')
+    else connection.live(hold)
   }
 }
 

@@ -4,6 +4,7 @@ import { ByteReader } from './bytes.ts'
 import { OUTPUT_KINDS } from './digest.ts'
 import { ANSWER_KINDS, FIRST_ANSWER, INPUT_KINDS, RETURNED, THREW } from './event-writer.ts'
 import {
+  MILLISECONDS_VERSION,
   RecordKind,
   type RecordedEvent,
   type RecordedInput,
@@ -16,10 +17,13 @@ import {
 export function eventsOf(
   head: SegmentHead,
   blocks: readonly Uint8Array[],
+  version: number,
 ): { readonly events: readonly RecordedEvent[]; readonly ended: string | undefined } {
   const events: RecordedEvent[] = []
   let ended: string | undefined
-  let { nowUs, wallClock, firstEvent: number } = head
+  let { nowUs, firstEvent: number } = head
+  let wallUs = Math.round(head.wallClock * 1000)
+  const wallUnitUs = version <= MILLISECONDS_VERSION ? 1000 : 1
   for (const block of blocks) {
     const reader = new ByteReader(block)
     while (!reader.isAtEnd && ended === undefined) {
@@ -33,10 +37,10 @@ export function eventsOf(
       } else if (kind === RecordKind.input) {
         const inputKind = INPUT_KINDS[reader.byte()]
         nowUs += reader.signed()
-        wallClock += reader.signed()
+        wallUs += wallUnitUs * reader.signed()
         const input = inputOf(inputKind, reader)
         const outcome = input.kind === 'synced' ? { steps: [], threw: undefined } : undefined
-        events.push({ number: number++, nowUs, wallClock, input, outcome })
+        events.push({ number: number++, nowUs, wallClock: wallUs / 1000, input, outcome })
       } else throw new RangeError(`expected the start of an event, but found a record of kind ${kind}`)
     }
   }

@@ -52,7 +52,7 @@ export class EventWriter {
     const nowUs = Math.round(now * 1000)
     out.pair(RecordKind.input, INPUT.get(input.kind)!)
     out.signed(nowUs - this.nowUs)
-    out.signed(wallClock - this.wallClock)
+    out.signed(Math.round(wallClock * 1000) - Math.round(this.wallClock * 1000))
     this.nowUs = nowUs
     this.wallClock = wallClock
     switch (input.kind) {

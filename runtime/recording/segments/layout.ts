@@ -12,8 +12,10 @@ import type { TimerLook } from '../../host/incarnation/input-tap.ts'
  * effect, and digests of its outputs.
  */
 export const MAGIC = 'PTREC'
-export const FORMAT_VERSION = 4
-/** An older version with the same layout, whose nodes used correlated random streams. */
+export const FORMAT_VERSION = 5
+/** Up to this version, the events' wall clock is in whole milliseconds, and not in microseconds. */
+export const MILLISECONDS_VERSION = 4
+/** The oldest version that can be read. Its nodes used correlated random streams. */
 export const RELATED_STREAMS_VERSION = 3
 export const PREAMBLE_BYTES = MAGIC.length + 1
 
@@ -33,7 +35,7 @@ export interface SegmentHead {
   readonly segment: number
   /** The number of the segment's first event in its incarnation, from 1. */
   readonly firstEvent: number
-  /** The base for the first event's time deltas: monotonic microseconds and wall-clock milliseconds. */
+  /** The base for the first event's time deltas: monotonic microseconds, and the wall clock. */
   readonly nowUs: number
   readonly wallClock: Millis
   /** Not stored, but derived from the format version. */

@@ -44,10 +44,10 @@ export function readSegment(path: string): Segment | undefined {
   }
   if (bytes.toString('latin1', 0, MAGIC.length) !== MAGIC) throw damaged(path, 'it has no recording header')
   const version = bytes[MAGIC.length]!
-  if (version !== FORMAT_VERSION && version !== RELATED_STREAMS_VERSION) {
+  if (version < RELATED_STREAMS_VERSION || version > FORMAT_VERSION) {
     throw new UsageError(
       'recording-version',
-      `${path} has format version ${version}, but this release reads versions ${RELATED_STREAMS_VERSION} and ${FORMAT_VERSION}. Replay it with the release of Petrel that recorded it.`,
+      `${path} has format version ${version}, but this release reads versions ${RELATED_STREAMS_VERSION} to ${FORMAT_VERSION}. Replay it with the release of Petrel that recorded it.`,
     )
   }
   const { blocks, tornBytes, damagedAt } = blocksOf(bytes, PREAMBLE_BYTES)
@@ -56,7 +56,7 @@ export function readSegment(path: string): Segment | undefined {
   if (first === undefined) return undefined
   const { head, imageBytes } = readPart(path, () => beginningOf(first))
   const image = (): SegmentImage => readPart(path, () => deserialize(imageBytes) as SegmentImage)
-  const part = readPart(path, () => eventsOf(head, rest))
+  const part = readPart(path, () => eventsOf(head, rest, version))
   return {
     path,
     head: version === RELATED_STREAMS_VERSION ? { ...head, relatedStreams: true } : head,

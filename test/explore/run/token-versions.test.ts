@@ -21,14 +21,14 @@ test('tokens derived from a version 1 token keep that version', () => {
   expect(readToken(raftKv, writeToken(raftKv, { ...old, plan })).plan).toEqual(plan)
 })
 
-test('the seed of a version 1 token now draws different operations and gives a version 2 token', () => {
+test('the seed of a version 1 token now draws different operations and gives a version 7 token', () => {
   const plan = planRun(raftKv, old.seed, old.plan.settings)
   const written = writeToken(raftKv, { ...old, plan })
   expect(plan.operations).not.toEqual(old.plan.operations)
-  expect(written).toMatch(/^v2\./)
+  expect(written).toMatch(/^v7\./)
   expect(readToken(raftKv, written).plan).toEqual(plan)
 })
 
 test('a token of a later version is refused', () => {
-  expect(() => readToken(raftKv, token.replace('v1', 'v7'))).toThrow('this release reads v1 to v6')
+  expect(() => readToken(raftKv, token.replace('v1', 'v8'))).toThrow('this release reads v1 to v7')
 })

@@ -80,9 +80,9 @@ describe('a fault that selects messages', () => {
       checkpoints: thinCheckpoints(checkpoints),
     }
     const tokenOf = (change: Partial<RunPlan>): string =>
-      writeToken(paxos, { ...content, plan: { ...plan, ...change } })
+      writeToken(paxos, { ...content, plan: { ...plan, settings: paxos.defaults, ...change } })
     expect(tokenOf({})).toMatch(/^v5\./)
-    expect(executeRun(paxos, readToken(paxos, tokenOf({})).plan).traceHash).toBe(traceHash)
+    expect(executeRun(paxos, readToken(paxos, tokenOf(plan)).plan).traceHash).toBe(traceHash)
     expect(tokenOf({ faults: [] })).toMatch(/^v2\./)
     expect(tokenOf({ faults: [], forks: [{ kind: 'inject', atEvent: 9, fault: plan.faults[0]! }] })).toMatch(/^v5\./)
     expect(readToken(paxos, tokenOf({ relatedStreams: true })).plan.relatedStreams).toBe(true)

@@ -59,6 +59,13 @@ test.each<[string, Variant, RegExp]>([
   ['an oversized datagram', sends('n2', { text: 'x'.repeat(70_000) }), /too large for a datagram/],
   ['a class instance', sends('n2', { at: new Date(0) }), /class instance cannot be encoded/],
   ['a message that its schema rejects', answerSchema({ id: z.string() }), /"answer".*expected string/],
+  [
+    'a client that was introduced without an address',
+    { protocol: CLOSED, atStart: (ctx) => ctx.introduce('c1') },
+    /open: true/,
+  ],
+  ['a Buffer', sends('n2', { file: { bytes: Buffer.from('hi') } }), /another value or class in its field "file.bytes"/],
+  ['a value that a schema transforms', answerSchema({ id: z.int().transform(String) }), /another value.*"id"/],
   ['a field that a schema strips', answerSchema({}), /without its field "id"/],
 ])('a sweep warns of %s', (_, variant, warning) => {
   expect(warningsOf(variant)).toEqual([expect.stringMatching(warning)])
@@ -66,8 +73,8 @@ test.each<[string, Variant, RegExp]>([
 
 test.each<[string, Variant]>([
   ['a correct protocol', { ...answerSchema({ id: z.int() }), ...sends('n2', {}) }],
+  ['a default that a schema adds', answerSchema({ id: z.int(), more: z.int().default(1) })],
   ['clients that are peers', { protocol: CLOSED, clientsArePeers: true, ...sends('c1', {}) }],
-  ['a client that was introduced', { protocol: CLOSED, atStart: (ctx) => ctx.introduce('c1') }],
 ])('a sweep does not warn of %s', (_, variant) => {
   expect(warningsOf(variant)).toEqual([])
 })

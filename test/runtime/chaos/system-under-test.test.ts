@@ -33,7 +33,7 @@ test('the topology differs from simulation only in having doubled timeouts', () 
     },
   }
   const { plan } = systemUnderTest({ scenario, seed: 3, settings: raftKv.defaults, strategy: 'cycles' })
-  expect(inputs.at(-1)).toEqual({ settings: raftKv.defaults, operations: plan.operations, timeoutFactor: 2 })
+  expect(inputs.at(-1)).toEqual({ settings: plan.settings, operations: plan.operations, timeoutFactor: 2 })
 })
 
 test('nodes that join later are known from the start, keyed by their spawn index', () => {

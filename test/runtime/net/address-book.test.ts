@@ -29,18 +29,24 @@ describe('an address book', () => {
   test('recognizes peers by address and port, resolving host names', async () => {
     const book = new AddressBook({ n1: { host: '10.0.0.1', port: 7 }, n2: { host: 'localhost', port: 8 } }, 10)
     await book.ready()
-    expect([book.isFrom('n1', '10.0.0.1', 7), book.isFrom('n1', '10.0.0.1')]).toEqual([true, true])
-    expect([book.isFrom('n1', '10.0.0.1', 9), book.isFrom('n1', '10.0.0.2'), book.isFrom('n3', '10.0.0.1')]).toEqual([
-      false,
-      false,
-      false,
-    ])
-    expect(book.isFrom('n2', '127.0.0.1', 8) || book.isFrom('n2', '::1', 8)).toBe(true)
+    expect([
+      book.isFrom('n1', { host: '10.0.0.1', port: 7 }, 'datagram'),
+      book.isFrom('n1', { host: '10.0.0.1', port: 50_000 }, 'stream'),
+    ]).toEqual([true, true])
+    expect([
+      book.isFrom('n1', { host: '10.0.0.1', port: 9 }, 'datagram'),
+      book.isFrom('n1', { host: '10.0.0.2', port: 50_000 }, 'stream'),
+      book.isFrom('n3', { host: '10.0.0.1', port: 50_000 }, 'stream'),
+    ]).toEqual([false, false, false])
+    expect(
+      book.isFrom('n2', { host: '127.0.0.1', port: 8 }, 'datagram') ||
+        book.isFrom('n2', { host: '::1', port: 8 }, 'datagram'),
+    ).toBe(true)
   })
 
   test('learns the addresses of non-peers and evicts the least recently seen, but never a peer', () => {
     const book = new AddressBook({ n1: { host: '10.0.0.1', port: 7 } }, 2)
-    for (const id of ['c1', 'c2', 'c1', 'c3']) book.learn(id, '127.0.0.1', 1)
+    for (const id of ['c1', 'c2', 'c1', 'c3']) book.learn(id, { host: '127.0.0.1', port: 1 })
     expect(['n1', 'c1', 'c2', 'c3'].map((id) => book.addressOf(id)?.host)).toEqual([
       '10.0.0.1',
       '127.0.0.1',
@@ -57,10 +63,10 @@ describe('an address book', () => {
       expect(book.isPeer(id)).toBe(false)
       book.introduce(id)
     }
-    expect([book.isPeer('at nine'), book.isFrom('at nine', '10.0.0.9', 9), book.isPeer('nowhere')]).toEqual([
-      true,
-      true,
-      false,
-    ])
+    expect([
+      book.isPeer('at nine'),
+      book.isFrom('at nine', { host: '10.0.0.9', port: 9 }, 'datagram'),
+      book.isPeer('nowhere'),
+    ]).toEqual([true, true, false])
   })
 })

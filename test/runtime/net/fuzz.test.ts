@@ -10,7 +10,6 @@ import { headerOf, seal, unseal } from '../../../runtime/net/header.ts'
 import { MessageTypes } from '../../../runtime/net/message-types.ts'
 import { encodePlain } from '../../../sim/encoding/encoding.ts'
 import type { PlainData } from '../../../sim/machine/machine.ts'
-import { decodeMessage } from '../../../sim/encoding/wire.ts'
 
 const SEED = { seed: 20_261_121, numRuns: 2_000 }
 const schemas = raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema)
@@ -67,7 +66,7 @@ describe('arbitrary network input', () => {
     let valid = 0
     fc.assert(
       fc.property(fc.oneof(fc.uint8Array({ maxLength: 300 }), damaged), (bytes) => {
-        const decoded = decodeMessage(bytes, types.schemaFor('datagram', true))
+        const decoded = types.admit(bytes, 'datagram', true)
         if (decoded.ok) {
           valid++
           const schema = schemas[decoded.message.type as RaftMessage['type']]

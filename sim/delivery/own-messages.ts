@@ -1,0 +1,38 @@
+import { EventKind } from '../events/event-queue.ts'
+import type { Tagged } from '../machine/machine.ts'
+import type { SimulatedNode } from '../node/node.ts'
+import { BURST_EVENTS } from '../sockets/burst.ts'
+import type { DeliveryHost } from './delivery-host.ts'
+
+/** The time that a burst of events takes, so that a node which keeps sending to itself does not stop the clock. */
+const BURST_US = 1_000
+
+/**
+ * The datagrams and stream messages that a node sends to itself under the socket rules. A real node queues them in
+ * order and by reference, so no fault, encoding or size limit applies.
+ */
+export class OwnMessages {
+  private readonly host: DeliveryHost
+  /** By node index: when its latest message arrives, and the incarnation that has seen `up` for its own stream. */
+  private readonly lastArrivalUs: number[] = []
+  private readonly announcedTo: number[] = []
+
+  constructor(host: DeliveryHost) {
+    this.host = host
+  }
+
+  send({ index, incarnation }: SimulatedNode, message: Tagged, number: number, cause: number): void {
+    const { nowUs, eventsNow, queue } = this.host
+    const atUs = Math.max(this.lastArrivalUs[index] ?? 0, nowUs + (eventsNow < BURST_EVENTS ? 0 : BURST_US))
+    this.lastArrivalUs[index] = atUs
+    queue.push(atUs, EventKind.deliver, index, incarnation, index, number, cause, message)
+  }
+
+  /** Reports `up` before a process gets its first stream message. Returns whether the process has survived that. */
+  announceStream(node: SimulatedNode): boolean {
+    if (this.announcedTo[node.index] === node.incarnation) return true
+    this.announcedTo[node.index] = node.incarnation
+    this.host.handlers.peerChanged(node, node, 'up')
+    return node.up
+  }
+}

@@ -1,0 +1,31 @@
+import { afterEach, expect, test, vi } from 'vitest'
+import { FRAME_HEADER_BYTES } from '../../../runtime/net/frames.ts'
+import { Receipts } from '../../../runtime/net/streams/receipts.ts'
+
+const contentOf = (receipts: Receipts) => receipts.take().subarray(FRAME_HEADER_BYTES)
+
+afterEach(() => void vi.useRealTimers())
+
+test('a receipt that no reply has carried is sent by itself', () => {
+  vi.useFakeTimers()
+  const sender = new Receipts(() => {})
+  const receiver: Receipts = new Receipts(() => sender.heard(contentOf(receiver)))
+  receiver.heard(contentOf(sender))
+  sender.sent()
+  sender.sent()
+  receiver.received()
+  expect(sender.outstanding).toBe(2)
+  vi.runAllTimers()
+  expect(sender.outstanding).toBe(1)
+})
+
+test.each([
+  ['a message', (receipts: Receipts) => receipts.received()],
+  ['an empty keep-alive', (receipts: Receipts) => receipts.heard(new Uint8Array(0))],
+])('a peer that opens with %s is of an earlier release, and neither sends nor gets receipts', (_name, open) => {
+  const receipts = new Receipts(() => {})
+  receipts.sent()
+  open(receipts)
+  receipts.received()
+  expect([receipts.outstanding, receipts.isOwed]).toEqual([undefined, false])
+})
