@@ -119,5 +119,5 @@ export const broker: Scenario = {
     ...brokerSightings,
   ],
   evidence: 0.6,
-  real: { looksInside: true },
+  real: { socketRules: true, looksInside: true },
 }

@@ -159,4 +159,5 @@ export const chord: Scenario = {
     ...chordSightings,
   ],
   evidence: 120 / 240,
+  real: { socketRules: true },
 }

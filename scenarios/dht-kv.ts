@@ -1,4 +1,5 @@
 import type {
+  AdjustablePlan,
   NodeSpec,
   PlannedOperation,
   Scenario,
@@ -6,28 +7,42 @@ import type {
   Settings,
   Topology,
 } from '../explore/scenario/scenario.ts'
+import { DHT_KV_PROTOCOL, DHT_PARAMETERS, dhtKvOptions } from '../nodes/deployments/dht-kv.ts'
+import { DEFAULT_TOKENS, majorityQuorums, RING_LIMITS, RING_REVISION, ringPeers } from '../nodes/deployments/ring.ts'
+import { scaleTime } from '../nodes/deployments/scale-time.ts'
 import { dhtBugs, dhtNodeWithBug } from '../nodes/dht/bugs/index.ts'
 import { dhtClient, type DhtOperation, type Wish } from '../nodes/dht/client.ts'
-import type { DhtOptions } from '../nodes/dht/state/dht.ts'
+import { defaultDhtOptions, type DhtOptions } from '../nodes/dht/state/dht.ts'
 import { foundedDisks } from '../nodes/dht/membership/founding.ts'
 import { countedIsHeld } from '../nodes/dht/properties/acknowledged.ts'
 import { dhtInvariants } from '../nodes/dht/properties/invariants.ts'
 import { clientsServed, noGhosts, replicasEqual, ringsAgree, ringSettles } from '../nodes/dht/properties/liveness.ts'
 import { dhtMoments } from '../nodes/dht/properties/moments.ts'
 import { dhtProtocol } from '../nodes/dht/messages/protocol.ts'
-import { nothingLost, readsAreTrue, seesWrites, finalReadsAreComplete } from '../nodes/dht/properties/sees-writes.ts'
+import {
+  nothingLost,
+  readsAreTrue,
+  seesWrites,
+  finalReadsAreComplete,
+  returnedKeysAreRead,
+} from '../nodes/dht/properties/sees-writes.ts'
 import { dhtSightings } from '../nodes/dht/properties/sightings.ts'
-import type { Random } from '../sim/machine/machine.ts'
+import type { NodeId, Random } from '../sim/machine/machine.ts'
 import { describeBugs } from '../nodes/planted-bug.ts'
 import { dhtNodeWords } from './summaries/dht.ts'
 import { suspicionProperties } from '../nodes/dht/properties/suspicion.ts'
 import { choicesFor, FINAL_READS_AFTER_MS, withHandoverRaces } from './plans/handover-races.ts'
 import { reportedDhtBugs } from './reported-bugs/dht.ts'
 import { plantReportedBug } from './reported-bugs/reported-bug.ts'
+import { chooserOf } from '../explore/scenario/topology.ts'
+import { type ConfiguredNode, deployedSeeds, hasDeployedSettings } from './deployed.ts'
+import { withRemovedNode } from './plans/removed-node.ts'
 
 const DEFAULTS = { nodes: 6, clients: 3, operations: 240, durationMs: 16_000 }
 const CALM_AT = 0.45
 const SUSPECT_AFTER_MS = 1_000
+/** Deployed nodes then suspect each other after the same time as the varied ones. */
+const TIME_SCALE = SUSPECT_AFTER_MS / DHT_PARAMETERS.SUSPECT_AFTER
 const KEYS = ['apple', 'birch', 'cedar', 'daisy', 'elder', 'ferns', 'grass', 'hazel']
 const KEY_COUNTS = [1, 3, 8]
 /** Each client draws its write fraction. Some writes are deletes, and some are blind: they carry no read context. */
@@ -58,6 +73,11 @@ const QUORUMS = [
   { replicas: 1, writeQuorum: 1, readQuorum: 1, ownWrites: 1 },
 ] as const
 
+type RingChange = 'join' | 'add' | 'leave'
+const VARIED_CHANGES: readonly RingChange[] = ['join', 'join', 'add', 'leave']
+/** A deployed node exits when it has left, so nobody adds it again. */
+const DEPLOYED_CHANGES: readonly RingChange[] = ['join', 'join', 'join', 'leave']
+
 const LATE_OPERATIONS = 40
 const LATE_EVERY_MS = 60
 
@@ -65,9 +85,11 @@ function workload(
   client: number,
   count: number,
   random: Random,
-  { durationMs, nodes }: Settings,
+  settings: Settings,
   choose: ScenarioInput['choose'],
 ): readonly Omit<PlannedOperation, 'id' | 'client'>[] {
+  const { durationMs, nodes } = settings
+  const actions = hasDeployedSettings({ settings, choose }) ? DEPLOYED_CHANGES : VARIED_CHANGES
   const spacingMs = (durationMs * LAST_OPERATION_AT) / count
   const writeShare = random.pick(WRITE_SHARES)
   const keys = KEYS.slice(0, random.pick(KEY_COUNTS))
@@ -76,7 +98,7 @@ function workload(
     const atMs = Math.round(1_000 * spacingMs * (place + random.float())) / 1_000
     const changes = nodes > STAYING && random.chance(CHANGES) && atMs < durationMs * LAST_CHANGE_AT
     const input = changes
-      ? change(random, nodes, givesUp)
+      ? change(random, actions, nodes, givesUp)
       : drawRequest(random, writeShare, keys, `${client + 1}.${place + 1}`)
     return { atMs, input }
   })
@@ -87,9 +109,9 @@ function lossOf(choose: ScenarioInput['choose']): 'a disk' | 'a live member' | '
   return choose('quorums', QUORUMS).replicas === 1 ? 'nothing' : choose('loss', ['a disk', 'a live member'] as const)
 }
 
-function change(random: Random, nodes: number, givesUp: boolean): Wish {
+function change(random: Random, actions: readonly RingChange[], nodes: number, givesUp: boolean): Wish {
   if (givesUp && random.chance(0.3)) return { action: 'remove', node: GIVEN_UP }
-  const action = random.pick(['join', 'join', 'add', 'leave'] as const)
+  const action = random.pick(actions)
   return { action, node: `n${random.integer(STAYING + 1, nodes)}` }
 }
 
@@ -104,20 +126,28 @@ function createServer(configuration: Parameters<typeof dhtNodeWithBug>[0]): Retu
   return plantReportedBug(dhtNodeWithBug(configuration), reportedDhtBugs, configuration.bug)
 }
 
-/** `changed` overrides the options of all nodes, and `ofJoiners` those of the nodes that are not yet members. */
-export function dhtKvTopology(
-  input: ScenarioInput,
-  changed: Partial<DhtOptions> = {},
-  ofJoiners: Partial<DhtOptions> = {},
-): Topology {
-  const { settings, operations, timeoutFactor = 1 } = input
-  const choose = choicesFor(input)
-  const servers = Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`)
-  const tokens = choose('tokens', [1, 2, 3])
-  const options: Partial<DhtOptions> = {
-    seeds: servers.slice(0, 2),
+function serversOf({ nodes }: Settings): readonly NodeId[] {
+  return Array.from({ length: nodes }, (_, place) => `n${place + 1}`)
+}
+
+function deployedOptions({ settings, choose, timeoutFactor = 1 }: ScenarioInput, id: NodeId): DhtOptions {
+  const options = dhtKvOptions({
+    seeds: deployedSeeds(id, serversOf(settings), choose),
+    tokens: DEFAULT_TOKENS,
+    parameters: { ...DHT_PARAMETERS, ...majorityQuorums(choose('quorums', QUORUMS).replicas) },
+    revision: RING_REVISION,
+  })
+  return scaleTime(options, TIME_SCALE * timeoutFactor)
+}
+
+/** Nodes join only when a client asks them to, and stay up when they have left, so that they can join again. */
+function variedOptions({ settings, choose, timeoutFactor = 1 }: ScenarioInput): DhtOptions {
+  return {
+    ...defaultDhtOptions,
+    seeds: serversOf(settings).slice(0, 2),
+    joinsAtStart: false,
     exitsWhenGone: false,
-    tokens,
+    tokens: choose('tokens', [1, 2, 3]),
     ...choose('quorums', QUORUMS),
     gossipEveryMs: timeoutFactor * choose('gossip every', [100, 250]),
     suspectAfterMs: timeoutFactor * SUSPECT_AFTER_MS,
@@ -128,26 +158,37 @@ export function dhtKvTopology(
     maxDigestsPerMessage: choose('digests a message', [2, 100]),
     maxItemsPerMessage: choose('items a message', [1, 100]),
     compactAfterBytes: choose('compact after', [2_000, Infinity]),
+    // Short enough for tombstones to be collected within a run. A removed node also gives up after this time.
     collectAfterMs: timeoutFactor * 6_000,
-    ...changed,
   }
+}
+
+/** `changed` overrides the options of all nodes, and `ofJoiners` those of the nodes that are not yet members. */
+export function dhtKvTopology(
+  given: ScenarioInput,
+  changed: Partial<DhtOptions> = {},
+  ofJoiners: Partial<DhtOptions> = {},
+): Topology {
+  const isDeployed = hasDeployedSettings(given)
+  const input = isDeployed ? given : { ...given, choose: choicesFor(given) }
+  const { settings, operations, choose, timeoutFactor = 1 } = input
+  const servers = serversOf(settings)
+  const varied = isDeployed ? undefined : variedOptions(input)
+  const optionsOf = (id: NodeId): DhtOptions => ({ ...(varied ?? deployedOptions(input, id)), ...changed })
   const first = servers.slice(0, choose('first members', [3, 4, settings.nodes]))
-  const disks = foundedDisks(first, tokens, choose('ring', RINGS))
-  const optionsOf = (id: string): Partial<DhtOptions> => (disks.has(id) ? options : { ...options, ...ofJoiners })
-  const node = (id: string): NodeSpec => ({
-    id,
-    role: 'server',
-    machine: () => createServer({ ...optionsOf(id), joinsAtStart: disks.has(id), bug: settings.bug }),
-    upgraded: () =>
-      createServer({
-        ...optionsOf(id),
-        joinsAtStart: disks.has(id),
-        maxItemsPerMessage: 3,
-        retryMs: timeoutFactor * 70,
-        bug: settings.bug,
-      }),
-    ...(disks.has(id) ? { disk: disks.get(id)! } : {}),
-  })
+  const disks = foundedDisks(first, optionsOf('n1').tokens, choose('ring', RINGS))
+  const node = (id: string): ConfiguredNode => {
+    const options = { ...optionsOf(id), ...(disks.has(id) ? { joinsAtStart: true } : ofJoiners), bug: settings.bug }
+    return {
+      id,
+      role: 'server',
+      options,
+      peers: ringPeers(id, options.seeds),
+      machine: () => createServer(options),
+      upgraded: () => createServer({ ...options, maxItemsPerMessage: 3, retryMs: timeoutFactor * 70 }),
+      ...(disks.has(id) ? { disk: disks.get(id)! } : {}),
+    }
+  }
   const serverTimeoutMs = timeoutFactor * choose('server timeout', [400, 1_200])
   const client = (place: number, own: readonly DhtOperation[]): NodeSpec => ({
     id: `c${place + 1}`,
@@ -163,7 +204,10 @@ export function dhtKvTopology(
       }),
   })
   return {
-    protocol: dhtProtocol(choose('transport of contents', ['datagram', 'stream'] as const)),
+    protocol: isDeployed
+      ? DHT_KV_PROTOCOL
+      : dhtProtocol(choose('transport of contents', ['datagram', 'stream'] as const)),
+    deployment: { namesAreAddresses: true, limits: RING_LIMITS },
     nodes: [
       ...servers.map(node),
       ...Array.from({ length: settings.clients }, (_, place) => client(place, operationsOf(operations, place))),
@@ -190,6 +234,14 @@ function lateOperations(firstId: number, index: number): readonly DhtOperation[]
   })
 }
 
+function adjustPlan(plan: AdjustablePlan, seed: number): AdjustablePlan {
+  const { settings } = plan
+  if (!Object.entries(DEFAULTS).every(([name, size]) => settings[name as keyof Settings] === size)) return plan
+  const choose = chooserOf(seed)
+  if (!hasDeployedSettings({ settings, choose })) return withHandoverRaces(plan, seed)
+  return withRemovedNode(plan, seed, serversOf(settings), choose('quorums', QUORUMS).replicas)
+}
+
 /** A Dynamo-style store. By default three clients read and write a few keys while some of six nodes join and leave. */
 export const dhtKv: Scenario = {
   name: 'dht-kv',
@@ -202,10 +254,7 @@ export const dhtKv: Scenario = {
   workload,
   isOperatorCommand: (input) => 'node' in (input as Wish),
   topology: dhtKvTopology,
-  adjustPlan: (plan, seed) =>
-    Object.entries(DEFAULTS).every(([name, size]) => plan.settings[name as keyof Settings] === size)
-      ? withHandoverRaces(plan, seed)
-      : plan,
+  adjustPlan,
   faults: {
     quorumRole: 'server',
     emptyDiskRoles: ['server', 'client'],
@@ -219,6 +268,7 @@ export const dhtKv: Scenario = {
     readsAreTrue,
     nothingLost,
     finalReadsAreComplete(durationMs * CALM_AT + FINAL_READS_AFTER_MS),
+    returnedKeysAreRead(durationMs * CALM_AT + FINAL_READS_AFTER_MS),
     ...suspicionProperties(SUSPECT_AFTER_MS),
     ringsAgree,
     noGhosts,
@@ -229,5 +279,5 @@ export const dhtKv: Scenario = {
   ],
   evidence: 0.6,
   nodeWords: dhtNodeWords,
-  real: { looksInside: true },
+  real: { socketRules: true, looksInside: true },
 }

@@ -1,10 +1,9 @@
 import type { Scenario, ScenarioInput, Topology } from '../explore/scenario/scenario.ts'
 import { checkpointBugs } from '../nodes/distrisearch/bugs/checkpoints.ts'
 import { checkpointClient, type CheckpointOperation } from '../nodes/distrisearch/client/checkpoint-client.ts'
-import { distriSearchProtocol } from '../nodes/distrisearch/messages/protocol.ts'
 import { checkpointSightings } from '../nodes/distrisearch/properties/sightings.ts'
 import { checkpointsAreCuts } from '../nodes/distrisearch/properties/sees-files.ts'
-import { distriSearch } from './distrisearch.ts'
+import { distriSearch, searchProtocolOf } from './distrisearch.ts'
 import { describeBugs } from '../nodes/planted-bug.ts'
 
 /** The client that takes checkpoints, while the others change files. */
@@ -47,7 +46,7 @@ export function withAdministrator(input: ScenarioInput, topology: Topology): Top
   return {
     ...topology,
     // Markers need channels that keep their order.
-    protocol: distriSearchProtocol('stream'),
+    protocol: searchProtocolOf(input, 'stream'),
     nodes: topology.nodes.map((node) =>
       node.id === administrator ? { ...node, machine: () => checkpointClient(client) } : node,
     ),

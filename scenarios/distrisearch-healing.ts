@@ -67,6 +67,8 @@ export const distriSearchHealing: Scenario = {
     searchTopology(input, {
       ...AS_DEPLOYED,
       followsMembers: true,
+      // Tokens before version 7 were recorded without it.
+      keepsDownTimes: input.settings.socketRules === true,
       replaceAfterMs: (input.timeoutFactor ?? 1) * REPLACE_AFTER_MS,
     }),
   properties: (settings) => [

@@ -9,6 +9,8 @@ import type {
   Topology,
 } from '../explore/scenario/scenario.ts'
 import { clientsServedIn } from '../nodes/clients-served.ts'
+import { SEARCH_PROTOCOL } from '../nodes/deployments/distrisearch.ts'
+import { RING_LIMITS, ringPeers } from '../nodes/deployments/ring.ts'
 import type { DhtOptions } from '../nodes/dht/state/dht.ts'
 import { foundedDisks } from '../nodes/dht/membership/founding.ts'
 import { dhtInvariants } from '../nodes/dht/properties/invariants.ts'
@@ -34,7 +36,10 @@ import { raftInvariants, recoverability } from '../nodes/raft/properties/invaria
 import { leaderCommits, leaderKnown } from '../nodes/raft/properties/liveness.ts'
 import { formatServer } from '../nodes/raft/storage/persistence.ts'
 import { embedFiles } from '../sim/machine/embed.ts'
-import type { Random } from '../sim/machine/machine.ts'
+import type { NodeId, Random } from '../sim/machine/machine.ts'
+import type { Protocol, Transport } from '../sim/machine/protocol.ts'
+import type { Deployment } from '../sim/sockets/deployment.ts'
+import { hasDeployedSettings } from './deployed.ts'
 import { describeBugs } from '../nodes/planted-bug.ts'
 import { suspicionProperties } from '../nodes/dht/properties/suspicion.ts'
 import { statusProperties } from '../nodes/distrisearch/properties/statuses.ts'
@@ -66,8 +71,8 @@ const STAYING = 3
 /** Operations stop at this fraction of the run, so that replicas can converge. */
 const LAST_OPERATION_AT = 0.56
 /** The nodes that replicate the registry. They never leave. */
-const VOTERS = 3
-const RINGS = Array.from({ length: 256 }, (_, ring) => ring)
+export const VOTERS = 3
+export const RINGS = Array.from({ length: 256 }, (_, ring) => ring)
 
 /** Half of the runs send file contents by datagram, where an oversized message would never arrive. */
 const MAX_BYTES_PER_MESSAGE = 32_768
@@ -105,22 +110,24 @@ function fileOf(random: Random, client: number): string {
   return `c${client + 1}/${random.pick(FILES)}`
 }
 
+export const SEARCH_DEPLOYMENT: Deployment = { namesAreAddresses: true, limits: RING_LIMITS }
+
 type Features = Pick<
   SearchNodeConfiguration,
-  'catchesUp' | 'ranksGlobally' | 'phiThreshold' | 'computer' | 'replaceAfterMs'
+  'catchesUp' | 'ranksGlobally' | 'phiThreshold' | 'computer' | 'replaceAfterMs' | 'keepsDownTimes'
 > &
   Pick<SearchNodeConfiguration['control'], 'followsMembers'>
 
-export function searchTopology(
-  { settings, operations, choose, timeoutFactor = 1 }: ScenarioInput,
-  { followsMembers = false, ...features }: Features = {},
-): Topology {
+export function searchTopology(input: ScenarioInput, { followsMembers = false, ...features }: Features = {}): Topology {
+  const { settings, choose, timeoutFactor = 1 } = input
   const servers = Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`)
   const tokens = choose('tokens', [1, 2, 3])
   const storage: Partial<DhtOptions> = {
     // If founders leave, a node must be able to find the ring through their successors.
     seeds: followsMembers ? servers : servers.slice(0, 2),
     exitsWhenGone: false,
+    // Tokens before version 7 were recorded without it.
+    keepsQuorumOnLeave: settings.socketRules === true,
     tokens,
     gossipEveryMs: timeoutFactor * choose('gossip every', [200, 400]),
     suspectAfterMs: timeoutFactor * SUSPECT_AFTER_MS,
@@ -159,6 +166,7 @@ export function searchTopology(
     return {
       id,
       role: 'server',
+      peers: ringPeers(id, storage.seeds!, voters),
       machine: () => searchNodeWithBug({ ...shared, storage: options }),
       upgraded: () => searchNodeWithBug({ ...shared, storage: { ...options, maxItemsPerMessage: 10 } }),
       disk: new Map([
@@ -167,20 +175,37 @@ export function searchTopology(
       ]),
     }
   }
+  const { clients, spawn } = searchClients(input, servers)
+  return {
+    protocol: searchProtocolOf(input, choose('transport of contents', ['datagram', 'stream'] as const)),
+    deployment: SEARCH_DEPLOYMENT,
+    nodes: [...servers.map(node), ...clients],
+    // A registry with one or two voters cannot lose any.
+    faults: { lostForGood: voters.length > 2 ? 1 : 0 },
+    spawn,
+  }
+}
+
+/** Some runs have the deployed transports. In the others, gossip and Raft use datagrams. */
+export function searchProtocolOf(input: ScenarioInput, contents: Transport): Protocol {
+  return hasDeployedSettings(input) ? SEARCH_PROTOCOL : distriSearchProtocol(contents)
+}
+
+/** The clients of a run, which send their requests to `servers`. */
+export function searchClients(
+  { settings, operations, choose, timeoutFactor = 1 }: ScenarioInput,
+  servers: readonly NodeId[],
+  avoidsSevered = false,
+): { readonly clients: readonly NodeSpec[]; readonly spawn: (index: number) => NodeSpec } {
   const serverTimeoutMs = timeoutFactor * choose('server timeout', [400, 1_200])
   const client = (place: number, own: readonly SearchOperation[]): NodeSpec => ({
     id: `c${place + 1}`,
     role: 'client',
-    machine: () => searchClient({ servers, operations: own, serverTimeoutMs, timeToRetryMs: timeoutFactor * 2_500 }),
+    machine: () =>
+      searchClient({ servers, operations: own, serverTimeoutMs, timeToRetryMs: timeoutFactor * 2_500, avoidsSevered }),
   })
   return {
-    protocol: distriSearchProtocol(choose('transport of contents', ['datagram', 'stream'] as const)),
-    nodes: [
-      ...servers.map(node),
-      ...Array.from({ length: settings.clients }, (_, place) => client(place, operationsOf(operations, place))),
-    ],
-    // A registry with one or two voters cannot lose any.
-    faults: { lostForGood: voters.length > 2 ? 1 : 0 },
+    clients: Array.from({ length: settings.clients }, (_, place) => client(place, operationsOf(operations, place))),
     spawn: (index) => client(settings.clients + index, lateOperations(settings, index)),
   }
 }
@@ -267,6 +292,7 @@ export const distriSearch: Scenario = {
   nodeWords: searchNodeWords,
   // The full-text index lives outside the machine state.
   hiddenState: true,
+  real: { socketRules: true },
 }
 
 export const AS_DEPLOYED = { catchesUp: true, phiThreshold: 8 } as const

@@ -155,4 +155,5 @@ export const monitor: Scenario = {
     ...monitorSightings,
   ],
   evidence: 0.5,
+  real: { socketRules: true },
 }

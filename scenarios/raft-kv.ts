@@ -2,9 +2,10 @@ import { raftAbstraction } from '../nodes/raft/properties/abstraction.ts'
 import { tabulate } from '../sim/machine/lists.ts'
 import { extended } from '../sim/machine/records.ts'
 import type { MembersChange } from '../sim/faults/faults.ts'
-import type { NodeId, PlainData, Random } from '../sim/machine/machine.ts'
+import type { Address, NodeId, PlainData, Random } from '../sim/machine/machine.ts'
 import { linearizable } from '../checks/linearizability/linearizable.ts'
 import type {
+  AdjustablePlan,
   NodeSpec,
   PlannedOperation,
   Scenario,
@@ -13,7 +14,16 @@ import type {
   Topology,
 } from '../explore/scenario/scenario.ts'
 import { dictionary, type DictionaryCommand } from '../nodes/dictionary/dictionary.ts'
-import { dictionaryAnswerSchema, dictionaryCommandSchema } from '../nodes/dictionary/schemas.ts'
+import {
+  RAFT_PARAMETERS,
+  RAFT_REVISION,
+  raftKvClientTimes,
+  type RaftKvClientTimes,
+  type RaftKvOptions,
+  raftKvOptions,
+  raftKvProtocol,
+} from '../nodes/deployments/raft-kv.ts'
+import { scaleTime } from '../nodes/deployments/scale-time.ts'
 import { dictionaryModel } from '../nodes/dictionary/model.ts'
 import { raftBugs, raftControls, raftServerWithBug } from '../nodes/raft/bugs/index.ts'
 import { CLUSTER_ACTIONS, type ClusterChange, isClusterChange } from '../nodes/raft/messages/cluster-change.ts'
@@ -28,8 +38,6 @@ import {
   leaderKnown,
 } from '../nodes/raft/properties/liveness.ts'
 import { formatServer } from '../nodes/raft/storage/persistence.ts'
-import { raftProtocol } from '../nodes/raft/messages/protocol.ts'
-import { raftSchemas } from '../nodes/raft/messages/schemas.ts'
 import { defaultRaftOptions, type RaftOptions } from '../nodes/raft/state/raft.ts'
 import type { RaftServerConfiguration } from '../nodes/raft/server.ts'
 import { raftMoments } from '../nodes/raft/properties/moments.ts'
@@ -40,6 +48,9 @@ import { type BugOption, describeBugs } from '../nodes/planted-bug.ts'
 import { sessionOrder } from '../nodes/raft/properties/session-order.ts'
 import { reportedRaftBugs } from './reported-bugs/raft.ts'
 import { plantReportedBug } from './reported-bugs/reported-bug.ts'
+import { chooserOf } from '../explore/scenario/topology.ts'
+import { type ConfiguredNode, hasDeployedSettings } from './deployed.ts'
+import { withMissedChange } from './plans/missed-change.ts'
 
 const CALM_AT = 0.65
 const KEYS = ['x', 'y', 'z', 'u', 'v']
@@ -56,7 +67,10 @@ const MIN_MEMBERS = 3
 const LATE_OPERATIONS = 40
 const LATE_EVERY_MS = 50
 
-const schemas = raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema)
+/** The deployed heartbeat then has the interval of the varied runs. */
+const TIME_SCALE = 2 / 3
+/** A run has too few entries for the deployed snapshots, so half of the deployed runs take them at a 25th of that. */
+const DEPLOYED_SNAPSHOTS = [{}, { snapshotAfterEntries: 40, snapshotTrailingEntries: 4 }]
 
 /**
  * About equally many reads and writes on a few contended keys. Every value is unique. A compare-and-set expects either
@@ -112,19 +126,88 @@ function command(
   }
 }
 
-/** `changed` overrides a server's options. */
-export function raftKvTopology(
-  { settings, operations, choose, timeless = false, timeoutFactor = 1 }: ScenarioInput,
-  changed?: (server: NodeId) => Partial<RaftOptions>,
-): Topology {
-  const servers = Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`)
-  const serverTimeoutMs = timeoutFactor * choose('server timeout', [60, 150, 400])
-  const timeToRetryMs = timeoutFactor * choose('time to retry', [400, 2_000])
-  const readsFrom = choose('reads from', ['leader', 'any server'] as const)
+function serversOf({ nodes }: Settings): readonly NodeId[] {
+  return Array.from({ length: nodes }, (_, place) => `n${place + 1}`)
+}
+
+function firstMembers(settings: Settings, choose: ScenarioInput['choose']): readonly NodeId[] {
+  const servers = serversOf(settings)
+  return changesMembers(settings.nodes, choose) ? servers.slice(0, choose('first members', [3, 4])) : servers
+}
+
+/** What the servers and clients of one run are configured with. */
+interface RunSettings {
+  readonly options: RaftKvOptions
+  readonly clientTimes: RaftKvClientTimes
+  readonly readsFrom: 'leader' | 'any server'
+  readonly clientTransport: 'datagram' | 'stream'
+}
+
+function deployedSettings({ settings, choose, timeoutFactor = 1 }: ScenarioInput): RunSettings {
+  const factor = TIME_SCALE * timeoutFactor
+  const members = { servers: firstMembers(settings, choose), known: serversOf(settings) }
+  const options = scaleTime(raftKvOptions({ ...members, parameters: RAFT_PARAMETERS, revision: RAFT_REVISION }), factor)
+  return {
+    options: {
+      ...options,
+      ...choose('deployed snapshots', DEPLOYED_SNAPSHOTS),
+      // The clients remove servers at random, which an operator would not.
+      ...(changesMembers(settings.nodes, choose) && { minServers: MIN_MEMBERS }),
+    },
+    clientTimes: scaleTime(raftKvClientTimes(RAFT_PARAMETERS), factor),
+    readsFrom: 'leader',
+    clientTransport: 'stream',
+  }
+}
+
+function variedSettings({ settings, choose, timeless = false, timeoutFactor = 1 }: ScenarioInput): RunSettings {
   const sessionTtlMs = timeless ? Infinity : timeoutFactor * choose('session time to live', [600, 5_000, Infinity])
+  const members = { servers: firstMembers(settings, choose), known: serversOf(settings) }
+  // Both depend on the time since the last message from a leader.
+  const checksLeader = !timeless && !isPlainRaft(settings, choose)
+  return {
+    options: {
+      ...raftKvOptions({ ...members, parameters: RAFT_PARAMETERS, revision: RAFT_REVISION }),
+      minServers: MIN_MEMBERS,
+      ...timesOf(timeoutFactor),
+      // Logs are short under model checking.
+      snapshotAfterEntries: timeless ? 2 : choose('snapshot after', [10, 40, 100, Infinity]),
+      snapshotSliceBytes: timeless ? Infinity : choose('bytes of a snapshot at a time', [Infinity, Infinity, 200]),
+      snapshotTrailingEntries: choose('entries behind a snapshot', [0, 5, 20]),
+      maxInFlightMessages: choose('messages in flight', [2, 16]),
+      maxRepeatedEntries: choose('repeated entries', [0, 8]),
+      sessionTtlMs,
+      unopenedSessions: false,
+      preVote: checksLeader,
+      checkQuorum: checksLeader,
+    },
+    clientTimes: {
+      serverTimeoutMs: timeoutFactor * choose('server timeout', [60, 150, 400]),
+      timeToRetryMs: timeoutFactor * choose('time to retry', [400, 2_000]),
+      sessionTtlMs,
+    },
+    readsFrom: choose('reads from', ['leader', 'any server'] as const),
+    clientTransport: choose('client transport', ['datagram', 'datagram', 'datagram', 'stream'] as const),
+  }
+}
+
+/** Raft as in the paper, without PreVote or CheckQuorum. It need not stay live under a permanent one-way partition. */
+function isPlainRaft(settings: Settings, choose: ScenarioInput['choose']): boolean {
+  if (hasDeployedSettings({ settings, choose }) || changesMembers(settings.nodes, choose)) return false
+  return choose('leader checks', ['both', 'none']) === 'none'
+}
+
+/** `changed` overrides a server's options. */
+export function raftKvTopology(input: ScenarioInput, changed?: (server: NodeId) => Partial<RaftOptions>): Topology {
+  const { settings, operations, choose, timeoutFactor = 1 } = input
+  const servers = serversOf(settings)
+  const run = hasDeployedSettings(input) ? deployedSettings(input) : variedSettings(input)
+  const { readsFrom } = run
+  const { serverTimeoutMs, timeToRetryMs, sessionTtlMs } = run.clientTimes
   const client = (place: number, own: readonly ClientOperation[]): NodeSpec => ({
     id: `c${place + 1}`,
     role: 'client',
+    peers: servers,
     machine: () =>
       raftClient({
         servers,
@@ -136,69 +219,77 @@ export function raftKvTopology(
         sessionTtlMs,
       }),
   })
-  const changes = changesMembers(settings.nodes, choose)
-  // Raft as in the paper, without PreVote or CheckQuorum. It need not stay live under a permanent one-way partition.
-  const plain = !changes && choose('leader checks', ['both', 'none']) === 'none'
-  const configuration: RaftServerConfiguration<Dictionary> & BugOption = {
-    servers: changes ? servers.slice(0, choose('first members', [3, 4])) : servers,
-    known: servers,
-    minServers: MIN_MEMBERS,
-    stateMachine: dictionary,
-    bug: settings.bug,
-    ...timesOf(timeoutFactor),
-    // Logs are short under model checking.
-    snapshotAfterEntries: timeless ? 2 : choose('snapshot after', [10, 40, 100, Infinity]),
-    snapshotSliceBytes: timeless ? Infinity : choose('bytes of a snapshot at a time', [Infinity, Infinity, 200]),
-    snapshotTrailingEntries: choose('entries behind a snapshot', [0, 5, 20]),
-    maxInFlightMessages: choose('messages in flight', [2, 16]),
-    maxRepeatedEntries: choose('repeated entries', [0, 8]),
-    sessionTtlMs,
-    // Both depend on the time since the last message from a leader.
-    preVote: !timeless && !plain,
-    checkQuorum: !timeless && !plain,
+  // Under `petrel chaos`, which slows the clocks, every node has the real address of every other.
+  const givesAddresses = settings.socketRules === true && timeoutFactor === 1
+  // Deployed founders are configured only with each other, and learn the addresses of later servers from the log.
+  const founders = givesAddresses && hasDeployedSettings(input) ? run.options.servers : []
+  const configuration = { ...run.options, bug: settings.bug }
+  const serverOf = (id: NodeId): ConfiguredNode => {
+    const own = founders.includes(id) ? { ...configuration, known: founders } : configuration
+    return server(id, changed === undefined ? own : { ...own, ...changed(id) })
   }
-  const serverOf = (id: NodeId): NodeSpec =>
-    server(id, changed === undefined ? configuration : { ...configuration, ...changed(id) })
+  const planned = founders.length > 0 ? operations.map(withAddress) : operations
   return {
-    protocol: raftProtocol(
-      choose('client transport', ['datagram', 'datagram', 'datagram', 'stream'] as const),
-      schemas,
-      dictionary,
-    ),
+    protocol: raftKvProtocol(run.clientTransport),
     nodes: [
       ...servers.map(serverOf),
-      ...Array.from({ length: settings.clients }, (_, place) => client(place, operationsOf(operations, place))),
+      ...Array.from({ length: settings.clients }, (_, place) => client(place, operationsOf(planned, place))),
     ],
     // The cluster can shrink to any three members, which tolerate only one loss.
-    ...(changes ? { faults: { lostForGood: 1 } } : {}),
+    ...(changesMembers(settings.nodes, choose) ? { faults: { lostForGood: 1 } } : {}),
     // In plain Raft, a server that never learns of its removal, or that its addition was undone, disrupts the cluster
     // with elections forever.
-    ...(plain ? { faults: { partialCutsForGood: false, memberChanges: ['transfer'] } } : {}),
+    ...(isPlainRaft(settings, choose) ? { faults: { partialCutsForGood: false, memberChanges: ['transfer'] } } : {}),
     changeMembers: ({ index, change, node }) => {
-      const added = `n${settings.nodes + 1 + index}`
+      // A new server is configured with the addresses of all earlier ones, but they learn its address from the log.
+      const earlier = serversOf({ ...settings, nodes: settings.nodes + index })
+      const added = `n${earlier.length + 1}`
       const operator = raftOperator({
         servers,
-        changes: changesFor(change, node, added),
+        changes: changesFor(change, node, added, givesAddresses ? { address: addressOf(added) } : {}),
         stateMachine: dictionary,
         serverTimeoutMs,
         timeToRetryMs,
       })
       return [
-        ...(change === 'add' || change === 'replace' ? [serverOf(added)] : []),
-        { id: `operator${index + 1}`, role: 'operator', machine: () => operator },
+        ...(change === 'add' || change === 'replace' ? [{ ...serverOf(added), peers: earlier }] : []),
+        { id: `operator${index + 1}`, role: 'operator', peers: servers, machine: () => operator },
       ]
     },
     spawn: (index) => client(settings.clients + index, lateOperations(settings, index)),
   }
 }
 
+/** Each server has a host of its own. */
+export function addressOf(id: NodeId): Address {
+  return { host: id, port: 1 }
+}
+
+function withAddress(operation: PlannedOperation): PlannedOperation {
+  const { action, server: added } = operation.input as Partial<ClusterChange>
+  if (action !== 'add server') return operation
+  return { ...operation, input: { action, server: added, address: { ...addressOf(added!) } } }
+}
+
 /** A replacement adds the new server before removing the old one. */
-function changesFor(change: MembersChange, node: NodeId, added: NodeId): readonly ClusterChange[] {
+function changesFor(
+  change: MembersChange,
+  node: NodeId,
+  added: NodeId,
+  place: Pick<ClusterChange, 'address'>,
+): readonly ClusterChange[] {
   if (change === 'transfer') return [{ action: 'transfer leadership', server: node }]
   return [
-    ...(change === 'remove' ? [] : [{ action: 'add server', server: added } as const]),
+    ...(change === 'remove' ? [] : [{ action: 'add server', server: added, ...place } as const]),
     ...(change === 'add' ? [] : [{ action: 'remove server', server: node } as const]),
   ]
+}
+
+function adjustPlan(plan: AdjustablePlan, seed: number): AdjustablePlan {
+  const { settings } = plan
+  const choose = chooserOf(seed)
+  if (!hasDeployedSettings({ settings, choose }) || !changesMembers(settings.nodes, choose)) return plan
+  return withMissedChange(plan, seed, firstMembers(settings, choose), `n${settings.nodes}`)
 }
 
 function timesOf(timeoutFactor: number): Pick<RaftOptions, 'electionTimeoutMs' | 'heartbeatMs'> {
@@ -219,12 +310,15 @@ function createServer(
 }
 
 /** The upgraded version sends smaller batches and faster heartbeats, which is compatible with the original. */
-function server(id: string, configuration: RaftServerConfiguration<Dictionary> & BugOption): NodeSpec {
+function server(id: string, configuration: RaftServerConfiguration<Dictionary> & BugOption): ConfiguredNode {
   // Not `* 0.8`: V8 would store the product as a double and deoptimize all of Raft at the first upgrade.
   const heartbeatMs = (4 * configuration.heartbeatMs!) / 5
   return {
     id,
     role: 'server',
+    options: configuration,
+    peers: configuration.known,
+    address: addressOf(id),
     machine: () => createServer(configuration),
     upgraded: () => createServer(extended(configuration, { maxEntriesPerMessage: 8, heartbeatMs })),
     disk: formatServer(id),
@@ -268,6 +362,7 @@ export const raftKv: Scenario = {
   workload,
   isOperatorCommand: (input) => isClusterChange(input as object),
   topology: raftKvTopology,
+  adjustPlan,
   // A server that has lost its disk stays down. Servers never get an old disk, because Raft cannot tolerate forgotten
   // votes and entries.
   faults: {
@@ -294,5 +389,5 @@ export const raftKv: Scenario = {
   ],
   // In 40% of runs, fewer than 250 operations succeed. A threshold near the median would fail short sweeps by chance.
   evidence: 0.5,
-  real: { model: dictionaryModel.name, concerns: (input) => !isClusterChange(input as object) },
+  real: { socketRules: true, model: dictionaryModel.name, concerns: (input) => !isClusterChange(input as object) },
 }

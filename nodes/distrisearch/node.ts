@@ -33,12 +33,14 @@ import { recordArrivals } from './roster/status.ts'
 /** Smaller values stay in the journal, because a file takes at least one disk block. */
 const LARGE_VALUE_BYTES = 4_096
 
-/** An upload that has been idle for a day counts as abandoned. */
-const FORGET_UPLOADS_AFTER_MS = 86_400_000
-
-const MARKERS_WITHIN_MS = 2_000
-/** Long enough to download the largest chunk over a slow connection. */
-const KEEP_CHECKPOINTS_MS = 600_000
+export const SEARCH_DEFAULTS = {
+  rosterEveryMs: 1_000,
+  /** An upload that has been idle for a day counts as abandoned. */
+  forgetUploadsAfterMs: 86_400_000,
+  markersWithinMs: 2_000,
+  /** Long enough to download the largest chunk over a slow connection. */
+  keepCheckpointsMs: 600_000,
+} as const
 
 const correctRules: SearchRules = {
   readsFirst: true,
@@ -81,6 +83,8 @@ export interface SearchNodeConfiguration {
   readonly phiThreshold?: number
   /** How long a member may be down before other nodes take over its copies. Default: forever. */
   readonly replaceAfterMs?: Millis
+  /** That time goes on while another member is briefly suspected. Default: false, as older recordings need. */
+  readonly keepsDownTimes?: boolean
 }
 
 /**
@@ -92,7 +96,13 @@ export function searchNode(
   overrides: Partial<SearchRules> = {},
   storageOverrides: Partial<StorageRules> = {},
 ): Machine<SearchNodeState, SearchNodeMessage, SearchNodeTimer> {
-  const { storage: options, control, rosterEveryMs = 1_000, computer, isWorker = false } = configuration
+  const {
+    storage: options,
+    control,
+    rosterEveryMs = SEARCH_DEFAULTS.rosterEveryMs,
+    computer,
+    isWorker = false,
+  } = configuration
   // Use strict quorums, because searches query only the primary replicas.
   const ownWrites = options.writeQuorum ?? 2
   const storage: DhtConfiguration = {
@@ -107,14 +117,26 @@ export function searchNode(
   const whole = compose({ storage: dhtNode(storage, storageOverrides), control: controlNode(control) })
   const rules = { ...correctRules, ...overrides }
   const own = setupOf(storage, storageOverrides)
-  const { lookAgainMs = own.options.retryMs, forgetUploadsAfterMs = FORGET_UPLOADS_AFTER_MS } = configuration
-  const { markersWithinMs = MARKERS_WITHIN_MS, keepCheckpointsMs = KEEP_CHECKPOINTS_MS } = configuration
+  const { lookAgainMs = own.options.retryMs, forgetUploadsAfterMs = SEARCH_DEFAULTS.forgetUploadsAfterMs } =
+    configuration
+  const { markersWithinMs = SEARCH_DEFAULTS.markersWithinMs, keepCheckpointsMs = SEARCH_DEFAULTS.keepCheckpointsMs } =
+    configuration
   const waits = { rosterEveryMs, forgetUploadsAfterMs, lookAgainMs, markersWithinMs, keepCheckpointsMs }
   const { catchesUp = false, ranksGlobally = false, phiThreshold, replaceAfterMs = Infinity } = configuration
   const setup: SearchSetup = {
     whole,
     storage: own,
-    options: { ...waits, computer, isWorker, catchesUp, ranksGlobally, phiThreshold, control, replaceAfterMs },
+    options: {
+      ...waits,
+      computer,
+      isWorker,
+      catchesUp,
+      ranksGlobally,
+      phiThreshold,
+      control,
+      replaceAfterMs,
+      keepsDownTimes: configuration.keepsDownTimes === true,
+    },
     rules,
   }
   // `state` and `ctx` rarely change, so cache the object instead of allocating one per event.

@@ -2,7 +2,7 @@ import type { ClusterView } from '../../checks/property.ts'
 import type { Millis, NodeId } from '../../sim/machine/machine.ts'
 
 /** Whether messages pass in both directions. A real cluster is inspected only after its links have healed. */
-export function areConnected({ truth }: ClusterView, one: NodeId, other: NodeId): boolean {
+export function areConnected({ truth }: Pick<ClusterView, 'truth'>, one: NodeId, other: NodeId): boolean {
   return truth === undefined || (truth.isLinkOpen(one, other) && truth.isLinkOpen(other, one))
 }
 
@@ -29,7 +29,7 @@ export function lastingMistake(
 }
 
 /** Whether the simulator has left no lasting damage: every server is up and reachable, and none lost synced data. */
-export function isFullyHealed(view: ClusterView): boolean {
+export function isFullyHealed(view: Pick<ClusterView, 'nodes' | 'truth'>): boolean {
   const servers = view.nodes.filter(({ role }) => role === 'server')
   return (
     view.truth !== undefined &&

@@ -82,6 +82,11 @@ export const shippedScenarios: readonly ShippedScenario[] = [
     load: async () => (await import('../../scenarios/distrisearch-ranking.ts')).distriSearchRanking,
   },
   {
+    name: 'distrisearch-deployed',
+    folders: DISTRISEARCH,
+    load: async () => (await import('../../scenarios/distrisearch-deployed.ts')).distriSearchDeployed,
+  },
+  {
     name: 'raft-kv-overlaps',
     folders: RAFT,
     load: async () => (await import('../../scenarios/overlaps/raft-kv.ts')).raftKvOverlaps,

@@ -6,7 +6,7 @@ import { lastIndex } from '../../nodes/raft/state/log.ts'
 import type { Fault } from '../../sim/faults/faults.ts'
 import { independentStream } from '../../sim/random/random.ts'
 import type { PlainData, Random } from '../../sim/machine/machine.ts'
-import { raftKv, raftKvTopology } from '../raft-kv.ts'
+import { addressOf, raftKv, raftKvTopology } from '../raft-kv.ts'
 import { withDashboard } from './dashboard.ts'
 import { overlapsOf, serversOf, withChoices, withDecay, withSlowDisks } from './overlap.ts'
 
@@ -28,7 +28,7 @@ const CHOICES = {
 
 function varied(input: PlainData, random: Random): PlainData {
   const { action, server } = input as { readonly action: string; readonly server?: string }
-  if (action === 'add server') return { action, server: server!, address: { host: server!, port: 1 } }
+  if (action === 'add server') return { action, server: server!, address: { ...addressOf(server!) } }
   if (server !== undefined) return input
   if (action === 'set' && random.chance(OVERSIZED_SHARE)) return { action, key: OVERSIZED_KEY, value: '' }
   return random.chance(COLD_SHARE) ? { ...(input as object), key: `cold ${random.integer(1, COLD_KEYS)}` } : input

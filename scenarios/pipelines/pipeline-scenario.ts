@@ -7,6 +7,15 @@ import type {
   Topology,
 } from '../../explore/scenario/scenario.ts'
 import { type BrokerConfiguration, messageBroker } from '../../nodes/broker/broker.ts'
+import {
+  BROKER,
+  GATEWAY,
+  PIPELINE_BROKER_OPTIONS,
+  PIPELINE_NODE_PROTOCOL,
+  PIPELINE_OPTIONS,
+} from '../../nodes/deployments/pipeline.ts'
+import { scaleTime } from '../../nodes/deployments/scale-time.ts'
+import { type Scale, scaledPipeline, stagesOf, workersOf } from '../../nodes/deployments/workers.ts'
 import { type PipelineBug, pipelineWorkerWithBug, pipelineGatewayWithBug } from '../../nodes/pipeline/bugs/index.ts'
 import { allSent, gatewayLost, pipelineProperties, brokerLost } from '../../nodes/pipeline/checks/properties.ts'
 import { pipelineClient } from '../../nodes/pipeline/client/client.ts'
@@ -19,13 +28,16 @@ import type { PlainComputation } from '../../nodes/pipeline/trial/plain-computat
 import type { PlainData, Random } from '../../sim/machine/machine.ts'
 import { describeBugs } from '../../nodes/planted-bug.ts'
 import { planOf } from '../../nodes/pipeline/declaration/plan.ts'
+import { type ConfiguredNode, hasDeployedSettings } from '../deployed.ts'
 import { pipelineNodeWords } from '../summaries/pipeline.ts'
 import { explainTrace } from './explain-trace.ts'
 
 /** The role of all stateful nodes. Their disks are not replicated, so none may be lost permanently. */
 const SERVER = 'server'
-const BROKER = 'broker'
-const GATEWAY = 'gateway'
+/** The deployed self-checks then have the interval of the varied ones. */
+const TIME_SCALE = 0.2
+/** No dedicated workers, some beside the plain ones, and one kind for each stage. */
+const SCALES: readonly Scale[] = [{}, {}, { aggregate: 2 }, { filter: 2, join: 1, aggregate: 1 }]
 
 const DURATION_MS = 36_000
 /** Recovery is long, because a session takes many seconds with 80 ms syncs and only five rows in memory. */
@@ -69,7 +81,7 @@ export function pipelineScenario<Input extends { readonly [field: string]: Plain
     calmAt: CALM_AT,
     bugs: describeBugs(bugs),
     workload: (_client, count, random, settings) => workload(trial, count, random, settings),
-    topology: (input) => topology(trial, input),
+    topology: (input) => (hasDeployedSettings(input) ? deployedTopology(trial, input) : variedTopology(trial, input)),
     faults: {
       quorumRole: SERVER,
       lostForGood: 0,
@@ -87,7 +99,7 @@ export function pipelineScenario<Input extends { readonly [field: string]: Plain
     evidence: 0.5,
     nodeWords: pipelineNodeWords,
     explainTrace: (trace, violation, view) => explainTrace(planOf(trial.pipeline(1)), trace, violation, view!),
-    real: { looksInside: true, clientsFinish: allSent, operations: 60, broker: BROKER },
+    real: { socketRules: true, looksInside: true, clientsFinish: allSent, operations: 60, broker: BROKER },
   }
 }
 
@@ -104,8 +116,57 @@ function workload<Input extends { readonly [field: string]: PlainData }>(
   })
 }
 
-function topology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): Topology {
+function deployedTopology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): Topology {
+  const { settings, choose, timeoutFactor = 1 } = input
+  const options = { ...scaleTime(PIPELINE_OPTIONS, TIME_SCALE * timeoutFactor), bug: settings.bug }
+  const brokerOptions = scaleTime(PIPELINE_BROKER_OPTIONS, TIME_SCALE * timeoutFactor)
+  const scale = choose('scale', SCALES)
+  const hasPlainWorkers = stagesOf(trial.pipeline(1), scale, 'worker').length > 0
+  const counts = { workers: hasPlainWorkers ? settings.nodes : 0, scale }
+  const pipeline = scaledPipeline(trial, counts)
+  const gateway = pipelineGatewayWithBug(pipeline, options)
+  const workers = workersOf(counts).map(({ id, kind, instance }): ConfiguredNode => {
+    const own = { ...options, instance, stages: stagesOf(pipeline, scale, kind) }
+    const worker = pipelineWorkerWithBug(pipeline, own)
+    return { id, role: SERVER, options: own, machine: () => worker }
+  })
+  const servers: readonly ConfiguredNode[] = [
+    { id: BROKER, role: brokerRole(trial), options: brokerOptions, machine: () => messageBroker(brokerOptions) },
+    { id: GATEWAY, role: gatewayRole(trial), options, machine: () => gateway },
+    ...workers,
+  ]
+  return {
+    protocol: PIPELINE_NODE_PROTOCOL,
+    deployment: { tls: choose('tls', [false, true]) },
+    nodes: [...servers, ...clientsOf(trial, input)],
+    faults: { without: ['spawn', 'members'] },
+  }
+}
+
+function brokerRole({ losesBroker }: Pick<PipelineTrial<never>, 'losesBroker'>): string {
+  return losesBroker === true ? BROKER : SERVER
+}
+
+function gatewayRole({ losesGateway }: Pick<PipelineTrial<never>, 'losesGateway'>): string {
+  return losesGateway === true ? GATEWAY : SERVER
+}
+
+function clientsOf<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): readonly NodeSpec[] {
   const { settings, operations, choose, timeoutFactor = 1 } = input
+  const options = { gateway: GATEWAY, window: 4, askEveryMs: timeoutFactor * 150, attempts: 1_000 }
+  const rowsPerBatch = choose('rows of a client', [8, 40])
+  return Array.from({ length: settings.clients }, (_, place): NodeSpec => {
+    const own = operations.filter(({ client }) => client === place)
+    const uploads = own.map((operation): Upload => {
+      const batches = batchesOf(trial.tablesOf(operation.input as Input), rowsPerBatch)
+      return { id: operation.id, atMs: operation.atMs, input: operation.input, batches }
+    })
+    return { id: `c${place + 1}`, role: 'client', peers: [GATEWAY], machine: () => pipelineClient(uploads, options) }
+  })
+}
+
+function variedTopology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): Topology {
+  const { settings, choose, timeoutFactor = 1 } = input
   // Each instance needs a worker.
   const pipeline = trial.pipeline(Math.min(settings.nodes, choose('instances', [1, 2])))
   const tuning = trial.tune?.(input)
@@ -131,8 +192,6 @@ function topology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): Top
     probeMs: timeoutFactor * 1_000,
     partLength: choose('part', [400, 1_000_000]),
   }
-  const clientOptions = { gateway: GATEWAY, window: 4, askEveryMs: timeoutFactor * 150, attempts: 1_000 }
-  const rowsPerBatch = choose('rows of a client', [8, 40])
   // These machine objects are stateless, so each can serve all incarnations of its node.
   const gateway = pipelineGatewayWithBug(pipeline, gatewayOptions)
   const workerOf = (place: number): NodeSpec => {
@@ -144,17 +203,10 @@ function topology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): Top
   return {
     protocol: pipelineProtocol,
     nodes: [
-      { id: BROKER, role: trial.losesBroker === true ? BROKER : SERVER, machine: () => messageBroker(tuning?.broker) },
-      { id: GATEWAY, role: trial.losesGateway === true ? GATEWAY : SERVER, machine: () => gateway },
+      { id: BROKER, role: brokerRole(trial), machine: () => messageBroker(tuning?.broker) },
+      { id: GATEWAY, role: gatewayRole(trial), machine: () => gateway },
       ...Array.from({ length: settings.nodes }, (_, place) => workerOf(place)),
-      ...Array.from({ length: settings.clients }, (_, place): NodeSpec => {
-        const own = operations.filter(({ client }) => client === place)
-        const uploads = own.map((operation): Upload => {
-          const batches = batchesOf(trial.tablesOf(operation.input as Input), rowsPerBatch)
-          return { id: operation.id, atMs: operation.atMs, input: operation.input, batches }
-        })
-        return { id: `c${place + 1}`, role: 'client', machine: () => pipelineClient(uploads, clientOptions) }
-      }),
+      ...clientsOf(trial, input),
     ],
     spawn: (index) => workerOf(settings.nodes + index),
     faults: copies ? {} : { without: ['spawn', 'members'] },

@@ -11,7 +11,7 @@ import { readParameters } from './configuration.ts'
 import { defaultDirectory } from './layout.ts'
 import { type OpenNode, openNodeOptions, ownKeyFile } from './open-node.ts'
 import type { ServerWishes } from './server-wishes.ts'
-import { DEFAULT_TOKENS } from './setup/set-up.ts'
+import { DEFAULT_TOKENS } from '../../nodes/deployments/ring.ts'
 import { rememberedSeeds } from './ring/find-ring.ts'
 
 /** The command-line options of a standalone node, which joins a ring without `petrel setup`. */

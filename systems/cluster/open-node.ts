@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
+import { RING_REVISION, ringPeers } from '../../nodes/deployments/ring.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import type { PeerServices } from '../../runtime/host/services.ts'
@@ -32,10 +33,7 @@ export interface OpenNode {
   readonly voters?: readonly string[] | undefined
 }
 
-/**
- * Builds the `hostMachine` options for a ring node. It starts out knowing only the seeds and voters, and its machine
- * introduces the other peers.
- */
+/** Builds the `hostMachine` options for a ring node. */
 export function openNodeOptions(system: OpenSystem, node: OpenNode, options: ServerWishes): HostOptions {
   checkBug(system, options.bug, node.dataDirectory)
   const { url, listen, tokens, parameters, insistsOn, dataDirectory, voters } = node
@@ -43,7 +41,7 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, options: Ser
   const { keyFile = ownKeyFile(dataDirectory) } = node
   const { bug, folder, role, log = silentLog } = options
   const configuration: OpenNodeConfiguration<unknown> = {
-    revision: 4,
+    revision: RING_REVISION,
     seeds,
     tokens,
     parameters,
@@ -61,8 +59,7 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, options: Ser
     url,
     keyFile,
   })
-  const others = new Set([...seeds, ...(voters ?? [])].filter((other) => other !== url))
-  const peers = Array.from(others, (other) => [other, addressOfUrl(other)!] as const)
+  const peers = ringPeers(url, seeds, voters).map((other) => [other, addressOfUrl(other)!] as const)
   return {
     self: url,
     machine: () => system.server({ self: url, ...configuration }),

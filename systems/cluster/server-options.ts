@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { UsageError } from '../../explore/usage-error.ts'
+import { RAFT_REVISION } from '../../nodes/deployments/raft-kv.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { diskFolderOf } from '../../runtime/host/data/disk-image.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
@@ -51,6 +52,7 @@ export function serverOptions(
   }
   const known = Object.keys(servers)
   const configuration: ServerConfiguration<unknown> = {
+    revision: RAFT_REVISION,
     servers: founders ?? known,
     ...(founders === undefined ? {} : { known }),
     parameters: readParameters(layout, system),

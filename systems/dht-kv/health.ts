@@ -2,7 +2,7 @@ import type { DhtState } from '../../nodes/dht/state/state.ts'
 import { isSuspected } from '../../nodes/failure-detection/heartbeats.ts'
 import { addGauges } from '../../runtime/host/metrics.ts'
 import { passiveService, type PeerService, type ServiceHost } from '../../runtime/host/services.ts'
-import type { DhtParameters } from './parameters.ts'
+import type { DhtParameters } from '../../nodes/deployments/dht-kv.ts'
 import type { Log } from '../../runtime/log/log.ts'
 import { describeSilent } from '../cluster/deadline.ts'
 

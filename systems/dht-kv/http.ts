@@ -7,7 +7,7 @@ import type { HttpEdgeOptions } from '../../runtime/http/http-edge.ts'
 import type { HttpAnswer, HttpQuestion, HttpRoute } from '../../runtime/http/routes.ts'
 import { schemaWords } from '../../runtime/schema-words.ts'
 import { parseNodeUrl } from '../../runtime/net/addresses/node-url.ts'
-import type { DhtParameters } from './parameters.ts'
+import type { DhtParameters } from '../../nodes/deployments/dht-kv.ts'
 import { ringPage } from './page/document.ts'
 
 /** JSON can expand one character to six: \u0000. */

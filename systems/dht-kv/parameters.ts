@@ -1,38 +1,19 @@
 import { z } from 'zod'
-import { type DhtOptions, defaultDhtOptions } from '../../nodes/dht/state/dht.ts'
-import type { Millis } from '../../sim/machine/machine.ts'
-import { durationSchema } from '../cluster/system/duration.ts'
-import { sizeSchema } from '../cluster/system/size.ts'
-
-/** The parsed parameters file, in milliseconds and bytes. It must be the same on all nodes of a ring. */
-export interface DhtParameters {
-  /** The number of nodes that store each key. */
-  readonly REPLICAS: number
-  readonly WRITE_QUORUM: number
-  readonly READ_QUORUM: number
-  /** The minimum number of a key's primary replicas in a write quorum. Fallback nodes can make up the rest. */
-  readonly OWN_WRITES: number
-  readonly GOSSIP_INTERVAL: Millis
-  readonly SUSPECT_AFTER: Millis
-  readonly REQUEST_TIMEOUT: Millis
-  /** The maximum size of a key or a value. */
-  readonly MAX_BYTES: number
-  /** The minimum time to keep a tombstone. */
-  readonly COLLECT_AFTER: Millis
-  /** Absent only in older recordings, which must replay without it. */
-  readonly MAX_COLLECTED_KEYS?: number
-}
+import { DHT_PARAMETERS, type DhtParameters } from '../../nodes/deployments/dht-kv.ts'
+import { majorityQuorums } from '../../nodes/deployments/ring.ts'
+import { durationSchema, formatDuration } from '../cluster/system/duration.ts'
+import { formatSize, sizeSchema } from '../cluster/system/size.ts'
 
 export const defaultDhtParameters = {
-  REPLICAS: 3,
-  WRITE_QUORUM: 2,
-  READ_QUORUM: 2,
-  OWN_WRITES: 1,
-  GOSSIP_INTERVAL: '1s',
-  SUSPECT_AFTER: '5s',
-  REQUEST_TIMEOUT: '5s',
-  MAX_BYTES: '2MiB',
-  COLLECT_AFTER: '10m',
+  REPLICAS: DHT_PARAMETERS.REPLICAS,
+  WRITE_QUORUM: DHT_PARAMETERS.WRITE_QUORUM,
+  READ_QUORUM: DHT_PARAMETERS.READ_QUORUM,
+  OWN_WRITES: DHT_PARAMETERS.OWN_WRITES,
+  GOSSIP_INTERVAL: formatDuration(DHT_PARAMETERS.GOSSIP_INTERVAL),
+  SUSPECT_AFTER: formatDuration(DHT_PARAMETERS.SUSPECT_AFTER),
+  REQUEST_TIMEOUT: formatDuration(DHT_PARAMETERS.REQUEST_TIMEOUT),
+  MAX_BYTES: formatSize(DHT_PARAMETERS.MAX_BYTES),
+  COLLECT_AFTER: formatDuration(DHT_PARAMETERS.COLLECT_AFTER),
 }
 
 const count = z.int().min(1).max(16)
@@ -48,7 +29,7 @@ export const dhtParametersSchema: z.ZodType<DhtParameters, unknown> = z
     REQUEST_TIMEOUT: durationSchema,
     MAX_BYTES: sizeSchema,
     COLLECT_AFTER: durationSchema,
-    MAX_COLLECTED_KEYS: z.int().min(0).max(10_000_000).default(defaultDhtOptions.maxCollectedKeys),
+    MAX_COLLECTED_KEYS: z.int().min(0).max(10_000_000).default(DHT_PARAMETERS.MAX_COLLECTED_KEYS!),
   })
   .refine(({ REPLICAS, WRITE_QUORUM }) => WRITE_QUORUM <= REPLICAS, {
     path: ['WRITE_QUORUM'],
@@ -69,27 +50,5 @@ export const dhtParametersSchema: z.ZodType<DhtParameters, unknown> = z
 
 /** Returns the parameters for a replication factor, with majority quorums. */
 export function replicasAsParameters(replicas: number): Readonly<Record<string, unknown>> {
-  const majority = Math.floor(replicas / 2) + 1
-  return { REPLICAS: replicas, WRITE_QUORUM: majority, READ_QUORUM: majority, OWN_WRITES: 1 }
-}
-
-/** The size limit for all concurrent values of a key together, as a multiple of MAX_BYTES. */
-const SIBLINGS_FACTOR = 8
-
-export function optionsOf(parameters: DhtParameters): Partial<DhtOptions> {
-  return {
-    replicas: parameters.REPLICAS,
-    writeQuorum: parameters.WRITE_QUORUM,
-    readQuorum: parameters.READ_QUORUM,
-    ownWrites: parameters.OWN_WRITES,
-    gossipEveryMs: parameters.GOSSIP_INTERVAL,
-    suspectAfterMs: parameters.SUSPECT_AFTER,
-    requestTimeoutMs: parameters.REQUEST_TIMEOUT,
-    maxBytes: parameters.MAX_BYTES,
-    maxItemBytes: SIBLINGS_FACTOR * parameters.MAX_BYTES,
-    collectAfterMs: parameters.COLLECT_AFTER,
-    maxCollectedKeys: parameters.MAX_COLLECTED_KEYS ?? 0,
-    // Only recordings of earlier releases lack that parameter, and they must replay with the rules of their time.
-    confirmsReads: parameters.MAX_COLLECTED_KEYS !== undefined,
-  }
+  return { ...majorityQuorums(replicas), OWN_WRITES: DHT_PARAMETERS.OWN_WRITES }
 }

@@ -1,15 +1,10 @@
 import { LEFT_RING } from '../../nodes/dht/membership/join-and-leave.ts'
 import { dhtNode } from '../../nodes/dht/node.ts'
-import { dhtProtocol } from '../../nodes/dht/messages/protocol.ts'
+import { DHT_KV_PROTOCOL, dhtKvOptions, type DhtParameters } from '../../nodes/deployments/dht-kv.ts'
+import { RING_LIMITS } from '../../nodes/deployments/ring.ts'
 import type { OpenSystem, OpenNodeInput } from '../cluster/system/system.ts'
 import { dhtHttp } from './http.ts'
-import {
-  defaultDhtParameters,
-  dhtParametersSchema,
-  type DhtParameters,
-  optionsOf,
-  replicasAsParameters,
-} from './parameters.ts'
+import { defaultDhtParameters, dhtParametersSchema, replicasAsParameters } from './parameters.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 import { ringMembers } from '../cluster/ring/ring-members.ts'
 import { JOURNAL_PATH } from '../../nodes/dht/state/persistence.ts'
@@ -17,15 +12,13 @@ import type { DhtState } from '../../nodes/dht/state/state.ts'
 import { dhtHealth } from './health.ts'
 import { dhtClient } from './client.ts'
 
-const MiB = 1024 * 1024
-
 /** The DHT key-value store. Nodes and clients share one port. */
 export const dhtKvSystem: OpenSystem<DhtParameters> = {
   name: 'dht-kv',
   about: 'a Dynamo-style key-value store with dynamic membership',
   membership: 'open',
   scheme: 'http',
-  protocol: dhtProtocol('stream', 'stream'),
+  protocol: DHT_KV_PROTOCOL,
   defaults: { servers: 3, clients: 0 },
   defaultParameters: defaultDhtParameters,
   parameters: dhtParametersSchema,
@@ -34,8 +27,7 @@ export const dhtKvSystem: OpenSystem<DhtParameters> = {
   journalPath: JOURNAL_PATH,
   client: dhtClient,
   http: (parameters, { log }) => ({ ...dhtHttp(parameters), services: { health: dhtHealth(parameters, log) } }),
-  // All concurrent values of a key travel in one message, so frames can be large.
-  limits: { frameBytes: 96 * MiB, outboxBytes: 384 * MiB, frameMs: 30_000 },
+  limits: RING_LIMITS,
   replicated: replicasAsParameters,
   replicasOf: ({ REPLICAS }) => REPLICAS,
   withBugs: async () => {
@@ -84,9 +76,6 @@ function describeEvent(detail: unknown): string {
   return `${type} ${name} ${uri}`
 }
 
-function server(
-  { seeds, tokens, parameters, insistsOn = 'all' }: OpenNodeInput<DhtParameters>,
-  create = dhtNode,
-): AnyMachine {
-  return create({ ...optionsOf(parameters), seeds, tokens, insistsOn })
+function server(input: OpenNodeInput<DhtParameters>, create = dhtNode): AnyMachine {
+  return create(dhtKvOptions(input))
 }

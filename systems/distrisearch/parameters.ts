@@ -1,38 +1,18 @@
 import { z } from 'zod'
-import type { Millis } from '../../sim/machine/machine.ts'
-import { durationSchema, durationUpTo } from '../cluster/system/duration.ts'
-
-/** The parsed parameters file, in milliseconds. It must be the same on all nodes of a ring. */
-export interface SearchParameters {
-  /** The number of nodes that store each file. */
-  readonly REPLICAS: number
-  readonly WRITE_QUORUM: number
-  readonly READ_QUORUM: number
-  readonly GOSSIP_INTERVAL: Millis
-  readonly SUSPECT_AFTER: Millis
-  readonly REQUEST_TIMEOUT: Millis
-  /** The minimum time to keep a tombstone. */
-  readonly COLLECT_AFTER: Millis
-  /** How long a node may be down before the others take over its copies. Null, written `never`, turns that off. */
-  readonly REPLACE_AFTER?: Millis | null
-  /** The heartbeat interval of the Raft group that holds the registry. */
-  readonly HEARTBEAT_TIMEOUT: Millis
-  /** Each election timeout is drawn at random from this range. */
-  readonly ELECTION_INTERVAL: readonly [min: Millis, max: Millis]
-}
+import { SEARCH_PARAMETERS, type SearchParameters } from '../../nodes/deployments/distrisearch.ts'
+import { durationSchema, durationUpTo, formatDuration } from '../cluster/system/duration.ts'
 
 export const defaultSearchParameters = {
-  REPLICAS: 3,
-  WRITE_QUORUM: 2,
-  READ_QUORUM: 2,
-  GOSSIP_INTERVAL: '1s',
-  SUSPECT_AFTER: '5s',
-  REQUEST_TIMEOUT: '10s',
-  COLLECT_AFTER: '10m',
-  // Long enough for a reboot or an upgrade, which should not move any data.
-  REPLACE_AFTER: '10m',
-  HEARTBEAT_TIMEOUT: '200ms',
-  ELECTION_INTERVAL: ['2s', '4s'],
+  REPLICAS: SEARCH_PARAMETERS.REPLICAS,
+  WRITE_QUORUM: SEARCH_PARAMETERS.WRITE_QUORUM,
+  READ_QUORUM: SEARCH_PARAMETERS.READ_QUORUM,
+  GOSSIP_INTERVAL: formatDuration(SEARCH_PARAMETERS.GOSSIP_INTERVAL),
+  SUSPECT_AFTER: formatDuration(SEARCH_PARAMETERS.SUSPECT_AFTER),
+  REQUEST_TIMEOUT: formatDuration(SEARCH_PARAMETERS.REQUEST_TIMEOUT),
+  COLLECT_AFTER: formatDuration(SEARCH_PARAMETERS.COLLECT_AFTER),
+  REPLACE_AFTER: formatDuration(SEARCH_PARAMETERS.REPLACE_AFTER),
+  HEARTBEAT_TIMEOUT: formatDuration(SEARCH_PARAMETERS.HEARTBEAT_TIMEOUT),
+  ELECTION_INTERVAL: SEARCH_PARAMETERS.ELECTION_INTERVAL.map(formatDuration),
 }
 
 const count = z.int().min(1).max(16)
@@ -74,9 +54,3 @@ export const searchParametersSchema: z.ZodType<SearchParameters, unknown> = z
     path: ['ELECTION_INTERVAL'],
     message: 'the minimum must be below the maximum, and at least twice HEARTBEAT_TIMEOUT',
   })
-
-/** Returns the parameters for a replication factor, with majority quorums. */
-export function replicasAsParameters(replicas: number): Readonly<Record<string, unknown>> {
-  const majority = Math.floor(replicas / 2) + 1
-  return { REPLICAS: replicas, WRITE_QUORUM: majority, READ_QUORUM: majority }
-}

@@ -1,5 +1,11 @@
 import { LEFT_RING } from '../../nodes/dht/membership/join-and-leave.ts'
-import { distriSearchProtocol } from '../../nodes/distrisearch/messages/protocol.ts'
+import {
+  SEARCH_PROTOCOL,
+  searchGatewayOptions,
+  searchNodeOptions,
+  type SearchParameters,
+} from '../../nodes/deployments/distrisearch.ts'
+import { majorityQuorums, RING_LIMITS } from '../../nodes/deployments/ring.ts'
 import { MAX_VOTERS } from '../../nodes/distrisearch/control/group.ts'
 import { searchGateway } from '../../nodes/distrisearch/gateway/gateway.ts'
 import { searchNode } from '../../nodes/distrisearch/node.ts'
@@ -12,24 +18,11 @@ import { searchAccess } from './access/operator.ts'
 import { searchClient } from './client/commands.ts'
 import { coordinatorAt } from './client/coordinator.ts'
 import { searchEdge } from './edge.ts'
-import {
-  defaultSearchParameters,
-  replicasAsParameters,
-  type SearchParameters,
-  searchParametersSchema,
-} from './parameters.ts'
+import { defaultSearchParameters, searchParametersSchema } from './parameters.ts'
 import { hasWatched } from './agent/known-files.ts'
 import { ringMembers } from '../cluster/ring/ring-members.ts'
 import { JOURNAL_PATH } from '../../nodes/dht/state/persistence.ts'
 import type { SearchNodeState } from '../../nodes/distrisearch/state/state.ts'
-
-const MiB = 1024 * 1024
-/** Values are large, so resending them early would only add load to a busy node. */
-const STORE_RETRY_MS = 1_000
-const SEARCH_RETRY_MS = 250
-/** Repair and maintenance both scan all of a node's data, which may be tens of thousands of files. */
-const REPAIR_EVERY_MS = 15_000
-const CHORES_EVERY_MS = 1_000
 
 /** Replicated file storage with full-text search and dynamic membership. Nodes and clients share one port. */
 export const distriSearchSystem: OpenSystem<SearchParameters> = {
@@ -37,7 +30,7 @@ export const distriSearchSystem: OpenSystem<SearchParameters> = {
   about: 'replicated file storage with full-text search',
   membership: 'open',
   scheme: 'https',
-  protocol: distriSearchProtocol('stream', 'stream'),
+  protocol: SEARCH_PROTOCOL,
   defaults: { servers: 3, clients: 0 },
   defaultParameters: defaultSearchParameters,
   parameters: searchParametersSchema,
@@ -55,8 +48,8 @@ export const distriSearchSystem: OpenSystem<SearchParameters> = {
   hasRoles: true,
   electorate: { most: MAX_VOTERS, disk: (self) => embedFiles('control', formatServer(self)) },
   coordinatorAt,
-  limits: { frameBytes: 96 * MiB, outboxBytes: 384 * MiB, frameMs: 30_000 },
-  replicated: replicasAsParameters,
+  limits: RING_LIMITS,
+  replicated: majorityQuorums,
   replicasOf: ({ REPLICAS }) => REPLICAS,
   withBugs: async () => {
     const { searchBugs, searchNodeWithBug } = await import('../../nodes/distrisearch/bugs/index.ts')
@@ -110,50 +103,6 @@ function storedInWords({ files, seconds, problems, skipped }: ScanSummary): stri
   ].join('; ')
 }
 
-function server(
-  {
-    self,
-    seeds,
-    tokens,
-    parameters,
-    insistsOn = 'all',
-    voters = [self],
-    computer,
-    role,
-    revision,
-  }: OpenNodeInput<SearchParameters>,
-  create = searchNode,
-): AnyMachine {
-  if (role === 'gateway') return searchGateway({ seeds, requestTimeoutMs: 2 * parameters.REQUEST_TIMEOUT })
-  return create({
-    storage: {
-      seeds,
-      tokens,
-      insistsOn,
-      replicas: parameters.REPLICAS,
-      writeQuorum: parameters.WRITE_QUORUM,
-      readQuorum: parameters.READ_QUORUM,
-      gossipEveryMs: parameters.GOSSIP_INTERVAL,
-      suspectAfterMs: parameters.SUSPECT_AFTER,
-      requestTimeoutMs: parameters.REQUEST_TIMEOUT,
-      retryMs: STORE_RETRY_MS,
-      repairEveryMs: REPAIR_EVERY_MS,
-      choresEveryMs: CHORES_EVERY_MS,
-      collectAfterMs: parameters.COLLECT_AFTER,
-      ...(revision === undefined ? { maxCollectedKeys: 0, confirmsReads: false } : {}),
-    },
-    control: {
-      voters,
-      followsMembers: (revision ?? 0) >= 3,
-      heartbeatMs: parameters.HEARTBEAT_TIMEOUT,
-      electionTimeoutMs: parameters.ELECTION_INTERVAL,
-      serverTimeoutMs: parameters.ELECTION_INTERVAL[0],
-    },
-    replaceAfterMs: parameters.REPLACE_AFTER ?? Infinity,
-    ranksGlobally: (revision ?? 0) >= 4,
-    lookAgainMs: SEARCH_RETRY_MS,
-    ...(revision === undefined ? {} : { catchesUp: true, phiThreshold: 8 }),
-    computer,
-    isWorker: role === 'worker',
-  })
+function server(input: OpenNodeInput<SearchParameters>, create = searchNode): AnyMachine {
+  return input.role === 'gateway' ? searchGateway(searchGatewayOptions(input)) : create(searchNodeOptions(input))
 }

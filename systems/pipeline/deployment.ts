@@ -12,10 +12,11 @@ import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
 import { schemaWords } from '../../runtime/schema-words.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import type { ClusterOptions } from '../../runtime/host/cluster-identity.ts'
-import { formatScale, MAX_WORKERS, WORKER_KINDS, workersOf } from './scale.ts'
+import { BROKER, GATEWAY } from '../../nodes/deployments/pipeline.ts'
+import { WORKER_KINDS, workersOf } from '../../nodes/deployments/workers.ts'
+import { formatScale, MAX_WORKERS } from './scale.ts'
 
-export const GATEWAY = 'gateway'
-export const BROKER = 'broker'
+export { BROKER, GATEWAY }
 /** The node id under which monitors reach the process that starts the others. */
 export const SUPERVISOR = 'supervisor'
 

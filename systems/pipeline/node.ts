@@ -1,11 +1,10 @@
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { messageBroker } from '../../nodes/broker/broker.ts'
-import { healthProtocol } from '../../nodes/monitor/health/health.ts'
+import { PIPELINE_BROKER_OPTIONS, PIPELINE_NODE_PROTOCOL, PIPELINE_OPTIONS } from '../../nodes/deployments/pipeline.ts'
 import { watched } from '../../nodes/monitor/health/watched.ts'
 import { monitorProtocol } from '../../nodes/monitor/messages/protocol.ts'
 import { monitor } from '../../nodes/monitor/monitor.ts'
 import { pipelineGateway } from '../../nodes/pipeline/gateway/gateway.ts'
-import { pipelineProtocol } from '../../nodes/pipeline/gateway/protocol.ts'
 import { pipelineWorker } from '../../nodes/pipeline/worker/worker.ts'
 import type { AnyMachine, NodeId } from '../../sim/machine/machine.ts'
 import { rabbitMq } from '../../runtime/broker/rabbitmq.ts'
@@ -14,7 +13,7 @@ import { START_PERIOD_MS } from '../cluster/start-period.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import type { PeerService } from '../../runtime/host/services.ts'
 import type { PipelineSystem } from './pipeline-system.ts'
-import { scaledPipeline, stagesOf, workersOf } from './scale.ts'
+import { scaledPipeline, stagesOf, workersOf } from '../../nodes/deployments/workers.ts'
 import { crashGuard } from './crash-guard.ts'
 import { pipelineHealth } from './health.ts'
 import { heapLimitBytes } from './heap.ts'
@@ -37,13 +36,6 @@ import {
   clusterOf,
 } from './deployment.ts'
 
-/**
- * The broker should stay under 256 MB however many messages it holds. Bodies beyond `memoryBytes` stay on disk and are
- * read back a segment at a time, so segments are small.
- */
-const BROKER_OPTIONS = { memoryBytes: 64 * 1024 * 1024, segmentBytes: 1024 * 1024 }
-
-const DEFAULT_MAX_CLIENTS = 5
 /** Divides a client's share of the heap, because one session can fill several stages of a node at once. */
 const HEAP_SHARES_PER_CLIENT = 4
 
@@ -102,8 +94,8 @@ export async function pipelineNode(
       'no-broker',
       `${layout.directory} uses RabbitMQ. Set PETREL_BROKER_URL, or pass --broker-file.`,
     )
-  const protocol = { ...pipelineProtocol, ...healthProtocol }
-  if (self === BROKER) return { ...common, protocol, machine: () => watched(messageBroker(BROKER_OPTIONS)) }
+  const protocol = PIPELINE_NODE_PROTOCOL
+  if (self === BROKER) return { ...common, protocol, machine: () => watched(messageBroker(PIPELINE_BROKER_OPTIONS)) }
   let state: GatewayState | WorkerState | undefined
   let crashes: ReturnType<typeof crashGuard> | undefined
   return {
@@ -134,10 +126,14 @@ function monitorTimings(deployment: PipelineDeployment): typeof defaultMonitorOp
 }
 
 function machineOf(system: PipelineSystem, self: NodeId, deployment: PipelineDeployment, guard: WorkGuard): AnyMachine {
-  const { broker, maxClients = DEFAULT_MAX_CLIENTS } = deployment
+  const { broker, maxClients = PIPELINE_OPTIONS.mostSessions } = deployment
   const own = scaledPipeline(system, deployment)
   const pipeline = { ...own, name: isRabbitMq(broker) ? broker.queues : own.name, version: versionOf(deployment) }
-  const options = { broker: BROKER, guard, maxStageBytes: heapLimitBytes() / (maxClients * HEAP_SHARES_PER_CLIENT) }
+  const options = {
+    ...PIPELINE_OPTIONS,
+    guard,
+    maxStageBytes: heapLimitBytes() / (maxClients * HEAP_SHARES_PER_CLIENT),
+  }
   if (self === GATEWAY) return pipelineGateway(pipeline, { ...options, mostSessions: maxClients })
   const { kind, instance } = workersOf(deployment).find(({ id }) => id === self)!
   return pipelineWorker(pipeline, { ...options, instance, stages: stagesOf(own, deployment.scale, kind) })

@@ -1,10 +1,10 @@
 import type { Tagged } from '../../sim/machine/machine.ts'
+import { raftKvClientTimes, type RaftParameters } from '../../nodes/deployments/raft-kv.ts'
 import { dictionary, type DictionaryCommand } from '../../nodes/dictionary/dictionary.ts'
 import { raftSessionPool } from '../../nodes/raft/clients/session-pool.ts'
 import type { Answered, Ask, AskedOutcome, ServerStatus } from '../../nodes/raft/messages/asking.ts'
 import { type ClusterChange, isClusterChange } from '../../nodes/raft/messages/cluster-change.ts'
 import { nearest } from '../../runner/terminal/suggest.ts'
-import { type RaftParameters, SESSION_TTL_MS } from './parameters.ts'
 import { raftKvWeb } from './web.ts'
 import { raftKvMembers } from './members.ts'
 import type { ClientRequest, Shown, SystemClient } from '../cluster/system/system.ts'
@@ -65,13 +65,11 @@ const USAGES: Readonly<Record<string, Usage>> = {
 
 /** The replicated dictionary's client: parses commands and formats their results. */
 export const raftKvClient: SystemClient<RaftParameters> = {
-  machine: ({ servers, parameters: { SERVER_TIMEOUT, TIME_TO_RETRY }, timeoutMs }) =>
+  machine: ({ servers, parameters, timeoutMs }) =>
     raftSessionPool({
       servers,
       stateMachine: dictionary,
-      serverTimeoutMs: Math.min(SERVER_TIMEOUT, timeoutMs ?? Infinity),
-      timeToRetryMs: timeoutMs ?? TIME_TO_RETRY,
-      sessionTtlMs: SESSION_TTL_MS,
+      ...raftKvClientTimes(parameters, timeoutMs),
       isEndless: true,
     }),
   help: Object.values(USAGES).map(({ words, about }) => `${words.padEnd(16)} ${about}`),

@@ -13,7 +13,7 @@ import { diskFolderOf, hasDisk } from '../../runtime/host/data/disk-image.ts'
 import type { Disk, NodeId, PlainData } from '../../sim/machine/machine.ts'
 import { NotDone } from '../cluster/attempt.ts'
 import type { BackupEntry } from '../cluster/backup-file.ts'
-import { SESSION_TTL_MS } from './parameters.ts'
+import { SESSION_TTL_MS } from '../../nodes/deployments/raft-kv.ts'
 import { readMarks } from './rollback-guard.ts'
 import { journalImage } from '../../nodes/storage/journal.ts'
 

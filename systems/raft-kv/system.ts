@@ -1,13 +1,9 @@
 import { z } from 'zod'
-import { dictionary } from '../../nodes/dictionary/dictionary.ts'
-import { dictionaryAnswerSchema, dictionaryCommandSchema } from '../../nodes/dictionary/schemas.ts'
+import { RAFT_PARAMETERS, raftKvOptions, raftKvProtocol, type RaftParameters } from '../../nodes/deployments/raft-kv.ts'
 import { formatServer } from '../../nodes/raft/storage/persistence.ts'
-import { raftProtocol } from '../../nodes/raft/messages/protocol.ts'
-import { raftSchemas } from '../../nodes/raft/messages/schemas.ts'
 import { raftServer } from '../../nodes/raft/server.ts'
-import { durationSchema } from '../cluster/system/duration.ts'
+import { durationSchema, formatDuration } from '../cluster/system/duration.ts'
 import { raftKvClient } from './client.ts'
-import { type RaftParameters, SESSION_TTL_MS } from './parameters.ts'
 import type { System, ServerInput } from '../cluster/system/system.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 import type { RaftState } from '../../nodes/raft/state/state.ts'
@@ -35,19 +31,18 @@ const parameters = z
     message: 'must not exceed TIME_TO_RETRY, the timeout of the entire request',
   })
 
-/** The dictionary replicated by Raft. Servers exchange datagrams, and clients use streams. */
+/** The dictionary replicated by Raft. */
 export const raftKvSystem: System<RaftParameters> = {
   name: 'raft-kv',
   about: 'a dictionary replicated by Raft',
   membership: 'fixed',
-  protocol: raftProtocol('stream', raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema), dictionary),
+  protocol: raftKvProtocol(),
   defaults: { servers: 5, clients: 3 },
-  // Longer than in simulation, because a busy host can stall a process for 100 ms.
   defaultParameters: {
-    TIME_TO_RETRY: '10s',
-    SERVER_TIMEOUT: '500ms',
-    HEARTBEAT_TIMEOUT: '75ms',
-    ELECTION_INTERVAL: ['400ms', '800ms'],
+    TIME_TO_RETRY: formatDuration(RAFT_PARAMETERS.TIME_TO_RETRY),
+    SERVER_TIMEOUT: formatDuration(RAFT_PARAMETERS.SERVER_TIMEOUT),
+    HEARTBEAT_TIMEOUT: formatDuration(RAFT_PARAMETERS.HEARTBEAT_TIMEOUT),
+    ELECTION_INTERVAL: RAFT_PARAMETERS.ELECTION_INTERVAL.map(formatDuration),
   },
   parameters,
   server,
@@ -75,17 +70,6 @@ export const raftKvSystem: System<RaftParameters> = {
   },
 }
 
-function server(
-  { servers, known = servers, parameters: { HEARTBEAT_TIMEOUT, ELECTION_INTERVAL } }: ServerInput<RaftParameters>,
-  create = raftServer,
-): AnyMachine {
-  return create({
-    servers,
-    known,
-    stateMachine: dictionary,
-    heartbeatMs: HEARTBEAT_TIMEOUT,
-    electionTimeoutMs: ELECTION_INTERVAL,
-    sessionTtlMs: SESSION_TTL_MS,
-    unopenedSessions: true,
-  })
+function server(input: ServerInput<RaftParameters>, create = raftServer): AnyMachine {
+  return create(raftKvOptions(input))
 }

@@ -11,6 +11,8 @@ import { firstViolation, mishearing } from './support/altered.ts'
 import { sample } from '../support/extended.ts'
 
 const SERVED = 'clients are served in the calm'
+/** Some histories occur once in thousands of seeds, and their seeds were found without the socket rules. */
+const AS_FOUND = { socketRules: false }
 
 const scenarios = await Promise.all(shippedScenarios.map(({ load }) => load()))
 const serving = scenarios.filter((one) => one.properties(one.defaults).some(({ name }) => name === SERVED))
@@ -60,7 +62,7 @@ describe('the property that clients are served during recovery', () => {
   })
 
   test('holds for Raft when client connections recover only at the end of the run', () => {
-    const plan = planRun(raftKv, 46_689, raftKv.defaults, { strategy: 'default' })
+    const plan = planRun(raftKv, 46_689, { ...raftKv.defaults, ...AS_FOUND }, { strategy: 'default' })
     const { verdict, history } = executeRun(raftKv, plan)
     expect(history.filter(({ invokedAtMs, outcome }) => invokedAtMs >= plan.calmAtMs && outcome === 'ok')).toEqual([])
     expect(verdict).toBe('ok')
@@ -70,7 +72,10 @@ describe('the property that clients are served during recovery', () => {
     ['writes that need both of two replicas', 3_477],
     ['reads that need all three replicas', 6_267],
   ])('holds for a DHT with a permanently lost owner whose last operations are %s', (_what, seed) => {
-    const { verdict, history } = executeRun(dhtKv, planRun(dhtKv, seed, dhtKv.defaults, { strategy: 'default' }))
+    const { verdict, history } = executeRun(
+      dhtKv,
+      planRun(dhtKv, seed, { ...dhtKv.defaults, ...AS_FOUND }, { strategy: 'default' }),
+    )
     expect(history.slice(-6).map(({ outcome }) => outcome)).not.toContain('ok')
     expect(verdict).toBe('ok')
   })

@@ -14,7 +14,7 @@ const run = (seed: number, bug?: string): RunResult =>
 
 describe('the broker scenario', () => {
   test('keeps confirmed messages under faults and reaches every coverage property', () => {
-    const results = sized([1, 2, 5], SEEDS).map((seed) => run(seed))
+    const results = sized([1, 5, 9], SEEDS).map((seed) => run(seed))
     expect(
       results.filter(({ verdict }) => verdict !== 'ok').map(({ seed, violations }) => ({ seed, violations })),
     ).toEqual([])

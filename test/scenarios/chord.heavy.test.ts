@@ -55,7 +55,7 @@ describe('an invariant catches a node that wrongly drops its copy of a value, ev
     ['CH09', 1, 'n1 had said that it holds c2.1, and has come back without it'],
     ['CH10', 1, 'n1 has dropped c2.1, which has 2 of 3 copies elsewhere'],
     ['CH11', 1, 'n1 has dropped c2.1, which has 2 of 3 copies elsewhere'],
-    ['CH12', 99, 'n8 has dropped c1.1, which has 1 of 2 copies elsewhere'],
+    ['CH12', 179, 'n5 has dropped c1.2, which has 2 of 3 copies elsewhere'],
   ])('%s', (bug, seed, summary) => {
     const plan = planRun(chord, seed, { ...chord.defaults, bug }, { strategy: 'default' })
     const property = chord.bugs!.find(({ id }) => id === bug)!.violates

@@ -46,7 +46,9 @@ test('a file is indexed although its first read after a restart fails', async ()
     return storage.tally.lostValues > [...storage.items.values()].filter(({ isLost }) => isLost).length
   })
   const properties = [...scenario.properties(scenario.defaults), readFailedOnce]
-  const result = executeRun({ ...scenario, properties: () => properties }, planRun(scenario, 0x302, scenario.defaults))
+  // This happens once in hundreds of runs, and the seed was found without the socket rules.
+  const plan = planRun(scenario, 0x302, { ...scenario.defaults, socketRules: false })
+  const result = executeRun({ ...scenario, properties: () => properties }, plan)
   expect(result.sometimes[readFailedOnce.name]).toBeGreaterThan(0)
   expect(result.violations).toEqual([])
 })

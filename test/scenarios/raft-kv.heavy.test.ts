@@ -41,7 +41,7 @@ describe('raft-kv', () => {
 
   test('lists all its planted bugs', () => {
     expect(raftKv.bugs!.map(({ id }) => id).join(' ')).toContain(
-      'R01 R02 R04 R05 R06 R07 R09 R10 R12 R14 R15 R17 R18 R19 R20 R21 R23 R24 R26 R28 R30 R31 R32 S01 S02 S05 S07 S08',
+      'R01 R02 R04 R05 R06 R07 R09 R10 R12 R14 R15 R17 R18 R19 R20 R21 R23 R24 R26 R28 R30 R31 R32 R33 S01 S02 S05 S07 S08',
     )
   })
 })

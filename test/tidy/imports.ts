@@ -7,7 +7,7 @@ const MACHINE_API = ['sim/machine', 'sim/encoding']
 /** Trace and fault data shared by the simulator and the real runtime. */
 const SHARED_DATA = [...MACHINE_API, 'sim/faults/faults.ts', 'sim/events/trace.ts']
 
-/** Logic shared by the simulator and the real runtime: randomness, fault triggers, link limits and file growth. */
+/** Logic shared by the simulator and the real runtime: randomness, fault triggers, socket rules and file growth. */
 const SHARED_RULES = [
   'sim/random/random.ts',
   'sim/faults/delay.ts',
@@ -16,6 +16,7 @@ const SHARED_RULES = [
   'sim/network/link-limits.ts',
   'sim/network/zones.ts',
   'sim/node/file.ts',
+  'sim/sockets',
 ]
 
 /** Available to code that uses real sockets and disks: all lower layers except the simulator itself. */

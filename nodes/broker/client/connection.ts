@@ -52,8 +52,8 @@ export interface BrokerClientState {
 
 export type ClientContext = Context<BrokerMessage, BrokerClientTimer>
 
-const HEARTBEAT_MS = 10_000
-const BACKOFF_MS = [50, 5_000] as const
+export const HEARTBEAT_MS = 10_000
+export const BACKOFF_MS = [50, 5_000] as const
 const MAX_DOUBLINGS = 20
 
 export function begin(options: BrokerClientOptions, ctx: ClientContext): BrokerClientState {

@@ -17,10 +17,23 @@ const unconfirmedReads: DhtBug = {
   options: { confirmsReads: false },
 }
 
+const forgottenMembers: DhtBug = {
+  id: 'forgets-removed',
+  about: 'A restarted node refuses the handover of a node that was removed as dead and has returned',
+  violates: 'a removed node that returns brings its keys back',
+  rarity: 'common',
+  clientRarity: 'rare',
+  rules: {},
+  options: { introducesRemoved: false },
+}
+
 /** The planted DHT bugs, sorted by id. */
-export const dhtBugs: readonly DhtBug[] = [...literatureBugs, ...publishedHoles, unconfirmedReads].sort((one, other) =>
-  one.id < other.id ? -1 : 1,
-)
+export const dhtBugs: readonly DhtBug[] = [
+  ...literatureBugs,
+  ...publishedHoles,
+  unconfirmedReads,
+  forgottenMembers,
+].sort((one, other) => (one.id < other.id ? -1 : 1))
 
 /** Resolves `bug` to the arguments of `dhtNode` and `setupOf`. */
 export function plantDhtBug({ bug, ...configuration }: DhtConfiguration & BugOption): Parameters<typeof dhtNode> {

@@ -60,8 +60,20 @@ function shutdown(dht: Dht): Answer {
   if (history.members.size < 2) {
     return unavailable('this is the last member, and nobody could take over what it holds: stop its process instead')
   }
+  if (dht.options.keepsQuorumOnLeave === true && !hasQuorumWithoutSelf(dht)) {
+    return unavailable(
+      'too few of the other members respond to form a quorum: first add a node, or remove the dead ones',
+    )
+  }
   dht.rules.leave(dht)
   return { status: 200 }
+}
+
+/** Every write needs a quorum of the ring that a leave creates, and the leave cannot be taken back. */
+function hasQuorumWithoutSelf({ state, ctx, options }: Dht): boolean {
+  const remaining = [...state.history.members.keys()].filter((id) => id !== state.identity.id)
+  const responding = remaining.filter((id) => !isSuspected(state.heartbeats, id, ctx.now, options.suspectAfterMs))
+  return responding.length >= Math.min(remaining.length, state.quorums.writeQuorum)
 }
 
 function add(dht: Dht, member: Member): Answer {
@@ -95,7 +107,7 @@ function shownEvent({ history }: DhtState, { type, timestampMs, member }: Member
   if (type === 'LEAVE') return []
   const { id: nodeId, uri, tokens } = member
   const name = nameOf(history, member)
-  return [{ timestamp: timestampMs, type, nodeId, name, uri, tokens: tokens.map((value) => ({ value })) }]
+  return [{ timestamp: Math.floor(timestampMs), type, nodeId, name, uri, tokens: tokens.map((value) => ({ value })) }]
 }
 
 /** Returns a page of this node's items, omitting tombstones. */

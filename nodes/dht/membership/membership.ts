@@ -89,9 +89,11 @@ function standingIn({ history, identity, standing }: DhtState): Standing {
   return history.gone.has(identity.id) ? 'removed' : 'idle'
 }
 
-/** Registers the addresses of the members recovered from the journal. */
-export function introduceOthers({ state, ctx }: Dht): void {
-  for (const member of othersOf(state)) introduce(ctx, member)
+/** Registers the addresses of all members in the journal. A removed one may return to hand over its data. */
+export function introduceOthers({ state, ctx, options }: Dht): void {
+  const members =
+    options.introducesRemoved === false ? othersOf(state) : state.history.events.map(({ member }) => member)
+  for (const member of members) introduce(ctx, member)
 }
 
 function introduce(ctx: DhtContext, { uri }: Member): void {

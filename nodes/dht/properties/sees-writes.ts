@@ -11,6 +11,7 @@ import { crc32 } from '../../../sim/encoding/checksum.ts'
 import { isFiled, type KeptSiblings, type KeptValue } from '../state/kept-value.ts'
 import { utf8Of } from '../state/value-file.ts'
 import type { DhtInput } from '../client.ts'
+import { LEFT_RING } from '../membership/join-and-leave.ts'
 import { dhtState } from './dht-state.ts'
 import { isFullyHealed } from '../../failure-detection/ground-truth.ts'
 import { textOnDisk } from './on-disk.ts'
@@ -79,10 +80,28 @@ function replacersOf({ writes, replacers }: KeyHistory, write: Write): readonly 
 const valueOf = ({ input }: Write): string | undefined => (input.action === 'put' ? input.value : undefined)
 
 /** A read marked complete accounts for every write acknowledged before it began. */
-export const seesWrites: HistoryProperty = inHistory('an answer holds every acknowledged write', (history) => {
+export const seesWrites: HistoryProperty = inHistory('an answer holds every acknowledged write', (history) =>
+  findMissedWrite(history, (get) => !('isAfterReturn' in get.input)),
+)
+
+/**
+ * Removing a node as dead gives up the keys of which it had the only copy. Once it has returned and had time to hand
+ * them over, reads must find them again.
+ */
+export function returnedKeysAreRead(fromMs: number): HistoryProperty {
+  const property = afterwards('a removed node that returns brings its keys back', (history, view) => {
+    const isJudged = (get: Get): boolean => 'isAfterReturn' in get.input && get.invokedAtMs >= fromMs
+    // A node exits when it has handed over its keys.
+    const remaining = { truth: view.truth, nodes: view.nodes.filter(({ exitReason }) => exitReason !== LEFT_RING) }
+    return isFullyHealed(remaining) ? findMissedWrite(history, isJudged) : undefined
+  })
+  return { ...property, clientVisible: true }
+}
+
+function findMissedWrite(history: History, isJudged: (get: Get) => boolean): Breach | undefined {
   for (const [key, keyHistory] of byKey(history)) {
     const { writes, gets } = keyHistory
-    for (const get of gets) {
+    for (const get of gets.filter(isJudged)) {
       const { values, isComplete } = get.output!
       // A 404 claims completeness whatever its flag says.
       if (!isComplete && values.length > 0) continue
@@ -103,7 +122,7 @@ export const seesWrites: HistoryProperty = inHistory('an answer holds every ackn
     }
   }
   return undefined
-})
+}
 
 /** Every value read was written, and a complete read returns none that an acknowledged write had replaced. */
 export const readsAreTrue: HistoryProperty = inHistory('an answer holds nothing that was replaced', (history) => {

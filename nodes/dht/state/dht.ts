@@ -51,6 +51,10 @@ export interface DhtOptions extends Quorums {
   readonly completesReads: boolean
   /** Ask the primaries again if a handover may have overtaken a read. Default: true. Older recordings need false. */
   readonly confirmsReads?: boolean
+  /** After a restart, also accept the messages of removed members. Default: true. Older recordings need false. */
+  readonly introducesRemoved?: boolean
+  /** Refuse to leave if the remaining members could not form a quorum. Default: false, as older recordings need. */
+  readonly keepsQuorumOnLeave?: boolean
   /**
    * Also gossip with a member in rounds that pick a seed outside the ring. Otherwise seeds that have left slow down the
    * heartbeats. Default: false, as older recordings need.

@@ -23,6 +23,8 @@ export interface SearchClientConfiguration {
   /** The timeout for a whole operation. */
   readonly timeToRetryMs: Millis
   readonly pauseMs?: Millis
+  /** Avoid servers whose connection is down, as an HTTP client does when it is refused. Default: false. */
+  readonly avoidsSevered?: boolean
 }
 
 type ClientTimer = 'next' | 'retry' | 'give up'
@@ -41,6 +43,8 @@ export interface SearchClientState {
   server: NodeId
   /** The servers that were contacted in this operation and have not replied. */
   silent: readonly NodeId[]
+  /** With `avoidsSevered`: the servers whose connection is down. */
+  severed?: readonly NodeId[]
   /** What the current operation uploads. */
   upload: { readonly content: FileContent; readonly pieces: readonly Uint8Array[] } | null
   file: FileVersion | null
@@ -81,6 +85,8 @@ export function searchClient(
       else if (mayRepeat(state, state.current.input)) sendRequest(client, state, ctx, state.current)
     },
     onPeer: (state, ctx, peer, status) => {
+      const others = state.severed?.filter((server) => server !== peer) ?? []
+      if (client.avoidsSevered === true) state.severed = status === 'down' ? [...others, peer] : others
       if (status === 'down' && state.current !== null && state.server === peer) {
         ctx.setTimer('retry', client.pauseMs ?? PAUSE_MS)
       }
@@ -167,7 +173,7 @@ function sendRequest(
  */
 function serverFor(
   { servers }: SearchClientConfiguration,
-  { server, attempts, silent }: SearchClientState,
+  { server, attempts, silent, severed = [] }: SearchClientState,
   ctx: Ctx,
   { id, input }: SearchOperation,
 ): NodeId {
@@ -175,8 +181,9 @@ function serverFor(
   const others = servers.filter((other) => attempts === 0 || other !== server)
   const random = ctx.random.named(`operation ${id}`)
   const drawn = random.pick(others.length === 0 ? servers : others)
-  if (!silent.includes(drawn)) return drawn
-  const responsive = others.filter((other) => !silent.includes(other))
+  const isResponsive = (other: NodeId): boolean => !silent.includes(other) && !severed.includes(other)
+  if (isResponsive(drawn)) return drawn
+  const responsive = others.filter(isResponsive)
   return responsive.length === 0 ? drawn : random.pick(responsive)
 }
 

@@ -20,6 +20,8 @@ export interface ControlConfiguration extends Partial<RaftOptions> {
   readonly timeToRetryMs?: Millis
 }
 
+export const CONTROL_DEFAULTS = { serverTimeoutMs: 150, timeToRetryMs: 2_000 } as const
+
 export interface ControlState {
   /** Null if this node is not a voter, or has lost its disk and so must not vote in this group again. */
   server: RaftState<Registry> | null
@@ -110,7 +112,8 @@ interface GroupMachines {
 }
 
 function machinesOf(configuration: ControlConfiguration, group: VoterGroup | undefined, self: NodeId): GroupMachines {
-  const { serverTimeoutMs = 150, timeToRetryMs = 2_000 } = configuration
+  const { serverTimeoutMs = CONTROL_DEFAULTS.serverTimeoutMs, timeToRetryMs = CONTROL_DEFAULTS.timeToRetryMs } =
+    configuration
   const voters = group?.voters.map(({ uri }) => uri) ?? configuration.voters
   // Only a leader submits commands, so it need not search for one. Recordings of the initial group expect the search.
   const asked = group === undefined ? voters : [self]

@@ -37,6 +37,8 @@ export interface GatewayState {
   readonly subscribers: Map<NodeId, Millis>
 }
 
+export const GATEWAY_DEFAULTS = { rosterEveryMs: 1_000, patienceMs: 3_000, requestTimeoutMs: 20_000 } as const
+
 type GatewayTimer = 'roster' | { readonly type: 'errand'; readonly id: number }
 type Ctx = Context<SearchMessage, GatewayTimer>
 type Gateway = Required<GatewayConfiguration>
@@ -46,7 +48,7 @@ type Gateway = Required<GatewayConfiguration>
  * timeout, so requests must be idempotent.
  */
 export function searchGateway(configuration: GatewayConfiguration): Machine<GatewayState, SearchMessage, GatewayTimer> {
-  const gateway: Gateway = { rosterEveryMs: 1_000, patienceMs: 3_000, requestTimeoutMs: 20_000, ...configuration }
+  const gateway: Gateway = { ...GATEWAY_DEFAULTS, ...configuration }
   return {
     start: (ctx) => {
       ctx.setTimer('roster', 0)

@@ -4,6 +4,7 @@ import { beginJoin } from '../../dht/membership/join-and-leave.ts'
 import { author, othersOf } from '../../dht/membership/membership.ts'
 import type { Member } from '../../dht/messages/member.ts'
 import { followUp } from '../../dht/node.ts'
+import type { ServiceStatus } from '../control/registry.ts'
 import { statusOf } from '../roster/status.ts'
 import { sectionsOf } from '../search/sections.ts'
 import type { SearchNode } from '../state/search-node.ts'
@@ -17,11 +18,13 @@ export function replaceDownMembers(node: SearchNode): void {
   const { downSinceMs, storage, control } = state
   if (downSinceMs === undefined) return
   const down = othersOf(storage).filter(({ uri }) => statusOf(node, uri) === 'DOWN')
-  const replaceable = down.length > 0 && rules.canSpareSilent(node) ? down : []
+  // Gossip misses a live member now and then. That postpones an eviction, but must not start its long wait again.
+  const tolerated: readonly ServiceStatus[] = options.keepsDownTimes ? ['HEALTHY', 'DEGRADED'] : ['HEALTHY']
+  const replaceable = down.length > 0 && rules.canSpareSilent(node, tolerated) ? down : []
   for (const id of downSinceMs.keys()) if (!replaceable.some((member) => member.id === id)) downSinceMs.delete(id)
   for (const { id } of replaceable) if (!downSinceMs.has(id)) downSinceMs.set(id, ctx.now)
   const overdue = replaceable.find(({ id }) => ctx.now - downSinceMs.get(id)! >= options.replaceAfterMs)
-  if (overdue === undefined || control.server?.role !== 'leader') return
+  if (overdue === undefined || control.server?.role !== 'leader' || !rules.canSpareSilent(node, ['HEALTHY'])) return
   const remaining = [...storage.history.members.keys()].filter((id) => !downSinceMs.has(id))
   // Without a node to take the copies, removing a member would only shrink the quorums.
   if (remaining.length >= storage.quorums.replicas) evict(node, overdue)
@@ -29,14 +32,14 @@ export function replaceDownMembers(node: SearchNode): void {
 
 /**
  * Whether the silent members are short of a quorum for every key. Otherwise they may hold the only copies of an
- * acknowledged write, or still be serving clients behind a partition.
+ * acknowledged write, or still be serving clients behind a partition. A member is silent unless its status is listed.
  */
-export function canSpareSilent(node: SearchNode): boolean {
+export function canSpareSilent(node: SearchNode, heardStatuses: readonly ServiceStatus[]): boolean {
   const { storage } = node.state
   const { identity, quorums, inForce } = storage
   // A new member does not know the earlier rings, whose quorums count too.
   if (inForce.length === 0) return false
-  const heard = othersOf(storage).filter(({ uri }) => statusOf(node, uri) === 'HEALTHY')
+  const heard = othersOf(storage).filter(({ uri }) => heardStatuses.includes(statusOf(node, uri)!))
   const healthy = new Set([identity.id, ...heard.map(({ id }) => id)])
   const homes = sectionsOf(node.dht).flatMap((section) => section.homes)
   return homes.every(({ members }) => {

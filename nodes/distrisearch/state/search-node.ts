@@ -1,4 +1,5 @@
 import type { Composed } from '../../../sim/machine/compose.ts'
+import type { ServiceStatus } from '../control/registry.ts'
 import type { Millis } from '../../../sim/machine/machine.ts'
 import type { Dht, DhtSetup } from '../../dht/state/dht.ts'
 import type { DhtRequest } from '../../dht/messages/requests.ts'
@@ -30,7 +31,7 @@ export interface SearchRules {
   /** Whether a ring with other voters gets a new Raft group. */
   readonly replacesVoters: boolean
   /** Whether members that are down may be evicted without losing a write. */
-  readonly canSpareSilent: (node: SearchNode) => boolean
+  readonly canSpareSilent: (node: SearchNode, heardStatuses: readonly ServiceStatus[]) => boolean
   /** Whether an evicted node joins again. */
   readonly rejoins: boolean
   /** Whether these members together hold all of a checkpoint. */
@@ -49,6 +50,7 @@ export interface SearchOptions {
   readonly rosterEveryMs: Millis
   readonly control: ControlConfiguration
   readonly replaceAfterMs: Millis
+  readonly keepsDownTimes: boolean
   readonly catchesUp: boolean
   readonly ranksGlobally: boolean
   readonly phiThreshold: number | undefined

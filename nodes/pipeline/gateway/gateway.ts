@@ -22,7 +22,7 @@ import { limitMemory, measure } from '../keeping/memory.ts'
 import { attempt } from '../worker/attempt.ts'
 
 const MIB = 1024 * 1024
-const DEFAULTS = {
+export const GATEWAY_DEFAULTS = {
   ...PIPELINE_DEFAULTS,
   mostSessions: 5,
   probeMs: 5_000,
@@ -39,7 +39,7 @@ export function pipelineGateway(
   configuration: GatewayOptions,
   overrides: Partial<Rules> = {},
 ): Machine<GatewayState, PipelineMessage, GatewayTimer> {
-  const options = { ...DEFAULTS, ...configuration }
+  const options = { ...GATEWAY_DEFAULTS, ...configuration }
   const plan = planOf(pipeline)
   const step = plan.steps.get(ANSWERS)!
   const client = brokerClient({

@@ -1,4 +1,6 @@
-import type { Rules } from '../state/raft.ts'
+import type { RaftOptions, Rules } from '../state/raft.ts'
 import type { Bug } from '../../planted-bug.ts'
 
-export type RaftBug = Bug<Rules>
+export interface RaftBug extends Bug<Rules> {
+  readonly options?: Partial<RaftOptions>
+}

@@ -43,4 +43,12 @@ export const snapshotBugs: readonly RaftBug[] = [
       },
     },
   },
+  {
+    id: 'R33',
+    about: 'A server that learns of a new member from a snapshot does not register its address',
+    violates: 'clients are served in the calm',
+    rarity: 'rare',
+    rules: {},
+    options: { introducesFromSnapshot: false },
+  },
 ]

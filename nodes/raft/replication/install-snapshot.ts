@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { DecodeError } from '../../../sim/encoding/encoding.ts'
+import { introduceAdded } from '../state/introductions.ts'
 import { FileDamaged } from '../../storage/atomic-file.ts'
 import { resetAfterSnapshot, compactTo, holds, type Log } from '../state/log.ts'
 import type { InstallSnapshot, InstallSnapshotReply } from '../messages/messages.ts'
@@ -71,7 +72,10 @@ function install(raft: Raft, { lastIndex, lastTerm }: InstallSnapshot, incoming:
   // Cancel any local snapshot in progress. It is older and would overwrite this one.
   state.underWay = null
   const snapshot = { lastIndex, lastTerm, configuration: contents.configuration, bytes }
+  const before = state.configuration
   restore(raft, snapshot, contents)
+  // The snapshot may cover the entries that added a server, or gave it a new address.
+  if (raft.options.introducesFromSnapshot === true) introduceAdded(ctx, state.configuration, before)
   state.term = raft.rules.termAfterInstall(state.term, lastTerm)
   // This server will never apply the covered entries, so it cannot reply to clients waiting for them.
   for (const index of state.waiting.keys()) if (index <= lastIndex) state.waiting.delete(index)

@@ -2,6 +2,7 @@ import { existsSync, renameSync, rmSync } from 'node:fs'
 import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import { UsageError } from '../../../explore/usage-error.ts'
+import { DEFAULT_TOKENS } from '../../../nodes/deployments/ring.ts'
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
 import { syncWayToNow, writeDurably } from '../../../runtime/disk/durable.ts'
 import { writeDisk, hasDisk } from '../../../runtime/host/data/disk-image.ts'
@@ -235,6 +236,3 @@ function ringNodes(system: OpenSystem, addresses: Addresses, tokens: number): (a
   const voters = votersOf(system, addresses)
   return (at) => ({ url: nodeUrl(at, system.scheme), seeds, tokens, voters })
 }
-
-/** Virtual nodes per node, as in the published design. */
-export const DEFAULT_TOKENS = 2

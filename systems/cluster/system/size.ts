@@ -14,3 +14,11 @@ export const sizeSchema: z.ZodType<number> = z.string().transform((text, context
   })
   return z.NEVER
 })
+
+/** Writes a size for a parameters file, in the largest unit that divides it. */
+export function formatSize(bytes: number): string {
+  const [unit, unitBytes] = Object.entries(UNITS)
+    .reverse()
+    .find(([, size]) => bytes % size === 0)!
+  return `${bytes / unitBytes}${unit}`
+}

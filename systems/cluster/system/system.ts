@@ -1,4 +1,6 @@
 import type { IncomingMessage } from 'node:http'
+import type { RAFT_REVISION } from '../../../nodes/deployments/raft-kv.ts'
+import type { RingRevision } from '../../../nodes/deployments/ring.ts'
 import type { Address, AnyMachine, Millis, NodeId, PlainData, Tagged } from '../../../sim/machine/machine.ts'
 import type { Protocol, Schema } from '../../../sim/machine/protocol.ts'
 import type { NodeScheme } from '../../../runtime/net/addresses/node-url.ts'
@@ -18,6 +20,8 @@ export interface ServerConfiguration<Parameters> {
   /** The servers with a configured address, if they differ from `servers`. */
   readonly known?: readonly NodeId[]
   readonly parameters: Parameters
+  /** Lets a recording replay with the rules that its release had. */
+  readonly revision?: typeof RAFT_REVISION
   /** The id of a planted bug. */
   readonly bug?: string | undefined
 }
@@ -75,7 +79,7 @@ export interface OpenNodeConfiguration<Parameters> {
   readonly computer?: string | undefined
   readonly role?: NodeRole | undefined
   /** Lets a recording replay with the protocol features that its release had. Absent in the earliest recordings. */
-  readonly revision?: 2 | 3 | 4
+  readonly revision?: RingRevision
 }
 
 /** A `worker` only stores data, a `gateway` only serves clients, and a `hybrid` does both. */

@@ -80,3 +80,26 @@ test.each([
   expect(cluster.state('n1').roster.services.get(down[0]!)!.status).toBe('DOWN')
   expect(membersAt(cluster, 'n1')).toHaveLength(count)
 })
+
+test.each([
+  [true, ['n1', 'n3', 'n4']],
+  [false, ['n1', 'n2', 'n3', 'n4']],
+])('with keepsDownTimes: %s, a brief silence of another member leaves the ring as %j', (keepsDownTimes, members) => {
+  const cluster = new SearchCluster(4, [], RING, 1, Infinity, { ...HEALING, keepsDownTimes })
+  cluster.world.run(1_000)
+  cluster.world.inject({ kind: 'kill', node: 'n2' })
+  cluster.world.run(5_000)
+  cluster.world.inject({ kind: 'pause', node: 'n4', forMs: 1_500 })
+  cluster.world.run(9_500)
+  expect(membersAt(cluster, 'n1')).toEqual(members)
+})
+
+test.each([
+  [3, 503],
+  [4, 200],
+])('one of %d nodes that is asked to leave while another is dead answers %d', (nodes, status) => {
+  const cluster = new SearchCluster(nodes, [[4_000, 'n1', { type: 'SHUTDOWN' }]], { ...RING, keepsQuorumOnLeave: true })
+  cluster.world.run(1_000)
+  cluster.world.inject({ kind: 'kill', node: 'n2' })
+  expect(cluster.answers(4_100)[0]).toMatchObject({ status })
+})

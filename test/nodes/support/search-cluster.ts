@@ -21,6 +21,8 @@ function asker(asked: readonly Asked[]): Machine<{ answers: FileAnswer[] }, Sear
     },
     onMessage: (state, _ctx, _from, message) => {
       if (message.type === 'Answer') state.answers[message.id] = message.answer
+      if (message.type === 'storage/Answer')
+        state.answers[message.message.id] = { status: message.message.answer.status }
     },
     onTimer: (_state, ctx, place) => {
       const [, node, request] = asked[Number(place)]!

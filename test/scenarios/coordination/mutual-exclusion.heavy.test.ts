@@ -69,10 +69,10 @@ describe('planted bugs of mutual exclusion', () => {
   const WITNESSES = {
     Q02: 1,
     Q03: 20,
-    'Q03-restart': 38,
+    'Q03-restart': 958,
     'as-published-majority': 1,
     'no-tie-break': 1,
-    'forgotten-number': 6,
+    'forgotten-number': 2,
     'retry-storm': 2,
   }
 

@@ -42,7 +42,7 @@ describe('two-phase commit', () => {
 
 describe('planted bugs of two-phase commit', () => {
   /** A seed that exposes each bug. The correct implementation passes with the same seed. */
-  const WITNESSES = { Q04: 163, Q05: 2, 'vote-in-memory': 5 }
+  const WITNESSES = { Q04: 205, Q05: 2, 'vote-in-memory': 5 }
 
   test.each(Object.entries(WITNESSES))('%s is detected with seed %d', (bug, seed) => {
     expect(broken(run(seed, bug))).toContain(commitBugs.find(({ id }) => id === bug)!.violates)

@@ -9,5 +9,5 @@ export function calmRun(scenario: Scenario, seed: number, settings: Settings = s
   const network = { ...plan.network, loss: 0, duplication: 0, anyOrder: false }
   const { verdict, operations } = executeRun(scenario, { ...plan, network, syncMs: [0.2, 2], faults: [] })
   expect(verdict).toBe('ok')
-  return operations.ok / settings.operations
+  return operations.ok / plan.operations.length
 }

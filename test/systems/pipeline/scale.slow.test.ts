@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { planOf } from '../../../nodes/pipeline/declaration/plan.ts'
-import { parseScale, scaledPipeline, stagesOf, workersOf } from '../../../systems/pipeline/scale.ts'
+import { scaledPipeline, stagesOf, workersOf } from '../../../nodes/deployments/workers.ts'
+import { parseScale } from '../../../systems/pipeline/scale.ts'
 import { findPipeline } from '../../../systems/pipelines.ts'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'

@@ -6,7 +6,8 @@ import { openNodeOptions } from '../../../systems/cluster/open-node.ts'
 import { hostMachine, type HostedMachine } from '../../../runtime/host/host-machine.ts'
 import type { Log } from '../../../runtime/log/log.ts'
 import { reservePorts } from '../../support/ports.ts'
-import { defaultSearchParameters, replicasAsParameters } from '../../../systems/distrisearch/parameters.ts'
+import { majorityQuorums } from '../../../nodes/deployments/ring.ts'
+import { defaultSearchParameters } from '../../../systems/distrisearch/parameters.ts'
 import { distriSearchSystem } from '../../../systems/distrisearch/system.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
@@ -83,7 +84,7 @@ async function start(
   const { replicas = 3, folder = '' } = options
   const parsed = distriSearchSystem.parameters.safeParse({
     ...defaultSearchParameters,
-    ...replicasAsParameters(replicas),
+    ...majorityQuorums(replicas),
     GOSSIP_INTERVAL: '100ms',
     SUSPECT_AFTER: '600ms',
     HEARTBEAT_TIMEOUT: '50ms',

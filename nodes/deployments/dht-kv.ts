@@ -1,0 +1,67 @@
+/** The definition of `dht-kv`, from which its processes and its scenarios are built. */
+import type { Millis } from '../../sim/machine/machine.ts'
+import type { Protocol } from '../../sim/machine/protocol.ts'
+import { dhtProtocol } from '../dht/messages/protocol.ts'
+import { defaultDhtOptions, type DhtOptions } from '../dht/state/dht.ts'
+import { membershipRules, type RingNodeInput } from './ring.ts'
+
+/** The parsed parameters file, in milliseconds and bytes. It must be the same on all nodes of a ring. */
+export interface DhtParameters {
+  /** The number of nodes that store each key. */
+  readonly REPLICAS: number
+  readonly WRITE_QUORUM: number
+  readonly READ_QUORUM: number
+  /** The minimum number of a key's primary replicas in a write quorum. Fallback nodes can make up the rest. */
+  readonly OWN_WRITES: number
+  readonly GOSSIP_INTERVAL: Millis
+  readonly SUSPECT_AFTER: Millis
+  readonly REQUEST_TIMEOUT: Millis
+  /** The maximum size of a key or a value. */
+  readonly MAX_BYTES: number
+  /** The minimum time to keep a tombstone. */
+  readonly COLLECT_AFTER: Millis
+  /** Absent only in older recordings, which must replay without it. */
+  readonly MAX_COLLECTED_KEYS?: number
+}
+
+export const DHT_PARAMETERS: DhtParameters = {
+  REPLICAS: 3,
+  WRITE_QUORUM: 2,
+  READ_QUORUM: 2,
+  OWN_WRITES: 1,
+  GOSSIP_INTERVAL: 1_000,
+  SUSPECT_AFTER: 5_000,
+  REQUEST_TIMEOUT: 5_000,
+  MAX_BYTES: 2 * 1024 * 1024,
+  COLLECT_AFTER: 600_000,
+  MAX_COLLECTED_KEYS: defaultDhtOptions.maxCollectedKeys,
+}
+
+export const DHT_KV_PROTOCOL: Protocol = dhtProtocol('stream', 'stream')
+
+/** The size limit for all concurrent values of a key together, as a multiple of MAX_BYTES. */
+const SIBLINGS_FACTOR = 8
+
+export function dhtKvOptions(input: RingNodeInput<DhtParameters>): DhtOptions {
+  const { seeds, tokens, parameters, insistsOn = 'all' } = input
+  return {
+    ...defaultDhtOptions,
+    seeds,
+    tokens,
+    insistsOn,
+    ...membershipRules(input.revision),
+    replicas: parameters.REPLICAS,
+    writeQuorum: parameters.WRITE_QUORUM,
+    readQuorum: parameters.READ_QUORUM,
+    ownWrites: parameters.OWN_WRITES,
+    gossipEveryMs: parameters.GOSSIP_INTERVAL,
+    suspectAfterMs: parameters.SUSPECT_AFTER,
+    requestTimeoutMs: parameters.REQUEST_TIMEOUT,
+    maxBytes: parameters.MAX_BYTES,
+    maxItemBytes: SIBLINGS_FACTOR * parameters.MAX_BYTES,
+    collectAfterMs: parameters.COLLECT_AFTER,
+    maxCollectedKeys: parameters.MAX_COLLECTED_KEYS ?? 0,
+    // Only recordings of earlier releases lack that parameter, and they must replay with the rules of their time.
+    confirmsReads: parameters.MAX_COLLECTED_KEYS !== undefined,
+  }
+}

@@ -1,0 +1,28 @@
+/** Runs with the settings of `nodes/deployments`, as the real processes of the bundled systems have them. */
+import type { NodeSpec, ScenarioInput } from '../explore/scenario/scenario.ts'
+import type { NodeId } from '../sim/machine/machine.ts'
+
+/** The other runs vary the settings, mostly towards small sizes and short times at which rare steps are frequent. */
+const SETTINGS = ['deployed', 'varied', 'varied', 'varied'] as const
+
+/** A node with the options of its machine, by which a test checks that each deployed setting is simulated. */
+export interface ConfiguredNode extends NodeSpec {
+  readonly options: object
+}
+
+/** Tokens before version 7 have no socket rules, and keep the varied settings that they were recorded with. */
+export function hasDeployedSettings({ settings, choose }: Pick<ScenarioInput, 'settings' | 'choose'>): boolean {
+  return settings.socketRules === true && choose('settings', SETTINGS) === 'deployed'
+}
+
+/**
+ * Setup makes the first node the only seed of a ring, and `--seeds` can name all. If the first node has lost its disk,
+ * its launcher finds the others and makes them its seeds, so that it does not found a second ring.
+ */
+export function deployedSeeds(
+  id: NodeId,
+  servers: readonly NodeId[],
+  choose: ScenarioInput['choose'],
+): readonly NodeId[] {
+  return id === servers[0] ? servers : choose('seeds', [servers.slice(0, 1), servers])
+}
