@@ -1,0 +1,34 @@
+import { join } from 'node:path'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { createClusterKey } from '../../runtime/index.ts'
+import { sized } from '../support/extended.ts'
+import { reservePorts } from '../support/ports.ts'
+import { temporaryFolder } from '../support/temp-folder.ts'
+import type { Addresses } from './generated/machine.ts'
+import { programs } from './generated/programs.ts'
+import { findDifference } from './generated/simulation.ts'
+import { runOnSockets } from './generated/sockets.ts'
+
+/** A program mostly waits, so several run at a time. Each of these lanes has its own seed and ports. */
+const LANES = [0, 1, 2, 3]
+const PROGRAMS = sized(120, 2_000)
+
+test('whatever a generated program does on sockets is possible in simulation', async () => {
+  const keyFile = join(temporaryFolder(), 'cluster.key')
+  await createClusterKey(keyFile)
+  const runLane = async (lane: number) => {
+    const [a, b, c, nobody] = (await reservePorts(4)).map((port) => ({ host: '127.0.0.1', port }))
+    const addresses = { a, b, c, nobody } as Addresses
+    const property = fc.asyncProperty(programs, async (program) => {
+      const real = await runOnSockets(program, addresses, keyFile)
+      expect(JSON.stringify(findDifference(program, addresses, real), null, 1)).toBeUndefined()
+    })
+    const seed = fc.readConfigureGlobal().seed! * LANES.length + lane
+    // The first step that differs is reported, and shrinking a program on sockets would take minutes.
+    const options = { seed, numRuns: PROGRAMS / LANES.length, endOnFailure: true, includeErrorInReport: true }
+    await fc.assert(property, options)
+  }
+  const results = await Promise.allSettled(LANES.map(runLane))
+  expect(results.flatMap((result) => (result.status === 'rejected' ? [result.reason.message] : []))).toEqual([])
+})
