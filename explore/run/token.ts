@@ -28,7 +28,8 @@ import { CONNECTION_FAULT_KINDS } from '../../sim/faults/connection-faults.ts'
  *
  * Version 6 is written, in the same way, if a run of async nodes has final actions or a fault that 0.7 would misread.
  *
- * Version 7 is written, in the same way, if the run enforces the socket rules. Earlier releases would ignore that setting.
+ * Version 7 is written, in the same way, if the run enforces the socket rules or has continued past a failure. Earlier
+ * releases would ignore that.
  */
 
 /** The contents of a replay token, apart from the scenario and seed. */
@@ -139,7 +140,7 @@ export function writeToken(scenario: Scenario, content: TokenContent): string {
   const databases = describeDatabases(scenario)
   const passed = content.passed?.map(({ fingerprint }) => fingerprint) ?? plan.failures?.passed ?? []
   const runVersion = versionOf(scenario, plan)
-  const version = newerVersionOf(scenario, plan) ?? runVersion
+  const version = passed.length > 0 ? 'v7' : (newerVersionOf(scenario, plan) ?? runVersion)
   const payload: Payload = {
     ...(version !== runVersion && { v: runVersion }),
     c: content.code,

@@ -77,6 +77,7 @@ test('one sweep lists the failures that others hide, and their entries make it p
 
 test('a token repeats its run whichever failures are known by then', async () => {
   const { failures } = await simulate(flawed([]), { runs: 2, maxFailures: Infinity }, 'code')
+  expect(failures.at(-1)!.token).toMatch(/^v7\./)
   for (const { token, violation } of failures)
     for (const scenario of [flawed([]), flawed(failures.map(entryOf))]) {
       const { plan, traceHash } = readToken(scenario, token)
