@@ -33,9 +33,9 @@ interface MeteredRun {
 
 const MIB = 2 ** 20
 /** The run without faults has nothing to be compared with. Reaching one of these takes a few CPU seconds. */
-const FIRST_LIMITS: Work = { surplus: 12_000, timersPerSecond: 10_000, bytesPerSecond: 64 * MIB }
+const FIRST_LIMITS: Work = { surplus: 10_000, timersPerSecond: 10_000, bytesPerSecond: 64 * MIB }
 /** In that run, a start or an action that is still running may be a long job, which will end. */
-const TIMES_FOR_A_JOB = 4
+const TIMES_FOR_A_JOB = 5
 /** Any other run may need this, and a multiple of what that run has needed. */
 const MARGINS: Work = { surplus: 2000, timersPerSecond: 1000, bytesPerSecond: 16 * MIB }
 const TIMES_THE_USUAL = 4
@@ -152,7 +152,7 @@ export class WorkMeter implements TrafficObserver {
     const { usual } = this
     if (usual === undefined) return FIRST_LIMITS[measure]
     // The scenario fails anyway, so its other runs need not be as long.
-    if (usual === 'too much') return FIRST_LIMITS[measure] / TIMES_THE_USUAL
+    if (usual === 'too much') return MARGINS[measure]
     return MARGINS[measure] + TIMES_THE_USUAL * usual[measure]
   }
 
