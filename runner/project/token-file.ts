@@ -27,7 +27,7 @@ export function recordedFrom(given: string): Recorded {
   if (isFile(path)) return recordedIn(given, readText(path).split('\n')[Number(line) - 1]?.trim() ?? '')
   throw new UsageError(
     'not-a-token',
-    `"${given}" is neither a token nor a file. A token looks like v2.raft-kv.5eed1f.kQ4x...; copy the whole line that follows "petrel replay".`,
+    `"${given}" is neither a token nor a file. A token looks like v7.raft-kv.5eed1f.kQ4x...; copy the whole line that follows "petrel replay".`,
   )
 }
 

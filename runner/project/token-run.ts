@@ -38,7 +38,7 @@ export async function openToken(given: string, configPath: string | undefined): 
     return { token, contents, catalogue, scenario, content, otherCode: change !== undefined, change }
   } catch (error) {
     if (error instanceof TokenError) throw new UsageError('not-a-token', sentence(error.message), { cause: error })
-    if (error instanceof UsageError && error.code === 'unknown-scenario' && !/^v[125]\./.test(token))
+    if (error instanceof UsageError && error.code === 'unknown-scenario' && !/^v[1257]\./.test(token))
       throw new UsageError(
         error.code,
         `There is no scenario "${scenarioOfToken(token)}". If the token is from simulation(), run that test with PETREL_REPLAY=<token>, ` +

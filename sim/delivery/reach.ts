@@ -13,6 +13,7 @@ interface ReachHost {
 
 /** Who knows whom, and where, as the address books of real nodes would have it. */
 export class Reach {
+  clientsArePeers: boolean
   private readonly host: ReachHost
   private readonly deployment: Deployment
   private readonly maxOutsiders: number
@@ -22,6 +23,7 @@ export class Reach {
   constructor(host: ReachHost, deployment: Deployment, maxOutsiders: number) {
     this.host = host
     this.deployment = deployment
+    this.clientsArePeers = deployment.clientsArePeers === true
     this.maxOutsiders = maxOutsiders
   }
 
@@ -32,6 +34,11 @@ export class Reach {
   introduce(node: SimulatedNode, peer: NodeId, address: Address | undefined): void {
     const derived = this.deployment.namesAreAddresses === true ? 'right' : undefined
     this.learnedBy(node).introduce(peer, address ?? derived)
+  }
+
+  /** Makes another node a peer at its right address. */
+  introduceRightly(node: SimulatedNode, peer: NodeId): void {
+    this.learnedBy(node).introduce(peer, 'right')
   }
 
   /** Call when a node accepts a datagram from an outsider. */
@@ -71,7 +78,7 @@ export class Reach {
   private isConfigured(node: SimulatedNode, other: SimulatedNode): boolean {
     // Saved state does not say whom a process had introduced or heard from.
     if (node === other || node.spec.past !== undefined || other.spec.past !== undefined) return true
-    return node.spec.peers?.includes(other.id) ?? (other.role !== 'client' || this.deployment.clientsArePeers === true)
+    return node.spec.peers?.includes(other.id) ?? (other.role !== 'client' || this.clientsArePeers)
   }
 
   private learnedBy(node: SimulatedNode): Acquaintances<Place> {

@@ -1,5 +1,7 @@
-import type { NodeId } from '../machine/machine.ts'
+import type { NodeId, Tagged } from '../machine/machine.ts'
+import type { TypeInfo } from '../network/type-info.ts'
 import type { SimulatedNode } from '../node/node.ts'
+import type { SocketRules } from './socket-rules.ts'
 
 export type RefusalReason = 'undeclared' | 'not open' | 'no address' | 'too large' | 'invalid' | 'stripped'
 
@@ -39,10 +41,43 @@ export class Refusals {
   readonly found: Refusal[] = []
   /** Whether to compare each message with its decoded copy, which takes longer than simulating it. */
   checksContents = false
+  private readonly rules: SocketRules
 
-  add(rule: SocketRule, from: SimulatedNode, to: NodeId, type: string, detail?: string): void {
+  constructor(rules: SocketRules) {
+    this.rules = rules
+  }
+
+  record(rule: SocketRule, from: SimulatedNode, to: NodeId, type: string, detail?: string): void {
     if (this.found.some((one) => one.rule === rule && one.type === type)) return
     this.found.push({ reason: REASONS[rule], rule, type, from: from.id, to, detail })
+  }
+
+  /** @deprecated Set the world's option `deployment.clientsArePeers`. */
+  get clientsArePeers(): boolean {
+    return this.rules.reach.clientsArePeers
+  }
+
+  set clientsArePeers(arePeers: boolean) {
+    this.rules.reach.clientsArePeers = arePeers
+  }
+
+  /** @deprecated Use `record`. */
+  add(reason: RefusalReason, from: SimulatedNode, to: SimulatedNode, type: TypeInfo, detail?: string): void {
+    this.rules.record(reason, from, to, type.name, detail)
+  }
+
+  /** @deprecated List the peer in the node's `peers`. */
+  introduce(node: SimulatedNode, peer: NodeId): void {
+    this.rules.reach.introduceRightly(node, peer)
+  }
+
+  /** @deprecated The world checks every message that it delivers. */
+  check(from: SimulatedNode, to: SimulatedNode, type: TypeInfo, message: Tagged): void {
+    this.rules.checkDeclared(from, to.id, type.name)
+    if (!this.rules.govern(from, to)) return
+    this.rules.routeDatagram(from, to, type)
+    this.rules.admit(to, from, type)
+    if (this.checksContents) this.rules.checkContent(from, to, type, message)
   }
 }
 

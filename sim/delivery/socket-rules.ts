@@ -31,7 +31,7 @@ export type ArrivalRule = Extract<SocketRule, 'not open' | 'wrong address'>
  * message also meets the fate that it would have on sockets.
  */
 export class SocketRules {
-  readonly refusals = new Refusals()
+  readonly refusals: Refusals = new Refusals(this)
   readonly reach: Reach
   readonly areEnforced: boolean
   readonly limits: SimulatedLimits
@@ -65,7 +65,7 @@ export class SocketRules {
     const problem = this.isCatchAll ? undefined : describeBadName(node.id)
     if (problem === undefined) return
     if (this.areEnforced) throw new UsageError('bad-scenario', `${problem}.`)
-    this.refusals.add('node name', node, node.id, '', problem)
+    this.refusals.record('node name', node, node.id, '', problem)
   }
 
   introduce(node: SimulatedNode, peer: NodeId, address: Address | undefined): void {
@@ -78,7 +78,7 @@ export class SocketRules {
   /** Call within the sender's handler, where a real node throws. */
   checkDeclared(node: SimulatedNode, to: NodeId, type: string): void {
     if (Object.hasOwn(node.protocol ?? this.protocol, type) || !this.isHosted(node)) return
-    this.refusals.add('undeclared', node, to, type)
+    this.refusals.record('undeclared', node, to, type)
     if (this.areEnforced) throw undeclaredError(type)
   }
 
@@ -125,7 +125,7 @@ export class SocketRules {
   }
 
   record(rule: SocketRule, from: SimulatedNode, to: SimulatedNode, type: string, detail?: string): void {
-    if (this.isHosted(from)) this.refusals.add(rule, from, to.id, type, detail)
+    if (this.isHosted(from)) this.refusals.record(rule, from, to.id, type, detail)
   }
 
   private findArrivalRule(

@@ -106,7 +106,7 @@ export class Streams {
   /** Whether a node has a connection to another that it would have on sockets too. */
   isConnected(from: Endpoint, to: Endpoint): boolean {
     const line = this.lines.get(pairOf(from, to))
-    return line !== undefined && line.isDialled && endOf(line, from).status === 'up'
+    return line?.isDialled === true && endOf(line, from).status === 'up'
   }
 
   outboxLength(from: Endpoint, to: Endpoint): number {
@@ -271,7 +271,9 @@ export class Streams {
   }
 
   private dialsRight({ status, hasDialledRight, node, peer }: End): boolean {
-    return status === 'connecting' ? hasDialledRight : status === 'down' && this.host.canDial(node.index, peer.index)
+    return status === 'connecting'
+      ? hasDialledRight === true
+      : status === 'down' && this.host.canDial(node.index, peer.index)
   }
 
   /** Drops the messages that were waiting for the connection, notifies their senders and retries. */
@@ -317,7 +319,8 @@ export class Streams {
   /** The failures with which reconnecting starts after the current connection has broken. */
   private countFailuresAtBreak(line: Line): number {
     if (!this.host.sockets.areEnforced) return 1
-    line.shortConnections = countBreaks(line.shortConnections, (this.host.nowUs - line.upSinceUs) / 1000)
+    const { shortConnections = 0, upSinceUs = 0 } = line
+    line.shortConnections = countBreaks(shortConnections, (this.host.nowUs - upSinceUs) / 1000)
     return line.shortConnections
   }
 

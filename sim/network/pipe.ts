@@ -59,7 +59,7 @@ export interface End {
   status: 'new' | 'connecting' | 'up' | 'down'
   kept: Segment[]
   /** Whether its first attempt went to the right address. A later introduction does not change that attempt. */
-  hasDialledRight: boolean
+  hasDialledRight?: boolean
   /** The outgoing pipe, while the stream is up. */
   out: Pipe | undefined
   /** The incoming pipe for which the machine has received `up` but not yet `down`. */
@@ -79,10 +79,10 @@ export interface Line {
   /** How often connecting has failed since the last connection. */
   failures: number
   /** When the current connection opened, and how many before it broke soon after opening. */
-  upSinceUs: number
-  shortConnections: number
+  upSinceUs?: number
+  shortConnections?: number
   /** Whether an end could have opened the current connection on sockets. Always true if the socket rules are enforced. */
-  isDialled: boolean
+  isDialled?: boolean
   /** The number of the latest connection attempt. Events of earlier attempts are ignored. */
   attempt: number
   attemptBeganUs: number

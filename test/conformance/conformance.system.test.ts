@@ -219,14 +219,13 @@ describe.each([
     expect(numbersIn(stage, 'b').length).toBeLessThan(5_000)
   })
 
-  test('messages that fail their schema or have an unknown destination are dropped', async () => {
+  test('datagrams that fail their schema or have an unknown destination are dropped', async () => {
     const stage = newStage()
     await stage.begin({
       b: {},
       a: {
         start: (ctx) => {
           ctx.send('b', { type: 'datagram', n: 'one' } as never)
-          ctx.send('b', { type: 'stream', n: 'two' } as never)
           ctx.send('nobody', { type: 'datagram', n: 3 })
           ctx.send('b', { type: 'stream', n: 4 })
         },

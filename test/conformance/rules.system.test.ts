@@ -76,6 +76,10 @@ const CASES: Record<string, [steps: Step[], seen: string[], options?: Partial<Pr
     [act('b', send('a', 'stream'), send('a', 'open stream'))],
     ['a stream from b: up | down | up', 'b stream from a: up | down | up'],
   ],
+  'an invalid message breaks its stream': [
+    [act('b', carry('invalid', 'checked stream'), send('a', 'open stream'))],
+    ['a stream from b: up | down | up', 'b stream from a: up | down | up'],
+  ],
   'an outsider may send only open types': [[act('b', send('a', 'datagram'))], []],
   'an undeclared type cannot be sent': [
     [act('b', send('a', 'undeclared'))],

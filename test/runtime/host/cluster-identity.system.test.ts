@@ -79,11 +79,12 @@ test('a new cluster refuses a data directory that predates cluster ids, and adds
   const folder = temporaryFolder()
   const [dataDirectory, idFile] = [join(folder, 'a'), join(folder, 'id')]
   writeDisk(dataDirectory, OLD_DISK)
+  const files = readdirSync(dataDirectory)
   writeLabel(idFile, drawLabel('final'))
   await expect(hosted('a', {}, { dataDirectory, cluster: { idFile, members: () => ['a'] } })).rejects.toThrow(
     /holds data of another cluster.*before the upgrade, copy/,
   )
-  expect(readdirSync(dataDirectory)).toEqual(['disk'])
+  expect(readdirSync(dataDirectory)).toEqual(files)
   copyFileSync(idFile, labelFileOf(dataDirectory))
   expect((await hosted('a', {}, { dataDirectory, cluster: { idFile, members: () => ['a'] } })).isRunning).toBe(true)
 })
