@@ -2,8 +2,11 @@
 import type { NodeSpec, ScenarioInput } from '../explore/scenario/scenario.ts'
 import type { NodeId } from '../sim/machine/machine.ts'
 
-/** The other runs vary the settings, mostly towards small sizes and short times at which rare steps are frequent. */
-const SETTINGS = ['deployed', 'varied', 'varied', 'varied'] as const
+/**
+ * The other runs vary the settings, mostly towards small sizes and short times at which rare steps are frequent. In this
+ * order seeds 1 to 6 are varied, so a very short sweep does not consist of runs with long timeouts and few operations.
+ */
+const SETTINGS = ['varied', 'varied', 'deployed', 'varied'] as const
 
 /** A node with the options of its machine, by which a test checks that each deployed setting is simulated. */
 export interface ConfiguredNode extends NodeSpec {

@@ -72,7 +72,9 @@ function runOf({ scenario, content, token }: TokenRun): OpenRun {
 
 /** The unshrunk run of a seed, as `petrel run` would execute it with these settings. */
 function runOfSeed({ scenario, catalogue, content }: TokenRun, seed: number): OpenRun {
-  const plan = planRun(scenario, seed, content.plan.settings)
+  const { settings } = content.plan
+  // A token without the socket rules is compared with a run without them.
+  const plan = { ...planRun(scenario, seed, { socketRules: false, ...settings }), settings }
   const result = executeRun(scenario, plan, { ...MODE, wire: content.wire === true })
   return { token: tokenOf(catalogue, scenario, { plan, result, wire: content.wire }), plan, result }
 }

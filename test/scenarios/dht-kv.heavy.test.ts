@@ -46,11 +46,11 @@ describe('dht-kv', () => {
   })
 
   test('completes over 85% of operations when nodes join and leave without faults', () => {
-    for (const seed of sample([4, 5, 6, 7], 1)) expect(calmRun(dhtKv, seed)).toBeGreaterThan(0.85)
+    for (const seed of sample([1, 2, 3, 4], 1)) expect(calmRun(dhtKv, seed)).toBeGreaterThan(0.85)
   })
 
   // A deployed node exits when it has left, so a client that asks it to join again waits, and starts fewer operations.
-  test.each([1, 2, 15])('with the deployed settings of seed %d, completes over 85% of those that start', (seed) => {
+  test.each([7, 8, 11])('with the deployed settings of seed %d, completes over 85% of those that start', (seed) => {
     const plan = planRun(dhtKv, seed, dhtKv.defaults)
     const network = { ...plan.network, loss: 0, duplication: 0, anyOrder: false }
     const { operations, history } = executeRun(dhtKv, { ...plan, network, syncMs: [0.2, 2], faults: [] })

@@ -13,7 +13,7 @@ import { coffeeShop } from '../../scenarios/pipelines/coffee-shop.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 
 /** A seed whose plan races a read against a handover. */
-const RACE_SEED = 25
+const RACE_SEED = 17
 
 function altered(scenario: Scenario, ids: RegExp, alter: (machine: AnyMachine) => AnyMachine): Scenario {
   return {

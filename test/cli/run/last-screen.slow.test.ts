@@ -16,19 +16,18 @@ const COLUMNS = 80
 
 test('at 80 by 24, the last screen of a repeated command has the violation, the cause and the replay command', () => {
   const { stdout, stderr } = petrel(folder, ['run', 'raft-kv', '--bug', 'R19', '--bail'], { COLUMNS: `${COLUMNS}` })
-  expect(stderr).toContain('"linearizable(v)" failed with --seed 0x4')
+  expect(stderr).toContain('"linearizable(x)" failed with --seed 0x1')
   const lines = stdout.split('\n')
   expect(lines.filter((line) => line.length > COLUMNS && !line.includes('v7.raft-kv'))).toEqual([])
   const rows = lines.flatMap((line) => line.match(/.{1,80}/g) ?? [''])
   expect(rows.slice(-24).join('\n')).toMatch(
-    /VIOLATED linearizable[^]*T1 reached n4 \(#100\) and n2 \(#226\)[^]*petrel replay v7/,
+    /VIOLATED linearizable[^]*T1 reached n1 twice \(#48, #78\)[^]*petrel replay v7/,
   )
   expect(lines.filter((line) => line.includes('<== CAUSE')).map((line) => /#\d+/.exec(line)![0])).toEqual([
-    '#100',
-    '#226',
+    '#48',
+    '#78',
   ])
-  // The partition loses some of these. The others are not worth a row.
-  expect(stdout).not.toMatch(/PreVote(?! lost)\w* #/)
+  expect(stdout).not.toContain('PreVote')
 
   const token = /v7\.raft-kv\S+/.exec(stdout)![0]
   const exported = petrel(folder, ['report', token, '--format', 'jsonl', '--output-file', 'twice.jsonl'])

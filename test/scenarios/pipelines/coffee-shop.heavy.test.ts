@@ -8,7 +8,7 @@ import { sized } from '../../support/extended.ts'
 
 const SEEDS = Array.from({ length: 30 }, (_, seed) => seed + 1)
 /** Saves searching for the bugs that the first seeds miss. */
-const LATE_WITNESSES: Readonly<Record<string, number[]>> = { P01: [39], P03: [5], P10: [15] }
+const LATE_WITNESSES: Readonly<Record<string, number[]>> = { P01: [27], P03: [6], P10: [3] }
 
 const run = (seed: number, bug?: string): RunResult =>
   executeRun(
@@ -40,7 +40,7 @@ describe('planted bugs of pipelines', () => {
   const ofSweeps = pipelineBugs.filter(({ id }) => !staged.has(id))
 
   for (const { id, violates } of ofSweeps) {
-    test(`${id} violates "${violates}" within 40 runs`, () => {
+    test(`${id} violates "${violates}" within 30 runs`, () => {
       const isBroken = (seed: number): boolean => run(seed, id).violations.some(({ property }) => property === violates)
       expect((LATE_WITNESSES[id] ?? SEEDS).some(isBroken)).toBe(true)
     })
