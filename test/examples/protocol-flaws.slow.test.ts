@@ -13,7 +13,7 @@ const GALLERY = join(ROOT, 'examples', 'protocol-flaws')
 /** Sweeps often miss the flaw of `raft-commit`, so it has a seed that is known to fail. */
 const RAFT_SEED = 500_162
 /** A sweep whose first pass misses the flaw. */
-const FLAWED = 'run paxos --bug flaw --runs 200 --no-shrink --jobs 1'
+const FLAWED = 'run paxos --bug flaw --runs 300 --no-shrink --jobs 1'
 
 async function json(command: string, ...more: string[]) {
   const { status, stdout } = await petrelInProcess(GALLERY, [...command.split(' '), ...more, '--json'])
@@ -47,7 +47,7 @@ describe('the second pass', { timeout: 120_000 }, () => {
     expect(first.status).toBe(0)
     expect(first).not.toHaveProperty('secondPass')
     expect(both).toEqual({ ...first, status: 1, verdict: 'violated', failures, secondPass })
-    expect(secondPass.runs).toBe(200)
+    expect(secondPass.runs).toBe(300)
     const [{ seed, strategy, token }] = failures
     expect((await json(`run paxos --bug flaw --no-shrink --seed ${seed} --strategy ${strategy}`)).status).toBe(1)
     expect((await json('replay', token)).status).toBe(1)
@@ -66,7 +66,7 @@ describe('the second pass', { timeout: 120_000 }, () => {
   })
 
   test('runs in vitest, whose message has the variables that repeat the failure', async () => {
-    const options = { bug: 'flaw', runs: 200 }
+    const options = { bug: 'flaw', runs: 300 }
     const summary = await simulate(paxos, options, '0000000')
     const message = failureMessage(summary, false, '0000000', { frames: '', file: undefined })!
     for (const [, name, value] of message.matchAll(/(PETREL_\w+)=(\w+)/g)) vi.stubEnv(name!, value!)

@@ -57,7 +57,7 @@ describe('the property that clients are served during recovery', () => {
   })
 
   test('is the only property violated by a Raft leader that receives nothing but stays leader', () => {
-    const plan = planRun(raftKv, 27, { ...raftKv.defaults, bug: 'R24' }, { strategy: 'default' })
+    const plan = planRun(raftKv, 24, { ...raftKv.defaults, bug: 'R24' }, { strategy: 'default' })
     expect(executeRun(raftKv, plan).violations.map(({ property }) => property)).toEqual([SERVED])
   })
 

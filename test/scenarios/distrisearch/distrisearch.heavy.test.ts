@@ -25,7 +25,7 @@ describe('distrisearch', () => {
 })
 
 test.each([
-  ['answers-before-catch-up', 12, 'acknowledged before it started'],
+  ['answers-before-catch-up', 27, 'acknowledged before it started'],
   ['always-skipped', 1, 'no complete answer'],
   ['never-complete', 1, 'no complete answer'],
 ])('distrisearch-recovery detects the planted bug %s from search responses', (bug, seed, summary) => {

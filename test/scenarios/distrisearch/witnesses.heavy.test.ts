@@ -10,7 +10,7 @@ const WITNESSES = [
   ['as-published-content', 1, 'a download gives the file as it is, and whole'],
   ['as-published-events', 63, 'a search finds the files as they are'],
   ['files-named-again', 12, 'all replicas are equal'],
-  ['forgotten-token', 1, 'nobody heeds a coordinator that was replaced'],
+  ['forgotten-token', 3, 'nobody heeds a coordinator that was replaced'],
   ['unfenced', 106, 'nobody heeds a coordinator that was replaced'],
 ] as const
 
