@@ -34,12 +34,18 @@ export function findLost(items: Items, actions: readonly ActionRecord[]): Findin
     const subject = action.uniques.find((value, index) => !listed.has(value) && !isOtherField(value, index))
     if (subject === undefined) continue
     refuseRows(items.list, subject)
-    const finding = describe(action, subject, 'lost', 'is lost, although the action finished')
+    const finding = withOverlap(describe(action, subject, 'lost', 'is lost, although the action finished'), actions)
     return containsUnique(items.valueText, subject)
       ? { ...finding, because: [`The value of read mentions ${subject}, but exactlyOnce does not list that string.`] }
       : finding
   }
   return undefined
+}
+
+/** Overlapping actions can overwrite each other. Accepting such a loss must not accept one that needs no overlap. */
+function withOverlap(finding: Finding, actions: readonly ActionRecord[]): Finding {
+  const hasOverlap = actions.some(({ node, overlap }) => overlap !== undefined && finding.nodes?.includes(node))
+  return hasOverlap ? { ...finding, kind: `${finding.shape} after an overlap` } : finding
 }
 
 function refuseRows(list: readonly unknown[], unique: string): void {

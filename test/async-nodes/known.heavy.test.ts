@@ -38,6 +38,18 @@ test('the fingerprint that 0.8 gave a failure of eventually still identifies it'
   ).toBe(true)
 })
 
+test('a known loss after overlapping actions does not accept a loss without an overlap', async () => {
+  const lossWith = async (delayMs) => {
+    const add = (_, draw) => (draw.unique(), sleep(delayMs))
+    const device = role({ start: () => ({}), actions: { add }, read: () => [] })
+    const actions = [10, 20].map((atMs) => [0, 'device', 'add', atMs])
+    return (await runWith(define({ device }, { exactlyOnce: (items) => items }), { actions })).violations[0]
+  }
+  const [plain, overlapping] = [await lossWith(1), await lossWith(1500)]
+  expect(hasFingerprint('example', plain, fingerprintOf('example', overlapping))).toBe(false)
+  expect(hasFingerprint('example', overlapping, fingerprintOf('example', plain))).toBe(true)
+})
+
 test('drawn values, ids and paths are not words', () => {
   const actions = [{ drawn: ['"milk"', '{"name":"eggs"}'] }]
   expect(listWords("tab1 lacks milk and eggs, doesn't see 9f1c-ab or xQzKpW in /a/b.ts", actions).join(' ')).toBe(
