@@ -1,6 +1,6 @@
 import { UsageError } from '../explore/usage-error.ts'
 import type { Address } from '../sim/machine/machine.ts'
-import { parseAddress } from '../runtime/net/addresses/address-book.ts'
+import { parseAddress } from '../runtime/net/addresses/address-text.ts'
 import { type Command, Option } from 'commander'
 import { STRATEGY_NAMES } from '../explore/strategies/names.ts'
 import { parseCount, parseDuration, parseNemesis, parseSeed } from '../runner/terminal/arguments.ts'

@@ -5,7 +5,7 @@ import { ClientSession, type SessionOptions } from '../../systems/cluster/client
 import { clientWeb } from '../../systems/cluster/client-web.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { aborted, listenForInterruption } from '../../runner/terminal/interruption.ts'
-import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
+import { formatAddress } from '../../runtime/net/addresses/address-text.ts'
 import { print, warn } from '../../runner/terminal/output.ts'
 import { addressTaken } from './run-node.ts'
 import { isLoopback } from '../../runtime/net/addresses/loopback.ts'

@@ -8,7 +8,7 @@ import type { PeerServices } from '../../runtime/host/services.ts'
 import type { HostEnd } from '../../runtime/host/incarnation/host.ts'
 import { heedSignals } from '../../runtime/host/signals.ts'
 import { serveStatus, type StatusServer } from '../../runtime/host/status-server.ts'
-import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
+import { formatAddress } from '../../runtime/net/addresses/address-text.ts'
 import { ListenError } from '../../runtime/net/addresses/listen-error.ts'
 import { endWithSupervisor } from '../../runtime/supervisor/parent-watchdog.ts'
 

@@ -4,7 +4,7 @@ import { plural } from '../../reports/text/words.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 import { type LogLine, noteOf } from '../../systems/cluster/log-line.ts'
 import { lineOutput } from '../../runtime/log/line-output.ts'
-import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
+import { formatAddress } from '../../runtime/net/addresses/address-text.ts'
 import type { ProcessChange } from '../../runtime/supervisor/supervisor.ts'
 import { printable } from '../../systems/cluster/printable.ts'
 

@@ -1,4 +1,4 @@
-import { formatAddress } from '../../runtime/net/addresses/address-book.ts'
+import { formatAddress } from '../../runtime/net/addresses/address-text.ts'
 import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net'
 import { connect, createServer, type TLSSocket, type TlsOptions } from 'node:tls'
 import type { Address, Millis, NodeId } from '../../sim/machine/machine.ts'
 import { type Log, silentLog } from '../log/log.ts'
-import { numericHost } from '../net/addresses/address-book.ts'
+import { numericHost } from '../net/addresses/address-text.ts'
 import { addressOfUrl } from '../net/addresses/node-url.ts'
 import type { StreamListener, StreamTransport } from '../net/streams/stream-transport.ts'
 import {

@@ -22,7 +22,8 @@ test('whatever a generated program does on sockets is possible in simulation', a
     const addresses = { a, b, c, nobody } as Addresses
     const property = fc.asyncProperty(programs, async (program) => {
       const real = await runOnSockets(program, addresses, keyFile)
-      expect(JSON.stringify(findDifference(program, addresses, real), null, 1)).toBeUndefined()
+      const difference = findDifference(program, addresses, real)
+      if (difference !== undefined) throw new Error(JSON.stringify(difference, null, 1))
     })
     const seed = fc.readConfigureGlobal().seed! * LANES.length + lane
     // The first step that differs is reported, and shrinking a program on sockets would take minutes.

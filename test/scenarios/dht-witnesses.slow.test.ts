@@ -13,18 +13,18 @@ const WITNESSES = [
   ['D04', 357, 'a node forgets no membership event'],
   ['D05', 193, 'the same events are applied in the same order'],
   ['D06', 4, 'a node has fetched what it says it has'],
-  ['D08', 50, 'no two writes have one dot'],
+  ['D08', 26, 'no two writes have one dot'],
   ['as-published-clock', 56, 'the ring settles'],
-  ['as-published-forwarding', 1, 'no request goes round for ever'],
+  ['as-published-forwarding', 33, 'no request goes round for ever'],
   ['as-published-ghost', 324, 'the ring has no ghosts'],
   ['as-published-leave', 1_000, 'the ring has no ghosts'],
-  ['as-published-migration', 40, 'a node has fetched what it says it has'],
+  ['as-published-migration', 55, 'a node has fetched what it says it has'],
   ['as-published-missing', 27, 'an answer holds every acknowledged write'],
-  ['as-published-neighbours', 16, 'no acknowledged write is lost'],
-  ['as-published-one-copy', 23, 'no acknowledged write is lost'],
+  ['as-published-neighbours', 4, 'no acknowledged write is lost'],
+  ['as-published-one-copy', 91, 'no acknowledged write is lost'],
 ] as const
 
-/** The seeds are those of random plans. exemptions.heavy.test.ts covers aimed plans and `no-read-confirmation`. */
+/** The seeds are those of random plans. exemptions.heavy.test.ts covers aimed plans and their bugs. */
 const unaimed: typeof dhtKv = { ...dhtKv, adjustPlan: (drawn) => drawn }
 
 describe('planted bugs of the DHT', () => {
@@ -40,7 +40,7 @@ describe('planted bugs of the DHT', () => {
   test.runIf(EXTENDED).each([
     ['D01', 14, 'an answer holds every acknowledged write'],
     ['D06', 4, 'all replicas are equal'],
-    ['as-published-migration', 40, 'an answer holds every acknowledged write'],
+    ['as-published-migration', 55, 'an answer holds every acknowledged write'],
   ])('%s also causes lost or divergent data if the run continues past the first violation', (bug, seed, property) => {
     const plan = planRun(unaimed, seed, { ...dhtKv.defaults, bug }, { strategy: 'mixed' })
     const { violations } = executeRun(dhtKv, plan, { keepGoing: true })
@@ -49,7 +49,7 @@ describe('planted bugs of the DHT', () => {
 
   test('are all listed by the scenario', () => {
     expect(dhtKv.bugs!.map(({ id }) => id).join(' ')).toContain(
-      'D01 D04 D05 D06 D08 as-published-clock as-published-forwarding as-published-ghost as-published-leave as-published-migration as-published-missing as-published-neighbours as-published-one-copy no-read-confirmation',
+      'D01 D04 D05 D06 D08 as-published-clock as-published-forwarding as-published-ghost as-published-leave as-published-migration as-published-missing as-published-neighbours as-published-one-copy forgets-removed no-read-confirmation',
     )
   })
 })

@@ -58,6 +58,14 @@ test('dht-kv detects a read that misses a write during a handover when read conf
   expect(violated(dhtKv, RACE_SEED)).toEqual([])
 })
 
+test.each([
+  ['R33', raftKv, 85, 'clients are served in the calm'],
+  ['forgets-removed', dhtKv, 22, 'a removed node that returns brings its keys back'],
+])('clients notice %s, which needs the socket rules and the deployed settings', (bug, scenario, seed, property) => {
+  expect(violated(scenario, seed, { bug })).toContain(property)
+  expect(violated(scenario, seed)).toEqual([])
+})
+
 test('a DHT that marks every response as incomplete is reported as a violation', () => {
   const evasive = receiving<DhtMessage>(dhtKv, /^c/, (message) =>
     message.type === 'Answer' ? { ...message, answer: { ...message.answer, isComplete: false } } : message,

@@ -9,7 +9,7 @@ import { topologyOf } from '../../../explore/scenario/topology.ts'
 import { UsageError } from '../../../explore/usage-error.ts'
 import { TIMEOUT_FACTOR } from '../../../runtime/chaos/system-under-test.ts'
 import { makeFolder } from '../../../runtime/disk/make-folder.ts'
-import { formatAddress } from '../../../runtime/net/addresses/address-book.ts'
+import { formatAddress } from '../../../runtime/net/addresses/address-text.ts'
 
 /** Every process builds the topology for itself, so all must make the choices of the same seed. */
 export const SEED = 1

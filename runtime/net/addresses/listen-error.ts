@@ -1,5 +1,5 @@
 import type { Address } from '../../../sim/machine/machine.ts'
-import { formatAddress } from './address-book.ts'
+import { formatAddress } from './address-text.ts'
 
 /** Thrown if an address cannot be bound. */
 export class ListenError extends Error {

@@ -1,5 +1,5 @@
 import type { Address } from '../../../sim/machine/machine.ts'
-import { formatAddress } from './address-book.ts'
+import { formatAddress } from './address-text.ts'
 
 export function isLoopback({ host }: Address): boolean {
   return host === 'localhost' || host === '::1' || /^127\.\d+\.\d+\.\d+$/.test(host)

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net'
 import type { Address } from '../../../sim/machine/machine.ts'
-import { formatAddress } from './address-book.ts'
+import { formatAddress } from './address-text.ts'
 import { MAX_NAME_BYTES } from '../../../sim/sockets/sizes.ts'
 
 /** A node's URL scheme. With `https`, traffic between nodes also uses TLS. */

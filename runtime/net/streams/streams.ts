@@ -1,7 +1,7 @@
 import { type Socket, isIP } from 'node:net'
 import type { Address, NodeId, Tagged } from '../../../sim/machine/machine.ts'
 import { countBreaks, reconnectDelayMs } from '../../../sim/sockets/reconnection.ts'
-import { formatAddress, numericHost } from '../addresses/address-book.ts'
+import { formatAddress, numericHost } from '../addresses/address-text.ts'
 import { Connection, type ConnectionListener } from './connection.ts'
 import { FRAME_HEADER_BYTES, finishFrame, frameOf, FrameKind, type PartialBytes } from '../frames.ts'
 import { Greetings, type Greeting } from './greeting.ts'

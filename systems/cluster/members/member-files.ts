@@ -1,5 +1,5 @@
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
-import { formatAddress } from '../../../runtime/net/addresses/address-book.ts'
+import { formatAddress } from '../../../runtime/net/addresses/address-text.ts'
 import type { Members, System } from '../system/system.ts'
 import { type ClientConfiguration, clientsHere, configuredHere, type ServerConfiguration } from '../configuration.ts'
 import { configurationFile, type Layout } from '../layout.ts'

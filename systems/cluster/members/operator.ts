@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import type { Address, Millis, NodeId } from '../../../sim/machine/machine.ts'
 import { diskFolderOf } from '../../../runtime/host/data/disk-image.ts'
-import { formatAddress } from '../../../runtime/net/addresses/address-book.ts'
+import { formatAddress } from '../../../runtime/net/addresses/address-text.ts'
 import { quoted } from '../../../reports/text/quoted.ts'
 import type { Changed, MemberChange, Members, Shown, System } from '../system/system.ts'
 import { attempt, markAsUnknown, NotDone } from '../attempt.ts'

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { UsageError } from '../../../explore/usage-error.ts'
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
-import { formatAddress } from '../../../runtime/net/addresses/address-book.ts'
+import { formatAddress } from '../../../runtime/net/addresses/address-text.ts'
 import { nodeUrl } from '../../../runtime/net/addresses/node-url.ts'
 import type { OpenSystem } from '../system/system.ts'
 import { NODE_NAME, type OpenNodeConfiguration, readOpenNode, serversHere } from '../configuration.ts'

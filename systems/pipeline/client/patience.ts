@@ -1,6 +1,6 @@
 import { UnavailableError } from '../../../runner/terminal/unavailable-error.ts'
 import type { Address, Millis } from '../../../sim/machine/machine.ts'
-import { formatAddress } from '../../../runtime/net/addresses/address-book.ts'
+import { formatAddress } from '../../../runtime/net/addresses/address-text.ts'
 import type { KnownCluster } from '../../../runtime/net/known-cluster.ts'
 import { refusalOf } from '../../cluster/other-cluster.ts'
 import { GATEWAY } from '../deployment.ts'

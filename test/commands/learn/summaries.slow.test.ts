@@ -11,7 +11,9 @@ import { temporaryFolder } from '../../support/temp-folder.ts'
 /** The screen in the middle of a short run without faults. */
 function screenOf(scenario: Scenario, event: number, keys = '', size = { columns: 120, rows: 40 }): string {
   const catalogue = { scenarios: [scenario], defaults: [], configPath: undefined, files: [] }
-  const plan = planRun(scenario, 7, { ...scenario.defaults, durationMs: 2_000 }, { nemesis: [] })
+  // Without the socket rules, no seed has the deployed settings and their other node names.
+  const settings = { ...scenario.defaults, durationMs: 2_000, socketRules: false }
+  const plan = planRun(scenario, 7, settings, { nemesis: [] })
   const viewer = new Viewer(scenario.name, new Keeper(catalogue, scenario, temporaryFolder()), plan)
   viewer.session.goTo(event)
   for (const key of keys) viewer.press(key)

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { AddressBook, formatAddress, numericHost, parseAddress } from '../../../runtime/net/addresses/address-book.ts'
+import { AddressBook } from '../../../runtime/net/addresses/address-book.ts'
+import { formatAddress, numericHost, parseAddress } from '../../../runtime/net/addresses/address-text.ts'
 
 describe('an address', () => {
   test.each([
