@@ -88,7 +88,9 @@ export class Streams {
     const end = endOf(line, from)
     this.ensureConnecting(line, end)
     if (end.status === 'up') this.cut(line, from)
-    else if (end.status === 'connecting') this.attemptFailed(line, this.host.sockets.areEnforced ? [end] : line.ends)
+    else if (end.status !== 'connecting') return
+    else if (this.host.sockets.areEnforced) this.abandon(line, end)
+    else this.attemptFailed(line)
   }
 
   /**
@@ -286,6 +288,21 @@ export class Streams {
       this.host.queue.pushLinkEvent(this.host.nowUs, EventKind.peerDown, end.node, end.peer, end)
     }
     this.tryAgain(line, line.failures + 1)
+  }
+
+  /** Ends one node's attempt. The peer may already have accepted it, and then sees a connection without messages. */
+  private abandon(line: Line, end: End): void {
+    const { nowUs } = this.host
+    const { node, peer } = end
+    const isUnderWay = line.attemptBeganUs < nowUs && this.dialsRight(end) && !this.network.isBlocked(node, peer)
+    const isListening = this.host.isUp(peer.index) && endOf(line, peer).status !== 'connecting'
+    if (isUnderWay && isListening && draw(mix(this.network.seed, nowUs), 6) % 2 === 0) {
+      const pipe = newPipe(line, end, ++this.pipeCount, nowUs)
+      line.pipes.push(pipe)
+      this.push(nowUs, EventKind.peerUp, pipe, 0)
+      this.finish(pipe, 0, this.closeArrivalUs(pipe))
+    }
+    this.attemptFailed(line, [end])
   }
 
   private connect(line: Line): void {

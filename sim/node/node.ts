@@ -127,6 +127,8 @@ export class SimulatedNode implements Endpoint {
   /** Outputs that wait for the sync in progress. */
   backlog: Output[] = []
   syncing = false
+  /** When the process started, until it has made its first sync. */
+  unsyncedSinceUs?: number | undefined
   /** This and the following counters key the randomness of syncs, disk operations and `buggify`. */
   syncCount = 0
   diskCount = 0

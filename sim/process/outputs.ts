@@ -29,7 +29,10 @@ export interface OutputHost {
     perform(node: SimulatedNode, call: KernelCall, cause: number): void
     endSync(node: SimulatedNode, sync: FileSync, failed: boolean, cause: number): void
   }
-  readonly delivery: { dispatch(node: SimulatedNode, to: number, message: Tagged, cause: number): void }
+  readonly delivery: {
+    readonly sockets: { readonly areEnforced: boolean }
+    dispatch(node: SimulatedNode, to: number, message: Tagged, cause: number): void
+  }
   record(
     kind: number,
     node: SimulatedNode,
@@ -188,10 +191,22 @@ export class Outputs {
     }
   }
 
+  /**
+   * A real node cannot know what an earlier process left unsynced, so its first sync always takes time. During the
+   * start that would only delay the node, as a pause does.
+   */
+  private coversEarlierProcess({ unsyncedSinceUs = Infinity, machine }: SimulatedNode): boolean {
+    return (
+      unsyncedSinceUs < this.host.nowUs && this.host.delivery.sockets.areEnforced && machine?.onKernel === undefined
+    )
+  }
+
   private beginSync(node: SimulatedNode, cause: number): void {
     const blocking = node.blockingSyncs?.[0]
+    const takesTime = node.disk.dirty || this.coversEarlierProcess(node)
+    node.unsyncedSinceUs = undefined
     if (blocking !== undefined) this.host.processes.block(node)
-    else if (node.disk.dirty) node.disk.beginSync()
+    else if (takesTime) node.disk.beginSync()
     else return
     node.syncing = true
     const latencyUs = blocking?.latencyUs ?? this.host.syncLatencyUs(node)

@@ -137,6 +137,7 @@ export class Processes {
     node.lastArmed = undefined
     node.backlog = []
     node.syncing = false
+    node.unsyncedSinceUs = this.host.nowUs
     node.syncCount = 0
     node.diskCount = 0
     node.buggifyCount = 0
