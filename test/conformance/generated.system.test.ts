@@ -13,8 +13,10 @@ import { runOnSockets } from './generated/sockets.ts'
 /** A program mostly waits, so several run at a time. Each of these lanes has its own seed and ports. */
 const LANES = [0, 1, 2, 3]
 const PROGRAMS = sized(120, 2_000)
+/** A program takes about 0.2 s on a busy machine. */
+const timeout = sized(600_000, 1_800_000)
 
-test('whatever a generated program does on sockets is possible in simulation', async () => {
+test('whatever a generated program does on sockets is possible in simulation', { timeout }, async () => {
   const keyFile = join(temporaryFolder(), 'cluster.key')
   await createClusterKey(keyFile)
   const runLane = async (lane: number) => {

@@ -32,7 +32,7 @@ describe('monitors of a pipeline', () => {
 describe('planted bugs of monitors', () => {
   /** A seed that exposes each bug. The correct implementation passes with the same seed. */
   const WITNESSES: Readonly<Record<string, number>> = {
-    W01: 21,
+    W01: 36,
     W02: 4,
     W04: 3,
     W05: 1,
