@@ -12,6 +12,12 @@ export interface TimerHost {
   readonly handlers: { wake(node: SimulatedNode, armed: ArmedTimer): void }
 }
 
+interface LateTimer {
+  readonly node: SimulatedNode
+  readonly armed: ArmedTimer
+  readonly setAtUs: number
+}
+
 /** A real timer waits for the event loop's next millisecond, so messages can overtake it. */
 const ZERO_DELAY_MS = [0.001, 1] as const
 /** `setTimeout` waits at least this long, so a node that polls with zero delays lets time pass. */
@@ -26,6 +32,8 @@ export class Timers {
   private readonly delaysZero: boolean
   /** Whether the running handler is that of a timer with a delay of zero. */
   private isPolling = false
+  /** The timers with a delay of zero that may not have fired yet, in the order in which they were set. */
+  private lateTimers: readonly LateTimer[] = []
 
   constructor(host: TimerHost, delaysZero: boolean) {
     this.host = host
@@ -43,6 +51,7 @@ export class Timers {
     armed.timer = timer
     armed.deadlineUs = Math.max(this.host.nowUs, node.busyUntilUs) + node.clock.worldDurationUs(localUs)
     armed.cause = this.host.hash.events
+    if (armed.isZero) this.addLate(node, armed)
     if (armed.eventAtUs > armed.deadlineUs) this.schedule(node, armed)
     return armed.deadlineUs
   }
@@ -82,6 +91,10 @@ export class Timers {
       this.schedule(node, armed)
       return
     }
+    if (this.lateTimers.length > 0 && armed.deadlineUs >= 0 && this.hurryEarlier(node, armed)) {
+      this.schedule(node, armed)
+      return
+    }
     // Object timers are numerous and rarely reused. String timers are kept for their count of random draws.
     if (typeof armed.timer !== 'string') node.timers.delete(armed.key)
     if (armed.deadlineUs < 0) return
@@ -89,6 +102,29 @@ export class Timers {
     this.isPolling = armed.isZero === true
     this.host.handlers.wake(node, armed)
     this.isPolling = false
+  }
+
+  private addLate(node: SimulatedNode, armed: ArmedTimer): void {
+    const others = this.lateTimers.filter((late) => late.armed !== armed && isPending(late))
+    this.lateTimers = [...others, { node, armed, setAtUs: this.host.nowUs }]
+  }
+
+  /**
+   * A real node's timers fire in the order of their deadlines, however late. Makes the timers of zero that precede this
+   * one due now, and returns whether there are any.
+   */
+  private hurryEarlier(node: SimulatedNode, armed: ArmedTimer): boolean {
+    const { nowUs } = this.host
+    this.lateTimers = this.lateTimers.filter(isPending)
+    let hasEarlier = false
+    for (const late of this.lateTimers) {
+      if (late.armed === armed) break
+      if (late.node !== node || (armed.isZero !== true && late.setAtUs >= armed.deadlineUs)) continue
+      late.armed.deadlineUs = nowUs
+      this.schedule(node, late.armed)
+      hasEarlier = true
+    }
+    return hasEarlier
   }
 
   private zeroDelayUs(node: SimulatedNode, armed: ArmedTimer): number {
@@ -130,6 +166,11 @@ export class Timers {
     armed.generation++
     this.host.queue.pushTimer(armed.deadlineUs, node, armed)
   }
+}
+
+/** False once the timer has fired, been cancelled or set to another delay, or its process has ended. */
+function isPending({ node, armed }: LateTimer): boolean {
+  return node.up && armed.isZero === true && armed.deadlineUs >= 0 && node.timers.get(armed.key) === armed
 }
 
 /** The timer's random key, recomputed if a fork has changed the node's key. */

@@ -49,6 +49,23 @@ describe.each(WORLDS)('with %s', (_name, newStage) => {
     expect(range(199).filter((index) => times[index]! <= times[index - 1]!)).toEqual([])
   })
 
+  test('timers of zero fire in the order of setting, and before a longer one', async () => {
+    const names = [...'abcdefgh']
+    const stage = newStage()
+    await stage.begin({
+      a: {
+        start: (ctx) => {
+          ctx.setTimer('longer', 0.01)
+          for (const name of names) ctx.setTimer(name, 0)
+        },
+        onTimer: (_ctx, timer, say) => say(`fired ${timer}`),
+      },
+    })
+    const fired = () => stage.heard('a').filter((line) => line.startsWith('fired'))
+    await stage.until(() => fired().length > names.length)
+    expect(fired()).toEqual([...names, 'longer'].map((name) => `fired ${name}`))
+  })
+
   test('a node that polls with timers of zero, or keeps sending to itself, still gets messages', async () => {
     const stage = newStage()
     let hasMessage = false
