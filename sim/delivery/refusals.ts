@@ -1,7 +1,6 @@
 import type { NodeId, Tagged } from '../machine/machine.ts'
 import type { TypeInfo } from '../network/type-info.ts'
 import type { SimulatedNode } from '../node/node.ts'
-import type { SocketRules } from './socket-rules.ts'
 
 export type RefusalReason = 'undeclared' | 'not open' | 'no address' | 'too large' | 'invalid' | 'stripped'
 
@@ -35,15 +34,26 @@ export interface Refusal {
   readonly detail?: string | undefined
 }
 
+/** The parts of the socket rules to which the deprecated members of {@link Refusals} lead. */
+interface Rules {
+  readonly reach: { clientsArePeers: boolean; introduceRightly(node: SimulatedNode, peer: NodeId): void }
+  record(rule: SocketRule, from: SimulatedNode, to: SimulatedNode, type: string, detail?: string): void
+  checkDeclared(node: SimulatedNode, to: NodeId, type: string): void
+  checkContent(from: SimulatedNode, to: SimulatedNode, type: TypeInfo, message: Tagged): void
+  govern(from: SimulatedNode, to: SimulatedNode): boolean
+  routeDatagram(from: SimulatedNode, to: SimulatedNode, type: TypeInfo): unknown
+  admit(node: SimulatedNode, from: SimulatedNode, type: TypeInfo): unknown
+}
+
 /** The socket rules that a run has broken, whether or not it enforces them. */
 export class Refusals {
   /** The first message for each rule and type. */
   readonly found: Refusal[] = []
   /** Whether to compare each message with its decoded copy, which takes longer than simulating it. */
   checksContents = false
-  private readonly rules: SocketRules
+  private readonly rules: Rules
 
-  constructor(rules: SocketRules) {
+  constructor(rules: Rules) {
     this.rules = rules
   }
 

@@ -65,8 +65,20 @@ function shutdown(dht: Dht): Answer {
       'too few of the other members respond to form a quorum: first add a node, or remove the dead ones',
     )
   }
+  if (dht.options.keepsQuorumOnLeave === true && hasStalledJoin(dht)) {
+    return unavailable('a new member cannot take over while another is down: first start or remove that one')
+  }
   dht.rules.leave(dht)
   return { status: 200 }
+}
+
+/** A new member coordinates no request until its ring has settled, so keys could be left without any coordinator. */
+function hasStalledJoin({ state, ctx, options }: Dht): boolean {
+  const [settled] = state.inForce
+  if (settled === undefined) return false
+  const others = [...state.history.members.keys()].filter((id) => id !== state.identity.id)
+  const hasNewMember = others.some((id) => !settled.members.some((member) => member.id === id))
+  return hasNewMember && others.some((id) => isSuspected(state.heartbeats, id, ctx.now, options.suspectAfterMs))
 }
 
 /** Every write needs a quorum of the ring that a leave creates, and the leave cannot be taken back. */

@@ -53,7 +53,7 @@ export interface DhtOptions extends Quorums {
   readonly confirmsReads?: boolean
   /** After a restart, also accept the messages of removed members. Default: true. Older recordings need false. */
   readonly introducesRemoved?: boolean
-  /** Refuse to leave if the remaining members could not form a quorum. Default: false, as older recordings need. */
+  /** Refuse to leave if the remaining members could not serve requests. Default: false, as older recordings need. */
   readonly keepsQuorumOnLeave?: boolean
   /**
    * Also gossip with a member in rounds that pick a seed outside the ring. Otherwise seeds that have left slow down the

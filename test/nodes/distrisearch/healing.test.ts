@@ -103,3 +103,16 @@ test.each([
   cluster.world.inject({ kind: 'kill', node: 'n2' })
   expect(cluster.answers(4_100)[0]).toMatchObject({ status })
 })
+
+test.each([
+  [true, 503],
+  [false, 200],
+])('with a join that waits for a dead member: %s, a node that is asked to leave answers %d', (isJoining, status) => {
+  const options = { ...RING, keepsQuorumOnLeave: true }
+  const cluster = new SearchCluster(5, [[4_000, 'n1', { type: 'SHUTDOWN' }]], options)
+  cluster.world.run(1_000)
+  cluster.world.inject({ kind: 'kill', node: 'n3' })
+  // With an empty disk, a node joins as a new member.
+  if (isJoining) cluster.world.inject({ kind: 'kill', node: 'n5', restartAfterMs: 10, disk: 'empty' })
+  expect(cluster.answers(4_100)[0]).toMatchObject({ status })
+})
