@@ -49,7 +49,10 @@ function topology(input: ScenarioInput): Topology {
     const machine: NodeSpec['machine'] = () => searchNodeWithBug({ ...options, bug: settings.bug })
     return { id, role: 'server', options, machine, disk, peers: ringPeers(id, seeds, voters) }
   }
-  const gatewayOptions = scaleTime(searchGatewayOptions({ seeds: servers, parameters }), factor)
+  const gatewayOptions = scaleTime(
+    searchGatewayOptions({ seeds: servers, parameters, revision: RING_REVISION }),
+    factor,
+  )
   const gateway: ConfiguredNode = {
     id: GATEWAY,
     role: GATEWAY,

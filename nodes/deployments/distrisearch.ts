@@ -98,6 +98,12 @@ export function searchNodeOptions(input: SearchNodeInput): SearchNodeConfigurati
 export function searchGatewayOptions({
   seeds,
   parameters,
-}: Pick<SearchNodeInput, 'seeds' | 'parameters'>): GatewayConfiguration {
-  return { ...GATEWAY_DEFAULTS, seeds, requestTimeoutMs: 2 * parameters.REQUEST_TIMEOUT }
+  revision,
+}: Pick<SearchNodeInput, 'seeds' | 'parameters' | 'revision'>): GatewayConfiguration {
+  return {
+    ...GATEWAY_DEFAULTS,
+    seeds,
+    requestTimeoutMs: 2 * parameters.REQUEST_TIMEOUT,
+    sendsWritesOnce: (revision ?? 0) >= 5,
+  }
 }

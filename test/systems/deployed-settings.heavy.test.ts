@@ -4,6 +4,7 @@ import { planRun, topologyOf } from '../../explore/plan/plan-run.ts'
 import type { Scenario, Topology } from '../../explore/scenario/scenario.ts'
 import { searchGatewayOptions, SEARCH_PARAMETERS } from '../../nodes/deployments/distrisearch.ts'
 import { PIPELINE_BROKER_OPTIONS, PIPELINE_NODE_PROTOCOL, PIPELINE_OPTIONS } from '../../nodes/deployments/pipeline.ts'
+import { RING_REVISION } from '../../nodes/deployments/ring.ts'
 import type { ConfiguredNode } from '../../scenarios/deployed.ts'
 import { dhtKv } from '../../scenarios/dht-kv.ts'
 import { distriSearchDeployed } from '../../scenarios/distrisearch-deployed.ts'
@@ -104,7 +105,12 @@ describe.each([
 test('distrisearch is simulated with a worker and a gateway', () => {
   const topologies = topologiesOf(distriSearchDeployed)
   expect(listNeverSimulated(topologies, deploy(distriSearchSystem, {}, 'worker').options)).toEqual([])
-  expect(listNeverSimulated(topologies, searchGatewayOptions({ seeds: [], parameters: SEARCH_PARAMETERS }))).toEqual([])
+  expect(
+    listNeverSimulated(
+      topologies,
+      searchGatewayOptions({ seeds: [], parameters: SEARCH_PARAMETERS, revision: RING_REVISION }),
+    ),
+  ).toEqual([])
 })
 
 test.each([coffeeShop, bikeRides])(

@@ -12,6 +12,8 @@ export interface GatewayConfiguration {
   readonly patienceMs?: Millis
   /** The timeout of the whole request, including retries. */
   readonly requestTimeoutMs?: Millis
+  /** Send a write without a revision to one node only. Default: false, as older recordings need. */
+  readonly sendsWritesOnce?: boolean
 }
 
 interface PendingRequest {
@@ -37,7 +39,12 @@ export interface GatewayState {
   readonly subscribers: Map<NodeId, Millis>
 }
 
-export const GATEWAY_DEFAULTS = { rosterEveryMs: 1_000, patienceMs: 3_000, requestTimeoutMs: 20_000 } as const
+export const GATEWAY_DEFAULTS = {
+  rosterEveryMs: 1_000,
+  patienceMs: 3_000,
+  requestTimeoutMs: 20_000,
+  sendsWritesOnce: false,
+} as const
 
 type GatewayTimer = 'roster' | { readonly type: 'errand'; readonly id: number }
 type Ctx = Context<SearchMessage, GatewayTimer>
@@ -45,7 +52,7 @@ type Gateway = Required<GatewayConfiguration>
 
 /**
  * A stateless gateway that distributes client requests round-robin. It retries on another node after a failure or
- * timeout, so requests must be idempotent.
+ * timeout, except for a write without a revision: a late copy of that would replace the client's next write.
  */
 export function searchGateway(configuration: GatewayConfiguration): Machine<GatewayState, SearchMessage, GatewayTimer> {
   const gateway: Gateway = { ...GATEWAY_DEFAULTS, ...configuration }
@@ -126,7 +133,9 @@ function forward(gateway: Gateway, state: GatewayState, ctx: Ctx, id: number): v
   const pending = state.errands.get(id)
   if (pending === undefined) return
   const { asked, request, untilMs } = pending
-  if (ctx.now >= untilMs) {
+  const isSentOnce = gateway.sendsWritesOnce && request.type === 'STORE FILE' && request.file.revision === undefined
+  const isCutOff = isSentOnce && asked.some((node) => state.severed.has(node))
+  if (ctx.now >= untilMs || isCutOff) {
     answer(state, ctx, id, { status: 503, message: 'no node has answered in time', mayTakeEffect: true })
     return
   }
@@ -134,7 +143,8 @@ function forward(gateway: Gateway, state: GatewayState, ctx: Ctx, id: number): v
   const left = reachable.filter((node) => !asked.includes(node))
   const choice = left.length > 0 ? left : reachable.length > 0 ? reachable : state.nodes
   const to = choice[state.turn++ % choice.length]
-  if (to !== undefined) {
+  const mustWait = isSentOnce && (asked.length > 0 || reachable.length === 0)
+  if (to !== undefined && !mustWait) {
     asked.push(to)
     ctx.send(to, { type: 'Request', id, request })
   }
