@@ -41,7 +41,7 @@ export class Streams {
     this.host = host
     this.network = network
     this.attempts = new Attempts(host, network, (line, isAnswered) => {
-      line.isDialled = line.ends.some((end) => this.dialsRight(end))
+      line.isDialled = line.ends.some((end) => this.dialsRight(line, end))
       if (isAnswered && (line.isDialled || !host.sockets.areEnforced)) this.connect(line)
       else this.attemptFailed(line)
     })
@@ -272,10 +272,23 @@ export class Streams {
     this.attempts.begin(line)
   }
 
-  private dialsRight({ status, hasDialledRight, node, peer }: End): boolean {
-    return status === 'connecting'
-      ? hasDialledRight === true
-      : status === 'down' && this.host.canDial(node.index, peer.index)
+  /**
+   * Call before a node changes a peer's address. An attempt that is under way keeps the earlier one. A real process can
+   * dial later than it planned to, so half of the attempts that are due count as not yet begun.
+   */
+  keepDialledAddress(node: Endpoint, peer: Endpoint): void {
+    const line = this.lines.get(pairOf(node, peer))
+    if (line === undefined || line.attemptBeganUs >= this.host.nowUs) return
+    const end = endOf(line, node)
+    if (end.status !== 'down' || draw(mix(this.network.seed, line.attempt), 7) % 2 === 0) return
+    end.hasDialledRight = this.dialsRight(line, end)
+    end.dialledAttempt = line.attempt
+  }
+
+  private dialsRight(line: Line, { status, hasDialledRight, dialledAttempt, node, peer }: End): boolean {
+    if (status !== 'connecting' && status !== 'down') return false
+    const isDecided = status === 'connecting' || dialledAttempt === line.attempt
+    return isDecided ? hasDialledRight === true : this.host.canDial(node.index, peer.index)
   }
 
   /** Drops the messages that were waiting for the connection, notifies their senders and retries. */
@@ -294,7 +307,7 @@ export class Streams {
   private abandon(line: Line, end: End): void {
     const { nowUs } = this.host
     const { node, peer } = end
-    const isUnderWay = line.attemptBeganUs < nowUs && this.dialsRight(end) && !this.network.isBlocked(node, peer)
+    const isUnderWay = line.attemptBeganUs < nowUs && this.dialsRight(line, end) && !this.network.isBlocked(node, peer)
     const isListening = this.host.isUp(peer.index) && endOf(line, peer).status !== 'connecting'
     if (isUnderWay && isListening && draw(mix(this.network.seed, nowUs), 6) % 2 === 0) {
       const pipe = newPipe(line, end, ++this.pipeCount, nowUs)

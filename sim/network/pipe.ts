@@ -58,8 +58,10 @@ export interface End {
    */
   status: 'new' | 'connecting' | 'up' | 'down'
   kept: Segment[]
-  /** Whether its first attempt went to the right address. A later introduction does not change that attempt. */
+  /** Whether an attempt went to the right address. A later introduction does not change that attempt. */
   hasDialledRight?: boolean
+  /** The attempt to reconnect that `hasDialledRight` describes. Otherwise it describes the first attempt. */
+  dialledAttempt?: number
   /** The outgoing pipe, while the stream is up. */
   out: Pipe | undefined
   /** The incoming pipe for which the machine has received `up` but not yet `down`. */

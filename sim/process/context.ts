@@ -18,7 +18,10 @@ import { type KernelCaller, ProcessKernel } from './process-kernel.ts'
 /** The parts of the world that a context uses. */
 export interface ContextHost extends KernelCaller {
   readonly nowUs: number
-  readonly delivery: { readonly sockets: Pick<SocketRules, 'introduce' | 'reach'> }
+  readonly delivery: {
+    readonly sockets: Pick<SocketRules, 'reach'>
+    introduce(node: SimulatedNode, peer: NodeId, address: Address | undefined): void
+  }
   send(node: SimulatedNode, to: NodeId, message: Tagged): void
   setTimer(node: SimulatedNode, timer: TimerName, after: Millis | readonly [Millis, Millis]): void
   cancelTimer(node: SimulatedNode, timer: TimerName): void
@@ -85,7 +88,7 @@ export class NodeContext implements ClientContext<Tagged, TimerName> {
   }
 
   introduce(peer: NodeId, address?: Address): void {
-    this.world.delivery.sockets.introduce(this.node, peer, address)
+    this.world.delivery.introduce(this.node, peer, address)
   }
 
   note(event: string, detail?: PlainData): void {
