@@ -28,6 +28,8 @@ type Named = Pick<ShownMember, 'nodeId' | 'name' | 'uri'>
 const POLL_INTERVAL_MS: Millis = 250
 /** With `petrel up` running, a new node normally joins within this time. */
 const STARTS_WITHIN_MS: Millis = 10_000
+/** A node refuses to leave while it suspects a member that has just joined. A few rounds of gossip end that. */
+const HEARD_WITHIN_MS: Millis = 10_000
 /** Two default election timeouts and a broadcast, so that `status` does not fail in the middle of an election. */
 const ELECTS_WITHIN_MS: Millis = 10_000
 const NO_COORDINATOR =
@@ -250,7 +252,12 @@ export class RingOperator {
   /** Asks a node to leave the ring. Returns false if it does not respond. */
   private async requestLeave(uri: string): Promise<boolean> {
     if ((await membersAt(this.fetch, uri)) === undefined) return false
-    const reply = await ask(this.fetch, uri, '/shutdown', 'nothing')
+    const untilMs = performance.now() + Math.min(HEARD_WITHIN_MS, this.options.patienceMs / 2)
+    let reply = await ask(this.fetch, uri, '/shutdown', 'nothing')
+    while (reply?.status === 503 && !this.isPast(untilMs)) {
+      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS))
+      reply = await ask(this.fetch, uri, '/shutdown', 'nothing')
+    }
     if (reply !== undefined && reply.status !== 200) throw new NotDone(reasonIn(reply))
     this.mayHaveChanged = true
     return reply !== undefined
