@@ -1,6 +1,6 @@
 import { counted } from '../../checks/plain.ts'
 import { databaseLimits } from '../plan/programs.ts'
-import { describeUnfitness, findUnfitness } from '../plan/socket-rules.ts'
+import { describeUnfitness, findUnfitness, withSocketRules } from '../plan/socket-rules.ts'
 import type { SweepSummary } from '../result.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'
 import { MAX_KEYS, type Observation, type ObservationKind } from './observations.ts'
@@ -185,7 +185,10 @@ function likelyCauses(evidence: Evidence): readonly string[] {
 /** A scenario that has turned the socket rules off is meant only for simulation, so sockets do not concern it. */
 function socketWarnings(scenario: Scenario, settings: Settings, evidence: Evidence): readonly string[] {
   if (scenario.real?.socketRules === false) return []
-  const refused = ofKind(evidence, 'refused on sockets')
+  const areEnforced = withSocketRules(scenario, settings).socketRules === true
+  // A run that enforces the rules has lost these messages, and has still passed. Any other has delivered them.
+  const delivered = areEnforced ? [] : ofKind(evidence, 'lost on sockets')
+  const refused = [...ofKind(evidence, 'refused on sockets'), ...delivered]
   const unfit = findUnfitness(scenario, settings)
   if (unfit === undefined) return refused.map(describeRefused)
   const others = refused.filter(({ key }) => key !== `${unfit.refusal?.rule} ${unfit.refusal?.type}`)

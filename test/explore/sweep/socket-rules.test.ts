@@ -54,6 +54,11 @@ describe('a scenario that breaks a rule without faults', () => {
     expect(warnings).toEqual([expect.stringMatching(/could not send "answer".*socket rules are off/)])
   })
 
+  test('is warned of each rule that it breaks', () => {
+    const { warnings } = sweep(echo(undefined, { protocol: { ...protocol, ask: { transport: 'datagram' } } }))
+    expect(warnings).toEqual([expect.stringContaining('would drop "ask"'), expect.stringContaining('send "answer"')])
+  })
+
   test('loses the messages if it turns the rules on, and is told why', () => {
     const { verdict, reason } = sweep(echo(true, { protocol }))
     expect(verdict).toBe('unknown')
