@@ -33,7 +33,7 @@ export class Timers {
   /** Whether the running handler is that of a timer with a delay of zero. */
   private isPolling = false
   /** The timers with a delay of zero that may not have fired yet, in the order in which they were set. */
-  private lateTimers: readonly LateTimer[] = []
+  private readonly lateTimers = new Map<ArmedTimer, LateTimer>()
 
   constructor(host: TimerHost, delaysZero: boolean) {
     this.host = host
@@ -91,7 +91,7 @@ export class Timers {
       this.schedule(node, armed)
       return
     }
-    if (this.lateTimers.length > 0 && armed.deadlineUs >= 0 && this.hurryEarlier(node, armed)) {
+    if (this.lateTimers.size > 0 && armed.deadlineUs >= 0 && this.hurryEarlier(node, armed)) {
       this.schedule(node, armed)
       return
     }
@@ -105,8 +105,9 @@ export class Timers {
   }
 
   private addLate(node: SimulatedNode, armed: ArmedTimer): void {
-    const others = this.lateTimers.filter((late) => late.armed !== armed && isPending(late))
-    this.lateTimers = [...others, { node, armed, setAtUs: this.host.nowUs }]
+    // A timer that is set again moves to the end.
+    this.lateTimers.delete(armed)
+    this.lateTimers.set(armed, { node, armed, setAtUs: this.host.nowUs })
   }
 
   /**
@@ -115,11 +116,15 @@ export class Timers {
    */
   private hurryEarlier(node: SimulatedNode, armed: ArmedTimer): boolean {
     const { nowUs } = this.host
-    this.lateTimers = this.lateTimers.filter(isPending)
     let hasEarlier = false
-    for (const late of this.lateTimers) {
+    for (const late of this.lateTimers.values()) {
+      if (!isPending(late)) {
+        this.lateTimers.delete(late.armed)
+        continue
+      }
       if (late.armed === armed) break
-      if (late.node !== node || (armed.isZero !== true && late.setAtUs >= armed.deadlineUs)) continue
+      const wasDueFirst = armed.isZero === true || late.setAtUs < armed.deadlineUs
+      if (late.node !== node || !wasDueFirst) continue
       late.armed.deadlineUs = nowUs
       this.schedule(node, late.armed)
       hasEarlier = true
