@@ -104,7 +104,7 @@ export class DiskFolder {
     if (this.damage !== undefined) throw this.damage
     const syncs = [this.syncFiles([...this.dirty]), ...[...this.dirtyFolders].map(syncFolder)]
     if (!this.isWayDurable) syncs.push(syncWayTo(this.folder))
-    const unused = this.places.listUnused()
+    const unused = this.places.takeUnused()
     this.dirty.clear()
     this.dirtyFolders.clear()
     this.onlyAppends = true
@@ -169,6 +169,7 @@ export class DiskFolder {
       case 'remove':
         this.closeFile(path)
         rmSync(this.fileOf(path))
+        this.places.vacated(path)
         this.dirty.delete(path)
         this.dirtyFolders.add(dirname(this.fileOf(path)))
         break
@@ -254,6 +255,7 @@ export class DiskFolder {
     this.makeFolder(to)
     this.closeFile(to)
     renameSync(this.fileOf(path), this.fileOf(to))
+    this.places.vacated(path)
     const file = this.open.get(path)
     this.open.delete(path)
     if (file !== undefined) this.open.set(to, file)

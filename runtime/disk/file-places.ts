@@ -35,6 +35,8 @@ export class FilePlaces {
   private readonly escapedFolder: string
   /** The names that have a place in the escaped folder. Their files may not exist yet, or no longer. */
   private readonly escaped = new Set<string>()
+  /** The escaped names that may have no file. Only these are looked up at a sync, however many files there are. */
+  private readonly unchecked = new Set<string>()
 
   constructor(folder: string) {
     this.folder = folder
@@ -54,7 +56,13 @@ export class FilePlaces {
     // The name must be durable before a rename can move durable data here.
     writeDurably(place + NAME_SUFFIX, JSON.stringify(name))
     this.escaped.add(name)
+    this.unchecked.add(name)
     return place
+  }
+
+  /** Call when a file has been removed, or renamed to another name. */
+  vacated(name: string): void {
+    if (this.escaped.has(name)) this.unchecked.add(name)
   }
 
   /** The names that begin with a prefix. Other folders are not scanned, since they can be large. */
@@ -67,14 +75,17 @@ export class FilePlaces {
   }
 
   /** The names whose files are gone. Once that is durable, pass them to `release`. */
-  listUnused(): readonly string[] {
-    return [...this.escaped].filter((name) => !existsSync(this.escapedPlace(name)))
+  takeUnused(): readonly string[] {
+    const unused = [...this.unchecked].filter((name) => !existsSync(this.escapedPlace(name)))
+    this.unchecked.clear()
+    return unused
   }
 
   release(names: readonly string[]): void {
     for (const name of names) {
       const place = this.escapedPlace(name)
-      if (existsSync(place)) continue
+      // A file that was created and removed again during the sync must wait for the next one.
+      if (this.unchecked.has(name) || existsSync(place)) continue
       rmSync(place + NAME_SUFFIX, { force: true })
       this.escaped.delete(name)
     }
@@ -104,6 +115,7 @@ export class FilePlaces {
       if (hasFile && name === undefined) throw new Error(`${nameFile} is damaged`)
       if (name === undefined || (hasMoved && !hasFile)) rmSync(nameFile)
       else this.escaped.add(name)
+      if (name !== undefined && !hasFile) this.vacated(name)
     }
   }
 

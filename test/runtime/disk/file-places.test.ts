@@ -43,6 +43,18 @@ test('the name of a removed file is kept until the removal is durable', async ()
   expect([escaped(), filesOf(disk)]).toEqual([[], { wal: '1' }])
 })
 
+test.each(['remove', 'rename'] as const)('a name is released after a %s in a later sync', async (operation) => {
+  const folder = temporaryFolder()
+  const disk = open(folder)
+  const escaped = () => readdirSync(join(folder, 'disk', '.petrel-names'))
+  disk.append('/wal', bytes('1'))
+  await synced(disk)
+  expect(escaped()).toHaveLength(2)
+  disk[operation]('/wal', 'wal')
+  await synced(disk)
+  expect(escaped()).toEqual([])
+})
+
 test('a damaged name is an error if it has a file, and is discarded otherwise', () => {
   const folder = temporaryFolder()
   open(folder).append('/wal', bytes('1'))
