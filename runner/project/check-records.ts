@@ -1,7 +1,7 @@
 /** Each check saves its latest result among the reports, because test runners have no channel for data between processes. */
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { basename, dirname, join, relative, resolve, sep } from 'node:path'
+import { join, relative, resolve, sep } from 'node:path'
 import { type CheckResult, problemsOf, unusedKnownOf } from '../../checks/check-result.ts'
 import type { SourceLocation } from '../../checks/finding-cause.ts'
 import type { RecordedFinding } from '../../checks/operation-results.ts'
@@ -17,6 +17,7 @@ import { findingLines } from '../../reports/findings/text.ts'
 import { describeCheck, problemTexts } from '../../reports/operations/check-text.ts'
 import { partsOf } from '../../reports/operations/parts.ts'
 import { warn } from '../terminal/output.ts'
+import { stillExists } from './defining-file.ts'
 import { writeReportFile } from './report-files.ts'
 import { reportsFolder } from './saved-page.ts'
 
@@ -144,7 +145,7 @@ export function listRecords(reports: string = reportsFolder()): readonly SavedCh
   return names
     .sort()
     .map((name) => readRecord(folder, name))
-    .filter(({ definedIn }) => existsSync(basename(definedIn) === 'package.json' ? dirname(definedIn) : definedIn))
+    .filter(({ definedIn }) => stillExists(definedIn))
 }
 
 /** Like `listRecords`, but throws if there are none. */

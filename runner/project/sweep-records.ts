@@ -1,7 +1,7 @@
 /** Each sweep of a user's scenario saves its failures among the reports, where `petrel accept` finds them. */
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
-import { basename, dirname, join, relative, resolve } from 'node:path'
+import { dirname, join, relative, resolve } from 'node:path'
 import type { SweepSummary } from '../../explore/result.ts'
 import { readEntry } from '../../explore/run/known-entries.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
@@ -12,6 +12,7 @@ import { divergenceSentence, isDiverged } from '../../reports/divergence.ts'
 import { entryOf } from '../../reports/known.ts'
 import { warn } from '../terminal/output.ts'
 import { homeOf } from './accepted.ts'
+import { stillExists } from './defining-file.ts'
 import { writeReportFile } from './report-files.ts'
 import { reportsFolder } from './saved-page.ts'
 
@@ -106,7 +107,7 @@ export function readSweepRecords(reports: string = reportsFolder()): readonly (r
   const byScenario = new Map<string, readonly SweepRecord[]>()
   for (const record of newestFirst.map(({ path }) => readRecord(path))) {
     const { definedIn, name, isOfTest } = record
-    if (!existsSync(basename(definedIn) === 'package.json' ? dirname(definedIn) : definedIn)) continue
+    if (!stillExists(definedIn)) continue
     const key = JSON.stringify([name, definedIn])
     const newer = byScenario.get(key) ?? []
     if (newer.every((one) => one.isOfTest === isOfTest)) byScenario.set(key, [...newer, record])
