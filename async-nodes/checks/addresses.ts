@@ -24,7 +24,7 @@ export interface LostConnection {
   readonly own: Address | undefined
 }
 
-/** One client beside the nodes of its role in a run without faults. */
+/** Compares one client's use of addresses with that of its role's nodes in a run without faults. */
 export class AddressComparison {
   private readonly own: Habits
   private readonly usual: readonly Habits[]

@@ -197,7 +197,7 @@ export class ConnectionRecovery {
   }
 }
 
-/** One symptom in two roles has two causes. */
+/** Adds the role to a finding's fingerprint, because the same symptom in another role has another cause. */
 function withKind(finding: Finding, { role }: NodeProcess): Finding {
   return { ...finding, kind: `${role.name}, ${finding.kind ?? finding.shape}` }
 }

@@ -11,7 +11,7 @@ export interface AcceptedFailure {
   /** The run that showed it. Only a sweep that includes this run can tell that it has gone. */
   readonly seed: number
   readonly strategy: LaterStrategy | undefined
-  /** It has only followed another failure, of which it may be an effect. Where it comes first, it is not accepted. */
+  /** Whether the failure has only followed another, which may be its cause. The entry then does not accept it alone. */
   readonly isSecondary: boolean
 }
 

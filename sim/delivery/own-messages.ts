@@ -13,8 +13,9 @@ const BURST_US = 1_000
  */
 export class OwnMessages {
   private readonly host: DeliveryHost
-  /** By node index: when its latest message arrives, and the incarnation that has seen `up` for its own stream. */
+  /** The arrival time of each node's latest message to itself, by node index. */
   private readonly lastArrivalUs: number[] = []
+  /** The incarnation of each node that has got `up` for its stream to itself, by node index. */
   private readonly announcedTo: number[] = []
 
   constructor(host: DeliveryHost) {

@@ -74,7 +74,7 @@ export class Reach {
     return introduced ?? (this.isConfigured(node, other) ? 'right' : undefined)
   }
 
-  /** Without a list of peers, a node knows all but the clients, as under `petrel up`. */
+  /** Whether `other` is in the node's `peers` option. That defaults to all but the clients, as under `petrel up`. */
   private isConfigured(node: SimulatedNode, other: SimulatedNode): boolean {
     // Saved state does not say whom a process had introduced or heard from.
     if (node === other || node.spec.past !== undefined || other.spec.past !== undefined) return true

@@ -68,7 +68,7 @@ export class Streams {
     const end = endOf(line, from)
     const { kept, out } = end
     const { outboxMessages, outboxBytes } = this.host.sockets.limits
-    // Without the socket rules, the connection may have been opened by an end that could not have dialled.
+    // A run without the socket rules lets any end connect. Its connection counts once an end that could dial uses it.
     line.isDialled ||= this.host.canDial(from.index, to.index)
     if (end.status === 'down') this.drop(from, to, segment, 'stream is down')
     else if (out === undefined) {
@@ -273,7 +273,7 @@ export class Streams {
   }
 
   /**
-   * Call before a node changes a peer's address. An attempt that is under way keeps the earlier one. A real process can
+   * Call before a node changes a peer's address. A pending attempt keeps the earlier one. A real process can
    * dial later than it planned to, so half of the attempts that are due count as not yet begun.
    */
   keepDialledAddress(node: Endpoint, peer: Endpoint): void {
@@ -307,9 +307,9 @@ export class Streams {
   private abandon(line: Line, end: End): void {
     const { nowUs } = this.host
     const { node, peer } = end
-    const isUnderWay = line.attemptBeganUs < nowUs && this.dialsRight(line, end) && !this.network.isBlocked(node, peer)
+    const isPending = line.attemptBeganUs < nowUs && this.dialsRight(line, end) && !this.network.isBlocked(node, peer)
     const isListening = this.host.isUp(peer.index) && endOf(line, peer).status !== 'connecting'
-    if (isUnderWay && isListening && draw(mix(this.network.seed, nowUs), 6) % 2 === 0) {
+    if (isPending && isListening && draw(mix(this.network.seed, nowUs), 6) % 2 === 0) {
       const pipe = newPipe(line, end, ++this.pipeCount, nowUs)
       line.pipes.push(pipe)
       this.push(nowUs, EventKind.peerUp, pipe, 0)

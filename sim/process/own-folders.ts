@@ -1,6 +1,6 @@
 /** What the code in one of Petrel's top-level folders is used for. */
 interface FolderTraits {
-  /** It affects the outcome of a run, so the code hash covers it: all of it, or the listed subfolders. */
+  /** Whether the folder affects the outcome of a run, so that the code hash covers it. A list names the subfolders that do. */
   readonly decidesRuns: boolean | readonly string[]
   /** It calls simulated programs or is called by them, so their stack traces leave out its frames. */
   readonly hostsPrograms: boolean
