@@ -20,7 +20,7 @@ export function historyParser(format: HistoryFormat): HistoryParser {
       held = text.endsWith('\r') ? '\r' : ''
       parser.push(withLineFeeds(held === '' ? text : text.slice(0, -1)))
     },
-    end: () => parser.end(),
+    end: () => (format === 'edn' || format === 'text' ? { ...parser.end(), completesArguments: true } : parser.end()),
   }
 }
 

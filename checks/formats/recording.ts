@@ -31,6 +31,8 @@ export interface Recording {
   readonly lines: readonly number[]
   /** False if the file has no timestamps. Event numbers are then used as milliseconds. */
   readonly timed: boolean
+  /** True for Jepsen's own formats, in which the `:ok` line of a write has the value that was written. */
+  readonly completesArguments?: boolean
 }
 
 /** One invocation or completion in a history file. */

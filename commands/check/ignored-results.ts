@@ -5,8 +5,10 @@ import type { IgnoredResults } from '../../reports/check/check-document.ts'
 
 /** Finds the results in a file that the model's history does not have. One that repeats the argument says nothing. */
 export function findIgnoredResults({ operations, lines }: Recording, history: History): IgnoredResults | undefined {
-  const withoutResult = new Set(history.filter(({ output }) => output === undefined).map(({ id }) => id))
-  const ignored = operations.filter((operation) => withoutResult.has(operation.id) && hasOwnResult(operation))
+  const inputs = new Map(history.filter(({ output }) => output === undefined).map(({ id, input }) => [id, input]))
+  const isIgnored = (operation: RecordedOperation): boolean =>
+    inputs.has(operation.id) && hasOwnResult(operation) && !isArgument(operation.output, inputs.get(operation.id))
+  const ignored = operations.filter(isIgnored)
   const [first] = ignored
   if (first === undefined) return undefined
   return {
@@ -19,6 +21,12 @@ export function findIgnoredResults({ operations, lines }: Recording, history: Hi
 
 function hasOwnResult({ outcome, input, output }: RecordedOperation): boolean {
   return outcome === 'ok' && output !== undefined && output !== null && !samePlain(output, input.value)
+}
+
+/** Whether a write has taken its value from its completion. The model `kv` holds that value as text. */
+function isArgument(completion: unknown, input: unknown): boolean {
+  const { value } = (input ?? {}) as { readonly value?: unknown }
+  return samePlain(value, completion) || value === canonical(completion)
 }
 
 /**

@@ -3,6 +3,7 @@ import { canonical } from '../../plain.ts'
 import { Tuple } from '../edn/reader.ts'
 import { excerpt, FormatError } from '../lines.ts'
 import type { RecordedCall, RecordedOperation, Recording } from '../recording.ts'
+import { areResults, changesArgument, type Completion } from './completions.ts'
 import { recordedResult } from './recorded-result.ts'
 
 /** Maps one kind of operation in history files to a model's input and output. */
@@ -16,6 +17,8 @@ export interface ActionSpec {
   readonly fields?: readonly string[]
   /** Fields that may be omitted. */
   readonly optional?: readonly string[]
+  /** True if the model ignores the result, so that a Jepsen completion can supply the fields instead. */
+  readonly isCompleted?: boolean
   /** Validates and converts the fields. For invalid ones, returns a description of what was expected. */
   readonly refine?: (fields: Fields) => Fields | string
   /** Converts the recorded value of a successful operation to its output. Default: no output. */
@@ -50,7 +53,39 @@ export function translate(recording: Recording, dialect: Dialect): History<any, 
   const { operations, lines } = recording
   const words = specsByName(dialect)
   const hasTuples = valuesAreTuples(operations, words)
-  return operations.map((operation, index) => translateOne(operation, dialect, words, lines[index]!, hasTuples))
+  const completed = recording.completesArguments === true ? completedCalls(operations, words, hasTuples) : undefined
+  return operations.map((operation, index) => {
+    const call = completed?.get(operation) ?? callOf(operation, hasTuples)
+    return translateOne(operation, call, dialect, words, lines[index]!, hasTuples)
+  })
+}
+
+function callOf({ input }: RecordedOperation, hasTuples: boolean): RecordedCall {
+  return hasTuples ? callInTuple(input) : input
+}
+
+/** The calls whose `:ok` line has another argument than their invocation, with that argument. */
+function completedCalls(
+  operations: readonly RecordedOperation[],
+  words: ReadonlyMap<string, ActionSpec>,
+  hasTuples: boolean,
+): ReadonlyMap<RecordedOperation, RecordedCall> {
+  const completions: (Completion & { readonly operation: RecordedOperation })[] = []
+  const readValues: unknown[] = []
+  for (const operation of operations) {
+    const spec = words.get(operation.input.f)
+    if (spec === undefined || operation.outcome !== 'ok') continue
+    const completed = hasTuples ? valueInTuple(operation.output) : operation.output
+    if (spec.fields === undefined) readValues.push(completed)
+    if (spec.isCompleted !== true) continue
+    const invoked = callOf(operation, hasTuples).value
+    if (changesArgument({ invoked, completed }, spec.fields!.length))
+      completions.push({ operation, invoked, completed })
+  }
+  if (areResults(completions, readValues)) return new Map()
+  return new Map(
+    completions.map(({ operation, completed }) => [operation, { ...callOf(operation, hasTuples), value: completed }]),
+  )
 }
 
 function specsByName({ words }: Dialect): ReadonlyMap<string, ActionSpec> {
@@ -59,12 +94,12 @@ function specsByName({ words }: Dialect): ReadonlyMap<string, ActionSpec> {
 
 function translateOne(
   operation: RecordedOperation,
+  call: RecordedCall,
   dialect: Dialect,
   words: ReadonlyMap<string, ActionSpec>,
   line: number,
   hasTuples: boolean,
 ): Operation<any, any> {
-  const call = hasTuples ? callInTuple(operation.input) : operation.input
   const spec = words.get(call.f) ?? specForUnknown(call, dialect, words, line)
   const result =
     spec.answer === undefined ? operation.output : recordedResult(operation, line, spec.fields === undefined)

@@ -13,7 +13,7 @@ const asSuccessFlag = (value: unknown, call: { readonly value: unknown }) =>
 export const asList = (value: unknown) => (value instanceof Set ? [...value] : value === null ? [] : value)
 
 export const READ: ActionSpec = { action: 'read', alias: ['r', 'get'], answer: asFound }
-const WRITE: ActionSpec = { action: 'write', alias: ['w', 'set', 'put'], fields: ['value'] }
+const WRITE: ActionSpec = { action: 'write', alias: ['w', 'set', 'put'], fields: ['value'], isCompleted: true }
 
 const MISMATCH = /mismatch|did-not-succeed|precondition|not-equal|cas-failed/i
 
@@ -26,6 +26,7 @@ const COMPARE_AND_SET: ActionSpec = {
   action: 'cas',
   alias: ['compare-and-set', 'compare-and-swap', 'compareAndSet'],
   fields: ['expected', 'next'],
+  isCompleted: true,
   answer: (value) => value !== false,
   failure: mismatch,
 }
@@ -90,7 +91,7 @@ export const kvDialect: Dialect = {
   needsKey: true,
   words: [
     { action: 'get', alias: ['read', 'r'], answer: textOf },
-    { action: 'put', alias: ['write', 'w', 'set'], fields: ['value'], refine: textValue },
+    { action: 'put', alias: ['write', 'w', 'set'], fields: ['value'], refine: textValue, isCompleted: true },
     { action: 'append', fields: ['value'], refine: textValue },
     { action: 'delete', alias: ['remove', 'del'] },
   ],
@@ -100,7 +101,7 @@ export const dictionaryDialect: Dialect = {
   needsKey: true,
   words: [
     { action: 'get', alias: ['read', 'r'], answer: asFound },
-    { action: 'set', alias: ['write', 'w', 'put'], fields: ['value'] },
+    { action: 'set', alias: ['write', 'w', 'put'], fields: ['value'], isCompleted: true },
   ],
 }
 
