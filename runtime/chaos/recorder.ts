@@ -65,7 +65,7 @@ export class ChaosRecorder {
         if (open.has(id)) this.ok++
         end(id, (call) => call.ok(output))
       },
-      fail: (id, reason) => end(id, (call) => call.fail(reason)),
+      fail: (id, reason, result) => end(id, (call) => call.fail(reason, result)),
       info: (id, reason) => end(id, (call) => call.info(reason)),
     }
   }

@@ -101,6 +101,8 @@ export interface RecordedOperation {
   returnedAtEvent: number | undefined
   outcome: 'ok' | 'fail' | 'info'
   output: PlainData
+  /** True for a failure whose `output` is checked. */
+  observed?: boolean
   reason: string | undefined
 }
 
@@ -201,7 +203,10 @@ export class HistoryBook {
         client.invoked.push(record)
       },
       ok: (operation, output) => end(operation, 'ok', output),
-      fail: (operation, reason) => end(operation, 'fail', undefined, reason),
+      fail: (operation, reason, result) => {
+        end(operation, 'fail', result?.observed, reason)
+        if (result !== undefined) this.begun[operation]!.observed = true
+      },
       info: (operation, reason) => end(operation, 'info', undefined, reason),
       crash: () => {
         const mine = client.invoked.splice(0).filter(isPending)

@@ -245,8 +245,11 @@ export interface HistoryRecorder {
   invoke(operation: number, input: AnyPlainData): void
   /** Records that the operation succeeded with this result. */
   ok(operation: number, output: AnyPlainData): void
-  /** Records that the operation definitely had no effect. */
-  fail(operation: number, reason?: string): void
+  /**
+   * Records that the operation definitely had no effect. Pass `observed` if its result should be checked, as for a
+   * compare-and-set mismatch.
+   */
+  fail(operation: number, reason?: string, result?: { readonly observed: AnyPlainData }): void
   /** Records an unknown outcome: the operation may take effect at any later time, or never. */
   info(operation: number, reason?: string): void
 }

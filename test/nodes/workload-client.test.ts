@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { workloadClient, type WorkloadClientOptions } from '../../nodes/workload-client.ts'
+import { workloadClient, type Reply, type WorkloadClientOptions } from '../../nodes/workload-client.ts'
 import type { Machine } from '../../sim/machine/machine.ts'
 import { protocol } from '../../sim/machine/protocol.ts'
 import { World } from '../../sim/world.ts'
@@ -125,4 +125,89 @@ describe('workloadClient', () => {
       .map(({ node }) => node)
     expect(asked).toEqual(Array.from({ length: 6 }, () => 'n1'))
   })
+})
+
+const askedIn = (world: World) =>
+  world.trace!.events.filter(({ label, kind }) => label === 'ask' && kind === 'deliver').map(({ node }) => node)
+
+/** Reads the nth message that the client receives as the nth reply, and all later ones as the last. */
+function replying(...replies: readonly object[]) {
+  let received = 0
+  return {
+    choose: () => 'n1',
+    reply: ({ id }: Message) => ({ operation: id, ...(replies[received++] ?? replies.at(-1)) }) as Reply,
+  }
+}
+
+describe('the outcomes of a reply', () => {
+  test('info ends the operation as unknown, without waiting for the timeout', () => {
+    const world = worldOf([1], replying({ outcome: 'info', reason: 'the leader changed' }))
+    world.run(110)
+    expect(world.history.operations).toMatchObject([
+      { outcome: 'info', reason: 'the leader changed', returnedAtMs: Infinity },
+    ])
+  })
+
+  test('only an observed failure keeps its output', () => {
+    const failure = { outcome: 'fail', output: false }
+    const world = worldOf([1, 2], replying({ ...failure, observed: true }, failure))
+    world.run(1000)
+    expect(world.history.operations.map(({ outcome, observed, output }) => [outcome, observed, output])).toEqual([
+      ['fail', true, false],
+      ['fail', undefined, undefined],
+    ])
+  })
+
+  test('any other outcome is an error, and not a failed operation', () => {
+    const world = worldOf([1], replying({ outcome: 'unknown' }))
+    world.run(1000)
+    expect(JSON.stringify(world.findings)).toContain('returned the outcome')
+    expect(historyOf(world)).toMatchObject([{ outcome: 'info' }])
+  })
+
+  test.each([['n2'], [undefined], [null]])('a redirect to %s continues the same operation', (to) => {
+    const world = worldOf([1, 2], replying({ outcome: 'redirect', to }, { outcome: 'ok', output: 7 }))
+    world.run(1000)
+    expect(askedIn(world)).toEqual(['n1', 'n2', 'n1'])
+    expect(historyOf(world)).toMatchObject([{ outcome: 'ok', invokedAtMs: 100 }, { outcome: 'ok' }])
+  })
+
+  test('redirects in a circle end each attempt by its timeout', () => {
+    const world = worldOf([1], { ...replying({ outcome: 'redirect' }), attempts: 2 })
+    world.run(1000)
+    expect(askedIn(world)).toEqual(['n1', 'n2', 'n1', 'n1', 'n2', 'n1'])
+    expect(historyOf(world)).toMatchObject([{ outcome: 'info' }])
+  })
+
+  test('a duplicate of a redirect does not repeat the request', () => {
+    const redirect = { outcome: 'redirect', to: 'n2' }
+    const world = worldOf([1], replying(redirect, redirect, { outcome: 'ok' }))
+    world.inject({ kind: 'duplication', probability: 1, from: ['n1'], forMs: 1000 })
+    world.rule<Message>(({ to }) => (to === 'n2' ? { delayMs: 30 } : 'pass'))
+    world.run(1000)
+    expect(askedIn(world)).toEqual(['n1', 'n2'])
+    expect(historyOf(world)).toMatchObject([{ outcome: 'ok' }])
+  })
+
+  test('a read of one named server is not redirected', () => {
+    const operations = [{ id: 0, atMs: 0, input: 1, server: 'n1' }]
+    const world = worldOf([], { ...replying({ outcome: 'redirect', to: 'n2' }), operations })
+    world.run(1000)
+    expect(askedIn(world)).toEqual(['n1'])
+  })
+})
+
+test('prepare replaces the input in the history and in every attempt, given the earlier results', () => {
+  const world = worldOf([1, -9, 1], {
+    attempts: 2,
+    prepare: (planned, answered) => planned + Number(answered.at(-1)?.output ?? 0),
+  })
+  let asked = 0
+  world.rule<Message>(({ message }) => (message.type === 'ask' && ++asked === 3 ? 'drop' : 'pass'))
+  world.run(1000)
+  expect(world.history.operations.map(({ input, output }) => [input, output])).toEqual([
+    [1, 2],
+    [-7, undefined],
+    [3, 6],
+  ])
 })

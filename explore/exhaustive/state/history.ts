@@ -1,12 +1,12 @@
 import type { HistoryRecorder, PlainData } from '../../../sim/machine/machine.ts'
-import type { Operation } from '../../../checks/history.ts'
+import { hasAnswer, type Operation } from '../../../checks/history.ts'
 
 /** A client operation during model checking. */
 export interface SmallOperation extends Operation {
   readonly node: number
   /** Whether the operation is still pending. */
   readonly open: boolean
-  /** The ids of the operations that had succeeded before its invocation. Checkers need no other timing information. */
+  /** The ids of the operations that had a result before its invocation. Checkers need no other timing information. */
   readonly before: readonly number[]
 }
 
@@ -21,7 +21,7 @@ export const EMPTY_HISTORY: SmallHistory = { operations: [], clock: 0 }
 /** Extends the history during one handler call. */
 export class HistoryDraft implements HistoryRecorder {
   history: SmallHistory
-  /** True once an operation ended `ok`: only then can the history have become wrong. */
+  /** True once an operation ended with a result: only then can the history have become wrong. */
   returned = false
   private readonly node: number
   private readonly id: string
@@ -51,7 +51,7 @@ export class HistoryDraft implements HistoryRecorder {
       outcome: 'info',
       node: this.node,
       open: true,
-      before: operations.flatMap(({ id, outcome }) => (outcome === 'ok' ? [id] : [])).sort((a, b) => a - b),
+      before: operations.flatMap((earlier) => (hasAnswer(earlier) ? [earlier.id] : [])).sort((a, b) => a - b),
     }
     this.history = { operations: [...operations, record], clock: clock + 1 }
   }
@@ -61,15 +61,17 @@ export class HistoryDraft implements HistoryRecorder {
     this.end(operation, { outcome: 'ok', output })
   }
 
-  fail(operation: number, reason?: string): void {
-    this.end(operation, { outcome: 'fail', reason })
+  fail(operation: number, reason?: string, result?: { readonly observed: PlainData }): void {
+    if (result === undefined) return this.end(operation, { outcome: 'fail', reason })
+    this.returned = true
+    this.end(operation, { outcome: 'fail', reason, observed: true, output: result.observed })
   }
 
   info(operation: number, reason?: string): void {
     this.end(operation, { outcome: 'info', reason })
   }
 
-  private end(operation: number, how: Pick<SmallOperation, 'outcome' | 'output' | 'reason'>): void {
+  private end(operation: number, how: Pick<SmallOperation, 'outcome' | 'output' | 'observed' | 'reason'>): void {
     const { operations, clock } = this.history
     if (!operations.some(({ id, open }) => id === operation && open))
       throw new Error(`operation ${operation} ended as ${how.outcome}, but it is not under way`)

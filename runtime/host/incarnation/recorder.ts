@@ -35,9 +35,9 @@ export function tappedRecorder(recorder: HistoryRecorder, tap: InputTap): Histor
       report('ok', operation, output)
       recorder.ok(operation, output)
     },
-    fail: (operation, reason) => {
+    fail: (operation, reason, result) => {
       report('fail', operation, reason)
-      recorder.fail(operation, reason)
+      recorder.fail(operation, reason, result)
     },
     info: (operation, reason) => {
       report('info', operation, reason)
