@@ -13,9 +13,9 @@ const ROOT = join(import.meta.dirname, '..')
 // oxfmt-ignore
 const LIBRARIES = [
   '@0no-co/graphql.web', '@msgpack/msgpack', '@noble/hashes', '@ts-morph/common', 'asn1js', 'bson', 'cborg', 'chardet',
-  'cron-parser', 'cross-spawn', 'csv-parse', 'dotenv', 'enhanced-resolve', 'fflate', 'htmlparser2', 'ignore', 'jose',
-  'json-rpc-2.0', 'marked', 'minisearch', 'mongodb', 'picomatch', 'pino', 'pkijs', 'postal-mime', 'rtf-stream-parser',
-  'sql-escaper', 'tough-cookie', 'unpdf', 'yaml', 'zod',
+  'cron-parser', 'cross-spawn', 'csv-parse', 'dotenv', 'enhanced-resolve', 'fflate', 'htmlparser2', 'ical.js', 'ignore',
+  'jose', 'json-rpc-2.0', 'jsonc-parser', 'libqp', 'marked', 'minisearch', 'mongodb', 'picomatch', 'pino', 'pkijs',
+  'postal-mime', 'rtf-stream-parser', 'sql-escaper', 'tough-cookie', 'unpdf', 'yaml', 'zod',
 ]
 /**
  * The function of each decoder that loads its library on the first call. Every report imports them, few call them, and
@@ -28,6 +28,8 @@ const OPTIONAL_PACKAGES = new Set([
   '@aws-sdk/credential-providers', '@mongodb-js/zstd', 'gcp-metadata', 'kerberos', 'mongodb-client-encryption',
   'snappy', 'socks', 'source-map-support',
 ])
+/** The main file of jsonc-parser passes `require` around, which hides its other files from the bundler. */
+const ALIASES = { 'jsonc-parser': join(ROOT, 'node_modules/jsonc-parser/lib/esm/main.js') }
 /** A third of the TypeScript compiler is white space. The others keep their lines, for readable stack traces. */
 const COMPACTED = new Set(['@ts-morph/common'])
 /** A call of `require`, which merging may have given a numbered name. */
@@ -156,6 +158,7 @@ async function buildEntries(entries, output) {
     plugins: [entryPlugin],
     external: (id) => OPTIONAL_PACKAGES.has(id.replace(/\/package\.json$/, '')),
     platform: 'node',
+    resolve: { alias: ALIASES },
     tsconfig: false,
     output: { comments: { legal: true, annotation: false, jsdoc: false }, ...output },
   })
@@ -176,6 +179,7 @@ function writeLicences(folder, bundledFiles) {
     'The licences of the packages that are bundled in this folder. The cmaps folder has its own.',
     '@ts-morph/common contains TypeScript (Microsoft Corporation), and unpdf contains PDF.js (Mozilla Foundation).',
     'Both are under the Apache License 2.0, whose text is below.',
+    'ical.js is under the Mozilla Public License 2.0. Its source code is in the npm package of the version named below.',
   ].join('\n')
   writeFileSync(join(folder, 'LICENSES.txt'), `${[introduction, ...sections].join('\n\n')}\n`)
 }

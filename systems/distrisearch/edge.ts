@@ -9,7 +9,8 @@ import { PublicFolders } from './access/public-folders.ts'
 import { Records } from './access/records.ts'
 import { RequestLimits } from './access/request-limits.ts'
 import { Sessions } from './access/sessions.ts'
-import { FolderAgent } from './agent/folder-agent.ts'
+import { agentFor } from './agent/folder-agent.ts'
+import { hostFolderOfContainer } from '../compose/inside.ts'
 import { Desk } from './files/desk.ts'
 import { FileStore } from './files/file-store.ts'
 import { Uploads } from './files/uploads.ts'
@@ -59,7 +60,7 @@ export function searchEdge(
   const sessions = new Sessions({ records, accounts, attempts, requests, audit, metrics, keyFile, url })
   const forClients = [
     ...accountRoutes({ sessions, accounts, folders, audit }),
-    ...fileRoutes({ desk, store, sessions, folders, metrics, tracing }),
+    ...fileRoutes({ desk, store, records, sessions, folders, metrics, tracing }),
     ...uploadRoutes(uploads),
     ...checkpointRoutes(desk, records, reindexer),
   ]
@@ -78,7 +79,7 @@ export function searchEdge(
       headerBytes: HEADER_BYTES,
     },
     services: {
-      ...(folder === undefined ? {} : { agent: new FolderAgent({ folder, dataDirectory, desk, store, log }) }),
+      agent: agentFor(folder, { hostFolder: hostFolderOfContainer(), url, records, dataDirectory, desk, store, log }),
       reindexer,
       desk,
       sessions,

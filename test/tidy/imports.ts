@@ -50,7 +50,19 @@ function serviceCheck(places: readonly string[]): Permission {
   const reports = ['reports/journeys', 'reports/operations', 'reports/activity/secrets.ts']
   return {
     project: [...places, ...reports, 'stores/contract', 'explore', 'checks', 'sim'],
-    packages: ['@0no-co/graphql.web', 'bson', 'cron-parser', 'dotenv', 'fflate', 'htmlparser2', 'postal-mime', 'yaml'],
+    packages: [
+      '@0no-co/graphql.web',
+      'bson',
+      'cron-parser',
+      'dotenv',
+      'fflate',
+      'htmlparser2',
+      'ical.js',
+      'jsonc-parser',
+      'libqp',
+      'postal-mime',
+      'yaml',
+    ],
     node: true,
   }
 }
@@ -160,6 +172,9 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'csv-parse/sync',
       'fflate',
       'htmlparser2',
+      'ical.js',
+      'jsonc-parser',
+      'libqp',
       'jose',
       'json-rpc-2.0',
       'marked',

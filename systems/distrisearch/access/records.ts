@@ -20,7 +20,7 @@ const CLUSTER_ID = 'cluster-id'
 
 /** False for records that describe one running cluster, and mean nothing in another. */
 export function isRestorable({ node, path }: FileName): boolean {
-  return node !== SYSTEM_NODE || !(path === CLUSTER_ID || path.startsWith('attempts/') || path.startsWith('requests/'))
+  return node !== SYSTEM_NODE || !(path === CLUSTER_ID || /^(?:attempts|requests|watched)\//.test(path))
 }
 
 /** Small JSON documents shared by all nodes. They are stored as files, with the same replication and quorums. */

@@ -1,20 +1,29 @@
 import { setMaxListeners } from 'node:events'
+import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import type { FileName } from '../../../nodes/distrisearch/files/version.ts'
 import type { Millis, Tagged } from '../../../sim/machine/machine.ts'
-import type { PeerService } from '../../../runtime/host/services.ts'
+import { passiveService, type PeerService } from '../../../runtime/host/services.ts'
 import type { Log } from '../../../runtime/log/log.ts'
 import { type FileChange, FolderWatcher, type WatchProblem } from '../watching/folder-watcher.ts'
 import type { WatchedFile } from '../watching/watched-file.ts'
 import type { Desk } from '../files/desk.ts'
 import { type FileStore, NotStored } from '../files/file-store.ts'
 import type { Patience } from '../files/patience.ts'
+import type { Records } from '../access/records.ts'
+import { type FolderReport, FolderReporter } from './folder-reports.ts'
+import { hostPathOf } from './problems.ts'
 import { Crew, type CrewLimits } from './crew.ts'
 import { KnownFiles, knownFilesPath } from './known-files.ts'
 
 export interface FolderAgentOptions {
   readonly folder: string
+  /** The folder's path on the host, if the node runs in a container. */
+  readonly hostFolder?: string | undefined
+  /** This node's URL. */
+  readonly url: string
+  readonly records: Records
   readonly dataDirectory: string
   readonly desk: Desk
   readonly store: FileStore
@@ -31,9 +40,10 @@ const MAX_ATTEMPTS = 4
 const RETRY_MS: Millis = 1_000
 
 /** Watches a folder and mirrors its changes to the ring. */
-export class FolderAgent implements PeerService {
+class FolderAgent implements PeerService {
   private readonly options: FolderAgentOptions
   private readonly folder: string
+  private readonly hostFolder: string
   private readonly crew = new Crew(CONCURRENCY)
   private readonly closing = new AbortController()
   private readonly deadline: Patience = { untilMs: Infinity, signal: this.closing.signal }
@@ -41,10 +51,13 @@ export class FolderAgent implements PeerService {
   private known: KnownFiles | undefined
   private node = ''
   private readonly skipped = new Set<string>()
+  /** Why the last change of a path could not be stored. */
+  private readonly failures = new Map<string, WatchProblem>()
 
   constructor(options: FolderAgentOptions) {
     this.options = options
     this.folder = resolve(options.folder)
+    this.hostFolder = options.hostFolder ?? this.folder
     // Every file in flight listens to this signal.
     setMaxListeners(0, this.closing.signal)
   }
@@ -64,14 +77,14 @@ export class FolderAgent implements PeerService {
   }
 
   private async run(): Promise<void> {
-    const { dataDirectory } = this.options
-    this.node = await this.ownName()
+    const { dataDirectory, desk, records, log } = this.options
+    this.node = await ownName(desk, this.closing.signal)
     if (this.isClosing) return
     const known = new KnownFiles(knownFilesPath(dataDirectory))
     this.known = known
     await this.removePreviousFolder(known)
     const startedMs = performance.now()
-    this.note('watches', `watches ${this.folder}`, { folder: this.folder, files: known.files.size })
+    this.note('watches', `watches ${this.hostFolder}`, { folder: this.hostFolder, files: known.files.size })
     const watcher = new FolderWatcher({
       folder: this.folder,
       known: known.files.values(),
@@ -79,8 +92,12 @@ export class FolderAgent implements PeerService {
       onChange: (change) => this.begin(change),
       onProblem: (problem) => this.reportProblem(problem),
     })
+    const reporter = new FolderReporter(records, this.node, log)
+    const reporting = reporter.follow(() => this.reportOf(watcher), this.closing.signal)
     await watcher.scanned
     await this.crew.rest()
+    // The summary below refers the user to the report.
+    if (!this.isClosing) await reporter.publish(this.reportOf(watcher))
     known.origin = { folder: this.folder, place: watcher.place }
     const seconds = Math.round((performance.now() - startedMs) / 1_000)
     const { size: files } = known.files
@@ -91,7 +108,7 @@ export class FolderAgent implements PeerService {
         ? `has stored all ${files} files of the folder`
         : `has stored ${files} files and skipped ${skipped} entries`
     if (!this.isClosing) this.note('has stored', summary, { files, seconds, problems, skipped })
-    await aborted(this.closing.signal)
+    await reporting
     await watcher.close()
     await this.crew.rest()
     known.close()
@@ -99,17 +116,6 @@ export class FolderAgent implements PeerService {
 
   private get isClosing(): boolean {
     return this.closing.signal.aborted
-  }
-
-  /** Waits until the node is a member and returns its name, under which its files are stored. */
-  private async ownName(): Promise<string> {
-    while (!this.isClosing) {
-      const { nodes = [] } = await this.options.desk.ask({ type: 'NODES' })
-      const self = nodes.find(({ isSelf }) => isSelf)
-      if (self !== undefined) return self.name
-      await setTimeout(POLL_INTERVAL_MS, undefined, { signal: this.closing.signal }).catch(() => undefined)
-    }
-    return ''
   }
 
   /** If the node previously watched another folder, deletes that folder's files from the ring. */
@@ -138,6 +144,7 @@ export class FolderAgent implements PeerService {
   /** Never rejects. */
   private async applyChange(change: FileChange): Promise<void> {
     const path = change.kind === 'deleted' ? change.path : change.file.path
+    for (const changed of pathsOf(change)) this.failures.delete(changed)
     for (let tries = 1; !this.isClosing; tries++) {
       try {
         if (change.kind !== 'deleted') await this.store(change.file)
@@ -149,7 +156,9 @@ export class FolderAgent implements PeerService {
         // The file has been deleted since. The watcher reports that separately.
         if (code === 'ENOENT' || this.isClosing) return
         if (tries === MAX_ATTEMPTS || error instanceof NotStored) {
-          this.reportProblem({ path, message: `Skipped: ${message}.` })
+          const failure = { path, message: `Skipped: ${message}.` }
+          this.failures.set(path, failure)
+          this.reportProblem(failure)
           return
         }
         await setTimeout(RETRY_MS * 2 ** tries, undefined, { signal: this.closing.signal }).catch(() => undefined)
@@ -189,7 +198,14 @@ export class FolderAgent implements PeerService {
 
   private reportProblem({ path, message }: WatchProblem): void {
     if (message.startsWith('Skipped')) this.skipped.add(path)
-    this.note('watching', `${join(this.folder, path)}: ${message}`, { path: join(this.folder, path), problem: message })
+    const hostPath = hostPathOf(this.hostFolder, path)
+    const detail = { path: hostPath, problem: message }
+    this.options.log.warn({ note: 'folder/watching', detail }, `${hostPath}: ${message}`)
+  }
+
+  private reportOf(watcher: FolderWatcher): FolderReport {
+    const problems = [...watcher.currentProblems(), ...this.failures.values()]
+    return { url: this.options.url, hostFolder: this.hostFolder, problems }
   }
 
   /** Logs in the format of machine notes, so that `petrel up` shows the event. */
@@ -203,9 +219,33 @@ function pathsOf(change: FileChange): readonly string[] {
   return change.kind === 'moved' ? [change.file.path, change.from] : [change.file.path]
 }
 
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((done) => {
-    if (signal.aborted) done()
-    else signal.addEventListener('abort', () => done(), { once: true })
-  })
+/** Waits until the node is a member and returns its name, under which its files are stored. */
+async function ownName(desk: Desk, signal: AbortSignal): Promise<string> {
+  while (!signal.aborted) {
+    const { nodes = [] } = await desk.ask({ type: 'NODES' })
+    const self = nodes.find(({ isSelf }) => isSelf)
+    if (self !== undefined) return self.name
+    await setTimeout(POLL_INTERVAL_MS, undefined, { signal }).catch(() => undefined)
+  }
+  return ''
+}
+
+/** The agent of a node's folder. Without a folder, it only withdraws the problems that it reported for an earlier one. */
+export function agentFor(folder: string | undefined, options: Omit<FolderAgentOptions, 'folder'>): PeerService {
+  if (folder !== undefined) return new FolderAgent({ ...options, folder })
+  const { dataDirectory, desk, records, log } = options
+  const closing = new AbortController()
+  let running: Promise<void> | undefined
+  const withdraw = async (): Promise<void> =>
+    new FolderReporter(records, await ownName(desk, closing.signal), log).withdraw(closing.signal)
+  return {
+    ...passiveService,
+    async start() {
+      if (existsSync(knownFilesPath(dataDirectory))) running = withdraw()
+    },
+    async stop() {
+      closing.abort()
+      await running
+    },
+  }
 }

@@ -5,6 +5,7 @@ import { duration, plural, sizeInWords } from '../../../reports/text/words.ts'
 import { readKey } from '../../../runtime/tls/key-file.ts'
 import { authorityOf } from '../../../runtime/tls/authority.ts'
 import type { OpenSystemClient, Shown } from '../../cluster/system/system.ts'
+import type { FileProblem } from '../agent/problems.ts'
 import { pathProblem, resourceId } from '../files/resource-id.ts'
 import { PARAMETERS, searchOf } from '../http/search-query.ts'
 import type { ListedNode, ShownFile, ShownHit } from '../http/shown.ts'
@@ -144,9 +145,11 @@ function remove(fileName: string, consistency = ''): Work {
 }
 
 const problems: Work = async (client) => {
-  const files = await client.json<readonly Pick<ShownFile, 'node' | 'path' | 'problem'>[]>('/api/problems')
-  const lines = files.map(({ node, path, problem }) => printable(`${node}/${path}: ${problem}`))
-  return { outcome: 'yes', text: lines.join('\n') || 'No extraction problems are recorded.', document: { files } }
+  const files = await client.json<readonly FileProblem[]>('/api/problems')
+  const lines = files.map(({ node, path, problem, hostPath }) =>
+    printable(`${node}/${path}: ${problem}${hostPath === undefined ? '' : ` [${hostPath}]`}`),
+  )
+  return { outcome: 'yes', text: lines.join('\n') || 'No problems are recorded.', document: { files } }
 }
 
 const nodes: Work = async (client) => {

@@ -8,7 +8,7 @@ import {
   Unreadable,
   withOrdinaryLetters,
 } from './extracted-text.ts'
-import { plainText } from './formats/plain-text.ts'
+import { needsWholeFile, readTextFormat, textFormatOf } from './text-formats.ts'
 
 /** Enough for the longest searchable text in UTF-16. */
 const HEAD_BYTES = 2 * MAX_TEXT_BYTES
@@ -22,12 +22,11 @@ const OLE = '\u00d0\u00cf\u0011\u00e0'
 /** Office wraps an encrypted document in the container of its older format, with this entry. */
 const ENCRYPTED = Buffer.from('EncryptedPackage', 'utf16le')
 
-const MARKDOWN = new Set(['md', 'markdown', 'mdx'])
-const HTML = new Set(['html', 'htm', 'xhtml'])
 const EMAIL = new Set(['eml', 'mbox', 'mht', 'mhtml'])
 
 interface Document {
   readonly name: string
+  readonly sizeBytes: number
   readonly head: Buffer
   /** Reads the whole file. Absent if `head` already contains all of it. */
   readonly readAll?: () => Buffer
@@ -43,7 +42,8 @@ export async function extractText(path: string): Promise<ExtractedText> {
     if (!stats.isFile()) return { text: '', problem: 'unreadable', detail: 'not a regular file' }
     const head = read(file, Math.min(stats.size, HEAD_BYTES))
     const readAll = (): Buffer => read(file!, stats.size)
-    const extracted = await textOf({ name: path, head, ...(head.length < stats.size && { readAll }) }, 0)
+    const document = { name: path, sizeBytes: stats.size, head, ...(head.length < stats.size && { readAll }) }
+    const extracted = await textOf(document, 0)
     return shortened({ ...extracted, text: withOrdinaryLetters(extracted.text) })
   } catch (error) {
     return { text: '', problem: 'unreadable', detail: (error as NodeJS.ErrnoException).code ?? String(error) }
@@ -64,7 +64,7 @@ async function textOf(document: Document, depth: number): Promise<ExtractedText>
 }
 
 /** Parsers are loaded on first use, as most folders need few of them. */
-async function parse({ name, head, readAll }: Document, depth: number): Promise<ExtractedText> {
+async function parse({ name, sizeBytes, head, readAll }: Document, depth: number): Promise<ExtractedText> {
   const type = extname(name).slice(1).toLowerCase()
   const start = head.toString('latin1', 0, 8)
   const whole = readAll ?? (() => head)
@@ -79,17 +79,14 @@ async function parse({ name, head, readAll }: Document, depth: number): Promise<
     // A mailbox may have any size, and its beginning is readable by itself.
     const isCut = type === 'mbox' && readAll !== undefined
     const email = await textOfEmail(isCut ? head : whole(), (attached, bytes) =>
-      textOf({ name: attached, head: bytes }, depth + 1),
+      textOf({ name: attached, sizeBytes: bytes.length, head: bytes }, depth + 1),
     )
     return isCut ? { ...email, problem: 'truncated' } : email
   }
-  const plain: ExtractedText = {
-    ...(await plainText(head, readAll === undefined)),
-    ...(readAll && { problem: 'truncated' }),
-  }
-  if (!HTML.has(type) && !MARKDOWN.has(type)) return plain
-  const { textOfHtml, textOfMarkdown } = await import('./formats/html.ts')
-  return { ...plain, text: (HTML.has(type) ? textOfHtml : textOfMarkdown)(plain.text) }
+  const format = textFormatOf(type, head)
+  const isWhole = readAll === undefined || (needsWholeFile(format) && sizeBytes <= LARGEST_DOCUMENT_BYTES)
+  const extracted = await readTextFormat(format, isWhole ? whole() : head, isWhole)
+  return isWhole ? extracted : { ...extracted, problem: 'truncated' }
 }
 
 /** Reads the first `length` bytes, or fewer if the file has shrunk. */

@@ -1,11 +1,14 @@
 /** Raise this when extraction improves: files that an earlier version read are then read again. */
-export const EXTRACTOR_VERSION = 2
+export const EXTRACTOR_VERSION = 3
 
 /** Measured as JSON, because that is how the text is stored, in a value of at most 8 MiB. */
 export const MAX_TEXT_BYTES = 4 << 20
 
 /** Formats other than plain text must be read whole. */
 export const LARGEST_DOCUMENT_BYTES = 64 << 20
+
+/** The index reads the letters on both sides of it as one word and as two. */
+export const SOFT_HYPHEN = '\u00ad'
 
 /** Why a file is not searchable by all of its text. The codes are stored with files: do not rename them. */
 export const PROBLEMS = {
@@ -16,7 +19,8 @@ export const PROBLEMS = {
   archive: 'The file is an archive. The files in it are not searched.',
   'legacy-office':
     'Legacy Office formats (DOC, XLS, PPT, MSG) are not supported. Save the file as DOCX, XLSX, PPTX or EML.',
-  'no-text': 'The PDF has no extractable text. If it is a scan, run OCR on it first.',
+  unsupported: 'This document format is not supported. Export the file as PDF, DOCX, XLSX or PPTX.',
+  'no-text': 'The document has no extractable text. If it is a scan, run OCR on it first.',
   encrypted: 'The file is encrypted or protected by a password.',
   damaged: 'The file is damaged, or is not in the format its name suggests.',
   'too-large': 'The document or its unpacked content is larger than 64 MiB.',

@@ -1,6 +1,8 @@
 import type { HttpAnswer, HttpExchange, ServedRoute } from '../../../runtime/http/routes.ts'
 import type { Right } from '../../../runtime/http/policy.ts'
 import type { PublicFolders } from '../access/public-folders.ts'
+import type { Records } from '../access/records.ts'
+import { listProblems } from '../agent/problems.ts'
 import type { Desk } from '../files/desk.ts'
 import { type FileStore, NotStored } from '../files/file-store.ts'
 import { insist, patience, whileClientWaits } from '../files/patience.ts'
@@ -17,7 +19,7 @@ import { searchOf } from './search-query.ts'
 import { shownFile, shownHit, shownNode } from './shown.ts'
 import type { Sessions } from '../access/sessions.ts'
 import { auditAs } from '../access/audit.ts'
-import { findFile, listFiles } from '../files/lookup.ts'
+import { findFile } from '../files/lookup.ts'
 import { consistencyOf, BAD_CONSISTENCY, writeOptionsOf } from './request-options.ts'
 
 /** Short, because a user is waiting. */
@@ -26,6 +28,7 @@ const TIMEOUT_MS = 10_000
 export interface FileServices {
   readonly desk: Desk
   readonly store: FileStore
+  readonly records: Records
   readonly sessions: Sessions
   readonly folders: PublicFolders
   readonly metrics: SearchMetrics
@@ -58,7 +61,7 @@ export function fileRoutes(services: FileServices): readonly ServedRoute[] {
       if (answer === undefined && exchange.request.method === 'GET') metrics.count('downloads')
       return answer
     }),
-    get('/api/problems', 'list:problems', () => problems(desk)),
+    get('/api/problems', 'list:problems', async () => found(await listProblems(desk, services.records))),
     get('/api/nodes', 'read:nodes', () => listNodes(desk)),
     get('/api/events', 'read:events', (exchange) => streamEvents(desk, sessions, exchange)),
     {
@@ -131,13 +134,4 @@ async function remove(desk: Desk, store: FileStore, exchange: HttpExchange): Pro
 export async function listNodes(desk: Desk): Promise<HttpAnswer> {
   const answer = await desk.ask({ type: 'NODES' })
   return answer.nodes === undefined ? refusal(answer) : found(answer.nodes.map(shownNode))
-}
-
-async function problems(desk: Desk): Promise<HttpAnswer> {
-  const files = []
-  for await (const file of listFiles(desk)) {
-    const { id, node, path, problem } = shownHit(file)
-    if (problem !== undefined) files.push({ id, node, path, problem })
-  }
-  return found(files)
 }

@@ -98,6 +98,11 @@ export class FolderWatcher {
     return this.lastPlace
   }
 
+  /** The problems that have been reported and still exist. */
+  currentProblems(): readonly WatchProblem[] {
+    return Array.from(this.problems, ([path, message]) => ({ path, message }))
+  }
+
   /** Stops watching. Nothing is reported afterwards. */
   async close(): Promise<void> {
     this.closing.abort()
@@ -222,11 +227,13 @@ export class FolderWatcher {
 
   /** Marks a file, or everything in a folder, as missing. */
   private markMissing(place: string): void {
+    this.problems.delete(place)
     if (!place.endsWith('/')) {
       if (this.files.has(place)) this.missing.add(place)
       return
     }
     for (const path of this.files.keys()) if (path.startsWith(place)) this.missing.add(path)
+    for (const path of this.problems.keys()) if (path.startsWith(place)) this.problems.delete(path)
     for (const folder of this.listings.keys()) {
       if (!folder.startsWith(place)) continue
       this.listings.delete(folder)
@@ -241,7 +248,9 @@ export class FolderWatcher {
     try {
       const known = this.files.get(path)
       const stats = await lstat(absolutePath)
-      if ((known !== undefined && isSameVersion(known, stats)) || this.mustWait(path, stats)) return undefined
+      const isUnchanged = known !== undefined && isSameVersion(known, stats)
+      if (isUnchanged) this.problems.delete(path)
+      if (isUnchanged || this.mustWait(path, stats)) return undefined
       const file = await readWatchedFile(path, absolutePath)
       const later = await lstat(absolutePath)
       if (!isSameVersion(file, later) && this.mustWait(path, later)) return undefined
@@ -302,6 +311,7 @@ export class FolderWatcher {
       await this.pause(RETRY_AFTER_MS)
       return
     }
+    this.problems.delete(path)
     if (change.kind === 'moved') this.files.delete(change.from)
     if (change.kind === 'deleted') this.files.delete(path)
     else this.files.set(path, change.file)

@@ -113,6 +113,7 @@ test('a folder is mounted read-only, at a path that changes with the folder', as
   const mount = n1.volumes.at(-1)
   expect(mount).toMatchObject({ source: realpathSync(one), read_only: true })
   expect(n1.command.join(' ')).toContain(`--folder ${mount.target}`)
+  expect(n1).toMatchObject({ environment: { PETREL_HOST_FOLDER: mount.source }, networks: ['internal_network'] })
   expect(n2.volumes.at(-1).target).not.toBe(mount.target)
 })
 

@@ -1,6 +1,6 @@
-import { mkdirSync, renameSync, rmSync, symlinkSync, unlinkSync, utimesSync } from 'node:fs'
+import { mkdirSync, renameSync, rmSync, symlinkSync, unlinkSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { temporaryFolder, writeFiles } from '../../support/temp-folder.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { searchRing, type SearchRingNode } from '../support/search-ring.ts'
@@ -100,5 +100,39 @@ describe('a watched folder', () => {
     await stored(one!, 2)
     expect(await found(one!, 'gull')).toEqual(['photo of a gull.jpg'])
     expect(await found(one!, 'tern')).toEqual(['tern.txt'])
+  })
+})
+
+describe.runIf(process.platform === 'linux')('the list of problems', () => {
+  async function expectProblems({ url }: SearchRingNode, ...expected: readonly string[]): Promise<void> {
+    const listed = async () => {
+      const problems = (await (await fetch(`${url}/api/problems`)).json()) as { hostPath: string; problem: string }[]
+      return problems.map(({ hostPath, problem }) => `${hostPath}: ${problem}`)
+    }
+    await expect.poll(listed, { timeout: 20_000 }).toEqual(expected.map((start) => expect.stringContaining(start)))
+  }
+  // Not even root can store such a file, whereas it can read one without permission.
+  const badlyNamed = (folder: string) => Buffer.from(`${folder}/año.txt`, 'latin1')
+
+  test('has skipped and unsearchable files with their paths on the host, until they are corrected', async () => {
+    vi.stubEnv('PETREL_HOST_FOLDER', '/home/ada/Documents')
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const folder = temporaryFolder()
+    write(folder, { 'photos/gull.jpg': '\0\0\0', 'tern.txt': 'a tern' })
+    writeFileSync(badlyNamed(folder), 'a skua')
+    const [, two] = await searchRing(2, { folder })
+    const photo = '/home/ada/Documents/photos/gull.jpg: The file is binary'
+    await expectProblems(two!, photo, '/home/ada/Documents/a\ufffdo.txt: Skipped: the name')
+    renameSync(badlyNamed(folder), join(folder, 'año.txt'))
+    await expectProblems(two!, photo)
+  })
+
+  test('drops the skipped files of a folder that is no longer watched', async () => {
+    const folder = temporaryFolder()
+    writeFileSync(badlyNamed(folder), '')
+    const [one] = await searchRing(1, { folder })
+    await expectProblems(one!, `${folder}/a\ufffdo.txt: Skipped`)
+    await one!.node.stop()
+    await expectProblems(await one!.again({ folder: '' }))
   })
 })

@@ -21,7 +21,7 @@ export interface SearchRingNode {
   /** The log messages of its folder agent. */
   readonly said: readonly string[]
   /** Restarts the node with the same disk and address. */
-  readonly again: () => Promise<SearchRingNode>
+  readonly again: (changes?: SearchRingOptions) => Promise<SearchRingNode>
 }
 
 /** Plain HTTP lets tests use any client. TLS has its own tests. */
@@ -115,6 +115,6 @@ async function start(
     keyFile,
     state: () => node.state() as SearchNodeState,
     said,
-    again: () => start(url, urls, dataDirectory, options),
+    again: (changes) => start(url, urls, dataDirectory, { ...options, ...changes }),
   }
 }

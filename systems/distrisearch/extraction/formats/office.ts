@@ -1,6 +1,6 @@
 import { unzipSync } from 'fflate'
 import { Parser } from 'htmlparser2'
-import { LARGEST_DOCUMENT_BYTES, MAX_TEXT_BYTES, Unreadable } from '../extracted-text.ts'
+import { LARGEST_DOCUMENT_BYTES, MAX_TEXT_BYTES, SOFT_HYPHEN, Unreadable } from '../extracted-text.ts'
 import { textOfHtml } from './html.ts'
 
 /** The XML of the entries whose names match, in natural order. */
@@ -26,12 +26,16 @@ const FORMATS: readonly (readonly [types: RegExp, read: (parts: Parts) => readon
   [/^xl[st][xm]$/, workbookText],
   [/^o[dt][tspg]$/, openDocumentText],
   [/^epub$/, epubText],
+  [/^vs[dst][xm]$/, visioText],
+  [/^o?xps$/, fixedPagesText],
 ]
+/** Documents that are ZIP files of binary parts. */
+const UNSUPPORTED = new Set(['xlsb', 'pages', 'numbers', 'key'])
 
-/** The text of a document that is a ZIP file of XML: Office Open XML, OpenDocument or EPUB. */
+/** The text of a document that is a ZIP file of XML: Office Open XML, Visio, XPS, OpenDocument or EPUB. */
 export function textOfZip(type: string, readAll: () => Uint8Array): string {
   const [, read] = FORMATS.find(([types]) => types.test(type)) ?? []
-  if (read === undefined) throw new Unreadable('archive')
+  if (read === undefined) throw new Unreadable(UNSUPPORTED.has(type) ? 'unsupported' : 'archive')
   const bytes = readAll()
   let unpackedBytes = 0
   const parts: Parts = (names) => {
@@ -110,7 +114,8 @@ function isChartLabel(parents: readonly string[]): boolean {
   return parents.at(-1) === 'v' && !parents.slice(-3).some((name) => name === 'numCache' || name === 'numLit')
 }
 
-function officeText(xml: string): string {
+/** The text of a part of a Word, PowerPoint or Excel file. */
+export function officeText(xml: string): string {
   let all = ''
   walk(xml, {
     open: (name, attributes) =>
@@ -147,17 +152,61 @@ function workbookText(parts: Parts): readonly string[] {
 function openDocumentText(parts: Parts): readonly string[] {
   if (parts(/^META-INF\/manifest\.xml$/).some((xml) => xml.includes('encryption-data')))
     throw new Unreadable('encrypted')
+  return [...required(parts(/^content\.xml$/)), ...parts(/^styles\.xml$/)].map(openDocumentPartText)
+}
+
+/** The text of a part of an OpenDocument file, or of a whole one in the flat format. */
+export function openDocumentPartText(xml: string): string {
   const isBlock = (name: string): boolean => name === 'p' || name === 'h'
-  return [...required(parts(/^content\.xml$/)), ...parts(/^styles\.xml$/)].map((xml) => {
+  let all = ''
+  walk(xml, {
+    open: (name) =>
+      (all += isBlock(name) || name === 'note' || name === 'annotation' ? ' ' : (CHARACTERS.get(name) ?? '')),
+    text: (text, parents) => (all += parents.some(isBlock) ? text : ''),
+    close: (name) => (all += isBlock(name) ? '\n' : ''),
+  })
+  return all
+}
+
+/** The names of the pages, the comments, and the text of the shapes, which may come from their masters. */
+function visioText(parts: Parts): readonly string[] {
+  const isText = (name: string): boolean => name === 'Text' || name === 'CommentEntry'
+  return required(parts(/^visio\/(?:pages\/[^/]+|masters\/master\d+|comments)\.xml$/)).map((xml) => {
     let all = ''
     walk(xml, {
-      open: (name) =>
-        (all += isBlock(name) || name === 'note' || name === 'annotation' ? ' ' : (CHARACTERS.get(name) ?? '')),
-      text: (text, parents) => (all += parents.some(isBlock) ? text : ''),
-      close: (name) => (all += isBlock(name) ? '\n' : ''),
+      open: (name, { Name = '' }) => (all += name === 'Page' ? `${Name}\n` : ''),
+      text: (text, parents) => (all += parents.some(isText) ? text : ''),
+      close: (name) => (all += isText(name) ? '\n' : ''),
     })
     return all
   })
+}
+
+/** An XPS page places runs of letters. Two runs on one line may be two words, or the halves of one. */
+function fixedPagesText(parts: Parts): readonly string[] {
+  const pages = parts(/\.fpage$/i).map((xml) => {
+    let all = ''
+    let lastRun = ''
+    let lastY: string | undefined
+    walk(xml, {
+      open: (name, { UnicodeString = '', OriginY }) => {
+        if (name !== 'Glyphs') return
+        // A run that starts with a brace is escaped with `{}`.
+        const run = UnicodeString.replace(/^\{\}/, '')
+        const mayJoin = /\S$/.test(lastRun) && /^\S/.test(run)
+        if (OriginY !== lastY) all += '\n'
+        else if (mayJoin) all += SOFT_HYPHEN
+        all += run
+        lastRun = run
+        lastY = OriginY
+      },
+    })
+    return all
+  })
+  // Some printer drivers store each page in pieces.
+  if (pages.length === 0) throw new Unreadable('unsupported')
+  if (pages.join('').trim() === '') throw new Unreadable('no-text')
+  return pages
 }
 
 function epubText(parts: Parts): readonly string[] {
