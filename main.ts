@@ -30,7 +30,7 @@ import { ExitCode } from './runner/terminal/exit-code.ts'
 import { systemRefusal } from './runner/terminal/system-refusal.ts'
 import { UnavailableError } from './runner/terminal/unavailable-error.ts'
 import { petrelVersion } from './runner/project/version.ts'
-import { refuseBounds } from './commands/run/exhaustive-options.ts'
+import { checkCommand } from './commands/options/table.ts'
 import { end, examples } from './commands/shared-options.ts'
 
 const BUG_REPORT = 'This is a bug in Petrel or in a scenario. Set PETREL_STACK=1 to see the stack trace.'
@@ -67,6 +67,7 @@ export function createProgram(): Command {
     .helpCommand('help [command]', 'Show help for a command')
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .exitOverride()
+    .hook('preAction', (_program, command) => checkCommand(command))
     .configureOutput({ outputError: (text, write) => write(text.replace(/^error: /, 'petrel: ')) })
     .showHelpAfterError('See petrel --help.')
     .addHelpText('after', examples('init', 'run raft-kv --bug R14 --bail', 'test -- npm test', 'demo', 'replay --help'))
@@ -85,7 +86,6 @@ function addCommands(program: Command): void {
   const run = addRun(program).action(async (scenarios, options) => {
     if (options.exhaustive === true)
       return end((await import('./commands/run/exhaustive.ts')).exhaustiveCommand(scenarios, options))
-    refuseBounds(options)
     return end((await import('./commands/run/run.ts')).runCommand(scenarios, options))
   })
   addReplay(program).action(async (token, options) =>

@@ -31,26 +31,9 @@ export function wholeNodes(bare: Scenario, options: ChaosOptions): ChaosTarget {
   }
 }
 
-/** Rejects options that do not apply with `--https`. */
-function refuseOthers({
-  strategy,
-  operations,
-  broker,
-  restartBroker,
-  record,
-  nemesis = [],
-  nodes,
-}: ChaosOptions): void {
-  const others = {
-    '--operations': operations,
-    '--broker': broker,
-    '--restart-broker': restartBroker,
-    '--record': record,
-  }
-  const [other] = Object.entries(others).find(([, value]) => value !== undefined) ?? []
-  const meaningless = other ?? (strategy === 'cycles' ? undefined : '--strategy')
-  if (meaningless !== undefined)
-    throw new UsageError('other-option', `${meaningless} cannot be used with --https. Remove it.`)
+/** Rejects the values of options that do not apply with `--https`. */
+function refuseOthers({ strategy, nemesis = [], nodes }: ChaosOptions): void {
+  if (strategy !== 'cycles') throw new UsageError('other-option', '--strategy cannot be used with --https. Remove it.')
   const kinds: readonly string[] = TROUBLES
   const unknown = nemesis.find((kind) => !kinds.includes(kind))
   if (unknown !== undefined)

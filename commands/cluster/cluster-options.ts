@@ -1,8 +1,6 @@
 import { Argument, type Command, Option } from 'commander'
 import { MOST_TOKENS } from '../../nodes/dht/messages/member.ts'
 import { parseCount, parseDuration, parseNames } from '../../runner/terminal/arguments.ts'
-import { UsageError } from '../../explore/usage-error.ts'
-import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
 import { NODE_ROLES } from '../../systems/cluster/system/system.ts'
 import { SYSTEM_NAMES } from '../../systems/index.ts'
 import { findPipeline, pipelines } from '../../systems/pipelines.ts'
@@ -64,50 +62,18 @@ const bugOption = () => new Option('--bug <id>', 'Enable a planted bug in the se
 const recordOption = () =>
   new Option('--record <folder>', 'Record the inputs and outputs of each server for petrel replay <folder>')
 
-/**
- * Returns the data pipeline with this name, or undefined for other systems. Pipelines have their own command
- * implementations. Throws for an option that does not apply to the system.
- */
-function pipelineFor(
-  system: string,
-  command: Command,
-  options: { readonly shared: readonly string[]; readonly own?: readonly string[] },
-): PipelineEntry | undefined {
-  const { shared, own = [] } = options
-  const pipeline = findPipeline(system)
-  const means = (name: string): boolean =>
-    pipeline === undefined
-      ? !own.includes(name) && name !== 'config'
-      : shared.includes(name) || (own.includes(name) && !isOfOthers(pipeline, name))
-  refuseOtherOptions(system, command, means)
-  return pipeline
+/** Whether the name can only be that of a user's scenario. */
+function isScenario(name: string): boolean {
+  return !SYSTEM_NAMES.includes(name)
 }
 
-/** Whether the name can only be that of a user's scenario. If so, throws for an option that does not apply to those. */
-function isScenario(name: string, command: Command, options: readonly string[]): boolean {
-  if (SYSTEM_NAMES.includes(name)) return false
-  const subject = `${name}, which is not one of ${ALL_SYSTEMS}`
-  refuseOtherOptions(subject, command, (option) => ['config', 'directory', ...options].includes(option))
-  return true
-}
-
-function refuseOtherOptions(system: string, command: Command, means: (option: string) => boolean): void {
-  const foreign = command.options.find(
-    (option) => command.getOptionValueSource(option.attributeName()) === 'cli' && !means(option.attributeName()),
-  )
-  if (foreign !== undefined)
-    throw new UsageError('other-option', `${foreign.long} does not apply to ${system}. Remove it.`)
-}
-
-const FLAGS = pipelines.flatMap(({ name, flags = [] }) =>
-  flags.map((flag) => ({ pipeline: name, flag, attribute: flagOption(flag).attributeName() })),
-)
+const FLAGS = pipelines.flatMap(({ name, flags = [] }) => flags.map((flag) => ({ pipeline: name, flag })))
 const SETTINGS = pipelines.flatMap(({ name, settings = [] }) =>
-  settings.map((setting) => ({ pipeline: name, ...setting, attribute: new Option(setting.flags).attributeName() })),
+  settings.map((setting) => ({ pipeline: name, ...setting })),
 )
 
-/** Adds the pipeline options that `setup` and `up` share, and returns their names. */
-function addDeploymentOptions(command: Command): readonly string[] {
+/** Adds the pipeline options that `setup` and `up` share. */
+function addDeploymentOptions(command: Command): void {
   const count = (flag: string, about: string, min: number, max: number): Option =>
     new Option(`${flag} <count>`, `${PIPELINES}: ${about}`).argParser(parseCount(flag, min, max))
   const time = (flag: string, about: string): Option =>
@@ -131,13 +97,6 @@ function addDeploymentOptions(command: Command): readonly string[] {
     ...SETTINGS.map(({ pipeline, flags, about }) => new Option(flags, `${pipeline}: ${about}`)),
   ]
   for (const option of options) command.addOption(option)
-  return options.map((option) => option.attributeName())
-}
-
-/** True for an option that only other pipelines have. */
-function isOfOthers({ name, top }: PipelineEntry, option: string): boolean {
-  const owners = [...FLAGS, ...SETTINGS].filter(({ attribute }) => attribute === option)
-  return option === 'top' ? top === undefined : owners.length > 0 && !owners.some(({ pipeline }) => pipeline === name)
 }
 
 /** The commands that run a system as real processes. */
@@ -200,12 +159,9 @@ function addSetup(program: Command): void {
     .option('--force', 'Overwrite the existing configuration and keep the data')
     .addOption(jsonOption())
 
-  const own = ['rabbitmq', 'reviveContainers', ...addDeploymentOptions(setup)]
-  setup.action(async (system, options, command) => {
-    const pipeline = pipelineFor(system, command, {
-      shared: ['directory', 'host', 'basePort', 'tls', 'force', 'json', 'compose', 'monitoring'],
-      own,
-    })
+  addDeploymentOptions(setup)
+  setup.action(async (system, options) => {
+    const pipeline = findPipeline(system)
     await end(
       pipeline === undefined
         ? (await import('./setup.ts')).setupCommand(system, options)
@@ -247,14 +203,10 @@ function addUp(program: Command): void {
     .addOption(bugOption())
     .addOption(recordOption())
     .option('--verbose', 'Print server logs to standard error')
-  const own = ['host', ...addDeploymentOptions(up)]
-  up.action(async (system, options, command) => {
-    if (isScenario(system, command, ['nodes', 'basePort', 'restart', 'bug', 'verbose']))
-      return end((await import('./scenario/up.ts')).scenarioUpCommand(system, options))
-    const pipeline = pipelineFor(system, command, {
-      shared: ['directory', 'basePort', 'restart', 'verbose', 'tls'],
-      own,
-    })
+  addDeploymentOptions(up)
+  up.action(async (system, options) => {
+    if (isScenario(system)) return end((await import('./scenario/up.ts')).scenarioUpCommand(system, options))
+    const pipeline = findPipeline(system)
     await end(
       pipeline === undefined
         ? (await import('./up.ts')).upCommand(system, options)
@@ -326,13 +278,9 @@ function addNode(program: Command): void {
     .addOption(brokerFileOption())
     .addOption(bugOption())
     .addOption(recordOption())
-    .action(async (system, id, options, command) => {
-      if (isScenario(system, command, ['metrics']))
-        return end((await import('./scenario/node.ts')).scenarioNodeCommand(system, id, options))
-      const pipeline = pipelineFor(system, command, {
-        shared: ['directory', 'metrics'],
-        own: ['broker', 'brokerFile', 'containers'],
-      })
+    .action(async (system, id, options) => {
+      if (isScenario(system)) return end((await import('./scenario/node.ts')).scenarioNodeCommand(system, id, options))
+      const pipeline = findPipeline(system)
       await end(
         pipeline === undefined
           ? (await import('./node.ts')).nodeCommand(system, id, options)
@@ -379,10 +327,7 @@ function addClient(program: Command): void {
       'Time limit for the whole command (default for a raft-kv request: TIME_TO_RETRY in params.json)',
       parseDuration('--timeout', 86_400_000),
     )
-    .option(
-      '--address <address>',
-      `HOST:PORT of the new server (add, replace), the node to contact (distrisearch, dht-kv backup) or the gateway (${PIPELINES})`,
-    )
+    .option('--address <address>', 'HOST:PORT of the node or gateway to contact, or of the new server (add, replace)')
     .option('--data <folder>', `${PIPELINES}: folder with the input CSV files`)
     .option('--key <file>', "distrisearch: act as the operator of the node at --address, with its cluster's access.key")
     .option('--results <folder>', `${PIPELINES}: output folder; results go in a session_ID subfolder`)
@@ -401,18 +346,11 @@ function addClient(program: Command): void {
     )
     .addOption(allowedHostsOption('With --http'))
     .action(async (system, words, options, command) => {
-      if (isScenario(system, command, ['name', 'timeout', 'json'])) {
+      if (isScenario(system)) {
         const name = command.getOptionValueSource('name') === 'cli' ? options.name : undefined
         return end((await import('./scenario/client.ts')).scenarioClientCommand(system, words, { ...options, name }))
       }
-      if (options.allowedHosts !== undefined && options.http === undefined)
-        throw new UsageError('other-option', '--allowed-hosts needs --http.')
-      if (options.key !== undefined && (system !== 'distrisearch' || options.address === undefined))
-        throw new UsageError('other-option', '--key applies only to distrisearch, together with --address.')
-      const pipeline = pipelineFor(system, command, {
-        shared: ['directory', 'address', 'json', 'timeout'],
-        own: ['data', 'results', 'top', 'decimals', 'dates', ...FLAGS.map(({ attribute }) => attribute)],
-      })
+      const pipeline = findPipeline(system)
       await end(
         pipeline === undefined
           ? (await import('./client.ts')).clientCommand(system, words, options)

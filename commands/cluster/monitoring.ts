@@ -13,9 +13,8 @@ export interface MonitoringFlags {
 }
 
 /** Where to publish Grafana: at the port after the system's last. Undefined without monitoring. */
-export function planGrafana({ compose, monitoring }: MonitoringFlags, last: Address): Address | undefined {
+export function planGrafana({ monitoring }: MonitoringFlags, last: Address): Address | undefined {
   if (monitoring !== true) return undefined
-  if (compose !== true) throw new UsageError('bad-option', '--monitoring needs --compose.')
   if (last.port === MAX_PORT) throw new UsageError('bad-option', 'No port is left for Grafana. Lower --base-port.')
   return { host: last.host, port: last.port + 1 }
 }

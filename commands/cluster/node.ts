@@ -6,7 +6,7 @@ import { endWithoutReaders } from '../../runner/terminal/output.ts'
 import { defaultDirectory, layoutOf, type Layout } from '../../systems/cluster/layout.ts'
 import { serverOptions } from '../../systems/cluster/server-options.ts'
 import { FileKeeper } from '../../systems/cluster/members/file-keeper.ts'
-import { nodeByItself, type OwnWords, refuseOwnWords } from '../../systems/cluster/node-by-itself.ts'
+import { nodeByItself, type OwnWords } from '../../systems/cluster/node-by-itself.ts'
 import type { ServerWishes } from '../../systems/cluster/server-wishes.ts'
 import { type Log, silentLog } from '../../runtime/log/log.ts'
 import { systemOf } from '../../systems/index.ts'
@@ -21,7 +21,6 @@ import { nodesHere } from '../../systems/cluster/ring/node-files.ts'
 import { ownKeyFile } from '../../systems/cluster/open-node.ts'
 import { endWithSupervisor } from '../../runtime/supervisor/parent-watchdog.ts'
 import { refuseContainers } from '../../systems/compose/published.ts'
-import { UsageError } from '../../sim/validation/usage-error.ts'
 
 /** A joining node warns after this long without a response from its seeds. */
 const ALONE_MS = 5_000
@@ -45,15 +44,13 @@ export async function nodeCommand(name: string, id: string | undefined, options:
   const plain = options.bug === undefined ? bundled : await bundled.withBugs()
   const layout = layoutOf(options.directory ?? defaultDirectory(name))
   if (id !== undefined) refuseContainers(layout, ['up', id])
-  if (options.allowedHosts !== undefined && plain.membership === 'fixed')
-    throw new UsageError('other-option', `--allowed-hosts does not apply to a server of ${name}. Remove it.`)
   const system = withTlsScheme(plain, id === undefined ? options.key !== undefined : usesTls(layout))
 
   let log = silentLog
   const { clientListen: _, ...others } = options
   const wishes = {
     ...others,
-    ...tlsWishes(system, options),
+    ...tlsWishes(options),
     // Forwards lazily, because the logger needs the node name, which is not known yet.
     log: {
       info: (fields, message) => log.info(fields, message),
@@ -130,7 +127,6 @@ function configured(
   id: string,
   options: Omit<NodeOptions, keyof TlsOptions> & ServerWishes,
 ): HostOptions {
-  refuseOwnWords(options)
   return serverOptions(layoutOf(options.directory ?? defaultDirectory(system.name)), system, id, options)
 }
 

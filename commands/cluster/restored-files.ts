@@ -17,11 +17,6 @@ export type Restore = (urls: readonly string[], keyFile: string) => Promise<Show
 export function restoreFrom(system: AnySystem, layout: Layout, folder: string | undefined): Restore | undefined {
   if (folder === undefined) return undefined
   const work = system.membership === 'open' ? system.client?.workOf(['restore', resolvePath(folder)]) : undefined
-  if (work === undefined)
-    throw new UsageError(
-      'other-option',
-      `--restore does not apply to ${system.name} here. Run petrel setup ${system.name} --restore FILE first.`,
-    )
   if (isSetUp(layout) && !isRestoreUnfinished(layout)) {
     throw new UsageError(
       'not-empty',

@@ -5,7 +5,10 @@ import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { exitingOnSignals } from '../../runner/terminal/interruption.ts'
 import { print, printJson } from '../../runner/terminal/output.ts'
 import { quoted } from '../../reports/text/quoted.ts'
-import { defaultDirectory, layoutOf } from '../../systems/cluster/layout.ts'
+import { readParameters } from '../../systems/cluster/configuration.ts'
+import { defaultDirectory, type Layout, layoutOf } from '../../systems/cluster/layout.ts'
+import type { AnySystem } from '../../systems/cluster/system/system.ts'
+import { warnOfNoEffect } from '../options/option-rules.ts'
 import { planAddresses, readAddresses } from '../../systems/cluster/setup/plan-addresses.ts'
 import { setUp } from '../../systems/cluster/setup/set-up.ts'
 import { openSetUp } from '../../systems/cluster/setup/open-set-up.ts'
@@ -75,6 +78,7 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
     setUp(layout, system, wanted),
   )
   if (compose) writeProject(layout, clusterPlan(system, onHost, folders), grafana)
+  warnOfKeptReplicas(layout, system, options)
   if (options.json === true) {
     const places = Object.fromEntries(Object.entries(addresses).map(([id, at]) => [id, formatAddress(at)]))
     printJson({
@@ -105,6 +109,14 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
     )
   }
   return ExitCode.pass
+}
+
+/** A repeated setup keeps the parameters, because nodes that differ in them do not form one ring. */
+function warnOfKeptReplicas(layout: Layout, system: AnySystem, { replicas }: SetupOptions): void {
+  if (replicas === undefined || system.membership === 'fixed') return
+  const kept = system.replicasOf(readParameters(layout, system))
+  if (kept !== replicas)
+    warnOfNoEffect('--replicas', `on this cluster, which keeps ${kept}`, 'Restore a backup into another --directory.')
 }
 
 /** `petrel up` starts every server, so it works only if they are all on one host. */

@@ -1,7 +1,6 @@
 import { resolve } from 'node:path'
 import { UsageError } from '../../explore/usage-error.ts'
 import type { ServerWishes } from '../../systems/cluster/server-wishes.ts'
-import type { AnySystem } from '../../systems/cluster/system/system.ts'
 import { readCertificate } from '../../runtime/tls/node-certificates.ts'
 import { parseListenAddress } from '../shared-options.ts'
 
@@ -14,16 +13,11 @@ export interface TlsOptions {
 }
 
 /** Validates the TLS flags and converts them to server options. */
-export function tlsWishes(
-  system: AnySystem,
-  { tlsCert, tlsKey, clientListen }: TlsOptions,
-): Pick<ServerWishes, 'certificate' | 'clientListen'> {
-  const given = Object.entries({ '--tls-cert': tlsCert, '--tls-key': tlsKey, '--client-listen': clientListen })
-  const [option] = given.find(([, value]) => value !== undefined) ?? []
-  if (option === undefined) return {}
-  if (system.membership === 'fixed' || system.access === undefined) {
-    throw new UsageError('other-option', `${option} does not apply to ${system.name}.`)
-  }
+export function tlsWishes({
+  tlsCert,
+  tlsKey,
+  clientListen,
+}: TlsOptions): Pick<ServerWishes, 'certificate' | 'clientListen'> {
   return {
     ...(tlsCert === undefined && tlsKey === undefined ? {} : { certificate: certificateIn(tlsCert, tlsKey) }),
     ...(clientListen === undefined ? {} : { clientListen: parseListenAddress('--client-listen')(clientListen) }),

@@ -75,7 +75,7 @@ export async function upCommand(name: string, options: UpOptions): Promise<numbe
         `The restore of this cluster did not finish, so files may be missing. Continue it with petrel client ${system.name} restore FOLDER.`,
       )
     markRestoreUnfinished(layout, restore !== undefined)
-    const startable = startableHere(layout, system, servers, { ...options, ...tlsWishes(system, options) })
+    const startable = startableHere(layout, system, servers, { ...options, ...tlsWishes(options) })
     return await keepUp(layout, system, { ...startable, restore }, options, interruption.signal)
   } finally {
     unlock()

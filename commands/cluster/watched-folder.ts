@@ -20,18 +20,12 @@ export function refuseFolder(
   { folder, role }: FolderOptions,
   dataDirectories: readonly string[],
 ): void {
-  if (role !== undefined && (system.membership === 'fixed' || system.hasRoles !== true)) {
-    throw new UsageError('other-option', `--role does not apply to ${system.name}.`)
-  }
   if (role === 'gateway' && folder !== undefined) {
     throw new UsageError('no-files', 'A gateway stores no files. Use --folder on another node.')
   }
-  if (folder === undefined) return
-  if (system.membership === 'fixed' || system.hasWatched === undefined) {
-    throw new UsageError('other-option', `--folder does not apply to ${system.name}.`)
-  }
+  if (folder === undefined || system.membership === 'fixed') return
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true) return
-  if (dataDirectories.some((directory) => system.hasWatched!(directory, folder))) return
+  if (dataDirectories.some((directory) => system.hasWatched?.(directory, folder) === true)) return
   throw new UsageError('no-folder', `--folder ${folder}: there is no such folder.`)
 }
 
@@ -39,12 +33,10 @@ export function refuseFolder(
 export function foldersToMount(
   layout: Layout,
   system: AnySystem,
-  { folder: folders = [], compose }: { readonly folder?: readonly string[]; readonly compose?: boolean },
+  { folder: folders = [] }: { readonly folder?: readonly string[] },
   nodes: number,
 ): readonly string[] {
   for (const folder of folders) refuseFolder(system, { folder }, [])
-  if (folders.length > 0 && compose !== true)
-    throw new UsageError('bad-option', `--folder needs --compose. Without containers, pass it to petrel up.`)
   if (folders.length > nodes)
     throw new UsageError('bad-option', `A node watches one folder. Add --nodes ${folders.length}.`)
   return folders.map((folder) => {

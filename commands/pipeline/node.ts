@@ -6,7 +6,9 @@ import { jsonLog } from '../../runtime/log/json-log.ts'
 import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
 import { exitCodeAfter, runNode } from '../cluster/run-node.ts'
 import { type BrokerFlags, brokerUrl } from './broker-url.ts'
+import { warnOfNoEffect } from '../options/option-rules.ts'
 import {
+  isRabbitMq,
   type PipelineDeployment,
   pipelineNodes,
   readDeployment,
@@ -34,6 +36,7 @@ export async function pipelineNodeCommand(
   const layout = layoutOf(directory ?? defaultDirectory(entry.name))
   refuseContainers(layout, ['up'])
   const deployment = readDeployment(layout, entry.name)
+  if (deployment !== undefined && !isRabbitMq(deployment.broker)) warnOfBrokerFlags(flags)
   const system = await entry.load(deployment?.settings)
   const log = await jsonLog(id)
   const options =
@@ -44,6 +47,12 @@ export async function pipelineNodeCommand(
   const end = await runNode({ ...options, log, onNote }, metrics)
   endWithoutReaders()
   return exitCodeAfter(id, end)
+}
+
+function warnOfBrokerFlags({ broker, brokerFile }: BrokerFlags): void {
+  const circumstance = 'on a pipeline that is set up with the built-in broker'
+  if (broker !== undefined) warnOfNoEffect('--broker', circumstance)
+  if (brokerFile !== undefined) warnOfNoEffect('--broker-file', circumstance)
 }
 
 function containerSupervisor(

@@ -25,8 +25,6 @@ export interface ContainerFlags extends MonitoringFlags {
 /** Throws for a combination that would not work in containers, before anything is written. */
 export async function checkContainerFlags(layout: Layout, flags: ContainerFlags, url?: string): Promise<void> {
   const { compose = false, rabbitmq = false, reviveContainers = false, monitors } = flags
-  if (!compose && (rabbitmq || reviveContainers))
-    throw new UsageError('bad-option', `${rabbitmq ? '--rabbitmq' : '--revive-containers'} needs --compose.`)
   if (!compose) return
   if (reviveContainers && monitors === 0)
     throw new UsageError('bad-option', '--revive-containers needs at least one monitor.')

@@ -29,12 +29,11 @@ function say(...lines: readonly string[]): void {
 }
 
 export async function recordCommand(command: readonly string[], options: RecordOptions): Promise<number> {
-  const { from, host, database } = options
+  const { from, database } = options
   if ((from === undefined) === (command.length === 0))
     throw new UsageError('bad-option', 'Give either a command, as in petrel record -- npm test, or --from FILE.har.')
-  if (from === undefined && host !== undefined) throw new UsageError('bad-option', '--host applies only to --from.')
-  if (database !== undefined && (from !== undefined || !options.fixtures))
-    throw new UsageError('bad-option', '--database cannot be combined with --from or --no-fixtures.')
+  if (database !== undefined && !options.fixtures)
+    throw new UsageError('bad-option', '--database cannot be combined with --no-fixtures.')
   return from === undefined ? await recordProcesses(command, options) : await importHar(from, options)
 }
 

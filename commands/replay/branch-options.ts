@@ -1,6 +1,5 @@
 import { type Command, Option } from 'commander'
 import { parseCount, parseDuration, parseNemesis, parseSeed } from '../../runner/terminal/arguments.ts'
-import { UsageError } from '../../explore/usage-error.ts'
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import type { Millis } from '../../sim/machine/machine.ts'
 import { type BranchPoint, parseBranchPoint } from '../../runtime/recording/branch/branch-point.ts'
@@ -76,23 +75,6 @@ export function addBranchOptions(replay: Command): Command {
     .addOption(option('--no-shrink', 'Report failures as found, without reducing them to fewer faults and operations'))
 }
 
-const ONLY_WITH_BRANCH = ['scenario', 'seed', 'runs', 'for', 'clients', 'operations', 'nemesis'] as const
-const NOT_WITH_BRANCH = ['at', 'save', 'reporter'] as const
-
-type Given = Partial<BranchOptions> & { readonly [Name in (typeof NOT_WITH_BRANCH)[number]]?: unknown }
-
-/** Whether `--branch` was given. Throws a UsageError for options that belong to the other mode. */
-export function isBranch<Options extends Given>(options: Options): options is Options & BranchOptions {
-  const { branch } = options
-  if (branch !== undefined) {
-    const foreign = NOT_WITH_BRANCH.find((name) => options[name] !== undefined)
-    if (foreign === undefined) return true
-    throw new UsageError('not-with-branch', `--${foreign} cannot be used with --branch. Use --full or --json instead.`)
-  }
-  const lonely = ONLY_WITH_BRANCH.find((name) => options[name] !== undefined)
-  if (lonely === undefined) return false
-  throw new UsageError(
-    'needs-branch',
-    `--${lonely} requires a scenario name, or a recording with --branch POINT. A token already contains its settings.`,
-  )
+export function isBranch<Options extends Partial<BranchOptions>>(options: Options): options is Options & BranchOptions {
+  return options.branch !== undefined
 }

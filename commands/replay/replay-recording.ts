@@ -24,7 +24,6 @@ export interface ReplayRecordingOptions {
   readonly full?: boolean
   /** An event number across all nodes, starting at 1. */
   readonly at?: number
-  readonly save?: string
   readonly reporter?: 'terminal' | 'json' | 'mermaid'
   /** The module that creates the machines, unless they belong to a bundled system. */
   readonly machines?: string
@@ -34,7 +33,7 @@ export interface ReplayRecordingOptions {
 
 /** Replays the recorded inputs and reports whether the outputs match. Returns the exit code. */
 export async function replayRecordingCommand(directory: string, options: ReplayRecordingOptions): Promise<number> {
-  refuseTokenOptions(options)
+  refuseDiagram(options)
   sendConsoleToStderr()
   const machines = await recordedMachines(options.machines, options.config)
   const json = options.json === true || options.reporter === 'json'
@@ -69,12 +68,11 @@ export function otherCodeWords({ code, here, petrel }: RecordedByOther): string 
   return `the code has changed since this was recorded (${code} with petrel ${petrel}, now ${here}). Replaying until the behaviour differs.`
 }
 
-function refuseTokenOptions({ save, reporter }: ReplayRecordingOptions): void {
-  const option = save !== undefined ? '--save' : reporter === 'mermaid' ? '--reporter mermaid' : undefined
-  if (option !== undefined)
+function refuseDiagram({ reporter }: ReplayRecordingOptions): void {
+  if (reporter === 'mermaid')
     throw new UsageError(
       'not-for-recordings',
-      `${option} applies only to tokens. For a recording, use --full, --at or --json.`,
+      '--reporter mermaid applies only to tokens. For a recording, use --full, --at or --json.',
     )
 }
 

@@ -5,6 +5,7 @@ import { executeRun } from '../../explore/run/run.ts'
 import type { RunResult } from '../../explore/result.ts'
 import { changedDatabases, divergedWithin } from '../../explore/run/token.ts'
 import { firstDifference, handlerOf } from '../../explore/sweep/verify.ts'
+import { UsageError } from '../../explore/usage-error.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import { failureReport } from '../../reports/failure/failure.ts'
 import { fullTrace } from '../../reports/trace/full-trace.ts'
@@ -58,6 +59,11 @@ export async function replayCommand(given: string, options: ReplayOptions): Prom
   const isRecording = ofSeed === undefined && existsSync(given) && statSync(given).isDirectory()
   if (ofSeed === undefined && isBranch(options))
     return (await import('./branch.ts')).branchCommand(given, isRecording, options)
+  if (ofSeed === undefined && options.seed !== undefined)
+    throw new UsageError(
+      'needs-branch',
+      '--seed requires a scenario name, or a recording with --branch POINT. A token already contains its settings.',
+    )
   if (isRecording) return replayRecordingCommand(given, options)
   let run: TokenRun
   try {

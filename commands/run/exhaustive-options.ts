@@ -1,6 +1,5 @@
 import { type Command, Option } from 'commander'
 import type { Bounds, NetworkKind } from '../../explore/exhaustive/bounds.ts'
-import { UsageError } from '../../explore/usage-error.ts'
 import { parseCount } from '../../runner/terminal/arguments.ts'
 
 /** The bounds for model checking. The general run options select the scenario and its size. */
@@ -80,12 +79,4 @@ export function addExhaustiveOptions(run: Command): void {
     )
     .option('--symmetry', 'Enable symmetry reduction: treat servers as interchangeable')
     .option('--partial-order', 'Enable partial-order reduction: try only one order of independent steps')
-}
-
-/** Throws if a model checking option is given without `--exhaustive`. */
-export function refuseBounds(options: ExhaustiveOptions): void {
-  const given = BOUNDS.find((bound) => options[bound] !== undefined)
-  if (given === undefined) return
-  const option = `--${given.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
-  throw new UsageError('not-exhaustive', `${option} only applies to model checking. Add --exhaustive.`)
 }

@@ -7,6 +7,7 @@ import { sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
 import { ProgressLine } from '../../runner/terminal/progress.ts'
 import { localRunners } from '../../runner/sweep/worker-pool.ts'
 import { parseShardFile, readShards, type ScenarioShard, type ShardFile } from '../../runner/sweep/shard-file.ts'
+import { warnOfNoEffect } from '../options/option-rules.ts'
 import type { RunOptions } from './run-options.ts'
 import type { ScenarioOutcome } from './scenario-outcome.ts'
 import { shardOf } from './run-request.ts'
@@ -26,6 +27,7 @@ export type MergeOptions = Pick<
 /** Merges the shards of a sweep into the report that a single process would have produced. */
 export async function mergeCommand(paths: readonly string[], options: MergeOptions): Promise<number> {
   if (Object(parseShardFile(paths[0]!)).command === 'test') {
+    warnOfSweepOptions(options)
     const { mergeTestShards } = await import('../test/merge-shards.ts')
     return mergeTestShards(paths, options)
   }
@@ -54,6 +56,14 @@ export async function mergeCommand(paths: readonly string[], options: MergeOptio
   }
   progress.clear()
   return reportRun(catalogue, outcomes, { ...options, interrupted: signal.aborted })
+}
+
+/** The shards of `petrel test` have no scenario to load, and nothing to shrink. */
+function warnOfSweepOptions({ jobs, shrink, config }: MergeOptions): void {
+  const circumstance = 'on the shards of petrel test'
+  if (jobs !== undefined) warnOfNoEffect('--jobs', circumstance)
+  if (!shrink) warnOfNoEffect('--no-shrink', circumstance)
+  if (config !== undefined) warnOfNoEffect('--config', circumstance)
 }
 
 /** Merges a scenario's parts in seed order. Shards run in parallel, so the slowest determines the elapsed time. */

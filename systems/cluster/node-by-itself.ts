@@ -30,21 +30,10 @@ export interface OwnWords {
   readonly key?: string
 }
 
-const STANDALONE_FLAGS = ['port', 'host', 'listen', 'seeds', 'tokens', 'replicas', 'parameters', 'data', 'key'] as const
 const DEFAULT_PORT = 8080
 /** The default URL of a standalone node. */
 export function ownUrl({ scheme }: OpenSystem, port = DEFAULT_PORT): string {
   return nodeUrl({ host: '127.0.0.1', port }, scheme)
-}
-
-/** Throws if a standalone option is given for a named node, which has a configuration file instead. */
-export function refuseOwnWords(options: OwnWords): void {
-  const given = STANDALONE_FLAGS.filter((flag) => options[flag] !== undefined)
-  if (given.length === 0) return
-  throw new UsageError(
-    'configured-node',
-    `--${given[0]} cannot be used with a named node. Omit the name, or set the value in the configuration file.`,
-  )
 }
 
 export function nodeByItself(system: AnySystem, options: OwnWords & ServerWishes): HostOptions {

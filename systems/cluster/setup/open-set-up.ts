@@ -10,16 +10,13 @@ export interface OpenSetUp {
   readonly replicas?: number
 }
 
-/** Converts `--tokens` and `--replicas` to setup options. Throws if they are given for a system without a ring. */
+/** Converts `--tokens` and `--replicas` to setup options. */
 export function openSetUp(
   system: AnySystem,
   { tokens, replicas }: OpenSetUp,
 ): Pick<SetUpOptions, 'tokens' | 'parameters'> {
-  if (system.membership === 'open') {
-    return { tokens, ...(replicas === undefined ? {} : { parameters: system.replicated(replicas) }) }
-  }
-  if (tokens === undefined && replicas === undefined) return {}
-  throw new UsageError('no-ring', `--tokens and --replicas do not apply to ${system.name}, which has no ring.`)
+  if (system.membership === 'fixed') return {}
+  return { tokens, ...(replicas === undefined ? {} : { parameters: system.replicated(replicas) }) }
 }
 
 /** Throws if `--tokens` or `--replicas` differ from the existing setup. */
@@ -29,7 +26,6 @@ export function refuseOtherSetUp(
   servers: readonly NodeId[],
   options: OpenSetUp,
 ): void {
-  openSetUp(system, options)
   if (system.membership === 'fixed') return
   const tokens = new Set(servers.map((id) => readOpenNode(layout, system, id).tokens))
   const replicas = system.replicasOf(readParameters(layout, system))

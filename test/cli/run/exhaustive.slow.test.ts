@@ -54,8 +54,8 @@ test('exceeding --max-states gives an unknown verdict and exit code 2', () => {
 })
 
 test.each([
-  [['run', '--depth', '3'], /--depth only applies to model checking\. Add --exhaustive/],
-  [['run', '--power-losses', '1'], /--power-losses only applies to model checking/],
+  [['run', '--depth', '3'], /--depth does not apply .* model checking\. Add --exhaustive/],
+  [['run', '--power-losses', '1'], /--power-losses does not apply .* model checking/],
   [['run', '--exhaustive', '--runs', '3'], /'--exhaustive' cannot be used with option '--runs/],
   [['run', '--exhaustive', '--symmetry', '--partial-order'], /Choose one of them/],
   [['run', '--exhaustive', '--symmetry', '--nodes', '6'], /supports at most 5 nodes/],

@@ -71,5 +71,8 @@ test('--folder rejects a missing folder and systems that store no files', () => 
     64,
     'petrel: --folder nowhere: there is no such folder.\n',
   ])
-  expect(refusal('node', 'dht-kv', '--folder', '.')).toEqual([64, 'petrel: --folder does not apply to dht-kv.\n'])
+  expect(refusal('node', 'dht-kv', '--folder', '.')).toEqual([
+    64,
+    'petrel: --folder does not apply to a standalone node of dht-kv. Remove it.\n',
+  ])
 })

@@ -5,7 +5,6 @@ import { keyIn } from '../../../runtime/tls/key-file.ts'
 import { nodeByItself } from '../../../systems/cluster/node-by-itself.ts'
 import { hostMachine } from '../../../runtime/host/host-machine.ts'
 import { reservePorts } from '../../support/ports.ts'
-import { dhtKvSystem } from '../../../systems/dht-kv/system.ts'
 import { clusterFetch } from '../../../runtime/tls/node-fetch.ts'
 import { signToken } from '../../../systems/distrisearch/auth/tokens.ts'
 import { searchAccess, SESSION } from '../../../systems/distrisearch/access/operator.ts'
@@ -44,7 +43,6 @@ test('rejects joining without a key or over plain HTTP, and incomplete certifica
   expect(joining('https://127.0.0.1:1')).toThrow('Copy access.key from another node')
   expect(joining('http://127.0.0.1:1')).toThrow('Use the form https://127.0.0.1:8080')
   const tlsCert = join(folder, 'cert.pem')
-  expect(() => tlsWishes(distriSearchSystem, { tlsCert })).toThrow('Give both --tls-cert and --tls-key')
-  expect(() => tlsWishes(distriSearchSystem, { tlsCert, tlsKey: tlsCert })).toThrow("can't be used")
-  expect(() => tlsWishes(dhtKvSystem, { tlsCert })).toThrow('--tls-cert does not apply to dht-kv')
+  expect(() => tlsWishes({ tlsCert })).toThrow('Give both --tls-cert and --tls-key')
+  expect(() => tlsWishes({ tlsCert, tlsKey: tlsCert })).toThrow("can't be used")
 })

@@ -64,7 +64,7 @@ test('rejects options that do not apply with --https', async () => {
   const folder = temporaryFolder()
   for (const [words, sentence] of [
     [['raft-kv'], 'only supported for distrisearch'],
-    [['distrisearch', '--operations', '5'], '--operations cannot be used with --https'],
+    [['distrisearch', '--operations', '5'], '--operations does not apply to chaos testing with --https'],
     [['distrisearch', '--nemesis', 'partition'], 'only supports kill, pause, members'],
     [['distrisearch', '--nodes', '2'], 'at least 3'],
   ] as const) {
