@@ -6,7 +6,7 @@ import { jsonLog } from '../../runtime/log/json-log.ts'
 import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
 import { exitCodeAfter, runNode } from '../cluster/run-node.ts'
 import { type BrokerFlags, brokerUrl } from './broker-url.ts'
-import { warnOfNoEffect } from '../options/option-rules.ts'
+import { warnOfNoEffect } from '../options/check-options.ts'
 import {
   isRabbitMq,
   type PipelineDeployment,

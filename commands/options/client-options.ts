@@ -1,8 +1,8 @@
 /** The options that each request of `petrel client` takes. */
 import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
 import { pipelines } from '../../systems/pipelines.ts'
-import { ofScenario } from './cluster-rules.ts'
-import { type CommandLine, flags, type OptionRules, type Request } from './option-rules.ts'
+import { ofScenario } from './system-options.ts'
+import { type CommandLine, flags, type OptionRules, type Request } from './check-options.ts'
 
 type Uses = Omit<Request, 'name' | 'matches'>
 

@@ -1,6 +1,6 @@
 /** The options that the commands for testing take in each of their modes. */
 import { existsSync, statSync } from 'node:fs'
-import { type CommandLine, type Exception, type Flag, flags, type OptionRules, type Request } from './option-rules.ts'
+import { type CommandLine, type Exception, type Flag, flags, type OptionRules, type Request } from './check-options.ts'
 
 /** The options that select one run. */
 const ONE_RUN = flags('--config --seed --nemesis --strategy --nodes --clients --operations --duration --bug')

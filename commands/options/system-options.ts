@@ -3,7 +3,7 @@ import { Option } from 'commander'
 import { SYSTEM_NAMES } from '../../systems/index.ts'
 import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
 import { pipelines } from '../../systems/pipelines.ts'
-import { type CommandLine, type Flag, flags, type OptionRules, type Request } from './option-rules.ts'
+import { type CommandLine, type Flag, flags, type OptionRules, type Request } from './check-options.ts'
 
 /** The options of a pipeline that `setup` and `up` share. */
 const DEPLOYMENT = flags(`

@@ -1,8 +1,8 @@
 /** Says for every command which options each of its requests takes. A new option or request is declared here. */
 import type { Command } from 'commander'
-import { CLIENT_RULES } from './client-rules.ts'
-import { NODE_RULES, SETUP_RULES, UP_RULES } from './cluster-rules.ts'
-import { checkOptions, type CommandLine, type OptionRules } from './option-rules.ts'
+import { CLIENT_RULES } from './client-options.ts'
+import { NODE_RULES, SETUP_RULES, UP_RULES } from './system-options.ts'
+import { checkOptions, type CommandLine, type OptionRules } from './check-options.ts'
 import {
   BENCH_RULES,
   CHAOS_RULES,
@@ -12,7 +12,7 @@ import {
   RECORD_RULES,
   REPLAY_RULES,
   RUN_RULES,
-} from './testing-rules.ts'
+} from './testing-options.ts'
 
 const TAKES_ALL: OptionRules = {}
 
