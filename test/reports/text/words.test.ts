@@ -50,7 +50,7 @@ const DESCRIPTIONS: {
   ],
   'crash-in-recovery': [
     { atMs: 0, node: 'n3', power: true, times: 2 },
-    'power loss of n3, again while it recovers, 2 times, not back',
+    'power loss of n3, again while it recovers, 2 times, down until a recovery phase begins',
   ],
   pause: [{ ...lasting, node: 'n3' }, 'pause of n3 for 300 ms'],
   'slow-process': [{ ...lasting, node: 'n3', byMs: 5 }, 'n3 takes 5 ms longer for each event for 300 ms'],
@@ -251,4 +251,10 @@ test('the delay of one message is not described as a share of all messages', () 
   const delay = { shape: 'constant', ms: 1930 } as const
   const fault = { id: 1, kind: 'delay', atMs: 0, forMs: 0, probability: 1, delay, from: ['a'], to: ['b'] } as const
   expect(faultWords(fault)).toBe('delay of 1.93 s on a connection a -> b')
+})
+
+test('only a permanent kill is described as not coming back', () => {
+  const kill = { kind: 'kill', id: 0, atMs: 0, node: 'n2' } as const
+  expect(faultWords(kill)).toBe('kill of n2, down until a recovery phase begins')
+  expect(faultWords({ ...kill, forGood: true })).toBe('kill of n2, not back, permanently')
 })
