@@ -82,11 +82,12 @@ function addDeploymentOptions(command: Command): void {
     count('--workers', 'number of worker processes that compute the queries (default: 2)', 1, 64),
     new Option(
       '--scale <counts>',
-      `${PIPELINES}: give kinds of stage their own workers, e.g. filter=3,join=1,aggregate=2, or none`,
+      `${PIPELINES}: give stages or kinds of stage their own workers, e.g. distances=2,join=1, or none`,
     ),
     count('--max-clients', 'maximum number of concurrent clients (default: 5)', 1, 100),
     count('--monitors', 'number of monitors, which restart unresponsive nodes (default: 3)', 0, 9),
     time('--check-interval', 'time between health checks of each node (default: 5s)'),
+    time('--ping-timeout', 'how long a node may take to answer a health check (default: 2s)'),
     count('--max-failed-checks', 'consecutive failed health checks before a node is restarted (default: 3)', 1, 1_000),
     time(
       '--leader-timeout',
@@ -225,7 +226,10 @@ function addNode(program: Command): void {
     )
     .argument('<system>', SYSTEM_OR_SCENARIO)
     .addOption(configOption())
-    .argument('[id]', 'Server name, e.g. n1 (optional for dht-kv and distrisearch)')
+    .argument(
+      '[id]',
+      'Server name, e.g. n1 (optional for dht-kv and distrisearch, and for a monitor with MONITOR_ID set)',
+    )
     .addOption(directoryOption())
     .option(
       '--port <number>',
@@ -330,7 +334,10 @@ function addClient(program: Command): void {
     .option('--address <address>', 'HOST:PORT of the node or gateway to contact, or of the new server (add, replace)')
     .option('--data <folder>', `${PIPELINES}: folder with the input CSV files`)
     .option('--key <file>', "distrisearch: act as the operator of the node at --address, with its cluster's access.key")
-    .option('--results <folder>', `${PIPELINES}: output folder; results go in a session_ID subfolder`)
+    .option(
+      '--results <folder>',
+      `${PIPELINES}: output folder; results go in a session_ID subfolder (default: results)`,
+    )
     .option(
       '--top <count>',
       `${RANKING}: number of best-selling products to list per month (default: 1)`,

@@ -8,7 +8,7 @@ import { type CommandLine, type Flag, flags, type OptionRules, type Request } fr
 /** The options of a pipeline that `setup` and `up` share. */
 const DEPLOYMENT = flags(`
   --directory --base-port --host --tls --workers --scale --max-clients --broker --broker-file
-  --monitors --check-interval --max-failed-checks --leader-timeout`)
+  --monitors --check-interval --ping-timeout --max-failed-checks --leader-timeout`)
 const RING = flags('--tokens --replicas')
 
 /** A request that the name of the system identifies. */

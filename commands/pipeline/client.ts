@@ -22,6 +22,9 @@ import { knownClusterOf } from '../../systems/cluster/other-cluster.ts'
 import { counted } from './counted.ts'
 import { readPublished } from '../../systems/compose/published.ts'
 
+/** Each session gets a folder of its own in it, so no file of the user's is replaced. */
+const DEFAULT_RESULTS = 'results'
+
 export interface PipelineClientOptions {
   readonly data?: string
   readonly results?: string
@@ -40,12 +43,12 @@ export async function pipelineClientCommand(
   words: readonly string[],
   options: PipelineClientOptions,
 ): Promise<number> {
-  const { data, results, top = 1, decimals, dates, json = false, timeout } = options
+  const { data, results = DEFAULT_RESULTS, top = 1, decimals, dates, json = false, timeout } = options
   if (words.join(' ') === 'status') return statusCommand(entry.name, options)
-  if (data === undefined || results === undefined || words.length > 0)
+  if (data === undefined || words.length > 0)
     throw new UsageError(
       'bad-request',
-      `Usage: petrel client ${entry.name} --data FOLDER --results FOLDER, or petrel client ${entry.name} status.`,
+      `Usage: petrel client ${entry.name} --data FOLDER [--results FOLDER], or petrel client ${entry.name} status.`,
     )
   const system = await entry.load()
   const connection = gatewayFor(entry.name, options)

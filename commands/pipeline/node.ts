@@ -30,11 +30,12 @@ export interface PipelineNodeOptions extends BrokerFlags {
 /** Runs one node of a data pipeline in this process until it is stopped. */
 export async function pipelineNodeCommand(
   entry: PipelineEntry,
-  id: string,
+  name: string | undefined,
   { directory, metrics, containers, ...flags }: PipelineNodeOptions,
 ): Promise<number> {
   const layout = layoutOf(directory ?? defaultDirectory(entry.name))
   refuseContainers(layout, ['up'])
+  const id = name ?? monitorOfEnvironment(entry.name)
   const deployment = readDeployment(layout, entry.name)
   if (deployment !== undefined && !isRabbitMq(deployment.broker)) warnOfBrokerFlags(flags)
   const system = await entry.load(deployment?.settings)
@@ -53,6 +54,15 @@ function warnOfBrokerFlags({ broker, brokerFile }: BrokerFlags): void {
   const circumstance = 'on a pipeline that is set up with the built-in broker'
   if (broker !== undefined) warnOfNoEffect('--broker', circumstance)
   if (brokerFile !== undefined) warnOfNoEffect('--broker-file', circumstance)
+}
+
+/** Lets one command start every monitor, as in a service template. */
+function monitorOfEnvironment(system: string): string {
+  const text = process.env['MONITOR_ID']?.trim() ?? ''
+  if (text === '')
+    throw new UsageError('no-such-node', `Name a node, as in petrel node ${system} gateway, or set MONITOR_ID.`)
+  if (!/^\d+$/.test(text)) throw new UsageError('no-such-node', `MONITOR_ID must be a monitor's number, not ${text}.`)
+  return `monitor-${Number(text)}`
 }
 
 function containerSupervisor(

@@ -11,8 +11,8 @@ import {
 import { brokerAt } from '../../systems/pipeline/node.ts'
 import type { PipelineEntry, PipelineSystem } from '../../systems/pipeline/pipeline-system.ts'
 import { hasFixedAddresses, onHosts, onLoopback } from '../../systems/pipeline/placement.ts'
-import { stagesOf, WORKER_KINDS, type WorkerCounts } from '../../nodes/deployments/workers.ts'
-import { formatScale, parseScale } from '../../systems/pipeline/scale.ts'
+import { PLAIN_WORKER, stagesOf, type WorkerCounts } from '../../nodes/deployments/workers.ts'
+import { checkScale, formatScale, parseScale } from '../../systems/pipeline/scale.ts'
 import { plural } from '../../reports/text/words.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { print, printJson } from '../../runner/terminal/output.ts'
@@ -41,6 +41,7 @@ export interface DeploymentFlags extends BrokerFlags {
   readonly tls?: boolean
   readonly maxClients?: number
   readonly checkInterval?: number
+  readonly pingTimeout?: number
   readonly leaderTimeout?: number
   readonly maxFailedChecks?: number
 }
@@ -181,13 +182,14 @@ async function withFlags(
   const settings = { ...before?.settings, ...settingsIn(entry, flags) }
   // Rejects invalid settings before they are stored.
   const system = await entry.load(settings)
-  const { monitors, tls, maxClients, maxFailedChecks, checkInterval, leaderTimeout } = flags
+  const { monitors, tls, maxClients, maxFailedChecks, checkInterval, pingTimeout, leaderTimeout } = flags
   const changes = {
     monitors,
     tls,
     maxClients,
     maxFailedChecks,
     checkIntervalMs: checkInterval,
+    pingTimeoutMs: pingTimeout,
     leaderTimeoutMs: leaderTimeout,
   }
   const queues = `${entry.name.replaceAll('-', '_')}_${randomBytes(4).toString('hex')}`
@@ -204,19 +206,13 @@ async function withFlags(
 function countWorkers(system: PipelineSystem, before: WorkerCounts, flags: DeploymentFlags): WorkerCounts {
   const pipeline = system.pipeline(1)
   const scale = flags.scale === undefined ? (before.scale ?? {}) : parseScale(flags.scale)
-  const kinds = WORKER_KINDS.filter((kind) => kind in scale)
-  const idle = kinds.find((kind) => stagesOf(pipeline, scale, kind).length === 0)
-  if (idle !== undefined)
-    throw new UsageError(
-      'bad-option',
-      `${system.name} runs each ${idle} inside another stage. Remove ${idle} from --scale.`,
-    )
-  const hasOtherStages = stagesOf(pipeline, scale, 'worker').length > 0
+  checkScale(system, scale)
+  const hasOtherStages = stagesOf(pipeline, scale, PLAIN_WORKER).length > 0
   if (!hasOtherStages && flags.workers !== undefined)
     throw new UsageError(
       'bad-option',
       `--scale ${formatScale(scale)} leaves no stage for other workers. Remove --workers.`,
     )
   const workers = hasOtherStages ? (flags.workers ?? (before.workers || DEFAULT_WORKERS)) : 0
-  return { workers, scale: kinds.length === 0 ? undefined : scale }
+  return { workers, scale: Object.keys(scale).length === 0 ? undefined : scale }
 }

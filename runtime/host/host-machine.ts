@@ -60,6 +60,8 @@ export interface HostOptions {
   readonly streams?: StreamTransport
   /** Encrypts all traffic between nodes and rejects peers that do not have the cluster key. */
   readonly tls?: MutualTlsOptions
+  /** Answers the UDP datagram `PING` with `OK`, for outside health checks. With `tls` a node has no UDP socket. */
+  readonly answersPing?: boolean
   /** Gives the cluster an id, and refuses data and peers of other clusters. */
   readonly cluster?: ClusterOptions
   /** For a client: decides which cluster's nodes it connects to. Default: any. */
@@ -389,6 +391,7 @@ class HostedNode implements HostedMachine {
         limits: this.limits,
         drops: this.drops,
         faults: linkFaults,
+        answersPing: this.options.answersPing,
         beforeLeaving: tap?.keep,
         listener: {
           isBusy: () => host.isBusy(),

@@ -126,7 +126,10 @@ export class Datagrams {
       socket.bind(address.port, address.host, () => {
         socket.off('error', refuse)
         socket.on('error', (error) => this.context.drops.count('socket failed', undefined, error.message))
-        socket.on('message', (bytes, remote) => this.onDatagram(bytes, remote))
+        socket.on('message', (bytes, remote) => {
+          if (this.context.answersPing === true && isPing(bytes)) this.answerPing(socket, remote)
+          else this.onDatagram(bytes, remote)
+        })
         widen(socket)
         this.sockets.push({ socket, isSix })
         resolve({ host: address.host, port: socket.address().port })
@@ -185,6 +188,18 @@ export class Datagrams {
     drops.count('no way to the address', formatAddress(address))
   }
 
+  /** The machine never sees a ping. The reply is shorter than the request, so a forged sender gains nothing from it. */
+  private answerPing(socket: Socket, { address, port }: RemoteInfo): void {
+    const { drops, listener } = this.context
+    const sender = formatAddress({ host: address, port })
+    if (listener.isBusy()) drops.count('too busy', sender)
+    // Node throws for port 0, which a sender uses when it wants no reply.
+    else if (port !== 0)
+      socket.send('OK', port, address, (error) => {
+        if (error !== null) drops.count('not sent', sender, error.message)
+      })
+  }
+
   private onDatagram(bytes: Uint8Array, { address, port }: RemoteInfo): void {
     const { context } = this
     this.received.datagrams++
@@ -238,6 +253,11 @@ export class Datagrams {
       offset = end
     }
   }
+}
+
+/** Tools such as netcat add a line break. */
+function isPing(bytes: Buffer): boolean {
+  return bytes.length <= 'PING\r\n'.length && bytes.toString('latin1').trimEnd() === 'PING'
 }
 
 /** Returns a message with its length prefix. */

@@ -31,6 +31,8 @@ export interface LinkContext {
   readonly drops: Drops
   readonly faults: LinkFaults | undefined
   readonly listener: LinkListener
+  /** Whether the datagram `PING` gets the reply `OK`. */
+  readonly answersPing?: boolean | undefined
   /** Called before any bytes are written to a socket. */
   readonly beforeLeaving?: (() => void) | undefined
 }

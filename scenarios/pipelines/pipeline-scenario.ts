@@ -15,7 +15,7 @@ import {
   PIPELINE_OPTIONS,
 } from '../../nodes/deployments/pipeline.ts'
 import { scaleTime } from '../../nodes/deployments/scale-time.ts'
-import { type Scale, scaledPipeline, stagesOf, workersOf } from '../../nodes/deployments/workers.ts'
+import { PLAIN_WORKER, type Scale, scaledPipeline, stagesOf, workersOf } from '../../nodes/deployments/workers.ts'
 import { type PipelineBug, pipelineWorkerWithBug, pipelineGatewayWithBug } from '../../nodes/pipeline/bugs/index.ts'
 import { allSent, gatewayLost, pipelineProperties, brokerLost } from '../../nodes/pipeline/checks/properties.ts'
 import { pipelineClient } from '../../nodes/pipeline/client/client.ts'
@@ -36,8 +36,6 @@ import { explainTrace } from './explain-trace.ts'
 const SERVER = 'server'
 /** The deployed self-checks then have the interval of the varied ones. */
 const TIME_SCALE = 0.2
-/** No dedicated workers, some beside the plain ones, and one kind for each stage. */
-const SCALES: readonly Scale[] = [{}, {}, { aggregate: 2 }, { filter: 2, join: 1, aggregate: 1 }]
 
 const DURATION_MS = 36_000
 /** Recovery is long, because a session takes many seconds with 80 ms syncs and only five rows in memory. */
@@ -120,8 +118,8 @@ function deployedTopology<Input>(trial: PipelineTrial<Input>, input: ScenarioInp
   const { settings, choose, timeoutFactor = 1 } = input
   const options = { ...scaleTime(PIPELINE_OPTIONS, TIME_SCALE * timeoutFactor), bug: settings.bug }
   const brokerOptions = scaleTime(PIPELINE_BROKER_OPTIONS, TIME_SCALE * timeoutFactor)
-  const scale = choose('scale', SCALES)
-  const hasPlainWorkers = stagesOf(trial.pipeline(1), scale, 'worker').length > 0
+  const scale = chooseScale(trial.pipeline(1), choose)
+  const hasPlainWorkers = stagesOf(trial.pipeline(1), scale, PLAIN_WORKER).length > 0
   const counts = { workers: hasPlainWorkers ? settings.nodes : 0, scale }
   const pipeline = scaledPipeline(trial, counts)
   const gateway = pipelineGatewayWithBug(pipeline, options)
@@ -141,6 +139,12 @@ function deployedTopology<Input>(trial: PipelineTrial<Input>, input: ScenarioInp
     nodes: [...servers, ...clientsOf(trial, input)],
     faults: { without: ['spawn', 'members'] },
   }
+}
+
+/** No dedicated workers, some for one stage or one kind beside the plain ones, or one kind for each stage. */
+function chooseScale({ stages }: Pipeline, choose: ScenarioInput['choose']): Scale {
+  const stage = choose('scaled stage', Object.keys(stages))
+  return choose<Scale>('scale', [{}, { [stage]: 2 }, { aggregate: 2 }, { filter: 2, join: 1, aggregate: 1 }])
 }
 
 function brokerRole({ losesBroker }: Pick<PipelineTrial<never>, 'losesBroker'>): string {

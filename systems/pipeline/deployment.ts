@@ -13,7 +13,7 @@ import { schemaWords } from '../../runtime/schema-words.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import type { ClusterOptions } from '../../runtime/host/cluster-identity.ts'
 import { BROKER, GATEWAY } from '../../nodes/deployments/pipeline.ts'
-import { WORKER_KINDS, workersOf } from '../../nodes/deployments/workers.ts'
+import { workersOf } from '../../nodes/deployments/workers.ts'
 import { formatScale, MAX_WORKERS } from './scale.ts'
 
 export { BROKER, GATEWAY }
@@ -52,10 +52,11 @@ const optional = z
     fixedAddresses: z.boolean(),
     tls: z.boolean(),
     settings: z.record(z.string(), z.string()),
-    /** The number of dedicated workers for each kind of stage. `workers` share the other stages. */
-    scale: z.partialRecord(z.enum(WORKER_KINDS), z.int().min(1).max(MAX_WORKERS)),
+    /** The number of dedicated workers for a kind of stage or for one stage. `workers` share the other stages. */
+    scale: z.record(z.string(), z.int().min(1).max(MAX_WORKERS)),
     maxClients: z.int().min(1),
     checkIntervalMs: z.number().positive(),
+    pingTimeoutMs: z.number().positive(),
     leaderTimeoutMs: z.number().positive(),
     maxFailedChecks: z.int().min(1),
   })

@@ -17,6 +17,7 @@ import { scaledPipeline, stagesOf, workersOf } from '../../nodes/deployments/wor
 import { crashGuard } from './crash-guard.ts'
 import { pipelineHealth } from './health.ts'
 import { heapLimitBytes } from './heap.ts'
+import { checkScale } from './scale.ts'
 import { defaultMonitorOptions } from '../../nodes/monitor/state/monitor.ts'
 import type { WorkGuard } from '../../nodes/pipeline/worker/options.ts'
 import type { WorkerState } from '../../nodes/pipeline/worker/state.ts'
@@ -65,6 +66,8 @@ export async function pipelineNode(
       'no-such-node',
       `${layout.directory} is not set up. Run petrel setup ${system.name} or petrel up ${system.name} first.`,
     )
+  // The file may have been edited by hand.
+  checkScale(system, deployment.scale ?? {})
   const nodes = pipelineNodes(deployment)
   if (!nodes.includes(self))
     throw new UsageError(
@@ -76,6 +79,7 @@ export async function pipelineNode(
     self,
     ...tlsOf(layout, deployment),
     peers: peersOf(deployment),
+    answersPing: true,
     cluster: clusterOf(layout, deployment, self),
     dataDirectory: dataDirectoryOf(layout, self),
   }
@@ -114,15 +118,23 @@ export async function pipelineNode(
   }
 }
 
-function monitorTimings(deployment: PipelineDeployment): typeof defaultMonitorOptions {
+export function monitorTimings(deployment: PipelineDeployment): typeof defaultMonitorOptions {
   const defaults = defaultMonitorOptions
   const {
     checkIntervalMs = defaults.checkIntervalMs,
+    pingTimeoutMs = defaults.pingTimeoutMs,
     leaderTimeoutMs = defaults.leaderTimeoutMs,
     maxFailedChecks = defaults.maxFailedAttempts,
   } = deployment
   const heartbeatMs = Math.min(defaults.heartbeatMs, leaderTimeoutMs / 5)
-  return { ...defaults, checkIntervalMs, leaderTimeoutMs, heartbeatMs, maxFailedAttempts: maxFailedChecks }
+  return {
+    ...defaults,
+    checkIntervalMs,
+    pingTimeoutMs,
+    leaderTimeoutMs,
+    heartbeatMs,
+    maxFailedAttempts: maxFailedChecks,
+  }
 }
 
 function machineOf(system: PipelineSystem, self: NodeId, deployment: PipelineDeployment, guard: WorkGuard): AnyMachine {
@@ -136,5 +148,5 @@ function machineOf(system: PipelineSystem, self: NodeId, deployment: PipelineDep
   }
   if (self === GATEWAY) return pipelineGateway(pipeline, { ...options, mostSessions: maxClients })
   const { kind, instance } = workersOf(deployment).find(({ id }) => id === self)!
-  return pipelineWorker(pipeline, { ...options, instance, stages: stagesOf(own, deployment.scale, kind) })
+  return pipelineWorker(pipeline, { ...options, instance, stages: stagesOf(own, deployment.scale ?? {}, kind) })
 }

@@ -122,6 +122,8 @@ test.each([coffeeShop, bikeRides])(
     expect(new Set(topologies.map(({ deployment }) => deployment?.tls))).toEqual(new Set([true, false]))
     const names = topologies.flatMap(({ nodes }) => nodes.map(({ id }) => id))
     expect(names).toEqual(expect.arrayContaining(['worker-2', 'filter-2', 'join-1', 'aggregate-2']))
+    const ofOneStage = names.filter((id) => /^(?!worker|filter|join|aggregate|client).*-2$/.test(id))
+    expect(ofOneStage).not.toEqual([])
   },
 )
 

@@ -50,19 +50,7 @@ function serviceCheck(places: readonly string[]): Permission {
   const reports = ['reports/journeys', 'reports/operations', 'reports/activity/secrets.ts']
   return {
     project: [...places, ...reports, 'stores/contract', 'explore', 'checks', 'sim'],
-    packages: [
-      '@0no-co/graphql.web',
-      'bson',
-      'cron-parser',
-      'dotenv',
-      'fflate',
-      'htmlparser2',
-      'ical.js',
-      'jsonc-parser',
-      'libqp',
-      'postal-mime',
-      'yaml',
-    ],
+    packages: ['@0no-co/graphql.web', 'bson', 'cron-parser', 'dotenv', 'fflate', 'htmlparser2', 'postal-mime', 'yaml'],
     node: true,
   }
 }
@@ -173,10 +161,10 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'fflate',
       'htmlparser2',
       'ical.js',
-      'jsonc-parser',
-      'libqp',
       'jose',
       'json-rpc-2.0',
+      'jsonc-parser',
+      'libqp',
       'marked',
       'postal-mime',
       'prom-client',

@@ -10,6 +10,8 @@ test.each([
   ['coffee-shop', 2, 'none'],
   ['coffee-shop', 2, 'filter=3,join=1'],
   ['coffee-shop', 0, 'filter=1,join=2,aggregate=3'],
+  ['coffee-shop', 1, 'payments=3,large=2,aggregate=2'],
+  ['bike-rides', 2, 'distances=2'],
   ['bike-rides', 1, 'join=3'],
   ['bike-rides', 0, 'join=1,aggregate=2'],
 ])('in %s with %i workers and the scale %s, one worker runs each instance of a stage', async (name, workers, text) => {
@@ -40,12 +42,17 @@ test('setup changes the scale, and up keeps it', async () => {
   expect((await petrelInProcess(folder, ['up', 'bike-rides', '--scale', 'join=3'])).stderr).toContain(
     'is set up with --scale join=2,aggregate=1',
   )
+  expect(await setUp('mean-distances=1,distances=2')).toBe(
+    'broker distances-1 distances-2 gateway mean-distances-1 worker-1 worker-2',
+  )
   expect(await setUp('none')).toBe('broker gateway worker-1 worker-2')
 })
 
 test.each([
   ['join=0', 'expected a list'],
   ['joiner=1', 'The kinds are'],
+  ['distance=1', 'has no stage distance'],
+  ['constructor=1', 'has no stage constructor'],
   ['group=2', 'Scale filter or join instead'],
   ['filter=2', 'inside another stage'],
   ['join=1,aggregate=1 --workers 2', 'Remove --workers'],

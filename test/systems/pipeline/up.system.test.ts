@@ -73,22 +73,22 @@ test('dedicated workers give the same results as petrel compute when one of them
   await petrelInProcess(folder, ['data', 'coffee-shop', '--transactions', '3000', '--out', 'sales'])
   await petrelInProcess(folder, ['compute', 'coffee-shop', '--data', 'sales', '--results', 'plain'])
   const [port] = await reservePorts(1)
-  const scale = ['--scale', 'filter=2,join=2', '--workers', '1']
+  const scale = ['--scale', 'filter=2,join=2,payments_of_batch=1', '--workers', '1']
   const shop = running(['up', 'coffee-shop', '--base-port', String(port), '--monitors', '0', ...scale], folder)
   await until(
-    () => processesIn(shop.text()).size === 7,
+    () => processesIn(shop.text()).size === 8,
     () => shop.text(),
     60_000,
   )
-  const client = running(['client', 'coffee-shop', '--data', 'sales', '--results', 'answers'], folder)
+  const client = running(['client', 'coffee-shop', '--data', 'sales'], folder)
   await until(
-    () => sessionsIn(join(folder, 'answers')).length > 0,
+    () => sessionsIn(join(folder, 'results')).length > 0,
     () => client.text(),
     60_000,
   )
   process.kill(processesIn(shop.text()).get('join-2')!, 'SIGKILL')
   expect(await client.closed).toBe(0)
-  expect(answersIn(sessionsIn(join(folder, 'answers'))[0]!)).toEqual(answersIn(join(folder, 'plain')))
+  expect(answersIn(sessionsIn(join(folder, 'results'))[0]!)).toEqual(answersIn(join(folder, 'plain')))
 }, 120_000)
 
 test.runIf(EXTENDED)(
@@ -169,9 +169,9 @@ test('reports a missing gateway and options that do not apply', async () => {
     const { status, stderr } = await petrelInProcess(folder, words)
     return [status, stderr]
   }
-  expect(await said('client', 'coffee-shop', '--data', 'sales')).toEqual([
+  expect(await said('client', 'coffee-shop', '--results', 'answers')).toEqual([
     64,
-    expect.stringContaining('--results FOLDER'),
+    expect.stringContaining('--data FOLDER'),
   ])
   expect(await said('client', 'coffee-shop', '--data', 'none', '--results', 'answers')).toEqual([
     64,
