@@ -61,7 +61,10 @@ function isPropertyName(name: string, design: Design): boolean {
 function valueText(value: unknown, type: string): string {
   const text = typeof value === 'object' ? Object.values(value ?? {}).join(' ') : String(value)
   if (type === 'date-time') return text.replace('T', ' ').replace(/Z$| ::$/, '')
-  return (type === 'text' ? text : unescaped(text)).replace(/^(?:mailto|tel):/i, '')
+  const decoded = type === 'text' ? text : unescaped(text)
+  // Apple also escapes colons and quotation marks, and wraps the labels that it translates.
+  const plain = decoded.replaceAll(/\\(?=[:"])/g, '').replace(/^_\$!<(.*)>!\$_$/, '$1')
+  return plain.replace(/^(?:mailto|tel):/i, '')
 }
 
 function unescaped(text: string): string {

@@ -12,7 +12,7 @@ const INLINE = new Set(
 /** Elements that are valid without an end tag. */
 const OFTEN_UNCLOSED = new Set(['br', 'hr', 'li', 'p', 'wbr'])
 /** A `<`, with the name of its element and the start of its first attribute if it has them. */
-const TAG_START = /<(?:!(?=--|doctype)|\/?([a-z][\w:-]*)(?:(\s+[\w:-]+=["'])|(?=[\s/>])))?/gi
+const TAG_START = /<(?:!(?=--|doctype)|\/?([a-z][\w:-]*)(?:(\s+[\w:-]+=["'])|(?=>|[\s/][^<>]*>)))?/gi
 
 /** Extracts the visible text, the title and the alt text of images. */
 export function textOfHtml(html: string): string {
@@ -53,13 +53,14 @@ export function textOfValue(value: string): string {
   if (/^data:[\w/+.-]*;base64\\?,/.test(value)) return ''
   if (!/[<&]/.test(value)) return value
   const closed = new Set(Array.from(value.matchAll(/<\/([a-z][\w:-]*)\s*>/gi), ([, name]) => name!.toLowerCase()))
+  const commentsEnd = value.includes('-->') || !value.includes('<!--')
   let hasMarkup = /&(?:#\d+|#x[\da-f]+|[a-z]\w+);/i.test(value)
   const html = value.replaceAll(TAG_START, (start, name = '', attribute?: string) => {
     const element = name.toLowerCase()
     const isTag =
       closed.has(element) || OFTEN_UNCLOSED.has(element) || (attribute !== undefined && !NOT_SHOWN.has(element))
     hasMarkup ||= isTag
-    const isComment = start.startsWith('<!') && value.includes('>')
+    const isComment = start === '<!' && commentsEnd
     return isTag || isComment ? start : `&lt;${start.slice(1)}`
   })
   if (!hasMarkup) return value

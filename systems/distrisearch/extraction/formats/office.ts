@@ -78,6 +78,9 @@ const CHARACTERS: ReadonlyMap<string, string> = new Map(
 /** Duplicates for older readers, pronunciation guides, deleted text and embedded images. */
 const SKIPPED: ReadonlySet<string> = new Set(['Fallback', 'rPh', 'rt', 'ruby-text', 'tracked-changes', 'binary-data'])
 
+/** Elements that hold paragraphs of their own in the middle of a line: text boxes, and notes in Word's XML of 2003. */
+const INSETS: ReadonlySet<string> = new Set(['txbxContent', 'content', 'footnote', 'endnote'])
+
 interface Visitor {
   readonly open?: (name: string, attributes: Readonly<Record<string, string>>) => void
   readonly text?: (text: string, parents: readonly string[]) => void
@@ -118,8 +121,10 @@ function isChartLabel(parents: readonly string[]): boolean {
 export function officeText(xml: string): string {
   let all = ''
   walk(xml, {
-    open: (name, attributes) =>
-      (all += name === 'sheet' ? `${attributes['name'] ?? ''}\n` : (CHARACTERS.get(name) ?? '')),
+    open: (name, attributes) => {
+      if (INSETS.has(name)) all += '\n'
+      all += name === 'sheet' ? `${attributes['name'] ?? ''}\n` : (CHARACTERS.get(name) ?? '')
+    },
     text: (text, parents) =>
       (all += parents.at(-1) === 't' || parents.at(-1) === 'text' || isChartLabel(parents) ? text : ''),
     close: (name) => (all += name === 'p' || name === 'text' || name === 'v' ? '\n' : ''),

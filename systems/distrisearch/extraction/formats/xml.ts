@@ -1,10 +1,12 @@
 import { Parser } from 'htmlparser2'
 import { LARGEST_DOCUMENT_BYTES, SOFT_HYPHEN, Unreadable } from '../extracted-text.ts'
+import { textOfDrawio } from './drawio.ts'
 import { textOfHtml, textOfValue, withoutEmptyLines } from './html.ts'
 import { officeText, openDocumentPartText } from './office.ts'
 
-/** Vocabularies that have a reader of their own, by the namespace of the root element. */
+/** Vocabularies that have a reader of their own, by the namespace of the root element, or its name if it has none. */
 const READERS: ReadonlyMap<string | undefined, (xml: string) => string> = new Map([
+  ['mxfile', textOfDrawio],
   ['http://www.w3.org/1999/xhtml', textOfHtml],
   ['http://schemas.microsoft.com/office/word/2003/wordml', officeText],
   ['http://schemas.microsoft.com/office/2006/xmlPackage', officeText],
@@ -18,7 +20,7 @@ const FORMATTING = new Set('b bold em emph emphasis font hi i italic sc span str
 const NOT_SHOWN = new Set(['binary', 'bindata'])
 const NOT_SHOWN_IN_SVG = new Set(['style', 'script'])
 const SHOWN_SVG_ATTRIBUTES = new Set(['aria-label', 'title', 'xlink:title'])
-const SCHEMA_ATTRIBUTE = /^xmlns(?::|$)|schemaLocation$/i
+const MARKUP_ATTRIBUTE = /^xmlns(?::|$)|^style$|schemaLocation$/i
 
 const DOCTYPE_WITH_DECLARATIONS = /<!DOCTYPE[^[>]*\[[^]*?\]\s*>/
 const ENTITY_DECLARATION = /<!ENTITY\s+([\w.:-]+)\s+(?:"([^"]*)"|'([^']*)')/g
@@ -26,7 +28,7 @@ const ENTITY_DECLARATION = /<!ENTITY\s+([\w.:-]+)\s+(?:"([^"]*)"|'([^']*)')/g
 /** The text of any XML document, including RSS and Atom feeds. */
 export function textOfXml(source: string): string {
   const xml = withEntitiesExpanded(source)
-  const read = READERS.get(rootNamespaceOf(xml)) ?? generalText
+  const read = READERS.get(vocabularyOf(xml)) ?? generalText
   return withoutEmptyLines(read(xml))
 }
 
@@ -48,20 +50,20 @@ function withEntitiesExpanded(xml: string): string {
   return expand(xml.replace(doctype, ''))
 }
 
-function rootNamespaceOf(xml: string): string | undefined {
-  let namespace: string | undefined
+function vocabularyOf(xml: string): string | undefined {
+  let vocabulary: string | undefined
   const parser: Parser = new Parser(
     {
       onopentag(tag, attributes) {
         const prefix = tag.slice(0, Math.max(0, tag.indexOf(':')))
-        namespace = attributes[prefix === '' ? 'xmlns' : `xmlns:${prefix}`]
+        vocabulary = attributes[prefix === '' ? 'xmlns' : `xmlns:${prefix}`] ?? tag
         parser.pause()
       },
     },
     { xmlMode: true },
   )
   parser.write(xml)
-  return namespace
+  return vocabulary
 }
 
 interface OpenElement {
@@ -131,7 +133,7 @@ function openElement(tag: string, attributes: Attributes, start: number, parent?
 }
 
 function shownValues(attributes: Attributes, { isInSvg }: OpenElement): readonly string[] {
-  const isShown = (name: string): boolean => (isInSvg ? SHOWN_SVG_ATTRIBUTES.has(name) : !SCHEMA_ATTRIBUTE.test(name))
+  const isShown = (name: string): boolean => (isInSvg ? SHOWN_SVG_ATTRIBUTES.has(name) : !MARKUP_ATTRIBUTE.test(name))
   return Object.entries(attributes)
     .filter(([name]) => isShown(name))
     .map(([, value]) => textOfValue(value))

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { deflateRawSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { extractText } from '../../../../systems/distrisearch/extraction/extract-text.ts'
@@ -52,6 +53,9 @@ const CASES: [title: string, name: string, contents: string | Uint8Array, text: 
   ['fields, attributes and comments', 'a.xml', '<r xmlns="urn:r" name="R&#237;o"><!--old--><x>sea</x><y>bird</y></r>', 'sea bird Río old'],
   ['tags in a sentence', 'a.xml', '<p>A <hi>pe</hi>trel<note>bird</note> flies<lb/>far</p>', 'A petrel~bird flies far'],
   ['XML of Word', 'a.xml', `<w:wordDocument ${WORD_XML}><w:p><w:r><w:t>Tucu</w:t></w:r><w:r><w:t>mán</w:t></w:r></w:p></w:wordDocument>`, 'Tucumán'],
+  ['a note in XML of Word', 'a.xml', `<w:wordDocument ${WORD_XML}><w:p><w:t>sea</w:t><w:footnote><w:p><w:t>bird</w:t></w:p></w:footnote></w:p></w:wordDocument>`, 'sea bird'],
+  ['a diagram with a compressed page', 'a.drawio', `<mxfile><diagram name="One">${deflateRawSync(encodeURIComponent('<mxCell value="año&lt;br&gt;dos"/>')).toString('base64')}</diagram><diagram name="Two"><object label="tres" style="a=1"/></diagram></mxfile>`, 'One año dos Two tres'],
+  ['tags and comments that never end', 'a.json', '["<b>if</b> n <p then <!-- stop"]', 'if n <p then <!-- stop'],
   ['flat OpenDocument', 'a.fodt', '<?xml version="1.0"?><o:document xmlns:o="urn:oasis:names:tc:opendocument:xmlns:office:1.0"><t:p>a<t:s/>b<t:span>ird</t:span></t:p></o:document>', 'a bird'],
   ['SVG', 'a.svg', '<svg><style>a{}</style><path d="M0 0"/><text><tspan y="1">sea</tspan><tspan y="2">bird</tspan></text></svg>', 'sea bird'],
   ['RSS', 'feed', '<rss version="2.0"><title>It&amp;#8217;s</title><description>&lt;p&gt;Caf&amp;eacute;&lt;img src="a.png"&gt;</description><c><![CDATA[<b>n</b>ews]]></c></rss>', 'It’s Café news 2.0'],
@@ -66,6 +70,7 @@ const CASES: [title: string, name: string, contents: string | Uint8Array, text: 
   ['a character set for each property', 'a.vcf', latin1(card('2.1', 'N;CHARSET=windows-1251:\xe4\xe0;;', 'ORG;CHARSET=SHIFT_JIS:\x95\x5c', 'FN:Mu\xf1oz')), 'да 表 Muñoz'],
   ['a fold in vCard 2.1', 'a.vcf', card('2.1', 'NOTE:sea\r\n bird'), 'sea~bird'],
   ['an address and a photo', 'a.vcf', card('3.0', 'item1.ADR;TYPE=HOME:;;Calle 9;Salta', 'PHOTO;ENCODING=b:AAAA\r\n BBBB') + card('4.0', 'PHOTO:data:image/png;base64,AAAA', 'FN:Ana'), 'Calle 9 Salta Ana'],
+  ['escapes and labels of Apple', 'a.vcf', card('3.0', 'item1.URL:http\\://example.org', 'item1.X-ABLabel:_$!<HomePage>!$_'), 'http://example.org HomePage'],
   ['genetic variants', 'a.vcf', '##fileformat=VCFv4.2', '##fileformat=VCFv4.2'],
   ['Visio', 'a.vsdx', zipOf({ 'visio/pages/pages.xml': '<Page Name="Plan"/>', 'visio/pages/page1.xml': '<Text>sea<cp/>bird</Text><Text>gull</Text>' }), 'seabird gull Plan'],
   ['XPS', 'a.xps', zipOf({ 'Pages/1.fpage': '<Glyphs OriginY="1" UnicodeString="sea"/><Glyphs OriginY="1" UnicodeString="bird"/><Glyphs OriginY="2" UnicodeString="gull"/>' }), 'sea~bird gull'],
