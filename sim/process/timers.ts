@@ -126,7 +126,8 @@ export class Timers {
       const wasDueFirst = armed.isZero === true || late.setAtUs < armed.deadlineUs
       if (late.node !== node || !wasDueFirst) continue
       late.armed.deadlineUs = nowUs
-      this.schedule(node, late.armed)
+      // Queueing it again would put it behind another timer of this instant, which would then do the same.
+      if (late.armed.eventAtUs > nowUs) this.schedule(node, late.armed)
       hasEarlier = true
     }
     return hasEarlier
@@ -167,9 +168,10 @@ export class Timers {
   }
 
   private schedule(node: SimulatedNode, armed: ArmedTimer): void {
-    armed.eventAtUs = armed.deadlineUs
+    // The deadline has passed if a slow or paused node's timer gives way to an earlier one.
+    armed.eventAtUs = Math.max(armed.deadlineUs, this.host.nowUs)
     armed.generation++
-    this.host.queue.pushTimer(armed.deadlineUs, node, armed)
+    this.host.queue.pushTimer(armed.eventAtUs, node, armed)
   }
 }
 
