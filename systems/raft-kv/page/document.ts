@@ -14,10 +14,13 @@ h1 { font-size: 1.3rem; margin: 0 } h2 { font-size: 1rem; margin: 1.4rem 0 .3rem
 table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums }
 th, td { text-align: left; padding: .15rem .6rem .15rem 0; border-bottom: 1px solid var(--line); font-weight: normal }
 tr.leader > * { font-weight: bold } tr.silent { color: var(--failed) } thead { color: var(--muted) }
+.scrolls { overflow-x: auto } tbody th { overflow-wrap: anywhere }
+@media (max-width: 30rem) { body { padding: 1rem .8rem } table { font-size: .85rem } th, td { padding-right: .35rem }
+  input { font-size: 16px } input, button { min-height: 44px } button { margin-bottom: .3rem } }
 .fields { display: grid; grid-template-columns: repeat(auto-fit, minmax(12rem, 1fr)); gap: .5rem; margin: .3rem 0 .6rem }
 label { display: block; color: var(--muted) }
 input, button { font: inherit; color: inherit; background: var(--panel); border: 1px solid var(--line);
-  border-radius: 5px; padding: .25rem .6rem } input { width: 100% } button { margin-right: .3rem }
+  border-radius: 5px; padding: .25rem .6rem } input { width: 100%; color: var(--ink) } button { margin-right: .3rem }
 :focus-visible { outline: 2px solid #3f74c4; outline-offset: 1px }
 ol { list-style: none; margin: 0; padding: 0 } li { padding: .25rem 0; border-bottom: 1px solid var(--line) }
 code, output { white-space: pre-wrap; overflow-wrap: anywhere } output { display: block; padding-left: 1rem }
@@ -30,8 +33,8 @@ const BODY = (title: string): string => `
 <header><h1>${title}</h1><p id="state" role="status">…</p></header>
 <main>
 <h2>Servers</h2>
-<table aria-label="Server status"><thead><tr><th>server</th><th>role</th><th>term</th><th>log</th>
-<th>committed</th><th>applied</th></tr></thead><tbody id="servers"></tbody></table>
+<div class="scrolls" role="region" aria-label="Servers" tabindex="0"><table aria-label="Server status"><thead><tr><th>server</th><th>role</th><th>term</th><th>log</th>
+<th>committed</th><th>applied</th></tr></thead><tbody id="servers"></tbody></table></div>
 <h2>Request</h2>
 <div class="fields">
 <label>Key <input id="key" autocomplete="off" spellcheck="false"></label>
