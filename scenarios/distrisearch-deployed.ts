@@ -29,19 +29,19 @@ const GATEWAY = 'gateway'
 /** Recovery can include the replacement of a lost node's copies, and then several rounds of repair. */
 const MAX_RECOVERY_MS = 1.5 * TIME_SCALE * SEARCH_PARAMETERS.REPLACE_AFTER
 
-function topology(input: ScenarioInput): Topology {
+export function deployedTopology(input: ScenarioInput, replicas: readonly number[] = REPLICAS): Topology {
   const { settings, choose, timeoutFactor = 1 } = input
   const factor = TIME_SCALE * timeoutFactor
   const servers = Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`)
   const voters = servers.slice(0, VOTERS)
-  const parameters = { ...SEARCH_PARAMETERS, ...majorityQuorums(choose('replicas', REPLICAS)) }
+  const parameters = { ...SEARCH_PARAMETERS, ...majorityQuorums(choose('replicas', replicas)) }
   const disks = foundedDisks(servers.slice(0, choose('first members', [3, 4])), DEFAULT_TOKENS, choose('ring', RINGS))
   const workers = new Set(choose('workers', [[], servers.slice(VOTERS, VOTERS + 1)]))
   const node = (id: NodeId): ConfiguredNode => {
     const seeds = deployedSeeds(id, servers, choose)
     const role = workers.has(id) ? 'worker' : 'hybrid'
     const given = { self: id, seeds, tokens: DEFAULT_TOKENS, parameters, voters, revision: RING_REVISION } as const
-    const options = scaled(searchNodeOptions({ ...given, role, computer: 'host' }), factor)
+    const options = scaled(searchNodeOptions({ ...given, role, computer: 'host', name: id }), factor)
     const disk = new Map([
       ...embedFiles('storage', disks.get(id) ?? new Map()),
       ...(voters.includes(id) ? embedFiles('control', formatServer(id)) : []),
@@ -92,7 +92,7 @@ export const distriSearchDeployed: Scenario = {
   // The planted bugs are measured in the other scenarios.
   bugs: [],
   maxRecoveryMs: MAX_RECOVERY_MS,
-  topology,
+  topology: (input) => deployedTopology(input),
   properties: (settings) => [
     // The model of the circuit breakers assumes that a search has one round.
     ...distriSearchHealing

@@ -24,6 +24,8 @@ export interface SearchParameters {
   readonly HEARTBEAT_TIMEOUT: Millis
   /** Each election timeout is drawn at random from this range. */
   readonly ELECTION_INTERVAL: readonly [min: Millis, max: Millis]
+  /** How many days each node keeps its audit log. */
+  readonly AUDIT_RETENTION_DAYS?: number
 }
 
 export const SEARCH_PARAMETERS = {
@@ -38,6 +40,8 @@ export const SEARCH_PARAMETERS = {
   REPLACE_AFTER: 600_000,
   HEARTBEAT_TIMEOUT: 200,
   ELECTION_INTERVAL: [2_000, 4_000],
+  // As in the published design.
+  AUDIT_RETENTION_DAYS: 90,
 } as const satisfies SearchParameters
 
 export const SEARCH_PROTOCOL: Protocol = distriSearchProtocol('stream', 'stream')
@@ -53,6 +57,7 @@ export interface SearchNodeInput extends RingNodeInput<SearchParameters> {
   readonly self: NodeId
   readonly voters?: readonly NodeId[] | undefined
   readonly computer?: string | undefined
+  readonly name?: string | undefined
   readonly role?: 'hybrid' | 'worker' | 'gateway' | undefined
 }
 
@@ -87,10 +92,13 @@ export function searchNodeOptions(input: SearchNodeInput): SearchNodeConfigurati
     },
     replaceAfterMs: parameters.REPLACE_AFTER ?? Infinity,
     keepsDownTimes: (revision ?? 0) >= 5,
+    toleratesMinority: (revision ?? 0) >= 5,
     ranksGlobally: (revision ?? 0) >= 4,
     lookAgainMs: SEARCH_RETRY_MS,
     ...(revision === undefined ? {} : { catchesUp: true, phiThreshold: 8 }),
     computer,
+    name: input.name,
+    hidesRingNames: (revision ?? 0) >= 5,
     isWorker: role === 'worker',
   }
 }

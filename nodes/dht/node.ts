@@ -282,8 +282,12 @@ function onRequest(dht: Dht, from: NodeId, { id, request }: ClientRequest): void
   const asker = askerOf(dht, from, id)
   if (request.type === 'GET' || request.type === 'PUT' || request.type === 'DELETE') {
     onKeyRequest(dht, asker, request, 0)
+  } else if (request.type === 'GET LIVE') {
+    // Older releases do not know this request, so it is never forwarded.
+    if (state.standing === 'member' && state.inForce.length > 0) beginRead(dht, asker, request.key, request.type)
+    else onKeyRequest(dht, asker, { type: 'GET', key: request.key }, 0)
   } else if (request.type === 'COPIES') {
-    if (state.inForce.length > 0) beginRead(dht, asker, request.key, true)
+    if (state.inForce.length > 0) beginRead(dht, asker, request.key, request.type)
     else answerTo(ctx, asker, unavailable('this node is not part of a ring, or not yet'))
   } else {
     answerTo(ctx, asker, administer(dht, request))

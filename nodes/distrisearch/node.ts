@@ -14,6 +14,7 @@ import {
 import { type ControlConfiguration, controlNode } from './control/control-node.ts'
 import { canSpareSilent, rejoinIfEvicted, replaceDownMembers } from './healing/failover.ts'
 import { followMembers, onAnnounce, repeatAnnouncement } from './healing/voters.ts'
+import { onCanWiden, widenAccessRecords } from './healing/widening.ts'
 import type { SearchMessage } from './messages/messages.ts'
 import { onSubscribe, publish } from './roster/events.ts'
 import { onHolding } from './roster/holdings.ts'
@@ -22,7 +23,7 @@ import { beginSearch, onLookedUp, onLostPeer, onSearchTimer, onSeen, isCoveredBy
 import { coverOf } from './search/choose-members.ts'
 import { onLook } from './search/look.ts'
 import { indexChanges } from './state/indexing.ts'
-import type { SearchNode, SearchRules, SearchSetup } from './state/search-node.ts'
+import type { SearchNode, SearchOptions, SearchRules, SearchSetup } from './state/search-node.ts'
 import type { SearchContext, SearchNodeMessage, SearchNodeState, SearchNodeTimer } from './state/state.ts'
 import { onMarked, onUsage, tendUploads } from './storing/unfinished.ts'
 import { beginRequest, forget, onAdmitted, onCopies, onRead, onWritten } from './storing/requests.ts'
@@ -55,6 +56,7 @@ const correctRules: SearchRules = {
   replacesVoters: true,
   canSpareSilent,
   rejoins: true,
+  widensAccessRecords: true,
   holdAll: (dht, { sections }, members) => sections.every(({ homes }) => coverOf(dht, true)(homes, members)),
 }
 
@@ -74,6 +76,10 @@ export interface SearchNodeConfiguration {
   readonly keepCheckpointsMs?: Millis
   /** The prefix of the node's name, usually the host name. */
   readonly computer?: string | undefined
+  /** The node's whole name, which replaces the one made from `computer`. */
+  readonly name?: string | undefined
+  /** Show the URL of a node whose name is not known yet, not its name in the DHT. Default: false, as older recordings need. */
+  readonly hidesRingNames?: boolean
   readonly isWorker?: boolean
   /** After a restart or an absence, fetch missed writes before vouching for search results. Default: false. */
   readonly catchesUp?: boolean
@@ -85,6 +91,8 @@ export interface SearchNodeConfiguration {
   readonly replaceAfterMs?: Millis
   /** That time goes on while another member is briefly suspected. Default: false, as older recordings need. */
   readonly keepsDownTimes?: boolean
+  /** Keep access records on more replicas, and read chunks from any live copy. Default: false, as older recordings need. */
+  readonly toleratesMinority?: boolean
 }
 
 /**
@@ -96,13 +104,7 @@ export function searchNode(
   overrides: Partial<SearchRules> = {},
   storageOverrides: Partial<StorageRules> = {},
 ): Machine<SearchNodeState, SearchNodeMessage, SearchNodeTimer> {
-  const {
-    storage: options,
-    control,
-    rosterEveryMs = SEARCH_DEFAULTS.rosterEveryMs,
-    computer,
-    isWorker = false,
-  } = configuration
+  const { storage: options, control } = configuration
   // Use strict quorums, because searches query only the primary replicas.
   const ownWrites = options.writeQuorum ?? 2
   const storage: DhtConfiguration = {
@@ -117,28 +119,7 @@ export function searchNode(
   const whole = compose({ storage: dhtNode(storage, storageOverrides), control: controlNode(control) })
   const rules = { ...correctRules, ...overrides }
   const own = setupOf(storage, storageOverrides)
-  const { lookAgainMs = own.options.retryMs, forgetUploadsAfterMs = SEARCH_DEFAULTS.forgetUploadsAfterMs } =
-    configuration
-  const { markersWithinMs = SEARCH_DEFAULTS.markersWithinMs, keepCheckpointsMs = SEARCH_DEFAULTS.keepCheckpointsMs } =
-    configuration
-  const waits = { rosterEveryMs, forgetUploadsAfterMs, lookAgainMs, markersWithinMs, keepCheckpointsMs }
-  const { catchesUp = false, ranksGlobally = false, phiThreshold, replaceAfterMs = Infinity } = configuration
-  const setup: SearchSetup = {
-    whole,
-    storage: own,
-    options: {
-      ...waits,
-      computer,
-      isWorker,
-      catchesUp,
-      ranksGlobally,
-      phiThreshold,
-      control,
-      replaceAfterMs,
-      keepsDownTimes: configuration.keepsDownTimes === true,
-    },
-    rules,
-  }
+  const setup: SearchSetup = { whole, storage: own, options: withDefaults(configuration, own.options.retryMs), rules }
   // `state` and `ctx` rarely change, so cache the object instead of allocating one per event.
   let last: SearchNode | undefined
   const nodeOf = (state: SearchNodeState, ctx: SearchContext): SearchNode =>
@@ -148,6 +129,7 @@ export function searchNode(
     onMessage: (state, outer, from, message) => {
       const ctx = committing(state, outer)
       const node = nodeOf(state, ctx)
+      const { view } = state.storage.history
       if (!whole.isMessage(message)) onMessage(node, from, message)
       else if (message.type === 'storage/Answer') onStorageAnswer(node, message.message)
       else if (message.type === 'control/Answered') onRegistryAnswer(node, message.message.id, message.message.result)
@@ -156,6 +138,8 @@ export function searchNode(
       if (message.type === 'storage/GossipAck') {
         followMembers(node)
         rejoinIfEvicted(node)
+        // Widening at once lets the ring settle only once, before a new member reports that it is ready.
+        if (state.storage.history.view !== view) widenAccessRecords(node)
       }
       if (message.type === 'storage/Offer' || message.type === 'storage/Pulled') onCatchUpAnswer(node, message.message)
       if (!setup.rules.indexes(message.type)) state.storage.changed?.clear()
@@ -171,6 +155,7 @@ export function searchNode(
         repeatAnnouncement(node)
         tendRoster(node)
         replaceDownMembers(node)
+        widenAccessRecords(node)
         tendCatchUp(node)
       } else if (timer === 'uploads') tendUploads(node)
       else if (timer === 'index') state.isCatchingUp = false
@@ -185,6 +170,27 @@ export function searchNode(
       whole.onPeer(state, ctx, peer, status)
       if (status === 'down') onLostPeer(nodeOf(state, ctx), peer)
     },
+  }
+}
+
+function withDefaults(given: SearchNodeConfiguration, storageRetryMs: Millis): SearchOptions {
+  return {
+    rosterEveryMs: given.rosterEveryMs ?? SEARCH_DEFAULTS.rosterEveryMs,
+    forgetUploadsAfterMs: given.forgetUploadsAfterMs ?? SEARCH_DEFAULTS.forgetUploadsAfterMs,
+    lookAgainMs: given.lookAgainMs ?? storageRetryMs,
+    markersWithinMs: given.markersWithinMs ?? SEARCH_DEFAULTS.markersWithinMs,
+    keepCheckpointsMs: given.keepCheckpointsMs ?? SEARCH_DEFAULTS.keepCheckpointsMs,
+    computer: given.computer,
+    name: given.name,
+    hidesRingNames: given.hidesRingNames ?? false,
+    isWorker: given.isWorker ?? false,
+    catchesUp: given.catchesUp ?? false,
+    ranksGlobally: given.ranksGlobally ?? false,
+    phiThreshold: given.phiThreshold,
+    control: given.control,
+    replaceAfterMs: given.replaceAfterMs ?? Infinity,
+    keepsDownTimes: given.keepsDownTimes ?? false,
+    toleratesMinority: given.toleratesMinority ?? false,
   }
 }
 
@@ -205,6 +211,7 @@ function start(setup: SearchSetup, ctx: SearchContext): SearchNodeState {
       : {}),
     ...(options.phiThreshold === undefined ? {} : { arrivals: new Map() }),
     ...(options.replaceAfterMs < Infinity ? { downSinceMs: new Map() } : {}),
+    ...(options.toleratesMinority ? { canWiden: new Set() } : {}),
     // Start at a random id, so that replies to an earlier incarnation do not match new requests.
     nextId: ctx.random.named('searches').integer(0, 0xffffffff) * 1_048_576,
     tasks: new Map(),
@@ -280,6 +287,9 @@ function onMessage(node: SearchNode, from: NodeId, message: SearchMessage): void
       break
     case 'Heeded':
       node.state.roster.heeded = message.token
+      break
+    case 'CanWiden':
+      onCanWiden(node, from)
       break
     case 'Marker':
       onMarker(node, from, message)

@@ -87,6 +87,11 @@ export const shippedScenarios: readonly ShippedScenario[] = [
     load: async () => (await import('../../scenarios/distrisearch-deployed.ts')).distriSearchDeployed,
   },
   {
+    name: 'distrisearch-accounts',
+    folders: DISTRISEARCH,
+    load: async () => (await import('../../scenarios/distrisearch-accounts.ts')).distriSearchAccounts,
+  },
+  {
     name: 'raft-kv-overlaps',
     folders: RAFT,
     load: async () => (await import('../../scenarios/overlaps/raft-kv.ts')).raftKvOverlaps,

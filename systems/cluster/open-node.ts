@@ -20,6 +20,8 @@ import { rememberedSeeds } from './ring/find-ring.ts'
 export interface OpenNode {
   /** The URL that clients and other nodes use. It is also the node's id. */
   readonly url: string
+  /** Its name in the cluster directory. A standalone node has none. */
+  readonly node?: string
   readonly listen: readonly Address[]
   readonly seeds: readonly string[]
   readonly tokens: number
@@ -50,6 +52,7 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, options: Ser
     ...(voters === undefined ? {} : { voters }),
     ...(role === undefined ? {} : { role }),
     ...(system.electorate === undefined ? {} : { computer: hostname().split('.')[0] || 'node' }),
+    ...(node.node !== undefined && system.names?.isConfigurable(dataDirectory) === true ? { name: node.node } : {}),
   }
   const { services, ...edge } = system.http(parameters, {
     folder,

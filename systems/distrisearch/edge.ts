@@ -22,7 +22,7 @@ import { nodeRoutes, ringAnswer, ringRoutes } from './http/node-routes.ts'
 import { uploadRoutes } from './http/upload-routes.ts'
 import { SearchMetrics } from './metrics.ts'
 import { searchPage } from './page/document.ts'
-import type { SearchParameters } from '../../nodes/deployments/distrisearch.ts'
+import { SEARCH_PARAMETERS, type SearchParameters } from '../../nodes/deployments/distrisearch.ts'
 import { SearchTracing } from './tracing.ts'
 import { Reindexer } from './agent/reindexer.ts'
 import { rpcRoute } from './http/rpc-route.ts'
@@ -40,7 +40,7 @@ const HEADER_BYTES = 32 * 1024
  * served on different ports.
  */
 export function searchEdge(
-  { REQUEST_TIMEOUT }: SearchParameters,
+  { REQUEST_TIMEOUT, AUDIT_RETENTION_DAYS = SEARCH_PARAMETERS.AUDIT_RETENTION_DAYS }: SearchParameters,
   { dataDirectory, folder, role, log, url, keyFile }: NodeEnvironment,
 ): NodeEdge {
   const desk = new Desk()
@@ -55,7 +55,7 @@ export function searchEdge(
   })
   const records = new Records(desk)
   const [accounts, folders] = [new Accounts(records), new PublicFolders(records)]
-  const audit = new Audit(new AuditLog(join(dataDirectory, 'audit'), log))
+  const audit = new Audit(new AuditLog(join(dataDirectory, 'audit'), AUDIT_RETENTION_DAYS, log))
   const [attempts, requests] = [new Attempts(records), new RequestLimits(records)]
   const sessions = new Sessions({ records, accounts, attempts, requests, audit, metrics, keyFile, url })
   const forClients = [

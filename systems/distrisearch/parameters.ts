@@ -13,6 +13,7 @@ export const defaultSearchParameters = {
   REPLACE_AFTER: formatDuration(SEARCH_PARAMETERS.REPLACE_AFTER),
   HEARTBEAT_TIMEOUT: formatDuration(SEARCH_PARAMETERS.HEARTBEAT_TIMEOUT),
   ELECTION_INTERVAL: SEARCH_PARAMETERS.ELECTION_INTERVAL.map(formatDuration),
+  AUDIT_RETENTION_DAYS: SEARCH_PARAMETERS.AUDIT_RETENTION_DAYS,
 }
 
 const count = z.int().min(1).max(16)
@@ -37,6 +38,8 @@ export const searchParametersSchema: z.ZodType<SearchParameters, unknown> = z
     REPLACE_AFTER: replaceAfter,
     HEARTBEAT_TIMEOUT: durationSchema,
     ELECTION_INTERVAL: z.tuple([durationSchema, durationSchema]),
+    // The parameters files of earlier releases lack it.
+    AUDIT_RETENTION_DAYS: z.int().min(1).default(SEARCH_PARAMETERS.AUDIT_RETENTION_DAYS),
   })
   .refine(({ REPLICAS, WRITE_QUORUM, READ_QUORUM }) => Math.max(WRITE_QUORUM, READ_QUORUM) <= REPLICAS, {
     path: ['REPLICAS'],

@@ -16,9 +16,10 @@ import { plural } from '../../reports/text/words.ts'
 import type { OpenNodeInput, OpenSystem } from '../cluster/system/system.ts'
 import { searchAccess } from './access/operator.ts'
 import { searchClient } from './client/commands.ts'
-import { coordinatorAt } from './client/coordinator.ts'
+import { coordinatorAt, namesAt } from './client/coordinator.ts'
 import { searchEdge } from './edge.ts'
 import { defaultSearchParameters, searchParametersSchema } from './parameters.ts'
+import { keepsEarlierName } from './agent/folder-name.ts'
 import { hasWatched } from './agent/known-files.ts'
 import { ringMembers } from '../cluster/ring/ring-members.ts'
 import { JOURNAL_PATH } from '../../nodes/dht/state/persistence.ts'
@@ -48,6 +49,7 @@ export const distriSearchSystem: OpenSystem<SearchParameters> = {
   hasRoles: true,
   electorate: { most: MAX_VOTERS, disk: (self) => embedFiles('control', formatServer(self)) },
   coordinatorAt,
+  names: { isConfigurable: (dataDirectory) => !keepsEarlierName(dataDirectory), knownAt: namesAt },
   limits: RING_LIMITS,
   replicated: majorityQuorums,
   replicasOf: ({ REPLICAS }) => REPLICAS,

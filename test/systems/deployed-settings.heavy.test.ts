@@ -22,7 +22,7 @@ import { raftKvSystem } from '../../systems/raft-kv/system.ts'
 import { temporaryFolder } from '../support/temp-folder.ts'
 
 /** These options name nodes and hosts, which have other names in simulation. */
-const NAMES = new Set(['servers', 'known', 'seeds', 'voters', 'computer'])
+const NAMES = new Set(['servers', 'known', 'seeds', 'voters', 'computer', 'name'])
 
 const topologiesOf = (scenario: Scenario): Topology[] =>
   Array.from({ length: 100 }, (_, index) => {

@@ -114,9 +114,9 @@ function announce(dht: Dht, type: MembershipEvent['type'], member: Member): Answ
   return { status: 200 }
 }
 
-/** LEAVE events are internal. A departure appears as the REMOVE that follows. */
+/** LEAVE and WIDEN events are internal. A departure appears as the REMOVE that follows. */
 function shownEvent({ history }: DhtState, { type, timestampMs, member }: MembershipEvent): readonly ShownEvent[] {
-  if (type === 'LEAVE') return []
+  if (type === 'LEAVE' || type === 'WIDEN') return []
   const { id: nodeId, uri, tokens } = member
   const name = nameOf(history, member)
   return [{ timestamp: Math.floor(timestampMs), type, nodeId, name, uri, tokens: tokens.map((value) => ({ value })) }]

@@ -24,7 +24,9 @@ export function leaveAuthors({ events }: History, id: string): readonly string[]
 export function exitIfStale({ state, ctx, options }: Dht): boolean {
   const { standing, items, history, identity } = state
   if (standing !== 'removed' || items.size === 0) return false
-  const removal = [...history.events].reverse().find(({ member }) => member.id === identity.id)!
+  const removal = [...history.events]
+    .reverse()
+    .find(({ type, member }) => type === 'REMOVE' && member.id === identity.id)!
   const ageMs = ctx.wallClock - removal.timestampMs
   if (!isEviction(history, removal) || ageMs < options.collectAfterMs) return false
   if (leaveAuthors(history, identity.id).some((author) => author !== identity.id)) return false

@@ -3,6 +3,7 @@ import { findStrays } from '../state/contents.ts'
 import { historyOf, nameOf, newEvents, nextStamp } from '../state/history.ts'
 import type { Member } from '../messages/member.ts'
 import type { MembershipEvent, MembershipEventType } from '../messages/messages.ts'
+import type { WideKeys } from '../messages/wide-keys.ts'
 import { makeDurable, recordEvents, recordOut } from '../state/persistence.ts'
 import type { DhtContext, DhtState, Standing } from '../state/state.ts'
 import { isEviction } from './eviction.ts'
@@ -34,17 +35,18 @@ export function learn(dht: Dht, received: readonly MembershipEvent[]): boolean {
 /** Creates and applies membership events authored by this node, in the given order. */
 export function author(
   dht: Dht,
-  what: readonly (readonly [type: MembershipEventType, member: Member])[],
+  what: readonly (readonly [type: MembershipEventType, member: Member, wideKeys?: WideKeys])[],
 ): readonly MembershipEvent[] {
   const { state, ctx } = dht
   const { clock, serial } = nextStamp(state.history, state.identity.id)
-  const events = what.map(([type, member], place): MembershipEvent => ({
+  const events = what.map(([type, member, wideKeys], place): MembershipEvent => ({
     clock: clock + place,
     author: state.identity.id,
     serial: serial + place,
     timestampMs: ctx.wallClock,
     type,
     member,
+    ...(wideKeys && { wideKeys }),
   }))
   applyEvents(dht, events)
   return events
@@ -55,9 +57,9 @@ export function author(
  */
 function applyEvents(dht: Dht, events: readonly MembershipEvent[]): void {
   const { state, ctx } = dht
+  state.history = historyOf([...state.history.events, ...events], dht.rules.eventOrder, dht.rules.ringOf)
   recordEvents(state, ctx.disk, events)
   makeDurable(dht)
-  state.history = historyOf([...state.history.events, ...events], dht.rules.eventOrder, dht.rules.ringOf)
   for (const { member } of events) introduce(ctx, member)
   // Restarts the retention period of every tombstone, since the evicted member may have missed them.
   if (events.some((event) => isEviction(state.history, event))) state.deletions.clear()

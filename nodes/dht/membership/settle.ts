@@ -58,5 +58,6 @@ export function putInForce({ state, ctx }: Dht): void {
 
 /** Returns the ring for the current view. */
 export function presentRing({ history }: DhtState): RingInForce {
-  return { view: history.view, members: [...history.members.values()], ring: history.ring }
+  const { view, members, ring, wideKeys } = history
+  return { view, members: [...members.values()], ring, ...(wideKeys && { wideKeys }) }
 }

@@ -5,9 +5,13 @@ import type { Siblings } from '../../versions/siblings.ts'
 import type { Member } from './member.ts'
 import type { Quorums } from './quorums.ts'
 import type { Answer, DhtRequest } from './requests.ts'
+import type { WideKeys } from './wide-keys.ts'
 
-/** `ADD`: the member joined. `LEAVE`: it is handing over its data. `REMOVE`: it is gone and is no longer waited for. */
-export type MembershipEventType = 'ADD' | 'LEAVE' | 'REMOVE'
+/**
+ * `ADD`: the member joined. `LEAVE`: it is handing over its data. `REMOVE`: it is gone and is no longer waited for.
+ * `WIDEN`: the ring has wide keys from now on. Its member is its author, whose membership does not change.
+ */
+export type MembershipEventType = 'ADD' | 'LEAVE' | 'REMOVE' | 'WIDEN'
 
 /** A membership change. Events are ordered by logical clock and then author, because wall clocks can disagree. */
 export interface MembershipEvent {
@@ -21,6 +25,8 @@ export interface MembershipEvent {
   readonly timestampMs: number
   readonly type: MembershipEventType
   readonly member: Member
+  /** Only in a WIDEN event. */
+  readonly wideKeys?: WideKeys
 }
 
 /** The number of known events per author. */

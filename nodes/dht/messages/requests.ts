@@ -28,7 +28,13 @@ export type AdminRequest =
   /** Shows a key's position and its values on each replica and fallback. */
   | { readonly type: 'COPIES'; readonly key: string }
 
-export type DhtRequest = KeyRequest | AdminRequest
+/** Like GET, but settles for the copies that answer if the other replicas are suspected. See `isComplete`. */
+export interface LiveRead {
+  readonly type: 'GET LIVE'
+  readonly key: string
+}
+
+export type DhtRequest = KeyRequest | LiveRead | AdminRequest
 
 /** HTTP status codes. A 404 is definite, and a 503 can be retried. */
 export type Status = 200 | 400 | 404 | 413 | 503

@@ -37,15 +37,19 @@ const message = <Type extends string, Shape extends z.core.$ZodLooseShape>(type:
   z.strictObject({ type: z.literal(type), ...shape })
 
 const member = z.strictObject({ id: nodeId, name, uri, tokens: z.array(position).min(1).max(MOST_TOKENS) })
-const event = z.strictObject({
+const copies = z.int().min(1).max(64)
+const eventFields = {
   clock: z.int().min(1).max(MAX_COUNT),
   author: nodeId,
   serial: z.int().min(1).max(MAX_COUNT),
   timestampMs: z.number(),
-  type: z.enum(['ADD', 'LEAVE', 'REMOVE']),
   member,
-})
-const copies = z.int().min(1).max(64)
+}
+const wideKeys = z.strictObject({ prefix: z.string().min(1), maxReplicas: copies.refine((most) => most % 2 === 1) })
+const event = z.discriminatedUnion('type', [
+  z.strictObject({ type: z.enum(['ADD', 'LEAVE', 'REMOVE']), ...eventFields }),
+  message('WIDEN', { ...eventFields, wideKeys }),
+])
 const quorums = z
   .strictObject({ replicas: copies, writeQuorum: copies, readQuorum: copies, ownWrites: copies })
   .optional()
@@ -89,6 +93,7 @@ const request = z.discriminatedUnion('type', [
   message('ITEMS', { after: from.optional(), limit: count.optional(), cut: count.optional() }),
   message('RING', {}),
   message('COPIES', { key: z.string() }),
+  message('GET LIVE', { key: z.string() }),
 ])
 const shownEvent = z.strictObject({
   timestamp: z.number(),

@@ -1,8 +1,8 @@
 import { always, type AlwaysProperty, type ClusterView, type NodeView } from '../../../checks/property.ts'
-import { ownersAt, type Position, type Ring } from '../../ring/ring.ts'
+import { ownersAt, type Position } from '../../ring/ring.ts'
 import { isOwn } from '../state/contents.ts'
 import type { KeptSiblings } from '../state/kept-value.ts'
-import type { DhtState, WriteOperation } from '../state/state.ts'
+import type { DhtState, RingInForce, WriteOperation } from '../state/state.ts'
 import { dhtState } from './dht-state.ts'
 import { lacksAny, stateInView } from './held.ts'
 
@@ -21,7 +21,7 @@ export const writtenByQuorums: AlwaysProperty<Map<string, readonly WriteOperatio
     if (state === undefined) return undefined
     for (const write of before) {
       if (!write.isAnswered) continue
-      const rings = [...state.inForce, state.history].map(({ ring }) => ring)
+      const rings = [...state.inForce, state.history]
       if (!rings.every((ring) => hasQuorum(state, write, ring)))
         return `${changed.id} has acknowledged a write of ${write.key} that too few keep in a ring that is in force`
     }
@@ -38,7 +38,16 @@ function writesOf({ operations }: DhtState): readonly WriteOperation[] {
 }
 
 /** Checks the minimum that the quorum settings guarantee, independently of the node's own code. */
-function hasQuorum({ quorums }: DhtState, { position, kept }: WriteOperation, ring: Ring): boolean {
+function hasQuorum(
+  { quorums }: DhtState,
+  { key, position, kept }: WriteOperation,
+  { ring, wideKeys }: Pick<RingInForce, 'ring' | 'wideKeys'>,
+): boolean {
+  if (wideKeys !== undefined && key.startsWith(wideKeys.prefix)) {
+    const listed = ownersAt(ring, position, wideKeys.maxReplicas)
+    const wide = listed.length % 2 === 0 ? listed.slice(0, -1) : listed
+    if (wide.length > quorums.replicas) return 2 * wide.filter((id) => kept.has(id)).length > wide.length
+  }
   const owners = ownersAt(ring, position, quorums.replicas)
   const needed = Math.min(quorums.writeQuorum, owners.length)
   return kept.size >= needed && owners.filter((id) => kept.has(id)).length >= Math.min(quorums.ownWrites, needed)
@@ -142,8 +151,8 @@ function owe({ owed }: Counts, id: string, count: Count): boolean {
 }
 
 /** Checks primary replicas only, because a fallback may already have handed the item over. */
-function lacks(node: NodeView, { collected }: Counts, { view, position, siblings }: Count): boolean {
+function lacks(node: NodeView, { collected }: Counts, { view, key, position, siblings }: Count): boolean {
   const state = stateInView(node, view)
   if (state === undefined || collected.has(position)) return false
-  return isOwn(state, position) && lacksAny(state, position, siblings)
+  return isOwn(state, position, key) && lacksAny(state, position, siblings)
 }

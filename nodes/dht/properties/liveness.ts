@@ -4,6 +4,7 @@ import { ownersAt } from '../../ring/ring.ts'
 import type { DhtInput } from '../client.ts'
 import { positionOf } from '../state/items.ts'
 import type { KeptSiblings } from '../state/kept-value.ts'
+import { replicaCount } from '../state/contents.ts'
 import { dhtState } from './dht-state.ts'
 import { digestOf, lacksSomething } from '../state/history.ts'
 import { othersOf } from '../membership/membership.ts'
@@ -122,7 +123,7 @@ export const replicasEqual: EventuallyProperty = eventually(
       for (const [position, { key, siblings }] of state.items) {
         const isStray = state.strays.has(position)
         if (isStray && areAllPresent) return `${id} still has a copy of ${key}`
-        for (const home of ownersAt(state.history.ring, position, state.quorums.replicas)) {
+        for (const home of ownersAt(state.history.ring, position, replicaCount(state, key))) {
           const other = byMember.get(home)
           if (other === undefined || knowsAll(other.state, position, siblings, isStray)) continue
           return `${other.id} does not know of ${key} what ${id} knows`

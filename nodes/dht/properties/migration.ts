@@ -1,7 +1,7 @@
 import { always, type AlwaysProperty, type ClusterView, type NodeView } from '../../../checks/property.ts'
 import { ownersAt, type Position } from '../../ring/ring.ts'
 import { isTombstone } from '../../versions/siblings.ts'
-import { isOwn } from '../state/contents.ts'
+import { isOwn, replicaCount } from '../state/contents.ts'
 import type { DhtState, StoredItem } from '../state/state.ts'
 import { dhtState } from './dht-state.ts'
 import { lacksAny, stateInView } from './held.ts'
@@ -58,7 +58,7 @@ function notFetched(
     // Removed members are not fetched from, and a node with a corrupt value could not send it.
     if (!(members.has(source.identity.id) || leavers.has(source.identity.id)) || source.tally.lostValues > 0) continue
     for (const [position, item] of arrival.items) {
-      if (isOwn(state, position) && lacks(state, position, item) && !lacks(source, position, item))
+      if (isOwn(state, position, item.key) && lacks(state, position, item) && !lacks(source, position, item))
         return `${id} says that it has fetched what it keeps, and lacks of ${item.key} what ${node.id} had for it`
     }
   }
@@ -126,7 +126,7 @@ function straysOf({ strays, items }: DhtState): ReadonlyMap<Position, StoredItem
 }
 
 function ownerWithout(view: ClusterView, state: DhtState, position: Position, item: StoredItem): NodeView | undefined {
-  const owners = ownersAt(state.history.ring, position, state.quorums.replicas)
+  const owners = ownersAt(state.history.ring, position, replicaCount(state, item.key))
   return view.nodes.find((node) => {
     const other = inViewOf(state, node)
     return other !== undefined && owners.includes(other.identity.id) && lacks(other, position, item)

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import type { Position } from '../../ring/ring.ts'
-import { drop, keep } from '../state/contents.ts'
+import { drop, keep, replicaCount } from '../state/contents.ts'
 import type { Dht } from '../state/dht.ts'
 import { isDoubtful } from '../membership/doubt.ts'
 import { fitting } from '../state/items.ts'
@@ -48,9 +48,9 @@ function maySend(dht: Dht, id: string): boolean {
 }
 
 function homesFor(dht: Dht, position: Position): readonly string[] {
-  const { rules } = dht
-  const { history, quorums } = dht.state
-  return rules.ownersToMoveTo(history.ring, position, quorums.replicas)
+  const { state, rules } = dht
+  const { key } = state.items.get(position)!
+  return rules.ownersToMoveTo(state.history.ring, position, replicaCount(state, key))
 }
 
 function offerTo(dht: Dht, member: Member, all: readonly Position[]): void {

@@ -1,6 +1,7 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { compareEntries, compareNode, merkleDigest, type MerkleEntry } from '../../merkle/merkle.ts'
 import { comparePositions, ownersFrom, type Position, tokenAt } from '../../ring/ring.ts'
+import { replicaCount } from '../state/contents.ts'
 import type { Dht, SharedArcs } from '../state/dht.ts'
 import { isDoubtful } from '../membership/doubt.ts'
 import { fitting } from '../state/items.ts'
@@ -40,14 +41,20 @@ function isFetchingFrom({ sync }: DhtState, member: string): boolean {
 }
 
 function arcsSharedWith(state: DhtState, other: string): SharedArcs {
-  const { ring } = state.history
+  const { ring, wideKeys } = state.history
+  const mostReplicas = replicaCount(state, wideKeys?.prefix ?? '')
   const arcs = new Map<Position, MerkleEntry[]>()
+  // For each arc, the number of replicas that a key needs for both nodes to be among them.
+  const neededReplicas = new Map<Position, number>()
   for (const [place, { position }] of ring.entries()) {
-    const owners = ownersFrom(ring, place, state.quorums.replicas)
-    if (owners.includes(other) && owners.includes(state.identity.id)) arcs.set(position, [])
+    const owners = ownersFrom(ring, place, mostReplicas)
+    if (!owners.includes(other) || !owners.includes(state.identity.id)) continue
+    arcs.set(position, [])
+    neededReplicas.set(position, 1 + Math.max(owners.indexOf(other), owners.indexOf(state.identity.id)))
   }
-  for (const [position, { digest }] of state.items) {
-    arcs.get(ring[tokenAt(ring, position)]!.position)?.push([position, digest])
+  for (const [position, { key, digest }] of state.items) {
+    const arc = ring[tokenAt(ring, position)]!.position
+    if (replicaCount(state, key) >= (neededReplicas.get(arc) ?? Infinity)) arcs.get(arc)!.push([position, digest])
   }
   for (const entries of arcs.values()) entries.sort(([one], [another]) => comparePositions(one, another))
   return arcs

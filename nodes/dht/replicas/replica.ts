@@ -63,7 +63,7 @@ function onStore(dht: Dht, from: NodeId, { id, view, item, standInFor }: Store):
   // A removed node accepts no writes, because no read would find them.
   if (state.standing !== 'member' && state.standing !== 'leaving') return
   if (keep(dht, [item]) > 0 && standInFor !== null) {
-    if (!isOwn(state, positionOf(item.key))) state.tally.standIns++
+    if (!isOwn(state, positionOf(item.key), item.key)) state.tally.standIns++
     ctx.note('stands in', { for: state.history.members.get(standInFor)?.name ?? standInFor })
   }
   whenDurable(dht, { kind: 'answer', to: from, message: { type: 'Stored', id, view, by: state.identity.id } })

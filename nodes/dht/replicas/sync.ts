@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { comparePositions, type Position } from '../../ring/ring.ts'
-import { keep } from '../state/contents.ts'
+import { keep, replicaCount } from '../state/contents.ts'
 import type { Dht } from '../state/dht.ts'
 import { positionOf } from '../state/items.ts'
 import { othersOf } from '../membership/membership.ts'
@@ -72,11 +72,11 @@ function pull(dht: Dht, source: SyncSource, limit: number): void {
 export function onFetch(dht: Dht, from: NodeId, { view, by, after }: Fetch): void {
   const { state, ctx } = dht
   const { maxDigestsPerMessage } = dht.options
-  const { replicas } = state.quorums
   const theirs: ItemDigest[] = []
-  for (const [position, { digest, isLost }] of state.items) {
+  for (const [position, { key, digest, isLost }] of state.items) {
     if (position <= after || isLost) continue
-    if (dht.rules.ownersToMoveTo(state.history.ring, position, replicas).includes(by)) theirs.push([position, digest])
+    const owners = dht.rules.ownersToMoveTo(state.history.ring, position, replicaCount(state, key))
+    if (owners.includes(by)) theirs.push([position, digest])
   }
   theirs.sort(([one], [other]) => comparePositions(one, other))
   const digests = theirs.slice(0, maxDigestsPerMessage)

@@ -1,8 +1,9 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { extended } from '../../../sim/machine/records.ts'
 import { suspect } from '../../failure-detection/heartbeats.ts'
-import { ownersAt, type Position } from '../../ring/ring.ts'
+import { ownersAt } from '../../ring/ring.ts'
 import { answerTo } from '../state/answer.ts'
+import { replicaCount } from '../state/contents.ts'
 import type { Dht } from '../state/dht.ts'
 import { isDoubtful } from '../membership/doubt.ts'
 import { sendSyn } from '../membership/gossip.ts'
@@ -10,6 +11,7 @@ import { othersOf } from '../membership/membership.ts'
 import { positionOf } from '../state/items.ts'
 import type { Member } from '../messages/member.ts'
 import type { Forward, Forwarded } from '../messages/messages.ts'
+import { wideQuorums } from '../messages/wide-keys.ts'
 import { beginRead } from './read.ts'
 import { type KeyRequest, sizeRefusal, unavailable } from '../messages/requests.ts'
 import type { Asker, DhtContext, Forwarding } from '../state/state.ts'
@@ -59,7 +61,7 @@ function coordinatorFor(
 ): Member | undefined {
   const { state } = dht
   const { history, identity, inForce } = state
-  const ids = candidatesFor(dht, positionOf(key))
+  const ids = candidatesFor(dht, key)
   // A new member stores keys but cannot coordinate until a ring that includes it has settled.
   const eligible = ids.filter((id) => (id !== identity.id || inForce.length > 0) && !asked.includes(id))
   // Coordinate a forwarded request here if possible, since the forwarder may suspect the owner.
@@ -73,15 +75,17 @@ function coordinatorFor(
  * Returns a key's possible coordinators in order of preference. While a member is down, no ring settles and new members
  * cannot coordinate. They then come after the replicas of the last settled ring, which still have the key.
  */
-function candidatesFor(dht: Dht, position: Position): readonly string[] {
+function candidatesFor(dht: Dht, key: string): readonly string[] {
   const { state } = dht
   const { history, inForce, quorums } = state
-  const owners = ownersAt(history.ring, position, quorums.replicas)
+  const position = positionOf(key)
+  const owners = ownersAt(history.ring, position, replicaCount(state, key))
   const [settled] = inForce
   if (settled === undefined || settled.view === history.view) return owners
   const old = owners.filter((id) => settled.members.some((member) => member.id === id))
   if (old.length === owners.length || !othersOf(state).some((member) => isDoubtful(dht, member))) return owners
-  const former = ownersAt(settled.ring, position, quorums.replicas).filter((id) => history.members.has(id))
+  const { replicas } = wideQuorums(quorums, settled.wideKeys, settled.members.length, key) ?? quorums
+  const former = ownersAt(settled.ring, position, replicas).filter((id) => history.members.has(id))
   return [...new Set([...old, ...former, ...owners])]
 }
 

@@ -34,7 +34,7 @@ export function beginAnew(dht: Dht): void {
     }
     operation.view = history.view
     operation.waitMs = dht.options.retryMs
-    operation.homes = homesOf(dht, operation.position)
+    operation.homes = homesOf(dht, operation.position, operation.key)
     if (operation.kind === 'write') {
       operation.kept.clear()
       operation.kept.add(identity.id)

@@ -2,6 +2,7 @@ import { ownersAt, type Position } from '../../ring/ring.ts'
 import type { Dht } from '../state/dht.ts'
 import type { Member } from '../messages/member.ts'
 import type { Quorums } from '../messages/quorums.ts'
+import { wideQuorums } from '../messages/wide-keys.ts'
 import { presentRing } from '../membership/settle.ts'
 import type { DhtState, Home, Homes, RingInForce } from '../state/state.ts'
 
@@ -20,11 +21,15 @@ export function ringsToAsk(state: DhtState): readonly RingInForce[] {
 }
 
 /** Returns a key's replicas and fallbacks for each ring that needs a quorum, without duplicates. */
-export function homesOf(dht: Dht, position: Position): Homes {
+export function homesOf(dht: Dht, position: Position, key: string): Homes {
   const { state } = dht
   const { replicas } = state.quorums
-  const homes = dht.rules.ringsToAsk(state).map(({ ring, members }): Home => {
-    const listed = ownersAt(ring, position, replicas + STAND_INS).map((id) => members.find((one) => one.id === id)!)
+  const homes = dht.rules.ringsToAsk(state).map(({ ring, members, wideKeys }): Home => {
+    const owners = (count: number): Member[] =>
+      ownersAt(ring, position, count).map((id) => members.find((one) => one.id === id)!)
+    const quorums = wideQuorums(state.quorums, wideKeys, members.length, key)
+    if (quorums !== undefined) return { members: owners(quorums.replicas), standIns: [], quorums }
+    const listed = owners(replicas + STAND_INS)
     return { members: listed.slice(0, replicas), standIns: listed.slice(replicas) }
   })
   return homes.filter((home, place) => homes.findIndex((other) => areSameHome(home, other)) === place)
@@ -63,7 +68,8 @@ export function mayBeFallback({ ownWrites, writeQuorum }: Quorums): boolean {
  * least W members and all but two of the replicas and fallbacks. With two members down, writes can then continue, and a
  * read can still prove that a key is absent.
  */
-function isEnoughFor({ writeQuorum, ownWrites }: Quorums, { members, standIns }: Home, keepers: Keepers): boolean {
+function isEnoughFor(ordinary: Quorums, { members, standIns, quorums = ordinary }: Home, keepers: Keepers): boolean {
+  const { writeQuorum, ownWrites } = quorums
   const own = members.filter(({ id }) => keepers.has(id)).length
   if (own >= Math.min(writeQuorum, members.length)) return true
   const all = own + standIns.filter(({ id }) => keepers.has(id)).length
@@ -79,10 +85,10 @@ export function isWritten(quorums: Quorums, homes: Homes, kept: Keepers): boolea
 }
 
 /** Whether a read has a quorum in every ring. */
-export function isRead({ readQuorum }: Quorums, homes: Homes, answered: Keepers): boolean {
-  return homes.every(({ members, standIns }) => {
+export function isRead(ordinary: Quorums, homes: Homes, answered: Keepers): boolean {
+  return homes.every(({ members, standIns, quorums = ordinary }) => {
     const answers = [...members, ...standIns].filter(({ id }) => answered.has(id)).length
-    return answers >= Math.min(readQuorum, members.length)
+    return answers >= Math.min(quorums.readQuorum, members.length)
   })
 }
 

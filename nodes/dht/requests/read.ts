@@ -18,18 +18,19 @@ import type { Asker, DhtState, ReadOperation } from '../state/state.ts'
 import { withoutDeleted } from '../state/collected.ts'
 
 /** Queries all replicas, responds once a quorum has replied, and repairs stale replicas (Dynamo, section 5). */
-export function beginRead(dht: Dht, asker: Asker, key: string, showsCopies = false): void {
+export function beginRead(dht: Dht, asker: Asker, key: string, type: 'GET' | 'GET LIVE' | 'COPIES' = 'GET'): void {
   const { state, ctx } = dht
   const position = positionOf(key)
   const operation: ReadOperation = {
     kind: 'read',
-    showsCopies,
+    showsCopies: type === 'COPIES',
+    ...(type === 'GET LIVE' && { acceptsLiveCopies: true }),
     id: state.nextId++,
     asker,
     key,
     position,
     view: state.history.view,
-    homes: homesOf(dht, position),
+    homes: homesOf(dht, position, key),
     beganMs: ctx.now,
     waitMs: dht.options.retryMs,
     isAnswered: false,
@@ -138,9 +139,13 @@ function concludeRead(dht: Dht, operation: ReadOperation): void {
       return
     }
     answer(dht, operation)
-  }
+  } else if (!operation.isAnswered && settlesForLiveCopies(dht, operation)) answer(dht, operation)
   if (everyHome(homes).some(({ id }) => !found.has(id))) return
   endOperation(dht, operation)
+}
+
+function settlesForLiveCopies(dht: Dht, operation: ReadOperation): boolean {
+  return operation.acceptsLiveCopies === true && !awaitsAnyone(dht, operation)
 }
 
 /**
@@ -186,7 +191,7 @@ function answer(dht: Dht, operation: ReadOperation): void {
   const known = mergeReplies(operation)
   const values = distinctValues(valuesOf(known))
   const isComplete = seesEverything(state.quorums, operation.homes, operation.found)
-  if (!isComplete && (values.length === 0 || dht.options.completesReads || mayWait(dht, operation))) return
+  if (!isComplete && (values.length === 0 || waitsForMore(dht, operation))) return
   operation.isAnswered = true
   state.tally.readsAnswered++
   if (values.length > 1) state.tally.siblingsShown++
@@ -211,6 +216,10 @@ function splitByType(all: readonly Value[]): Pick<Answer, 'values' | 'bytes'> {
   const values = all.filter((value) => typeof value === 'string')
   const bytes = all.filter((value) => typeof value !== 'string')
   return { values, ...(bytes.length > 0 ? { bytes } : {}) }
+}
+
+function waitsForMore(dht: Dht, operation: ReadOperation): boolean {
+  return !settlesForLiveCopies(dht, operation) && (dht.options.completesReads || mayWait(dht, operation))
 }
 
 /** With R + W > N clients expect the latest write, so wait briefly for the remaining replies. */
@@ -239,7 +248,7 @@ function repair(dht: Dht, operation: ReadOperation): void {
     state.tally.readRepairs++
     if (to !== state.identity.id) {
       ctx.send(uri, { type: 'Store', id, view, to, item: { key, siblings: known }, standInFor: null })
-    } else if (isOwn(state, position) && keep(dht, [{ key, siblings: known }]) > 0) makeDurable(dht)
+    } else if (isOwn(state, position, key) && keep(dht, [{ key, siblings: known }]) > 0) makeDurable(dht)
   }
 }
 

@@ -28,7 +28,7 @@ export function coordinateWrite(dht: Dht, asker: Asker, key: string, inMemory: K
     key,
     position,
     view: state.history.view,
-    homes: homesOf(dht, position),
+    homes: homesOf(dht, position, key),
     beganMs: ctx.now,
     waitMs: dht.options.retryMs,
     isAnswered: false,

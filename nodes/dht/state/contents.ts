@@ -1,6 +1,7 @@
 import { ownersAt, type Position } from '../../ring/ring.ts'
 import { isEqual, merge, NOTHING } from '../../versions/siblings.ts'
 import type { Item } from '../messages/messages.ts'
+import { wideQuorums } from '../messages/wide-keys.ts'
 import type { Dht } from './dht.ts'
 import { itemOf, positionOf } from './items.ts'
 import type { KeptSiblings } from './kept-value.ts'
@@ -14,9 +15,14 @@ export function siblingsAt(state: DhtState, position: Position): KeptSiblings {
   return state.items.get(position)?.siblings ?? NOTHING
 }
 
+/** Returns the number of a key's replicas in the current view. */
+export function replicaCount({ history, quorums }: DhtState, key: string): number {
+  return (wideQuorums(quorums, history.wideKeys, history.members.size, key) ?? quorums).replicas
+}
+
 /** Whether this node is one of the key's replicas in its current view. */
-export function isOwn({ history, identity, quorums }: DhtState, position: Position): boolean {
-  return ownersAt(history.ring, position, quorums.replicas).includes(identity.id)
+export function isOwn(state: DhtState, position: Position, key: string): boolean {
+  return ownersAt(state.history.ring, position, replicaCount(state, key)).includes(state.identity.id)
 }
 
 /** Merges received items and appends them to the journal without syncing. Returns how many changed. */
@@ -48,7 +54,7 @@ function put(dht: Dht, position: Position, key: string, siblings: KeptSiblings):
   state.changed?.add(position)
   recordItem(state, ctx.disk, item)
   // Earlier handovers of this stray copy are now out of date.
-  if (!isOwn(state, position)) state.strays.set(position, new Set())
+  if (!isOwn(state, position, key)) state.strays.set(position, new Set())
 }
 
 /** Removes an item. If this node wrote to it, it takes a new writer name, so that no counter is reused later. */
@@ -65,7 +71,7 @@ export function drop(dht: Dht, position: Position): void {
 /** Rebuilds the set of items that this node holds but does not replicate, and resets their handover progress. */
 export function findStrays(state: DhtState): void {
   state.strays.clear()
-  for (const position of state.items.keys()) {
-    if (!isOwn(state, position)) state.strays.set(position, new Set())
+  for (const [position, { key }] of state.items) {
+    if (!isOwn(state, position, key)) state.strays.set(position, new Set())
   }
 }

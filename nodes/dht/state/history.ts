@@ -4,6 +4,7 @@ import { sha1OfText } from '../../ring/sha1.ts'
 import { type Ring, ringOf } from '../../ring/ring.ts'
 import type { Member } from '../messages/member.ts'
 import type { EventDigest, MembershipEvent } from '../messages/messages.ts'
+import type { WideKeys } from '../messages/wide-keys.ts'
 
 /**
  * All membership events that a node knows. Events are only ever added, and those of one author in their order, so two
@@ -21,6 +22,8 @@ export interface History {
   readonly leavers: ReadonlyMap<string, Member>
   readonly gone: ReadonlyMap<string, Member>
   readonly ring: Ring
+  /** Those of the first WIDEN event, if there is one. */
+  readonly wideKeys?: WideKeys
 }
 
 /** A comparator for membership events. */
@@ -39,7 +42,8 @@ export function historyOf(events: readonly MembershipEvent[], order: EventOrder,
   const counts = new Map<string, number>()
   for (const { author, serial } of ordered) counts.set(author, Math.max(serial, counts.get(author) ?? 0))
   const last = new Map<string, MembershipEvent>()
-  for (const event of ordered) last.set(event.member.id, event)
+  for (const event of ordered) if (event.type !== 'WIDEN') last.set(event.member.id, event)
+  const wideKeys = ordered.find(({ type }) => type === 'WIDEN')?.wideKeys
   const names = namesOf([...last.values()].map(({ member }) => member))
   const withLastEvent = (type: MembershipEvent['type']): Map<string, Member> => {
     const matching = [...last.values()].filter((event) => event.type === type)
@@ -54,6 +58,7 @@ export function historyOf(events: readonly MembershipEvent[], order: EventOrder,
     leavers: withLastEvent('LEAVE'),
     gone: withLastEvent('REMOVE'),
     ring: ringFrom(members.values()),
+    ...(wideKeys && { wideKeys }),
   }
 }
 

@@ -17,8 +17,9 @@ import { filesOf, type KeptSiblings } from './kept-value.ts'
 import type { Member } from '../messages/member.ts'
 import type { Item, MembershipEvent } from '../messages/messages.ts'
 import type { Quorums } from '../messages/quorums.ts'
+import type { WideKeys } from '../messages/wide-keys.ts'
 import type { Dht, Rules } from './dht.ts'
-import type { RingFrom } from './history.ts'
+import type { History, RingFrom } from './history.ts'
 import type { DhtState, Identity, RingInForce, StoredItem } from './state.ts'
 import { hasItsFiles } from './value-file.ts'
 import type { Clock } from '../../versions/clock.ts'
@@ -35,6 +36,7 @@ import { isTombstone } from '../../versions/siblings.ts'
  *     ['drop', position, clock]        removes a key; compaction adds the clock of a collected tombstone
  *     ['in force', view, member, …]    adds a ring to `inForce`
  *     ['settled', view, member, …]     makes this the only ring in force
+ *     ['wide', view, wideKeys]         precedes a view's events and rings; releases without wide keys refuse it
  *     ['out']                          clears `inForce`: the node is no longer a member
  *     ['synced', view]
  */
@@ -45,8 +47,14 @@ export function recordIdentity({ journal, identity, quorums, hasAgreed }: DhtSta
   appendRecord(journal, disk, nodeRecord(identity, hasAgreed ? quorums : undefined))
 }
 
+/** Records the events that have led to the node's history. */
 export function recordEvents(state: DhtState, disk: Disk, events: readonly MembershipEvent[]): void {
+  for (const record of wideRecords([state.history])) appendRecord(state.journal, disk, record)
   appendRecord(state.journal, disk, ['events', ...(events as readonly unknown[] as PlainData[])])
+}
+
+function wideRecords(views: readonly (History | RingInForce)[]): PlainData[][] {
+  return views.flatMap(({ view, wideKeys }) => (wideKeys === undefined ? [] : [['wide', view, { ...wideKeys }]]))
 }
 
 export function recordItem({ journal }: DhtState, disk: Disk, item: StoredItem): void {
@@ -164,6 +172,11 @@ function replay(
   const dropped: [Position, Clock][] = []
   const undone = new Set<Position>()
   const inForce: RingInForce[] = []
+  const wideKeysByView = new Map<string, WideKeys>()
+  const ringIn = ([view, ...members]: readonly PlainData[]): RingInForce => {
+    const wideKeys = wideKeysByView.get(view as string)
+    return { ...ringInForce(view as string, members as unknown as Member[], ringFrom), ...(wideKeys && { wideKeys }) }
+  }
   for (const [place, [kind, ...fields]] of records.entries()) {
     switch (kind) {
       case 'node':
@@ -191,11 +204,14 @@ function replay(
         items.delete(position)
         break
       }
+      case 'wide':
+        wideKeysByView.set(fields[0] as string, fields[1] as unknown as WideKeys)
+        break
       case 'in force':
-        inForce.push(ringInForce(fields[0] as string, fields.slice(1) as unknown as Member[], ringFrom))
+        inForce.push(ringIn(fields))
         break
       case 'settled':
-        inForce.splice(0, Infinity, ringInForce(fields[0] as string, fields.slice(1) as unknown as Member[], ringFrom))
+        inForce.splice(0, Infinity, ringIn(fields))
         break
       case 'out':
         inForce.length = 0
@@ -231,6 +247,7 @@ export function compact({ state, ctx }: Dht, afterBytes: number): void {
 function recordsOf(state: DhtState): PlainData[] {
   const { identity, quorums, hasAgreed, generation, history, items, inForce, synced } = state
   const records: PlainData[][] = [nodeRecord(identity, hasAgreed ? quorums : undefined), ['start', generation]]
+  records.push(...wideRecords([history, ...inForce]))
   records.push(['events', ...(history.events as readonly unknown[] as PlainData[])])
   // Write these before the items, because a deleted key may have been written again. Older versions ignore the clock.
   for (const [position, clock] of state.collected ?? []) records.push(['drop', position, clock as unknown as PlainData])

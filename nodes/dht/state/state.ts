@@ -10,6 +10,7 @@ import type { Member } from '../messages/member.ts'
 import type { DhtMessage, HandedOver, Handover, PeerContent, Store, Stored } from '../messages/messages.ts'
 import type { Quorums } from '../messages/quorums.ts'
 import type { KeyRequest } from '../messages/requests.ts'
+import type { WideKeys } from '../messages/wide-keys.ts'
 import type { Collected } from './collected.ts'
 
 /**
@@ -37,6 +38,7 @@ export interface RingInForce {
   readonly view: string
   readonly members: readonly Member[]
   readonly ring: Ring
+  readonly wideKeys?: WideKeys
 }
 
 export interface StoredItem {
@@ -61,6 +63,8 @@ export interface Asker {
 export interface Home {
   readonly members: readonly Member[]
   readonly standIns: readonly Member[]
+  /** The quorums of a wide key, which replace the ring's. */
+  readonly quorums?: Quorums
 }
 
 /** A key's placement in each ring in force. */
@@ -91,6 +95,8 @@ export interface ReadOperation extends Operation {
   readonly kind: 'read'
   /** Set for a COPIES request, which briefly waits for all replies and does no read repair. */
   readonly showsCopies: boolean
+  /** Set for a GET LIVE request. */
+  readonly acceptsLiveCopies?: true
   readonly found: Map<string, Siblings>
   /** The members that had already answered when the primaries were last asked. */
   readonly answeredEarlier?: Set<string>

@@ -1,4 +1,5 @@
 import { fileBugs } from '../../dht/bugs/files.ts'
+import { accountBugs } from './accounts.ts'
 import type { SearchBug } from './bug.ts'
 import { checkpointBugs } from './checkpoints.ts'
 import { type BugOption, findBug } from '../../planted-bug.ts'
@@ -55,7 +56,7 @@ export function searchNodeWithBug({
 }: SearchNodeConfiguration & BugOption): ReturnType<typeof searchNode> {
   return searchNode(
     configuration,
-    findBug([...searchBugs, ...checkpointBugs, ...recoveryBugs, ...healingBugs], bug)?.rules,
+    findBug([...searchBugs, ...checkpointBugs, ...recoveryBugs, ...healingBugs, ...accountBugs], bug)?.rules,
     findBug(fileBugs, bug)?.rules,
   )
 }

@@ -6,7 +6,7 @@ import { close, type Recording, record } from '../../distributed-snapshot/chandy
 import { OutputCommitContext } from '../../distributed-snapshot/output-commit.ts'
 import type { Marker, Recorded } from '../messages/messages.ts'
 import type { FileAnswer } from '../messages/requests.ts'
-import { sectionsOf } from '../search/sections.ts'
+import { sectionsOfAllKeys } from '../search/sections.ts'
 import type { SearchNode } from '../state/search-node.ts'
 import type { CheckpointPart, Checkpoints, Requester, SearchContext, SearchNodeState } from '../state/state.ts'
 
@@ -31,7 +31,7 @@ export function takeCheckpoint(node: SearchNode, asker: Requester): void {
     respond(node, asker, { status: 503, message: 'the ring is changing: try again in a moment' })
     return
   }
-  const everyone = { members: [...history.members.values()], sections: sectionsOf(dht) }
+  const everyone = { members: [...history.members.values()], sections: sectionsOfAllKeys(dht) }
   const members = everyone.members.filter((member) => member.id === identity.id || !isDoubtful(dht, member))
   if (!rules.holdAll(dht, everyone, new Set(members.map(({ id }) => id)))) {
     respond(node, asker, { status: 503, message: 'too many nodes are down: the others do not hold all files' })
@@ -48,7 +48,7 @@ function takePart(node: SearchNode, checkpoint: number, initiator: NodeId, membe
   const { recordings, known } = state.checkpoints
   const { items, history } = state.storage
   const others = members.filter(({ uri }) => uri !== ctx.self)
-  const part: CheckpointPart = { members, sections: sectionsOf(dht), items: new Map(items), files: null }
+  const part: CheckpointPart = { members, sections: sectionsOfAllKeys(dht), items: new Map(items), files: null }
   known.add(checkpoint)
   record(
     recordings,

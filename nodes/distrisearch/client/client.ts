@@ -1,5 +1,5 @@
 import type { ClientContext, ClientMachine, Millis, NodeId } from '../../../sim/machine/machine.ts'
-import type { FileContent, FileVersion } from '../files/version.ts'
+import { type FileContent, type FileVersion, isOfSystem } from '../files/version.ts'
 import type { FileAnswer, FileRequest } from '../messages/requests.ts'
 import { MOST_HITS } from '../messages/schemas.ts'
 import type { SearchNodeMessage } from '../state/state.ts'
@@ -48,6 +48,8 @@ export interface SearchClientState {
   /** What the current operation uploads. */
   upload: { readonly content: FileContent; readonly pieces: readonly Uint8Array[] } | null
   file: FileVersion | null
+  /** Whether `file` came from a live copy instead of a quorum. */
+  isUnconfirmed?: boolean
   readonly pieces: Uint8Array[]
   /** The id of the upload for which a chunk was not found. */
   missing: string
@@ -131,7 +133,8 @@ function begin(client: SearchClientConfiguration, state: SearchClientState, ctx:
   if (operation === undefined) return
   Object.assign(state, { current: operation, step: 0, attempts: 0, silent: [], upload: null, file: null, missing: '' })
   if (operation.input.action === 'upload') {
-    const pieces = piecesOf(operation.id)
+    // A system record, such as an account, has no chunks.
+    const pieces = isOfSystem(nameOf(operation.input.file)) ? [] : piecesOf(operation.id)
     state.upload = { content: contentOf(operation.id, pieces, operation.input.prose), pieces }
   }
   state.pieces.length = 0
@@ -202,7 +205,7 @@ function requestFor({ step, upload: own, file, pieces }: SearchClientState, id: 
   }
   const name = nameOf(input.file)
   if (input.action === 'download') {
-    if (file === null) return { type: 'FIND FILE', ...name }
+    if (file === null) return { type: 'FIND FILE', ...name, ...(input.acceptsLiveCopy && { acceptsLiveCopy: true }) }
     return { type: 'FETCH PIECE', upload: file.upload, hash: file.content!.pieces[pieces.length]! }
   }
   const upload = uploadOf(id)
@@ -267,15 +270,21 @@ function outputOf(
   }
 }
 
-function downloaded(state: SearchClientState, { status, file, bytes }: FileAnswer): object | 'goes on' | undefined {
+function downloaded(state: SearchClientState, answer: FileAnswer): object | 'goes on' | undefined {
+  const { status, file, bytes } = answer
   if (state.file === null) {
     if (status === 404) return { upload: null, isWhole: true }
     if (file === undefined) return undefined
+    if (isOfSystem(file)) return { upload: operationOf(file.upload), isWhole: true }
     state.file = file
+    if (answer.isWhole === false) state.isUnconfirmed = true
+    else delete state.isUnconfirmed
     return 'goes on'
   }
   const upload = operationOf(state.file.upload)
   if (bytes === undefined) {
+    // The chunks of a stale version are deleted, which makes the download fail.
+    if (state.isUnconfirmed) return undefined
     if (state.missing === state.file.upload) return { upload, isWhole: false }
     // The file may have been replaced in the meantime, so look it up again.
     state.missing = state.file.upload
@@ -285,7 +294,7 @@ function downloaded(state: SearchClientState, { status, file, bytes }: FileAnswe
   }
   state.pieces.push(bytes)
   if (state.pieces.length < state.file.content!.pieces.length) return 'goes on'
-  return { upload, isWhole: isWholeUpload(upload, state.pieces) }
+  return { upload, isWhole: isWholeUpload(upload, state.pieces), ...(state.isUnconfirmed && { isUnconfirmed: true }) }
 }
 
 /** Ends an operation that timed out. A read fails, but any other operation may still take effect. */

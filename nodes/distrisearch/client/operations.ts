@@ -11,7 +11,8 @@ export type SearchInput =
       /** More text for the uploaded file. */
       readonly prose?: string
     }
-  | { readonly action: 'download'; readonly file: string }
+  /** With `acceptsLiveCopy`, the download may give an earlier version, if it says so. */
+  | { readonly action: 'download'; readonly file: string; readonly acceptsLiveCopy?: boolean }
   /** A final search runs long after the faults, and is repeated until its answer is complete. */
   | {
       readonly action: 'search'

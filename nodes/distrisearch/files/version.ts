@@ -17,6 +17,9 @@ export function isOfSystem({ node }: Pick<FileName, 'node'>): boolean {
   return node.startsWith('.')
 }
 
+/** The reserved node name of accounts, revoked tokens, public folders and rate limits. */
+export const ACCESS_NODE = '.access'
+
 export interface FileContent {
   /** The file type used by filters, such as `pdf`. */
   readonly type: string

@@ -6,7 +6,7 @@ import type { Member } from '../../dht/messages/member.ts'
 import { followUp } from '../../dht/node.ts'
 import type { ServiceStatus } from '../control/registry.ts'
 import { statusOf } from '../roster/status.ts'
-import { sectionsOf } from '../search/sections.ts'
+import { sectionsOfAllKeys } from '../search/sections.ts'
 import type { SearchNode } from '../state/search-node.ts'
 
 /**
@@ -36,13 +36,13 @@ export function replaceDownMembers(node: SearchNode): void {
  */
 export function canSpareSilent(node: SearchNode, heardStatuses: readonly ServiceStatus[]): boolean {
   const { storage } = node.state
-  const { identity, quorums, inForce } = storage
+  const { identity, inForce } = storage
   // A new member does not know the earlier rings, whose quorums count too.
   if (inForce.length === 0) return false
   const heard = othersOf(storage).filter(({ uri }) => heardStatuses.includes(statusOf(node, uri)!))
   const healthy = new Set([identity.id, ...heard.map(({ id }) => id)])
-  const homes = sectionsOf(node.dht).flatMap((section) => section.homes)
-  return homes.every(({ members }) => {
+  const homes = sectionsOfAllKeys(node.dht).flatMap((section) => section.homes)
+  return homes.every(({ members, quorums = storage.quorums }) => {
     const silent = members.filter(({ id }) => !healthy.has(id))
     return silent.length < Math.min(quorums.writeQuorum, quorums.readQuorum, members.length)
   })

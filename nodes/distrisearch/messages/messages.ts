@@ -116,6 +116,11 @@ export interface FileAnswerMessage {
   readonly answer: FileAnswer
 }
 
+/** Tells the oldest member that the sender's release can keep access records on more replicas. */
+export interface CanWiden {
+  readonly type: 'CanWiden'
+}
+
 export type SearchMessage =
   | Look
   | Seen
@@ -126,6 +131,7 @@ export type SearchMessage =
   | Subscribe
   | Happened
   | Heeded
+  | CanWiden
   | Marker
   | Recorded
   | ReadPart

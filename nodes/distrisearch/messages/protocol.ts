@@ -5,13 +5,13 @@ import { dhtProtocol } from '../../dht/messages/protocol.ts'
 import { raftProtocol } from '../../raft/messages/protocol.ts'
 import { groupProtocol } from '../control/group.ts'
 import { registry, registrySchemas } from '../control/registry.ts'
-import type { Counted, Rank, SearchMessage } from './messages.ts'
+import type { CanWiden, Counted, Rank, SearchMessage } from './messages.ts'
 import { searchSchemas as schemas } from './schemas.ts'
 
 /** The DistriSearch protocol, including the messages of its embedded DHT and Raft. */
 export function distriSearchProtocol(contents: Transport = 'stream', gossip: Transport = 'datagram'): Protocol {
   return {
-    ...protocol<Exclude<SearchMessage, Counted | Rank>>({
+    ...protocol<Exclude<SearchMessage, Counted | Rank | CanWiden>>({
       Look: { transport: contents, schema: schemas.Look, identity: ({ id, part }) => mix(mix(id, part), 1) },
       Seen: { transport: contents, schema: schemas.Seen, identity: ({ id, part }) => mix(mix(id, part), 2) },
       Roster: { transport: contents, schema: schemas.Roster, identity: ({ token }) => mix(token, 5) },
@@ -33,9 +33,10 @@ export function distriSearchProtocol(contents: Transport = 'stream', gossip: Tra
       control: { ...raftProtocol('stream', registrySchemas, registry, gossip), ...groupProtocol(gossip) },
     }),
     // Newer types come last, because a type's position is part of the trace hashes of saved runs.
-    ...protocol<Counted | Rank>({
+    ...protocol<Counted | Rank | CanWiden>({
       Counted: { transport: contents, schema: schemas.Counted, identity: ({ id, part }) => mix(mix(id, part), 6) },
       Rank: { transport: contents, schema: schemas.Rank, identity: ({ id, part }) => mix(mix(id, part), 7) },
+      CanWiden: { transport: gossip, schema: schemas.CanWiden },
     }),
   }
 }

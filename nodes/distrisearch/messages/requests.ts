@@ -15,7 +15,9 @@ export interface Search {
   readonly types?: readonly string[]
   /** Finds the files with these upload ids instead of matching words. */
   readonly uploads?: readonly string[]
-  /** Lists files and system records in key order instead of matching words. */
+  /** Finds the version with this id instead of matching words. */
+  readonly fileId?: string
+  /** Lists files or system records in key order instead of matching words. Records need a prefix of their own. */
   readonly list?: { readonly keyPrefix: string; readonly afterKey: string }
   /** `PATH` or `NODE/PATH`. */
   readonly folder?: string
@@ -49,7 +51,8 @@ export type FileRequest =
   | { readonly type: 'FETCH PIECE'; readonly upload: string; readonly hash: string }
   /** Stores a new version. Without a revision, it gets the latest revision plus one. */
   | { readonly type: 'STORE FILE'; readonly file: Omit<FileVersion, 'revision'> & { readonly revision?: number } }
-  | ({ readonly type: 'FIND FILE'; readonly consistency?: Consistency } & FileName)
+  /** With `acceptsLiveCopy`, a file whose other replicas are down is answered with `isWhole: false`, and may be stale. */
+  | ({ readonly type: 'FIND FILE'; readonly consistency?: Consistency; readonly acceptsLiveCopy?: boolean } & FileName)
   /** Which nodes hold the latest version. */
   | ({ readonly type: 'FIND COPIES' } & FileName)
   | { readonly type: 'NODES' }

@@ -1,5 +1,5 @@
 import { eventually, type EventuallyProperty } from '../../../checks/property.ts'
-import { isFileKey, latestOf } from '../files/version.ts'
+import { isFileKey, isOfSystem, latestOf } from '../files/version.ts'
 import { searchState } from './search-state.ts'
 import { recordsOn } from './stored-versions.ts'
 
@@ -19,7 +19,7 @@ export const indexFollows: EventuallyProperty = eventually(
           continue
         }
         const version = latestOf(records)
-        if (version === undefined || version.content === null) continue
+        if (version === undefined || version.content === null || isOfSystem(version)) continue
         files++
         if (state.files.get(position)?.upload !== version.upload) return `${node.id} holds ${key} and does not find it`
       }

@@ -3,7 +3,7 @@ import { afterwards, type Breach, type ClusterView, type HistoryProperty, inHist
 import type { CheckpointInput, CheckpointOutput } from '../client/checkpoint-client.ts'
 import { nameOf, operationOf, type SearchInput } from '../client/operations.ts'
 import { pieceKey } from '../files/piece.ts'
-import { fileKey, type FileVersion, isFileKey, isLater, latestOf } from '../files/version.ts'
+import { fileKey, type FileVersion, isFileKey, isLater, isOfSystem, latestOf } from '../files/version.ts'
 import { searchState } from './search-state.ts'
 import { recordsOn } from './stored-versions.ts'
 import { isFullyHealed } from '../../failure-detection/ground-truth.ts'
@@ -80,12 +80,19 @@ export const searchesAreTrue: HistoryProperty = inHistory('a search finds the fi
       return { summary: `T1 was shown a version of ${invented[0]} that nobody uploaded`, operations: [search.id] }
     if (!found.isWhole || !search.input.isThorough) continue
     for (const [file, writes] of files) {
+      if (isOfSystem(nameOf(file))) continue
       const violation = violationOf(file, writes, search, uploads.get(file) ?? null)
       if (violation !== undefined) return violation
     }
   }
   return undefined
 })
+
+interface Downloaded {
+  readonly upload: number | null
+  readonly isWhole: boolean
+  readonly isUnconfirmed?: boolean
+}
 
 /** A download returns the file's current version in full, or nothing if it was deleted. */
 export const downloadsAreWhole: HistoryProperty = inHistory(
@@ -95,8 +102,10 @@ export const downloadsAreWhole: HistoryProperty = inHistory(
     for (const download of history as History<SearchInput>) {
       const { input, output, id } = download
       if (input.action !== 'download' || !hasAnswer(download)) continue
-      const { upload, isWhole } = output as { readonly upload: number | null; readonly isWhole: boolean }
-      const violation = violationOf(input.file, files.get(input.file) ?? [], download, upload)
+      const { upload, isWhole, isUnconfirmed = false } = output as Downloaded
+      // A live copy that says that no quorum has confirmed it may be any version, if the client accepts that.
+      const reader = isUnconfirmed && input.acceptsLiveCopy === true ? { ...download, invokedAtMs: 0 } : download
+      const violation = violationOf(input.file, files.get(input.file) ?? [], reader, upload)
       if (violation !== undefined) return violation
       if (!isWhole)
         return { summary: `T1 uploaded ${input.file}, and T2 got only parts of it`, operations: [upload!, id] }

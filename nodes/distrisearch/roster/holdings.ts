@@ -7,8 +7,9 @@ import { statusOf } from './status.ts'
 /** The number of id digits that distinguish nodes on one host. */
 const ID_DIGITS = 8
 
-/** The node's name, which lasts as long as its disk. Its watched files are stored under this name. */
+/** The node's name: the configured one, or else one that lasts as long as its disk. */
 export function ownName({ state, ctx, options }: SearchNode): string {
+  if (options.name !== undefined) return options.name
   const { id } = state.storage.identity
   return options.computer === undefined ? ctx.self : `${options.computer}-${id.slice(0, ID_DIGITS)}`
 }
@@ -47,7 +48,7 @@ export function shownNodes(node: SearchNode): readonly ShownNode[] {
     const isSelf = url === ctx.self
     const holding = isSelf
       ? ownHolding(node)
-      : (roster.holdings.get(url) ?? { name, isWorker: false, files: 0, bytes: 0 })
+      : (roster.holdings.get(url) ?? { name: nodeNameAt(node, url, name), isWorker: false, files: 0, bytes: 0 })
     const status = (isHeard ? roster.services.get(url)?.status : undefined) ?? statusOf(node, url) ?? 'HEALTHY'
     const service = roster.services.get(url)
     const record = service === undefined ? null : recordOf(service, roster.clockMs)
@@ -61,7 +62,8 @@ function recordOf({ status, sinceMs, upMs, downMs, failures }: Service, clockMs:
   return status === 'DOWN' ? { upMs, downMs: downMs + lastsMs, failures } : { upMs: upMs + lastsMs, downMs, failures }
 }
 
-/** Returns a member's node name, or its DHT name until that is known. */
+/** Returns a member's node name, or a substitute until that is known. */
 export function nodeNameAt(node: SearchNode, url: NodeId, ringName: string): string {
-  return url === node.ctx.self ? ownName(node) : (node.state.roster.holdings.get(url)?.name ?? ringName)
+  if (url === node.ctx.self) return ownName(node)
+  return node.state.roster.holdings.get(url)?.name ?? (node.options.hidesRingNames ? url : ringName)
 }

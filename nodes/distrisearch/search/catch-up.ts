@@ -4,7 +4,8 @@ import type { Member } from '../../dht/messages/member.ts'
 import type { Arc } from '../messages/messages.ts'
 import type { CatchUpSource, SearchNodeState } from '../state/state.ts'
 import { isEveryoneAt, isSettled } from '../../dht/membership/settle.ts'
-import { ownersAt, type Position } from '../../ring/ring.ts'
+import type { Position } from '../../ring/ring.ts'
+import { isOwn } from '../../dht/state/contents.ts'
 import { positionOf } from '../../dht/state/items.ts'
 import { isDoubtful } from '../../dht/membership/doubt.ts'
 import { isSuspected } from '../../failure-detection/heartbeats.ts'
@@ -29,14 +30,14 @@ export function wasSkipped(state: SearchNodeState, arcs: readonly Arc[]): boolea
 }
 
 /** Whether this node may have deleted its copies of any of these arcs, which a delayed search can still ask for. */
-export function hasHandedOver(state: SearchNodeState, arcs: readonly Arc[]): boolean {
+export function hasHandedOver(state: SearchNodeState, arcs: readonly Arc[], keyPrefix = ''): boolean {
   const { catchUp, storage } = state
-  return catchUp !== undefined && (isSettled(storage) || isEveryoneAt(storage)) && !ownsAll(state, arcs)
+  return catchUp !== undefined && (isSettled(storage) || isEveryoneAt(storage)) && !ownsAll(state, arcs, keyPrefix)
 }
 
-function ownsAll(state: SearchNodeState, arcs: readonly Arc[]): boolean {
-  const { history, quorums, identity } = state.storage
-  const owns = (position: Position): boolean => ownersAt(history.ring, position, quorums.replicas).includes(identity.id)
+function ownsAll({ storage }: SearchNodeState, arcs: readonly Arc[], keyPrefix = ''): boolean {
+  const { history } = storage
+  const owns = (position: Position): boolean => isOwn(storage, position, keyPrefix)
   return arcs.every(
     (arc) => owns(arc[1]) && history.ring.every(({ position }) => !isWithin(position, arc) || owns(position)),
   )

@@ -47,7 +47,8 @@ export function beginSearch(node: SearchNode, asker: Requester, search: Search):
 function advance(node: SearchNode, gathering: Gathering): void {
   const { state, ctx, dht, options } = node
   const { view } = state.storage.history
-  if (gathering.view !== view) Object.assign(gathering, { view, sections: sectionsOf(dht), parts: [] })
+  const keyPrefix = gathering.search.list?.keyPrefix
+  if (gathering.view !== view) Object.assign(gathering, { view, sections: sectionsOf(dht, keyPrefix), parts: [] })
   const first = ctx.random.integer(0, Math.max(0, gathering.sections.length - 1))
   const isHealthy = (member: Member): boolean => isExpectedToAnswer(node, member)
   for (const part of chooseMembers(dht, gathering, isHealthy, first)) query(node, gathering, part)

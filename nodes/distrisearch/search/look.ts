@@ -4,6 +4,7 @@ import { sendSyn } from '../../dht/membership/gossip.ts'
 import { fullTextIndex, type Hit, type Ranking } from '../../full-text/full-text-index.ts'
 import { type FileVersion, fileKey, isFileKey, latestOf, type FileName } from '../files/version.ts'
 import type { Arc, Counted, Look, Rank, Seen } from '../messages/messages.ts'
+import { fileId } from '../files/file-id.ts'
 import { isInAny } from '../files/folders.ts'
 import type { FoundFile, Search } from '../messages/requests.ts'
 import { isIndexed, described } from '../state/indexing.ts'
@@ -40,8 +41,8 @@ export function replyTo(node: SearchNode, request: Look | Rank): Seen | Counted 
 }
 
 /** Whether this node's results for these arcs are complete, so that a missing hit means there is no such file. */
-export function knowsAll(node: SearchNode, arcs: readonly Arc[], { uploads, isThorough }: Search): boolean {
-  if (hasHandedOver(node.state, arcs)) return false
+export function knowsAll(node: SearchNode, arcs: readonly Arc[], { uploads, isThorough, list }: Search): boolean {
+  if (hasHandedOver(node.state, arcs, list?.keyPrefix)) return false
   // A thorough search asks a quorum, which tolerates a replica that is behind.
   if (isThorough !== true && !node.rules.isUpToDate(node, arcs)) return false
   return isIndexed(node) && !(uploads !== undefined && hasLostFile(node))
@@ -120,6 +121,7 @@ function find(
     isThorough: _isThorough,
     trace: _trace,
     uploads,
+    fileId: wantedId,
     within,
     folder,
     folderAlias,
@@ -130,9 +132,19 @@ function find(
     isIncluded?.(id) !== false &&
     (within === undefined || isInAny(within, files.get(id)!.file)) &&
     (folder === undefined || isBelow(files.get(id)!.file, folder, folderAlias))
+  if (wantedId !== undefined)
+    return [...files.values()].filter((file) => cachedFileId(file) === wantedId && isShown(file.id)).map(unranked)
   return fullTextIndex(files)
     .search(request, isShown, ranking)
     .hits.map((hit) => shown(files.get(hit.id)!, hit))
+}
+
+/** A search by id would otherwise hash the name of every file. */
+const fileIds = new WeakMap<IndexedVersion, string>()
+
+function cachedFileId(version: IndexedVersion): string {
+  if (!fileIds.has(version)) fileIds.set(version, fileId(version.file, version.hash))
+  return fileIds.get(version)!
 }
 
 function isBelow({ node, path }: FileName, folder: string, alias = folder): boolean {

@@ -4,14 +4,20 @@ import { everyHome, homesOf } from '../../dht/requests/quorum.ts'
 import type { Arc } from '../messages/messages.ts'
 import type { Section } from '../state/state.ts'
 
-/** Splits the ring at every token of every ring in force. */
-export function sectionsOf(dht: Dht): readonly Section[] {
+/** Splits the ring at every token of every ring in force. The replicas are those of the keys with this prefix. */
+export function sectionsOf(dht: Dht, keyPrefix = ''): readonly Section[] {
   const tokens = dht.rules.ringsToAsk(dht.state).flatMap(({ ring }) => ring.map(({ position }) => position))
   const ends = [...new Set(tokens)].sort(comparePositions)
   return ends.map((upTo, place) => {
-    const homes = homesOf(dht, upTo)
+    const homes = homesOf(dht, upTo, keyPrefix)
     return { arc: [ends.at(place - 1)!, upTo], homes, members: everyHome(homes) }
   })
+}
+
+/** The sections of the files, followed by those of the wide keys, which have other replicas. */
+export function sectionsOfAllKeys(dht: Dht): readonly Section[] {
+  const { wideKeys } = dht.state.history
+  return wideKeys === undefined ? sectionsOf(dht) : [...sectionsOf(dht), ...sectionsOf(dht, wideKeys.prefix)]
 }
 
 export function isWithin(position: Position, [after, upTo]: Arc): boolean {

@@ -34,6 +34,8 @@ export interface SearchRules {
   readonly canSpareSilent: (node: SearchNode, heardStatuses: readonly ServiceStatus[]) => boolean
   /** Whether an evicted node joins again. */
   readonly rejoins: boolean
+  /** Whether access records get more replicas than files. */
+  readonly widensAccessRecords: boolean
   /** Whether these members together hold all of a checkpoint. */
   readonly holdAll: (
     dht: Dht,
@@ -45,12 +47,16 @@ export interface SearchRules {
 export interface SearchOptions {
   /** The prefix of the node's name, followed by part of its id. Without it, the name is the node's address. */
   readonly computer: string | undefined
+  /** The node's configured name, which takes precedence. */
+  readonly name: string | undefined
+  readonly hidesRingNames: boolean
   /** Whether the node serves no clients. This is shown in the roster. */
   readonly isWorker: boolean
   readonly rosterEveryMs: Millis
   readonly control: ControlConfiguration
   readonly replaceAfterMs: Millis
   readonly keepsDownTimes: boolean
+  readonly toleratesMinority: boolean
   readonly catchesUp: boolean
   readonly ranksGlobally: boolean
   readonly phiThreshold: number | undefined

@@ -205,6 +205,8 @@ export interface SearchNodeState extends ComposedState<SearchParts> {
   readonly arrivals?: Map<string, Arrivals>
   /** Since when each member has been down while the others could do without it. Absent without failover. */
   readonly downSinceMs?: Map<string, Millis>
+  /** The members whose release can keep access records on more replicas. Absent in older recordings. */
+  readonly canWiden?: Set<NodeId>
   /** The indexed local files, by key position. */
   readonly files: Map<Position, IndexedVersion>
   /** Whether an indexing backlog is waiting for the `index` timer. */

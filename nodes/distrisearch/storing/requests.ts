@@ -31,9 +31,12 @@ export function beginRequest(
     case 'STORE PIECE':
       storePiece(node, asker, request)
       break
-    case 'FETCH PIECE':
-      read(node, asker, request, pieceKey(request.upload, request.hash))
+    case 'FETCH PIECE': {
+      // Chunks never change, so any copy is the right one.
+      const type = node.options.toleratesMinority ? 'GET LIVE' : 'GET'
+      askStorage(node, { kind: 'read', asker, request }, { type, key: pieceKey(request.upload, request.hash) })
       break
+    }
     case 'STORE FILE': {
       const { upload, content } = request.file
       const hasPieces = content !== null && content.pieces.length > 0
@@ -64,12 +67,13 @@ function findFile(
   asker: Requester,
   request: Extract<FileRequest, { readonly type: 'FIND FILE' }>,
 ): void {
-  const { consistency } = request
+  const { consistency, acceptsLiveCopy = false } = request
   const key = fileKey(request)
+  const type = consistency === 'strong' ? 'COPIES' : acceptsLiveCopy ? 'GET LIVE' : 'GET'
   const local =
     consistency === 'eventual' ? latestOf(valuesOf(readItem(node.dht, positionOf(key)) ?? NOTHING)) : undefined
   if (local !== undefined) showFile(node, asker, local)
-  else askStorage(node, { kind: 'read', asker, request }, { type: consistency === 'strong' ? 'COPIES' : 'GET', key })
+  else askStorage(node, { kind: 'read', asker, request }, { type, key })
 }
 
 /** A strong read succeeds only if every replica has answered with the same version. */
@@ -85,6 +89,13 @@ function showUnanimous(node: SearchNode, asker: Requester, { copies = [] }: Answ
       status: 503,
       message: `strong consistency needs every replica; unreachable or behind: ${names}`,
     })
+}
+
+/** Without a quorum, a deletion does not prove that the file is absent: it may have been uploaded again. */
+function showLiveCopy(node: SearchNode, asker: Requester, file: FileVersion | undefined): void {
+  if (file === undefined || file.content === null)
+    respond(node, asker, { status: 503, message: 'too few replicas answer' })
+  else respond(node, asker, { status: 200, file, isWhole: false })
 }
 
 /** Reads the current versions first, since they determine the new revision and any conflict. */
@@ -126,8 +137,9 @@ export function onRead(node: SearchNode, asker: Requester, request: FileRequest,
   if (request.type === 'STORE FILE' && (status === 200 || status === 404)) storeFile(node, asker, request, answer)
   else if (status !== 200) respond(node, asker, { status, ...(message === undefined ? {} : { message }) })
   else if (answer.copies !== undefined) showUnanimous(node, asker, answer)
-  else if (request.type === 'FIND FILE') showFile(node, asker, latestOf(values))
-  else respond(node, asker, { status, bytes: bytes[0]! })
+  else if (request.type !== 'FIND FILE') respond(node, asker, { status, bytes: bytes[0]! })
+  else if (answer.isComplete === false) showLiveCopy(node, asker, latestOf(values))
+  else showFile(node, asker, latestOf(values))
 }
 
 /**

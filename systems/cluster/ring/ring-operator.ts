@@ -60,24 +60,57 @@ export class RingOperator {
         return all.some((view) => view !== undefined) ? all : undefined
       })
       const members = views.find((view) => view !== undefined)!
-      const lines = members.map(({ nodeId, name, uri, tokens, isSuspected }) =>
-        [this.nameOf(uri) ?? '-', name, uri, `${tokens.length} tokens`, isSuspected ? 'silent' : 'up', nodeId].join(
-          '  ',
-        ),
-      )
+      const responding = this.files.filter((_, index) => views[index] !== undefined)
+      const coordinator = await this.findCoordinator(responding)
+      const names = await this.fetchNames(responding)
+      const namesOf = ({ uri, name }: ShownMember): readonly string[] => {
+        const configured = this.nameOf(uri)
+        if (names === undefined) return [configured ?? '-', name]
+        const own = names.get(uri) ?? configured ?? '-'
+        return configured === undefined || configured === own ? [own] : [configured, own]
+      }
+      const lines = members.map((member) => {
+        const { nodeId, uri, tokens, isSuspected } = member
+        return [...namesOf(member), uri, `${tokens.length} tokens`, isSuspected ? 'silent' : 'up', nodeId].join('  ')
+      })
       const silent = members.filter(({ isSuspected }) => isSuspected).length
-      const coordinator = await this.findCoordinator(this.files.filter((_, index) => views[index] !== undefined))
       if (coordinator !== undefined)
-        lines.push(coordinator === null ? NO_COORDINATOR : `coordinator: ${this.nameOf(coordinator) ?? coordinator}`)
+        lines.push(
+          coordinator === null
+            ? NO_COORDINATOR
+            : `coordinator: ${this.nameOf(coordinator) ?? names?.get(coordinator) ?? coordinator}`,
+        )
       return {
         outcome: silent === 0 && coordinator !== null ? 'yes' : 'no',
         text: lines.join('\n'),
         document: {
-          members: members.map((member) => ({ node: this.nameOf(member.uri) ?? null, ...member })),
+          members: members.map((member) => ({
+            node: this.nameOf(member.uri) ?? null,
+            ...member,
+            name: namesOf(member).at(-1)!,
+          })),
           ...(coordinator !== undefined && { coordinator }),
         },
       }
     })
+  }
+
+  /** Returns the nodes' own names by URL, or undefined if the system uses their names in the ring. */
+  private async fetchNames(
+    nodes: readonly { readonly url: string }[],
+  ): Promise<ReadonlyMap<string, string> | undefined> {
+    const { names } = this.options.system
+    if (names === undefined) return undefined
+    const known = await Promise.all(nodes.map(({ url }) => names.knownAt(this.fetch, url)))
+    return new Map(known.flatMap((byUrl) => [...byUrl]))
+  }
+
+  /** Converts a node's own name to its configured name or its URL. Returns any other name unchanged. */
+  private async resolve(name: string): Promise<string> {
+    if (this.files.some(({ node }) => node === name)) return name
+    const names = (await this.fetchNames(this.files)) ?? []
+    const [url] = [...names].find(([, own]) => own === name) ?? []
+    return url === undefined ? name : (this.nameOf(url) ?? url)
   }
 
   /** Returns the coordinator's URL, null if no node hears one, or undefined if the system has none. */
@@ -103,7 +136,7 @@ export class RingOperator {
   /** A responsive node hands over its data and leaves. An unresponsive one is removed as dead. */
   remove(name: string): Promise<Shown> {
     return this.attemptChange(async () => {
-      await this.removeMember(name)
+      await this.removeMember(await this.resolve(name))
       return this.done(`${name} is no longer a member`, name)
     })
   }
@@ -112,10 +145,11 @@ export class RingOperator {
   replace(name: string, address?: Address): Promise<Shown> {
     return this.attemptChange(async () => {
       const members = await this.fetchMembers()
+      const old = await this.resolve(name)
       // A configured node may have been evicted while it was down.
-      if (!this.files.some(({ node }) => node === name)) this.find(name, members)
+      if (!this.files.some(({ node }) => node === old)) this.find(old, members)
       const node = await this.addMember(undefined, address)
-      await this.removeMember(name)
+      await this.removeMember(old)
       return this.done(`${node.node} has replaced ${name}`, node.node)
     })
   }

@@ -77,6 +77,8 @@ export interface OpenNodeConfiguration<Parameters> {
   readonly voters?: readonly NodeId[] | undefined
   /** The host name, for systems that name nodes after it. */
   readonly computer?: string | undefined
+  /** The node's name in the cluster directory, for systems that show it. */
+  readonly name?: NodeId | undefined
   readonly role?: NodeRole | undefined
   /** Lets a recording replay with the protocol features that its release had. Absent in the earliest recordings. */
   readonly revision?: RingRevision
@@ -158,6 +160,13 @@ export interface OpenSystem<Parameters = any> extends DeployedSystem<Parameters>
   readonly electorate?: Electorate
   /** Present if the system needs a coordinator: asks the node at `url` for its URL. */
   readonly coordinatorAt?: (fetchFrom: Fetch, url: string) => Promise<string | undefined>
+  /** Present if nodes have names apart from their names in the ring. */
+  readonly names?: {
+    /** Whether the node with this data may take its name from the cluster directory. */
+    readonly isConfigurable: (dataDirectory: string) => boolean
+    /** Asks the node at `url` for the names that it knows, by URL. */
+    readonly knownAt: (fetchFrom: Fetch, url: string) => Promise<ReadonlyMap<string, string>>
+  }
   /** The path of the ring journal on the disk. A node that has it has run before. */
   readonly journalPath: string
   /** Client commands other than the membership commands. */

@@ -1,12 +1,10 @@
 import { createHash, randomUUID } from 'node:crypto'
-import type { FileVersion, FileName } from '../../../nodes/distrisearch/files/version.ts'
+import { ACCESS_NODE, type FileVersion, type FileName } from '../../../nodes/distrisearch/files/version.ts'
 import type { FileAnswer } from '../../../nodes/distrisearch/messages/requests.ts'
 import type { Desk } from '../files/desk.ts'
 import { insist, patience } from '../files/patience.ts'
 import { Unavailable, listFiles } from '../files/lookup.ts'
 
-/** The reserved node name under which system records are stored. */
-const SYSTEM_NODE = '.access'
 const TIMEOUT_MS = 5_000
 const MAX_ATTEMPTS = 10
 
@@ -20,10 +18,10 @@ const CLUSTER_ID = 'cluster-id'
 
 /** False for records that describe one running cluster, and mean nothing in another. */
 export function isRestorable({ node, path }: FileName): boolean {
-  return node !== SYSTEM_NODE || !(path === CLUSTER_ID || /^(?:attempts|requests|watched)\//.test(path))
+  return node !== ACCESS_NODE || !(path === CLUSTER_ID || /^(?:attempts|requests|watched)\//.test(path))
 }
 
-/** Small JSON documents shared by all nodes. They are stored as files, with the same replication and quorums. */
+/** Small JSON documents shared by all nodes. They are stored as files, but on more replicas in a large cluster. */
 export class Records {
   private readonly desk: Pick<Desk, 'ask'>
 
@@ -63,7 +61,7 @@ export class Records {
   /** The names of the records in a folder. */
   async list(folder: string): Promise<readonly string[]> {
     const names: string[] = []
-    for await (const { path } of listFiles(this.desk, { node: SYSTEM_NODE, path: `${folder}/` }))
+    for await (const { path } of listFiles(this.desk, { node: ACCESS_NODE, path: `${folder}/` }))
       names.push(path.slice(folder.length + 1))
     return names
   }
@@ -77,7 +75,7 @@ export class Records {
   }
 
   private async fileAt(path: string): Promise<FileVersion | undefined> {
-    const answer = await this.ask({ type: 'FIND FILE', node: SYSTEM_NODE, path })
+    const answer = await this.ask({ type: 'FIND FILE', node: ACCESS_NODE, path })
     if (answer.status === 404) return undefined
     if (answer.file === undefined) throw unavailable(answer)
     return answer.file
@@ -104,5 +102,5 @@ function versionOf(path: string, value: unknown, revision: number): FileVersion 
     pieceBytes: 1,
     text,
   }
-  return { node: SYSTEM_NODE, path, revision, upload: randomUUID(), content: value === null ? null : content }
+  return { node: ACCESS_NODE, path, revision, upload: randomUUID(), content: value === null ? null : content }
 }

@@ -15,6 +15,7 @@ import type { Records } from '../access/records.ts'
 import { type FolderReport, FolderReporter } from './folder-reports.ts'
 import { hostPathOf } from './problems.ts'
 import { Crew, type CrewLimits } from './crew.ts'
+import { folderName } from './folder-name.ts'
 import { KnownFiles, knownFilesPath } from './known-files.ts'
 
 export interface FolderAgentOptions {
@@ -78,7 +79,7 @@ class FolderAgent implements PeerService {
 
   private async run(): Promise<void> {
     const { dataDirectory, desk, records, log } = this.options
-    this.node = await ownName(desk, this.closing.signal)
+    this.node = await ownName(desk, dataDirectory, this.closing.signal)
     if (this.isClosing) return
     const known = new KnownFiles(knownFilesPath(dataDirectory))
     this.known = known
@@ -219,12 +220,13 @@ function pathsOf(change: FileChange): readonly string[] {
   return change.kind === 'moved' ? [change.file.path, change.from] : [change.file.path]
 }
 
-/** Waits until the node is a member and returns its name, under which its files are stored. */
-async function ownName(desk: Desk, signal: AbortSignal): Promise<string> {
+/** Waits until the node is a member and returns the name under which its files are stored. */
+async function ownName(desk: Desk, dataDirectory: string, signal: AbortSignal): Promise<string> {
   while (!signal.aborted) {
     const { nodes = [] } = await desk.ask({ type: 'NODES' })
     const self = nodes.find(({ isSelf }) => isSelf)
-    if (self !== undefined) return self.name
+    const name = self && (await folderName(desk, dataDirectory, self.name))
+    if (name !== undefined) return name
     await setTimeout(POLL_INTERVAL_MS, undefined, { signal }).catch(() => undefined)
   }
   return ''
@@ -237,7 +239,7 @@ export function agentFor(folder: string | undefined, options: Omit<FolderAgentOp
   const closing = new AbortController()
   let running: Promise<void> | undefined
   const withdraw = async (): Promise<void> =>
-    new FolderReporter(records, await ownName(desk, closing.signal), log).withdraw(closing.signal)
+    new FolderReporter(records, await ownName(desk, dataDirectory, closing.signal), log).withdraw(closing.signal)
   return {
     ...passiveService,
     async start() {

@@ -12,7 +12,6 @@ export interface AuditEntry {
 }
 
 const DAY_MS = 86_400_000
-const RETENTION_DAYS = 90
 const FILE = /^(\d{4}-\d\d-\d\d)\.jsonl$/
 /** Fields are truncated, because clients control their length. */
 const MAX_FIELD_LENGTH = 1_024
@@ -20,14 +19,16 @@ const MAX_FIELD_LENGTH = 1_024
 /** Writes JSON lines to one file per UTC day, readable only by the owner. */
 export class AuditLog {
   private readonly folder: string
+  private readonly retentionDays: number
   private readonly log: Log
   private readonly now: () => number
   private today = ''
   /** Chains the writes to keep entries in order. */
   private writing = Promise.resolve()
 
-  constructor(folder: string, log: Log, now: () => number = Date.now) {
+  constructor(folder: string, retentionDays: number, log: Log, now: () => number = Date.now) {
     this.folder = folder
+    this.retentionDays = retentionDays
     this.log = log
     this.now = now
   }
@@ -49,7 +50,7 @@ export class AuditLog {
   private async append(day: string, line: string): Promise<void> {
     if (day !== this.today) {
       await mkdir(this.folder, { recursive: true, mode: 0o700 })
-      await this.forgetBefore(Date.parse(day) - RETENTION_DAYS * DAY_MS)
+      await this.forgetBefore(Date.parse(day) - this.retentionDays * DAY_MS)
       this.today = day
     }
     await appendFile(join(this.folder, `${day}.jsonl`), line, { mode: 0o600 })

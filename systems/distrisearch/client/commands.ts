@@ -113,9 +113,16 @@ function get(fileName: string, localPath: string, consistency?: string): Work {
     throw new UsageError('file-exists', `${target} already exists. Choose another output file.`)
   }
   return async (client) => {
-    const file = await download(client, id, target, consistency)
+    const { isUnconfirmed } = await download(client, id, target, consistency)
     // Print nothing else if the content went to standard output.
-    return { outcome: 'yes', text: file === '-' ? '' : file, document: { id, file } }
+    return {
+      outcome: 'yes',
+      text: target === '-' ? '' : target,
+      ...(isUnconfirmed && {
+        warning: 'Most replicas of this file are down, so it may have been replaced or deleted.',
+      }),
+      document: { id, file: target, ...(isUnconfirmed && { isUnconfirmed }) },
+    }
   }
 }
 

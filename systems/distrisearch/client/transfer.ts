@@ -3,6 +3,7 @@ import { createWriteStream } from 'node:fs'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import type { ReadableStream } from 'node:stream/web'
+import { CONSISTENCY_HEADER } from '../http/request-options.ts'
 import type { ShownFile } from '../http/shown.ts'
 import { type NodeClient, NotDone } from './node-client.ts'
 
@@ -51,13 +52,19 @@ export async function upload(
   }
 }
 
-/** Downloads a file to `target` without overwriting. `-` means standard output. */
-export async function download(client: NodeClient, id: string, target: string, consistency = ''): Promise<string> {
-  const { body } = await client.response(`/api/files/${id}/download?consistency=${consistency}`)
+/** Downloads a file to `target` without overwriting. `-` means standard output. `isUnconfirmed`: it had no quorum. */
+export async function download(
+  client: NodeClient,
+  id: string,
+  target: string,
+  consistency = '',
+): Promise<{ readonly isUnconfirmed: boolean }> {
+  const { body, headers } = await client.response(`/api/files/${id}/download?consistency=${consistency}`)
+  const isUnconfirmed = headers.get(CONSISTENCY_HEADER) === 'eventual'
   const bytes = Readable.fromWeb(body as ReadableStream)
   if (target === '-') {
     await pipeline(bytes, process.stdout, { end: false })
-    return target
+    return { isUnconfirmed }
   }
   try {
     await pipeline(bytes, createWriteStream(target, { flags: 'wx' }))
@@ -66,5 +73,5 @@ export async function download(client: NodeClient, id: string, target: string, c
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') await rm(target, { force: true })
     throw new NotDone(`could not download to ${target} (${(error as Error).message})`)
   }
-  return target
+  return { isUnconfirmed }
 }

@@ -14,25 +14,52 @@ export function spellingsOf(path: string): readonly string[] {
   return [...new Set([path, path.normalize('NFC'), path.normalize('NFD')])]
 }
 
+/** `available` reads with a quorum, or from a live copy if there is none. The answer then has `isWhole: false`. */
+export type ReadLevel = Consistency | 'available'
+
 /** Finds a file under any spelling of its path. */
 export async function findFile(
   desk: Pick<Desk, 'ask'>,
   { node, path }: FileName,
-  consistency: Consistency = 'quorum',
+  level: ReadLevel = 'quorum',
 ): Promise<FileAnswer> {
   let answer: FileAnswer = { status: 404 }
   for (const spelling of spellingsOf(path)) {
-    const request = { type: 'FIND FILE', node, path: spelling } as const
-    // A strong read follows a quorum read, which repairs replicas that are behind.
-    if (consistency !== 'eventual') answer = await insist(desk, request, patience(TIMEOUT_MS))
-    if (consistency !== 'quorum' && answer.status !== 503)
-      answer = await insist(desk, { ...request, consistency }, patience(TIMEOUT_MS))
+    answer = await findSpelling(desk, { node, path: spelling }, level)
     if (answer.status !== 404) break
   }
   return answer
 }
 
-/** Every file and system record whose name starts with the prefix, as a quorum has them. */
+async function findSpelling(desk: Pick<Desk, 'ask'>, name: FileName, level: ReadLevel): Promise<FileAnswer> {
+  const request = { type: 'FIND FILE', ...name } as const
+  const ask = (more: { consistency?: Consistency; acceptsLiveCopy?: true } = {}): Promise<FileAnswer> =>
+    insist(desk, { ...request, ...more }, patience(TIMEOUT_MS))
+  if (level === 'quorum') return ask()
+  if (level === 'strong') {
+    // The quorum read repairs replicas that are behind.
+    const answer = await ask()
+    return answer.status === 503 ? answer : ask({ consistency: level })
+  }
+  // Older releases do not know `acceptsLiveCopy`, so it is sent only when the plain request has failed.
+  const consistency = level === 'eventual' ? { consistency: level } : {}
+  const answer = await desk.ask({ ...request, ...consistency })
+  return answer.status === 503 ? ask({ ...consistency, acceptsLiveCopy: true }) : answer
+}
+
+/** Returns the name of the file whose current version has this id. Throws if too few nodes can say that there is none. */
+export async function findByFileId(desk: Pick<Desk, 'ask'>, fileId: string): Promise<FileName | undefined> {
+  const request = { type: 'SEARCH', words: '', fileId, limit: 1 } as const
+  // One replica of each file also answers without a quorum, but it may lack a file that was just uploaded.
+  let answer = await insist(desk, request, patience(TIMEOUT_MS))
+  if (answer.hits?.length === 0) answer = await desk.ask({ ...request, isThorough: true })
+  const [hit] = answer.hits ?? []
+  if (hit !== undefined) return { node: hit.node, path: hit.path }
+  if (answer.isWhole !== true) throw new Unavailable('too few nodes answer to say whether there is such a file')
+  return undefined
+}
+
+/** Every file or system record whose name starts with the prefix, as a quorum has them. Records need a prefix. */
 export async function* listFiles(desk: Pick<Desk, 'ask'>, prefix?: FileName): AsyncIterable<FoundFile> {
   const keyPrefix = prefix === undefined ? 'file/' : fileKey(prefix)
   for (let afterKey = ''; ;) {

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import { type FileName, isOfSystem } from '../../../nodes/distrisearch/files/version.ts'
 
 /** A file's id in URLs, which is the same for all its versions. The length prefix keeps it unambiguous. */
@@ -13,16 +12,6 @@ export function resourceOf(id: string): FileName | undefined {
   if (length === undefined || Number(length) >= rest.length) return undefined
   const name = { node: rest.slice(0, Number(length)), path: rest.slice(Number(length)) }
   return name.node !== '' && !isOfSystem(name) && resourceId(name) === id ? name : undefined
-}
-
-/** The id of one version: the SHA-256 of the node name, path and content hash, each prefixed with its length. */
-export function fileId({ node, path }: FileName, contentHash: string): string {
-  const hash = createHash('sha256')
-  for (const part of [node, path, contentHash]) {
-    const bytes = Buffer.from(part)
-    hash.update(`${bytes.length}:`).update(bytes)
-  }
-  return hash.digest('hex')
 }
 
 const MAX_PATH_LENGTH = 4_096

@@ -12,12 +12,8 @@ import { type Sessions, SESSION_SECONDS } from '../access/sessions.ts'
 import { pathProblem } from '../files/resource-id.ts'
 import { found, refused } from './answers.ts'
 import { Unavailable } from '../files/lookup.ts'
+import { type Login, loginBody } from './login-body.ts'
 
-/** With `isBrowser`, the token is returned in an HttpOnly cookie instead of the body. */
-const login = z.union([
-  z.strictObject({ name: z.string(), password: z.string(), isBrowser: z.boolean().optional() }),
-  z.strictObject({ link: z.string(), isBrowser: z.boolean().optional() }),
-])
 const account = z.strictObject({ password: z.string(), role: z.enum(ACCOUNT_ROLES).optional() })
 const newPassword = z.strictObject({ password: z.string(), newPassword: z.string() })
 const folder = z.strictObject({ node: z.string().min(1).max(256), path: z.string(), isPublic: z.boolean() })
@@ -36,9 +32,9 @@ export function accountRoutes({ sessions, accounts, folders, audit }: AccountSer
       method: 'POST',
       path: '/api/auth/login',
       right: 'use:login',
-      body: login,
+      body: loginBody,
       serve: ({ body, response }) => {
-        const credentials = body as z.infer<typeof login>
+        const credentials = body as Login
         audit.attribute(response, 'link' in credentials ? OPERATOR.sub : credentials.name)
         return logIn(sessions, credentials)
       },
@@ -104,12 +100,13 @@ function describeCaller({ name, roles, may }: HttpExchange['caller']): HttpAnswe
 
 /** Describes the session. Clears an expired cookie, which would otherwise get the browser's requests rejected. */
 function describeSession({ caller, request }: HttpExchange): HttpAnswer {
-  const answer = describeCaller(caller)
+  const hasPassword = caller.may('write:password') && caller.id !== OPERATOR.sub
+  const answer = found({ ...(describeCaller(caller).body as object), hasPassword })
   const hasEnded = caller.name === 'guest' && request.headers.cookie !== undefined
   return hasEnded ? { ...answer, headers: { ...answer.headers, 'set-cookie': NO_SESSION_COOKIE } } : answer
 }
 
-async function logIn(sessions: Sessions, credentials: z.infer<typeof login>): Promise<HttpAnswer> {
+async function logIn(sessions: Sessions, credentials: Login): Promise<HttpAnswer> {
   const session = await ('link' in credentials
     ? sessions.logInByLink(credentials.link)
     : sessions.logIn(credentials.name, credentials.password))
@@ -121,7 +118,7 @@ async function logIn(sessions: Sessions, credentials: z.infer<typeof login>): Pr
   }
   const { token, caller } = session
   const answer = describeCaller(caller)
-  if (credentials.isBrowser === true) {
+  if (credentials.isBrowser) {
     return { ...answer, headers: { ...answer.headers, 'set-cookie': sessionCookie(token, SESSION_SECONDS) } }
   }
   return found({ ...(answer.body as object), token, expiresInSeconds: SESSION_SECONDS })

@@ -4,29 +4,33 @@ import type { HttpAnswer, HttpExchange } from '../../../runtime/http/routes.ts'
 import { type ByteRange, rangeOf } from '../files/byte-range.ts'
 import type { Desk } from '../files/desk.ts'
 import { openFile } from '../files/file-reader.ts'
-import { resourceOf } from '../files/resource-id.ts'
 import { refusal, refused } from './answers.ts'
 import { attachment } from './disposition.ts'
 import { LAST_TIME_MS } from './shown.ts'
-import { consistencyOf } from './request-options.ts'
+import { CONSISTENCY_HEADER, readLevelOf } from './request-options.ts'
+import type { WantedFile } from './wanted-file.ts'
 
 /** Streams a file, or a range of it, from its replicas. */
-export async function download(desk: Desk, exchange: HttpExchange): Promise<HttpAnswer | undefined> {
-  const { parameters, request, response } = exchange
-  const name = resourceOf(parameters['id']!)
-  if (name === undefined) return refused(404, 'there is no such file')
+export async function download(
+  desk: Desk,
+  { name, accepts }: WantedFile,
+  exchange: HttpExchange,
+): Promise<HttpAnswer | undefined> {
+  const { request, response } = exchange
   let plan: Plan = { status: 200, range: null }
   const opened = await openFile(
     desk,
     name,
     (file) => {
       plan = planFor(file, exchange)
-      return request.method === 'HEAD' ? null : plan.range
+      return request.method === 'HEAD' || !accepts(file) ? null : plan.range
     },
-    consistencyOf(exchange.query['consistency']),
+    readLevelOf(exchange.query['consistency']),
   )
   if ('status' in opened) return refusal(opened)
-  const { file, bytes } = opened
+  const { file, bytes, isUnconfirmed } = opened
+  if (!accepts(file)) return refused(404, 'there is no such file')
+  if (isUnconfirmed) response.setHeader(CONSISTENCY_HEADER, 'eventual')
   response.writeHead(plan.status, headersFor(file, plan))
   await pipeline(bytes, response)
   return undefined

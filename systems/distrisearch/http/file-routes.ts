@@ -20,7 +20,8 @@ import { shownFile, shownHit, shownNode } from './shown.ts'
 import type { Sessions } from '../access/sessions.ts'
 import { auditAs } from '../access/audit.ts'
 import { findFile } from '../files/lookup.ts'
-import { consistencyOf, BAD_CONSISTENCY, writeOptionsOf } from './request-options.ts'
+import { BAD_CONSISTENCY, CONSISTENCY_HEADER, readLevelOf, writeOptionsOf } from './request-options.ts'
+import { type WantedFile, wantedFile } from './wanted-file.ts'
 
 /** Short, because a user is waiting. */
 const TIMEOUT_MS = 10_000
@@ -44,20 +45,23 @@ export function fileRoutes(services: FileServices): readonly ServedRoute[] {
     serve: (exchange) => serve(exchange).catch(shownUnavailable),
   })
   /** A file that the caller may not read gets the same 404 as a missing one. */
-  const getFile = (path: string, serve: (desk: Desk, exchange: HttpExchange) => ReturnType<ServedRoute['serve']>) =>
+  const getFile = (
+    path: string,
+    serve: (wanted: WantedFile, exchange: HttpExchange) => ReturnType<ServedRoute['serve']>,
+  ) =>
     get(path, 'read:files', async (exchange) => {
-      if (consistencyOf(exchange.query['consistency']) === undefined) return refused(400, BAD_CONSISTENCY)
-      const name = resourceOf(exchange.parameters['id']!)
-      const isReadable = name !== undefined && (await folders.isReadable(name, exchange.caller))
-      return isReadable ? serve(desk, exchange) : refused(404, 'there is no such file')
+      if (readLevelOf(exchange.query['consistency']) === undefined) return refused(400, BAD_CONSISTENCY)
+      const wanted = await wantedFile(desk, exchange.parameters['id']!)
+      const isReadable = wanted !== undefined && (await folders.isReadable(wanted.name, exchange.caller))
+      return isReadable ? serve(wanted, exchange) : refused(404, 'there is no such file')
     })
   return [
     get('/api/search', 'read:files', (exchange) => search(services, exchange)),
-    getFile('/api/files/:id', describe),
-    getFile('/api/files/:id/download', async (_desk, exchange) => {
-      const { node, path } = resourceOf(exchange.parameters['id']!)!
+    getFile('/api/files/:id', (wanted, exchange) => describe(desk, wanted, exchange)),
+    getFile('/api/files/:id/download', async (wanted, exchange) => {
+      const { node, path } = wanted.name
       if (exchange.caller.may('read:private')) auditAs(exchange.response, `${node}/${path}`)
-      const answer = await download(desk, exchange)
+      const answer = await download(desk, wanted, exchange)
       if (answer === undefined && exchange.request.method === 'GET') metrics.count('downloads')
       return answer
     }),
@@ -97,13 +101,17 @@ async function search(
   return found({ hits: withoutScores, unanswered: [], isWhole, durationMs })
 }
 
-async function describe(desk: Desk, { parameters, caller, query }: HttpExchange): Promise<HttpAnswer> {
-  const name = resourceOf(parameters['id']!)
-  if (name === undefined) return refused(404, 'there is no such file')
-  const consistency = consistencyOf(query['consistency'])
-  const answer = await findFile(desk, name, consistency)
+async function describe(
+  desk: Desk,
+  { name, accepts }: WantedFile,
+  { caller, query, response }: HttpExchange,
+): Promise<HttpAnswer> {
+  const level = readLevelOf(query['consistency'])
+  const answer = await findFile(desk, name, level)
   if (answer.file === undefined) return refusal(answer)
-  if (!caller.may('read:nodes') || consistency === 'eventual') return found(shownFile(answer.file))
+  if (!accepts(answer.file)) return refused(404, 'there is no such file')
+  if (answer.isWhole === false) response.setHeader(CONSISTENCY_HEADER, 'eventual')
+  if (!caller.may('read:nodes') || level === 'eventual') return found(shownFile(answer.file))
   const { copies = [] } = await desk.ask({ type: 'FIND COPIES', ...name, path: answer.file.path })
   return found({ ...shownFile(answer.file), copies })
 }

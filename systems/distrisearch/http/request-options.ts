@@ -1,6 +1,7 @@
 import { CONSISTENCY_LEVELS, type Consistency } from '../../../nodes/distrisearch/messages/requests.ts'
 import type { HttpExchange } from '../../../runtime/http/routes.ts'
 import type { WriteOptions } from '../files/file-store.ts'
+import type { ReadLevel } from '../files/lookup.ts'
 
 export const BAD_CONSISTENCY = '"consistency" must be strong, quorum or eventual'
 
@@ -8,6 +9,14 @@ export const BAD_CONSISTENCY = '"consistency" must be strong, quorum or eventual
 export function consistencyOf(level: string | undefined): Consistency | undefined {
   return CONSISTENCY_LEVELS.find((one) => one === (level || 'quorum').toLowerCase())
 }
+
+/** Like `consistencyOf`, but a read that names no level also succeeds without a quorum. */
+export function readLevelOf(level: string | undefined): ReadLevel | undefined {
+  return level ? consistencyOf(level) : 'available'
+}
+
+/** Marks the answer to a read that had no quorum, with the value `eventual`. */
+export const CONSISTENCY_HEADER = 'petrel-consistency'
 
 /** The consistency level and the RFC 9110 preconditions of a write, or an error message. */
 export function writeOptionsOf({ query, request: { headers } }: HttpExchange): WriteOptions | string {

@@ -2,7 +2,8 @@ import type { FileName, FileVersion } from '../../../nodes/distrisearch/files/ve
 import type { FoundFile, SearchEvent, ShownNode } from '../../../nodes/distrisearch/messages/requests.ts'
 import { type Reliability, reliabilityOf } from '../../../nodes/distrisearch/roster/reliability.ts'
 import type { Millis } from '../../../sim/machine/machine.ts'
-import { fileId, resourceId } from '../files/resource-id.ts'
+import { fileId } from '../../../nodes/distrisearch/files/file-id.ts'
+import { resourceId } from '../files/resource-id.ts'
 import { extractionOf } from '../files/upload-id.ts'
 import { problemMessage } from '../extraction/extracted-text.ts'
 
@@ -42,7 +43,7 @@ export function shownFile(file: FileVersion): ShownFile {
 
 export interface ShownHit extends Pick<
   ShownFile,
-  'id' | 'node' | 'path' | 'type' | 'sizeBytes' | 'modified' | 'problem'
+  'id' | 'fileId' | 'node' | 'path' | 'type' | 'sizeBytes' | 'modified' | 'problem'
 > {
   readonly snippet: string
   readonly marked: FoundFile['marked']
@@ -53,6 +54,7 @@ export function shownHit(hit: FoundFile): ShownHit {
   const { node, path, type, sizeBytes, modifiedMs, snippet, marked, score } = hit
   return {
     id: resourceId(hit),
+    fileId: fileId(hit, hit.hash),
     node,
     path,
     type,

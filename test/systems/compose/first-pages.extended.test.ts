@@ -57,8 +57,8 @@ const PREPARATIONS: readonly (readonly [command: RegExp, preparations: readonly 
   ],
 ]
 
-/** The name of the node in this example is that of its author's computer. */
-const EXAMPLE_NODE = 'laptop-51f98648'
+/** The example downloads a watched file, which the test uploads instead. */
+const WATCHED_EXAMPLE = 'get n1/'
 
 async function startServer({ folder, environment }: Terminal, line: string, ready: RegExp): Promise<() => void> {
   const child = spawn('sh', ['-c', line], { cwd: folder, env: environment, detached: true })
@@ -104,7 +104,7 @@ test.runIf(RUNS_ALL).each(['raft-kv', 'dht-kv', 'distrisearch', 'coffee-shop', '
     for (const { code } of blocks) {
       let variables = ''
       for (const printed of code.split('\n').filter((line) => /^\w/.test(line) && !line.includes('petrel run'))) {
-        const line = printed.replace(EXAMPLE_NODE, 'uploads')
+        const line = printed.replace(WATCHED_EXAMPLE, 'get uploads/')
         const [, preparations = []] = PREPARATIONS.find(([command]) => command.test(printed)) ?? []
         for (const preparation of preparations) await run(preparation)
         await run(line, variables)

@@ -1,16 +1,19 @@
+import { EventEmitter } from 'node:events'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { AuditLog } from '../../../../systems/distrisearch/auth/audit-log.ts'
 import { RateLimiter } from '../../../../systems/distrisearch/auth/rate-limiter.ts'
 import { takeToken, type TokenBucket } from '../../../../systems/distrisearch/auth/token-bucket.ts'
+import { searchEdge } from '../../../../systems/distrisearch/edge.ts'
+import { defaultSearchParameters, searchParametersSchema } from '../../../../systems/distrisearch/parameters.ts'
 import { silentLog } from '../../../../runtime/log/log.ts'
 import { temporaryFolder } from '../../../support/temp-folder.ts'
 
 test('the audit log writes one file per day, keeps 90 days and leaves other files alone', async () => {
   const folder = temporaryFolder({ '2026-02-01.jsonl': 'old', '2026-02-02.jsonl': 'kept', 'notes.txt': 'mine' })
   let nowMs = Date.parse('2026-05-02T23:59:59.999Z')
-  const log = new AuditLog(folder, silentLog, () => nowMs)
+  const log = new AuditLog(folder, 90, silentLog, () => nowMs)
   const entry = { user_id: 'a\n"b"', action: 'PUT', resource: 'x'.repeat(5_000), ip_address: '::1', result: 'done 200' }
   log.write(entry)
   nowMs++
@@ -24,6 +27,24 @@ test('the audit log writes one file per day, keeps 90 days and leaves other file
     expect.objectContaining({ user_id: 'second' }),
   ])
   expect(statSync(join(folder, '2026-05-03.jsonl')).mode & 0o077).toBe(0)
+})
+
+test.each([
+  [7, false],
+  [undefined, true],
+])('with AUDIT_RETENTION_DAYS %s, a log of 30 days ago is kept: %s', async (days, isKept) => {
+  const old = `${new Date(Date.now() - 30 * 86_400_000).toISOString().slice(0, 10)}.jsonl`
+  const dataDirectory = temporaryFolder({ [`audit/${old}`]: '' })
+  const parameters = searchParametersSchema.parse({ ...defaultSearchParameters, AUDIT_RETENTION_DAYS: days })
+  const keyFile = join(dataDirectory, 'access.key')
+  const edge = searchEdge(parameters, { dataDirectory, role: 'hybrid', log: silentLog, url: 'http://n1', keyFile })
+  const response = new EventEmitter()
+  const route = edge.routes.find(({ method }) => method === 'DELETE')!
+  await edge.admit!({ method: 'DELETE', headers: {}, socket: {} } as never, route, response as never)
+  response.emit('close')
+  await edge.services!['sessions']!.stop()
+  const files = readdirSync(join(dataDirectory, 'audit'))
+  expect([files.includes(old), files.length]).toEqual([isKept, isKept ? 2 : 1])
 })
 
 test('a token bucket allows a burst and then refills at a steady rate', () => {

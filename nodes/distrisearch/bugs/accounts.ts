@@ -1,0 +1,13 @@
+import { SERVED_IN_OUTAGE } from '../properties/served-in-outage.ts'
+import type { SearchBug } from './bug.ts'
+
+/** Bugs in where a cluster keeps its access records. */
+export const accountBugs: readonly SearchBug[] = [
+  {
+    id: 'accounts-like-files',
+    about: 'Accounts have only as many replicas as files, so two failures of five can lock a user out',
+    violates: SERVED_IN_OUTAGE,
+    rarity: 'common',
+    rules: { widensAccessRecords: false },
+  },
+]
