@@ -7,14 +7,14 @@ const HASH_BYTES = 32
 /** The memory limit for scrypt. It leaves room to verify hashes made with a higher cost. */
 const MAX_MEMORY_BYTES = 256 * 1024 * 1024
 
-const MIN_LENGTH = 8
+export const MIN_PASSWORD_LENGTH = 8
 const MAX_LENGTH = 1_024
 
 /** Returns why a new password is unacceptable, or undefined. */
 export function passwordProblem(password: string): string | undefined {
   const { length } = [...password]
-  return length < MIN_LENGTH || length > MAX_LENGTH
-    ? `a password must have ${MIN_LENGTH} to ${MAX_LENGTH} characters`
+  return length < MIN_PASSWORD_LENGTH || length > MAX_LENGTH
+    ? `a password must have ${MIN_PASSWORD_LENGTH} to ${MAX_LENGTH} characters`
     : undefined
 }
 

@@ -1,3 +1,5 @@
+import { MIN_PASSWORD_LENGTH } from '../auth/passwords.ts'
+
 const SIZES = [
   ['', 'Any size'],
   ['-100000', 'Up to 100 kB'],
@@ -8,12 +10,25 @@ const SIZES = [
 
 const options = SIZES.map(([value, words]) => `<option value="${value}">${words}</option>`).join('')
 
+function newPasswordFields(form: string, label: string): string {
+  return `<label>${label} (at least ${MIN_PASSWORD_LENGTH} characters) <input id="${form}-new" type="password" autocomplete="new-password" required></label>
+<label>Repeat the password <input id="${form}-repeated" type="password" autocomplete="new-password" required></label>`
+}
+
+function dialogEnd(form: string, action: string): string {
+  return `<p id="${form}-problem" class="failed" role="alert"></p>
+<div class="buttons"><button id="${form}-cancel" type="button">Cancel</button><button id="${form}-submit">${action}</button></div>`
+}
+
 export const BODY = `
 <header><h1><a href="/">DistriSearch</a></h1><a id="state" class="for-users" href="#ring">…</a>
-<div id="session"><span id="who" class="muted"></span><button id="log-out" class="quiet" type="button" hidden>Log out</button></div></header>
+<div id="session"><span id="who" class="muted"></span><button id="open-password" class="quiet" type="button" hidden>Change password</button><button id="open-user" class="quiet" type="button" hidden>Add a user</button><button id="log-out" class="quiet" type="button" hidden>Log out</button></div></header>
+<p id="account-news" role="status" hidden></p>
 <form id="login" hidden><label>Name <input id="login-name" autocomplete="username" autocapitalize="off" spellcheck="false" maxlength="64"></label>
 <label>Password <input id="login-password" type="password" autocomplete="current-password"></label><button>Log in</button>
-<p id="login-problem" class="failed" role="alert"></p></form>
+<p id="login-problem" class="failed" role="alert"></p>
+<p id="login-help" class="muted">No account yet? Ask an administrator for one. If you run this cluster, go to the folder where you set it up, run
+<code>npx petrel client distrisearch login</code> and open the link that it prints.</p></form>
 <main>
 <form id="search" role="search">
 <div class="bar"><input id="words" type="search" aria-label="Search files by their words" aria-keyshortcuts="/"
@@ -49,5 +64,15 @@ export const BODY = `
 <dialog id="question" aria-labelledby="question-title" aria-describedby="warning"><h2 id="question-title">Delete <span id="doomed"></span>?</h2>
 <p id="warning"></p><p id="undeleted" class="failed" role="alert"></p>
 <div class="buttons"><button id="keep" type="button">Keep it</button><button id="delete" class="danger" type="button">Delete</button></div></dialog>
+<dialog id="password-dialog" aria-labelledby="password-title"><form id="password-form"><h2 id="password-title">Change your password</h2>
+<p class="muted">This logs you out everywhere else.</p><input id="own-name" autocomplete="username" hidden>
+<label>Current password <input id="current-password" type="password" autocomplete="current-password" required></label>
+${newPasswordFields('password', 'New password')}
+${dialogEnd('password', 'Change password')}</form></dialog>
+<dialog id="user-dialog" aria-labelledby="user-title"><form id="user-form"><h2 id="user-title">Add a user</h2>
+<label>Name <input id="user-name" autocomplete="off" autocapitalize="off" spellcheck="false" maxlength="64" required></label>
+${newPasswordFields('user', 'Password')}
+<label>Role <select id="user-role"><option value="user">User: reads and changes all files</option><option value="admin">Administrator: also manages users</option></select></label>
+${dialogEnd('user', 'Add user')}</form></dialog>
 <noscript>This page requires JavaScript.</noscript>
 `

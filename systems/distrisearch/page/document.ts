@@ -1,4 +1,5 @@
 import { embeddedPage } from '../../../runtime/http/embedded-page.ts'
+import { AccountView } from './account-view.ts'
 import { BODY } from './body.ts'
 import { ChosenFiles } from './chosen-files.ts'
 import { HitList } from './hit-list.ts'
@@ -10,7 +11,17 @@ import { PageTools } from './tools.ts'
 import { Transfer } from './transfer.ts'
 import { UploadsView } from './uploads-view.ts'
 
-const CLASSES = [PageTools, SessionView, HitList, SearchView, NodesView, ChosenFiles, Transfer, UploadsView]
+const CLASSES = [
+  PageTools,
+  SessionView,
+  AccountView,
+  HitList,
+  SearchView,
+  NodesView,
+  ChosenFiles,
+  Transfer,
+  UploadsView,
+]
 
 /** A node's web interface: search, files, uploads and node status. */
 export const searchPage = embeddedPage({
@@ -20,10 +31,11 @@ export const searchPage = embeddedPage({
   script: `'use strict'
 ${CLASSES.map(String).join('\n')}
 const tools = new PageTools(document, window)
-new SessionView(tools).begin().then((isUser) => {
+new SessionView(tools).begin().then((session) => {
   const hits = new HitList(tools)
   const search = new SearchView(tools, hits)
-  if (!isUser) return
+  if (session.isGuest) return
+  new AccountView(tools, session)
   new NodesView(tools, search, hits)
   new UploadsView(tools, Transfer, ChosenFiles)
 })

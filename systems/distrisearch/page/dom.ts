@@ -26,6 +26,8 @@ export interface PageElement {
   addEventListener(type: string, listener: (event: PageEvent) => void): void
   focus(options?: { readonly preventScroll: boolean }): void
   click(): void
+  /** Only on forms. */
+  reset(): void
   showModal(): void
   close(): void
 }

@@ -1,8 +1,11 @@
 import type { PageTools, Refusal } from './tools.ts'
 
-interface Session {
+export interface Session {
   readonly name: string
+  readonly roles: readonly string[]
   readonly isGuest: boolean
+  /** False for guests and after a login by link. */
+  readonly hasPassword: boolean
 }
 
 /** The login form and the current user. The session is in a cookie that scripts cannot read. */
@@ -18,22 +21,22 @@ export class SessionView {
     tools.element('log-out').addEventListener('click', () => void this.logOut())
   }
 
-  /** Loads the session. Returns false for guests, who can only search and download. */
-  async begin(): Promise<boolean> {
+  /** Loads the session. Guests can only search and download. */
+  async begin(): Promise<Session> {
     await this.useLink()
     let session: Session
     try {
       session = (await this.tools.ask('/api/auth/session')) as Session
     } catch {
       // The other views report an unresponsive node and retry.
-      return true
+      return { name: '', roles: [], isGuest: false, hasPassword: false }
     }
     const { name, isGuest } = session
     this.tools.page.body.className = isGuest ? 'guest' : ''
     this.tools.element('login').hidden = !isGuest
     this.tools.element('log-out').hidden = isGuest || name === ''
     this.tools.element('who').textContent = isGuest ? 'Not logged in: public files only' : name
-    return !isGuest
+    return session
   }
 
   /** Logs in with a token in the URL, first removing it so that it is not copied or kept in the history. */
@@ -61,8 +64,13 @@ export class SessionView {
   }
 
   async logOut(): Promise<void> {
-    await this.send('logout').catch(() => undefined)
-    this.tools.window.location.reload()
+    try {
+      await this.send('logout')
+      this.tools.window.location.reload()
+    } catch (error) {
+      this.tools.element('account-news').className = 'failed'
+      this.tools.tell('account-news', `You may still be logged in: ${(error as Refusal).message}.`)
+    }
   }
 
   send(what: 'login' | 'logout', body?: object): Promise<unknown> {

@@ -9,7 +9,10 @@ body { margin: 0 auto; max-width: 80rem; padding: .8rem 1.2rem 3rem; background:
 p, ul, ol, dl, dd { margin: 0; padding: 0; list-style: none } h1 { font-size: 1.2rem; margin: 0 } h2 { font-size: 1rem; margin: 0 }
 h1 a, #state { display: inline-flex; align-items: center; min-height: 44px; color: inherit; text-decoration: none }
 header { display: flex; flex-wrap: wrap; justify-content: space-between; gap: 0 1.2rem }
-#session { display: flex; align-items: center; gap: .5rem } #login:not([hidden]) { display: flex; flex-wrap: wrap; align-items: end; gap: .5rem; margin-bottom: 1rem }
+#session { display: flex; flex-wrap: wrap; align-items: center } #who { margin-right: .5rem; overflow-wrap: anywhere } #session button { padding: .3rem .5rem }
+#login p { flex-basis: 100% } #login p:empty { margin-top: -.5rem } #account-news { margin-bottom: .6rem; overflow-wrap: anywhere } code { color: var(--ink); font-size: .93em; display: inline-block }
+@media (max-width: 40rem) { #login label { flex-basis: 100% } #session { font-size: .9em } #session button { padding: .3rem .35rem } }
+ #login:not([hidden]) { display: flex; flex-wrap: wrap; align-items: end; gap: .5rem; margin-bottom: 1rem }
 .guest .for-users, .guest #state, .guest #hits .danger { display: none }
 a { color: var(--link) } .muted { color: var(--muted) } .well, #state.well { color: var(--well) } .failed, #state.failed { color: var(--silent) }
 main { display: grid; gap: 1rem 2.5rem; grid-template-columns: minmax(0, 1fr) }
@@ -52,6 +55,7 @@ th a { display: inline-flex; align-items: center; min-height: 44px } .badge { co
 #veil { position: fixed; inset: 0; display: grid; place-items: center; background: var(--paper); opacity: .94; border: 3px dashed var(--link);
   font-size: 1.3rem; pointer-events: none; text-align: center }
 dialog { background: var(--paper); color: var(--ink); border: 1px solid var(--edge); border-radius: 8px; padding: 1.2rem; max-width: min(28rem, calc(100vw - 2rem)) }
+dialog:has(form) { width: 24rem } dialog label { margin-top: .6rem }
 dialog::backdrop { background: #0008 } dialog p { margin-top: .5rem } dialog .buttons { display: flex; justify-content: flex-end; gap: .5rem; margin-top: 1rem }
 .unseen { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
 [hidden] { display: none !important }
