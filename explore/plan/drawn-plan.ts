@@ -78,11 +78,11 @@ export function adjusted(scenario: Scenario, plan: RunPlan): RunPlan {
   return Object.assign(plan, scenario.adjustPlan?.(plan, plan.seed))
 }
 
-function recoveryStart(scenario: Scenario, settings: Settings): number {
+export function recoveryStart(scenario: Scenario, settings: Settings): number {
   return Math.round(settings.durationMs * scenario.calmAt)
 }
 
-function freshRecipe(scenario: Scenario, seed: number, settings: Settings, choice: PlanChoice): Recipe {
+export function freshRecipe(scenario: Scenario, seed: number, settings: Settings, choice: PlanChoice): Recipe {
   const { nodes, menu, changeMembers } = subjectOf(scenario, seed, settings)
   const random = independentStream(seed, 'network')
   // An empty list of fault kinds also turns off background loss and duplication.

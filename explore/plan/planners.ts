@@ -5,12 +5,22 @@ import { isLaterStrategy, STRATEGY_NAMES, type StrategyName } from '../strategie
 import { planAftermath } from './aftermath-plan.ts'
 import { withFinalActions } from './async/final-actions.ts'
 import { planFirstPass, planSecondPass, planThirdPass } from './async/search.ts'
-import { adjusted, planDrawnRun, type Planner, planQuietRun, type PlanRequest, planScript } from './drawn-plan.ts'
+import {
+  adjusted,
+  freshRecipe,
+  planDrawnRun,
+  type Planner,
+  planOf,
+  planQuietRun,
+  type PlanRequest,
+  planScript,
+} from './drawn-plan.ts'
 import { aimAtFailovers, hasFailovers } from './failover-plan.ts'
 import { aimedAtMessages } from './message-plan.ts'
 import { programsOf } from './programs.ts'
 import { withFewerRestarts } from './restarts.ts'
 import { sampleTraffic } from './sample-traffic.ts'
+import { withLossesBeforeSync } from './sends-before-sync.ts'
 import { aimAtSteps } from './step-plan.ts'
 import { subjectOf } from '../scenario/topology.ts'
 import { BROWSER_ROLE } from '../../sim/faults/tab-faults.ts'
@@ -26,6 +36,12 @@ type Planners = { readonly [Name in StrategyName]?: readonly Planner[] }
 const MOVES_AT_STEPS = [1, 1, 2] as const
 /** Protocols over datagrams mostly fail by the order of their messages, and less often at a single step. */
 const CHANCE_OF_SELECTING_TYPES = 0.8
+
+const withAimedPowerLosses: Planner = (request) => {
+  const { scenario, seed, settings, choice } = request
+  const recipe = freshRecipe(scenario, seed, settings, choice)
+  return planOf(scenario, { ...recipe, faults: withLossesBeforeSync(recipe.faults, request) }, settings)
+}
 
 const atMessageTypes: Planner = (request) => {
   const plan = aimedAtMessages(request.scenario, planQuietRun(request), request.choice.nemesis)
@@ -92,6 +108,7 @@ const PLANNERS: Readonly<Record<ScenarioKind, Planners>> = {
   script: { default: [planScript] },
   machines: {
     ...forGeneralStrategies(planDrawnRun),
+    default: [withAimedPowerLosses],
     messages: [atMessageTypes, planDrawnRun],
     aftermath: [afterRareEvent(planDrawnRun)],
     failovers: [atFailovers, planDrawnRun],
