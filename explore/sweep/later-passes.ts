@@ -47,6 +47,18 @@ export const MIN_RUNS_FOR_LATER_PASSES = 100
  */
 const SAMPLED_SEEDS = [1, 2, 3, 4, 5, 6, 7, 8]
 
+/** Enough runs to show whether operations succeed, which decides whether later passes follow. */
+const FIRST_ROUND_RUNS = 32
+
+/**
+ * How many seeds the first pass runs before the later ones get a turn. The passes alternate in a sweep of state
+ * machines that stops at its first failure, since any of them may be the quickest to find it.
+ */
+export function countFirstRoundRuns(scenario: Scenario, { bail, verify, settings }: SweepRequest): number {
+  const alternates = bail === true && verify !== true && kindOf(scenario, 1, settings) === 'machines'
+  return alternates ? FIRST_ROUND_RUNS : Infinity
+}
+
 export function countPassRuns({ share }: LaterPass, sweepRuns: number): number {
   return Math.ceil(share * sweepRuns)
 }

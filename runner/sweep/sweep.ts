@@ -7,7 +7,13 @@ import { aborted } from '../terminal/interruption.ts'
 import type { OpenRunner, Runner, TaskResults, Tasks } from './task.ts'
 import { directedSweep, type SweepRange } from './directed.ts'
 import { finiteSweep } from './finite.ts'
-import { chooseLaterPasses, countPassRuns, endsSweep, type LaterPass } from '../../explore/sweep/later-passes.ts'
+import {
+  chooseLaterPasses,
+  countFirstRoundRuns,
+  countPassRuns,
+  endsSweep,
+  type LaterPass,
+} from '../../explore/sweep/later-passes.ts'
 import { cutsSweepShort, followsNewFailure } from '../../explore/sweep/raw-failures.ts'
 import { isLaterStrategy } from '../../explore/strategies/names.ts'
 import { MIN_CONCLUSIVE_RUNS } from '../../explore/sweep/fault-evidence.ts'
@@ -26,7 +32,8 @@ export interface SweepJob {
   readonly signal: AbortSignal
   /** Called as parts come in. */
   readonly onProgress: (totals: () => SweepTotals, text?: string) => void
-  readonly onLaterPass?: (pass: LaterPass, range: SweepRange) => void
+  /** Called when a pass begins or continues, with the time that it has taken so far. The first pass is undefined. */
+  readonly onPass?: (pass: LaterPass | undefined, range: SweepRange, elapsedMs: number) => void
   /** Called at once with each new kind of failure, each confirmed finding, and an early lack of evidence. */
   readonly onFinding?: (text: string) => void
 }
@@ -69,43 +76,55 @@ export async function sweep(job: SweepJob): Promise<SweepPasses> {
     Math.ceil((job.scenario.search?.isFinite === true ? Infinity : job.range.runs) / MIN_RUNS_PER_WORKER),
   )
   try {
-    const first = await runPass(job, runner)
-    return { ...first, later: await runLaterPasses(job, runner, first) }
+    return await runPasses(job, runner)
   } finally {
     await runner.close()
   }
 }
 
-async function runLaterPasses(job: SweepJob, runner: Runner, first: SweepPass): Promise<readonly FinishedPass[]> {
-  const { laterSeeds, range: own } = job
-  if (laterSeeds === undefined) return []
-  const finished: FinishedPass[] = []
-  let elapsedMs = first.wallMs
-  for (const pass of chooseLaterPasses(job.scenario, job.request, first.merge.totals())) {
-    const endSeed = laterSeeds.firstSeed + countPassRuns(pass, laterSeeds.runs)
-    const runs = Math.min(own.runs, endSeed - own.firstSeed)
-    if (runs <= 0 || job.signal.aborted) continue
-    const timeLimitMs = own.timeLimitMs === undefined ? undefined : Math.max(0, own.timeLimitMs - elapsedMs)
-    const range = { ...own, runs, timeLimitMs }
-    job.onLaterPass?.(pass, range)
-    const result = await runPass({ ...job, request: { ...job.request, strategy: pass.strategy }, range }, runner)
-    finished.push({ ...result, pass })
-    elapsedMs += result.wallMs
-    if (endsSweep(result.merge.part(), job.request)) break
+/** Runs the passes in rounds. Each pass continues with its next seeds, so its totals do not depend on the rounds. */
+async function runPasses(job: SweepJob, runner: Runner): Promise<SweepPasses> {
+  const deadlineMs = performance.now() + (job.range.timeLimitMs ?? Infinity)
+  const first = new SweepDriver(job, runner, deadlineMs)
+  const later = new Map<LaterPass, SweepDriver>()
+  const { laterSeeds, scenario, request, range, signal } = job
+  const mayAlternate = laterSeeds !== undefined && range.shard === undefined
+  const finish = (passes: readonly LaterPass[]): SweepPasses => ({
+    ...first.result(),
+    later: passes.flatMap((pass) => (later.has(pass) ? [{ ...later.get(pass)!.result(), pass }] : [])),
+  })
+  for (let roundRuns = mayAlternate ? countFirstRoundRuns(scenario, request) : Infinity; ; roundRuns *= 2) {
+    await first.drive(roundRuns)
+    const passes = laterSeeds === undefined ? [] : chooseLaterPasses(scenario, request, first.merge.totals())
+    for (const [index, pass] of passes.entries()) {
+      const passJob = laterJobOf(job, pass)
+      if (passJob.range.runs <= 0 || signal.aborted) continue
+      const driver = later.get(pass) ?? new SweepDriver(passJob, runner, deadlineMs, pass)
+      later.set(pass, driver)
+      await driver.drive(countPassRuns(pass, roundRuns))
+      if (endsSweep(driver.merge.part(), request)) return finish(passes.slice(0, index + 1))
+    }
+    if (roundRuns >= range.runs || first.isStopped() || endsSweep(first.merge.part(), request)) return finish(passes)
   }
-  return finished
 }
 
-async function runPass(job: SweepJob, runner: Runner): Promise<SweepPass> {
-  const startedMs = performance.now()
-  const merge = await new SweepDriver(job, runner).drive()
-  return { merge, wallMs: Math.round(performance.now() - startedMs) }
+function laterJobOf(job: SweepJob, pass: LaterPass): SweepJob {
+  const { range, request } = job
+  const { firstSeed, runs } = job.laterSeeds!
+  const endSeed = firstSeed + countPassRuns(pass, runs)
+  return {
+    ...job,
+    request: { ...request, strategy: pass.strategy },
+    range: { ...range, runs: Math.min(range.runs, endSeed - range.firstSeed) },
+  }
 }
 
 class SweepDriver {
   private readonly job: SweepJob
   private readonly runner: Runner
-  private readonly merge: SweepMerge
+  private readonly pass: LaterPass | undefined
+  readonly merge: SweepMerge
+  private wallMs = 0
   /** Parts that arrived out of order, indexed by first seed. */
   private readonly early = new Map<number, { readonly part: SweepPart; readonly nextSeed: number }>()
   private readonly announced = new Set<string>()
@@ -113,6 +132,7 @@ class SweepDriver {
   /** The coverage of this epoch's runs, in seed order. */
   private readonly shown: Shown[] = []
   private readonly endSeed: number
+  private roundEndSeed = 0
   private epochEndSeed = 0
   private readonly deadlineMs: number
   private taskRuns = 1
@@ -123,55 +143,63 @@ class SweepDriver {
   /** Aborted when the grace period after the time limit expires. */
   private readonly late = new AbortController()
 
-  constructor(job: SweepJob, runner: Runner) {
+  constructor(job: SweepJob, runner: Runner, deadlineMs: number, pass?: LaterPass) {
     const { range, request, scenario } = job
     this.job = job
     this.runner = runner
+    this.pass = pass
     this.merge = new SweepMerge(scenario, request.settings, request.nemesis)
     this.nextSeed = range.firstSeed
     this.mergedSeed = range.firstSeed
     this.endSeed = Math.min(range.firstSeed + range.runs, Number.MAX_SAFE_INTEGER + 1)
     if (request.verify === true) this.taskRuns = Math.min(FIRST_VERIFIED_TASK_RUNS, range.runs)
     this.taskRuns = runner.taskRuns ?? this.taskRuns
-    this.deadlineMs = performance.now() + (range.timeLimitMs ?? Infinity)
+    this.deadlineMs = deadlineMs
   }
 
-  /** A guided search learns between epochs; any other sweep is one epoch. */
-  async drive(): Promise<SweepMerge> {
-    const { range, request } = this.job
+  result(): SweepPass {
+    return { merge: this.merge, wallMs: Math.round(this.wallMs) }
+  }
+
+  isStopped(): boolean {
+    return this.over() || performance.now() >= this.deadlineMs
+  }
+
+  /** Continues until the pass has made this many runs, or all of its own. */
+  async drive(totalRuns: number): Promise<void> {
+    const { range, request, onPass } = this.job
+    const startedMs = performance.now()
+    const leftMs = Math.max(0, this.deadlineMs - startedMs)
+    onPass?.(this.pass, { ...range, timeLimitMs: range.timeLimitMs && this.wallMs + leftMs }, this.wallMs)
+    this.roundEndSeed = Math.min(this.endSeed, range.firstSeed + totalRuns)
     const toEndMs = request.verify === true ? 2 * VERIFIED_TASK_MS : TO_END_MS
     const waits = range.timeLimitMs === undefined || this.runner.taskRuns !== undefined
-    const timer = waits ? undefined : setTimeout(() => this.late.abort(), range.timeLimitMs! + toEndMs)
+    const timer = waits ? undefined : setTimeout(() => this.late.abort(), leftMs + toEndMs)
     // The job's signal outlives this sweep, so the listener on it must be removed.
     const ended = new AbortController()
     const stopSignals = [this.job.signal, this.bailed.signal, this.late.signal]
     const stopped = Promise.race(stopSignals.map((signal) => aborted(signal, ended.signal)))
     try {
-      return await this.driveOn(stopped)
+      await this.driveOn(stopped)
     } finally {
+      this.wallMs += performance.now() - startedMs
       clearTimeout(timer)
       ended.abort()
     }
   }
 
-  private async driveOn(stopped: Promise<void>): Promise<SweepMerge> {
+  /** A guided search learns between epochs; in any other sweep, a round is one epoch. */
+  private async driveOn(stopped: Promise<void>): Promise<void> {
     const guided = this.job.request.strategy === 'guided'
-    if (this.job.scenario.search?.isFinite === true) {
-      await this.finish()
-      return this.merge
-    }
-    if (this.job.scenario.search !== undefined) {
-      await Promise.race([this.direct(), stopped])
-      return this.merge
-    }
+    if (this.job.scenario.search?.isFinite === true) return await this.finish()
+    if (this.job.scenario.search !== undefined) return await Promise.race([this.direct(), stopped])
     do {
-      this.epochEndSeed = guided ? Math.min(this.endSeed, this.nextSeed + EPOCH_RUNS) : this.endSeed
+      this.epochEndSeed = guided ? Math.min(this.roundEndSeed, this.nextSeed + EPOCH_RUNS) : this.roundEndSeed
       const lanes = Array.from({ length: this.runner.parallel }, () => this.lane())
       await Promise.race([Promise.all(lanes), stopped])
       if (this.job.signal.aborted) this.announceInterruption()
       this.knowledge.learn(this.shown.splice(0))
-    } while (this.goesOn(this.endSeed))
-    return this.merge
+    } while (this.goesOn(this.roundEndSeed))
   }
 
   /** Results are merged in seed order, so the first unmerged seed is the one that has been running longest. */
@@ -206,13 +234,13 @@ class SweepDriver {
     const continues = (part: SweepPart | undefined): boolean => {
       if (part !== undefined) this.announceFailures(part)
       if (job.request.bail === true && part?.failures.length) this.bailed.abort()
-      return !this.over() && performance.now() < this.deadlineMs
+      return !this.isStopped()
     }
     return directedSweep({ ...job, parallel: this.runner.parallel, run, continues }, merge)
   }
 
   private goesOn(endSeed: number): boolean {
-    return !this.over() && this.nextSeed < endSeed && performance.now() < this.deadlineMs
+    return !this.isStopped() && this.nextSeed < endSeed
   }
 
   private async lane(): Promise<void> {
@@ -312,7 +340,7 @@ class SweepDriver {
     const wanted = Math.round((this.job.request.verify === true ? VERIFIED_TASK_MS : TASK_MS) / msPerRun)
     // Grow by at most a factor of two, since a worker's first runs are slow. Shrink near the end to keep all workers
     // busy.
-    const share = Math.ceil((this.endSeed - this.nextSeed) / (this.runner.parallel * 2))
+    const share = Math.ceil((this.roundEndSeed - this.nextSeed) / (this.runner.parallel * 2))
     this.taskRuns = Math.max(1, Math.min(wanted, this.taskRuns * 2, share, MAX_RUNS_PER_TASK))
   }
 }
