@@ -67,7 +67,7 @@ export const UP_RULES: OptionRules = {
     ofStoreWithBackups('dht-kv', [...STORE_UP, ...RING]),
     ofSystem('distrisearch', [...STORE_UP, ...RING, ...flags('--folder --tls-cert --tls-key --restore')]),
     ...ofPipelines(UP),
-    ofScenario([...UP, ...flags('--nodes --base-port --bug')]),
+    ofScenario([...UP, ...flags('--nodes --base-port --bug --record')]),
   ],
 }
 
@@ -102,7 +102,7 @@ export const NODE_RULES: OptionRules = {
     ...ofRingNodes('dht-kv', []),
     ...ofRingNodes('distrisearch', flags('--client-listen --tls-cert --tls-key --folder --role')),
     ...pipelines.map(({ name }) => ofSystem(name, flags('--directory --metrics --broker --broker-file --containers'))),
-    ofScenario(['--metrics']),
+    ofScenario(['--metrics', '--record']),
   ],
   exceptions: [
     {

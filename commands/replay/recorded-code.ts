@@ -6,6 +6,7 @@ import { loadSystems } from '../../systems/index.ts'
 import type { AnySystem, OpenNodeConfiguration, ServerConfiguration } from '../../systems/cluster/system/system.ts'
 import type { RecordedCode } from '../../runtime/recording/replay/replay-node.ts'
 import type { RecordedMachine, ReplayRecordingOptions } from '../../runtime/recording/replay/replay-recording.ts'
+import { isOfScenarioCluster, recordedClusterServer } from '../cluster/scenario/recorded.ts'
 
 /** Recreates the machines of a recording from the user's module, or from the bundled systems. */
 export async function recordedCode(file: string | undefined): Promise<(recorded: RecordedMachine) => RecordedCode> {
@@ -21,7 +22,7 @@ export async function recordedCode(file: string | undefined): Promise<(recorded:
   )
 }
 
-/** Like `recordedCode`, but also handles `petrel chaos` recordings and returns the user's file for the code hash. */
+/** Like `recordedCode`, but also handles recordings of scenarios, and returns the user's file for the code hash. */
 export async function recordedMachines(
   file: string | undefined,
   config: string | undefined,
@@ -35,8 +36,12 @@ export async function recordedMachines(
     return loaded
   }
   return {
-    codeOf: (recorded) => (isOfChaos(recorded) ? recordedServer(catalogue(), recorded) : codeOf(recorded)),
-    codeFile: (recorded) => (isOfChaos(recorded) ? recordedConfig(catalogue(), recorded) : undefined),
+    codeOf: (recorded) => {
+      if (isOfChaos(recorded)) return recordedServer(catalogue(), recorded)
+      return isOfScenarioCluster(recorded) ? recordedClusterServer(catalogue(), recorded) : codeOf(recorded)
+    },
+    codeFile: (recorded) =>
+      isOfChaos(recorded) || isOfScenarioCluster(recorded) ? recordedConfig(catalogue(), recorded) : undefined,
   }
 }
 

@@ -40,7 +40,7 @@ export function tapFor(
 }
 
 /** Creates the folder up front, so that a bad path fails at startup rather than later in the log. */
-function folderFor(record: string): string {
+export function folderFor(record: string): string {
   try {
     makeFolder(record)
   } catch (error) {

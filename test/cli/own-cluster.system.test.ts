@@ -31,10 +31,10 @@ const configOf = (isOpen: boolean, clientsArePeers: boolean): string => `
     operation: () => ({ amount: 1 }), properties: [],
   })] })`
 
-async function up({ isOpen = false, clientsArePeers = false }) {
+async function up({ isOpen = false, clientsArePeers = false, flags = [] as string[] }) {
   const folder = temporaryFolder({ 'petrel.config.ts': configOf(isOpen, clientsArePeers) })
   const [port] = await reservePorts(2)
-  const cluster = running(['up', 'sum', '--base-port', String(port)], folder)
+  const cluster = running(['up', 'sum', '--base-port', String(port), ...flags], folder)
   await cluster.says(/n1 +is up.*\n/)
   return { cluster, petrel: (line: string) => petrelInProcess(folder, line.split(' ')) }
 }
@@ -69,4 +69,18 @@ test('a request that is not open gets a warning at the start, and when it is dro
 test('clients that are peers need no open messages', async () => {
   const { petrel } = await up({ clientsArePeers: true })
   expect((await petrel('client sum {"amount":2}')).stdout).toBe('2\n')
+})
+
+test('petrel up --record records a scenario across a restart, and petrel replay repeats it', async () => {
+  const { cluster, petrel } = await up({ isOpen: true, flags: ['--record', 'recording'] })
+  expect((await petrel('client sum {"amount":2}')).stdout).toBe('2\n')
+  process.kill(processesIn(cluster.text()).get('n1')!, 'SIGKILL')
+  await cluster.says(/starts again[^]*is up/)
+  expect((await petrel('client sum {"amount":3}')).stdout).toBe('5\n')
+  cluster.signal('SIGINT')
+  expect(await cluster.closed).toBe(0)
+  expect(await petrel('replay recording')).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/NO DIVERGENCE: \d+ events of 2 incarnations/),
+  })
 })

@@ -10,6 +10,14 @@ import { refuseAsyncNodes } from '../../../explore/scenario/async-nodes.ts'
 
 /** Loads one of the user's scenarios, to run its machines on sockets. */
 export async function findOwnScenario(name: string, config: string | undefined): Promise<Scenario> {
+  return (await loadOwnScenario(name, config)).scenario
+}
+
+/** Like `findOwnScenario`, but also returns the file that defines the scenario. */
+export async function loadOwnScenario(
+  name: string,
+  config: string | undefined,
+): Promise<{ readonly scenario: Scenario; readonly configPath: string }> {
   sendConsoleToStderr()
   const { configPath, defaults } = await loadCatalogue(config, [name])
   const own = configPath === undefined ? [] : defaults
@@ -19,5 +27,5 @@ export async function findOwnScenario(name: string, config: string | undefined):
   refuseAsyncNodes(scenario, 'sockets')
   if (scenario.scripted === true || programsOf(scenario, SEED, scenario.defaults).length > 0)
     throw new UsageError('not-machines', `${name} runs Node.js programs, not state machines. Start those with node.`)
-  return scenario
+  return { scenario, configPath: configPath! }
 }

@@ -8,7 +8,8 @@ import { jsonLog } from '../../../runtime/log/json-log.ts'
 import type { NodeOptions } from '../node.ts'
 import { exitCodeAfter, runNode } from '../run-node.ts'
 import { layoutFor, readCluster, realTopology, settingsOf } from './cluster-file.ts'
-import { findOwnScenario } from './find-scenario.ts'
+import { loadOwnScenario } from './find-scenario.ts'
+import { recordServer } from './recorded.ts'
 
 /** Runs one server of a user's scenario in this process. It logs JSON lines to standard error. */
 export async function scenarioNodeCommand(
@@ -16,7 +17,7 @@ export async function scenarioNodeCommand(
   id: string | undefined,
   options: NodeOptions & { readonly config?: string },
 ): Promise<number> {
-  const scenario = await findOwnScenario(name, options.config)
+  const { scenario, configPath } = await loadOwnScenario(name, options.config)
   const layout = layoutFor(scenario, options.directory)
   const cluster = readCluster(layout, scenario)
   const { protocol, nodes } = realTopology(scenario, settingsOf(scenario, cluster))
@@ -28,6 +29,9 @@ export async function scenarioNodeCommand(
       `Specify which ${name} server to run: ${servers.map((node) => node.id).join(', ')}.`,
     )
   const log = await jsonLog(spec.id)
+  const { record } = options
+  const onProblem = (message: string): void => log.error({ recording: record }, message)
+  const tap = record === undefined ? undefined : recordServer(record, { scenario, cluster, configPath, onProblem })
   const host: HostOptions = {
     self: spec.id,
     machine: spec.machine,
@@ -36,6 +40,7 @@ export async function scenarioNodeCommand(
     listen: [cluster.peers[spec.id]!],
     dataDirectory: dataDirectoryOf(layout, spec.id),
     ...(spec.disk && { firstDisk: spec.disk }),
+    ...(tap && { tap }),
     log,
     onNote: (note, detail) => log.info({ note, detail: plainJson(detail) }, note),
   }

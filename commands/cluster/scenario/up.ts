@@ -3,6 +3,7 @@ import { resolve } from 'node:path'
 import type { Layout } from '../../../systems/cluster/layout.ts'
 import { printable } from '../../../systems/cluster/printable.ts'
 import { ProcessCluster } from '../../../systems/cluster/process-cluster.ts'
+import { folderFor } from '../../../systems/cluster/server-wishes.ts'
 import { planAddresses } from '../../../systems/cluster/setup/plan-addresses.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { UsageError } from '../../../explore/usage-error.ts'
@@ -28,6 +29,7 @@ export async function scenarioUpCommand(name: string, options: Options): Promise
   const { bug, config, directory } = options
   const variants = [...(scenario.bugs ?? []), ...(scenario.controls ?? [])].map(({ id }) => id)
   if (bug !== undefined && !variants.includes(bug)) unknownName('planted bug', bug, variants, { owner: name })
+  if (options.record !== undefined) folderFor(options.record)
   const layout = layoutFor(scenario, directory)
   const { signal } = listenForInterruption()
   const { unlock } = await lockUp(layout, `Use it with petrel client ${name}`)
@@ -92,7 +94,10 @@ async function supervise(
     system: { name, membership: 'open' },
     servers,
     restarts: options.restart,
-    more: () => (options.config === undefined ? [] : ['--config', resolve(options.config)]),
+    more: () => [
+      ...(options.config === undefined ? [] : ['--config', resolve(options.config)]),
+      ...(options.record === undefined ? [] : ['--record', resolve(options.record)]),
+    ],
     onChange: (change) => {
       const words = changeWords(change)
       if (words !== undefined && !signal.aborted) tell(width, change.name, words)
