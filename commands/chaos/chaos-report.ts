@@ -72,7 +72,7 @@ function outcomeOf(scenario: Scenario, runs: readonly ChaosRun[], how: ChaosRepo
   const reason =
     runs.find(({ verdict }) => verdict === 'unknown')?.reason ??
     (medianOk < wanted
-      ? `no evidence: only ${medianOk} operations succeeded in the median run, but ${scenario.name} requires ${wanted}; ${how.interrupted ? 'the run was interrupted' : adviceFor(runs)}`
+      ? `no evidence: only ${medianOk} operations succeeded in the median run, but ${scenario.name} requires ${wanted}; ${how.interrupted ? 'the run was interrupted' : adviceFor(runs, how.settings.clients, scenario.defaults.clients)}`
       : missingFaultsReason(scenario, runs, how))
   const sum = (kind: 'ok' | 'fail' | 'info') => runs.reduce((total, { operations }) => total + operations[kind], 0)
   return {
@@ -102,12 +102,19 @@ function listMissingNotes({ faults }: Scenario, runs: readonly ChaosRun[]): read
   return runs.length >= MIN_CONCLUSIVE_RUNS ? neverWritten : neverWritten.filter((note) => note === faults.leads)
 }
 
-/** A system that answers most operations with a refusal is not short of time. */
-function adviceFor(runs: readonly ChaosRun[]): string {
-  const refusing = runs.filter(({ operations: { ok, fail, info } }) => fail > ok + info)
-  return 2 * refusing.length > runs.length
-    ? 'most operations were rejected: if clients conflict with each other, lower --clients'
-    : 'increase --duration or use a less busy host'
+/** A system that refuses most operations, or leaves them unanswered among many clients, is not short of time. */
+export function adviceFor(
+  runs: readonly Pick<ChaosRun, 'operations'>[],
+  clients: number,
+  simulatedClients: number,
+): string {
+  const isUsual = (holds: (operations: ChaosRun['operations']) => boolean): boolean =>
+    2 * runs.filter(({ operations }) => holds(operations)).length > runs.length
+  if (isUsual(({ ok, fail, info }) => fail > ok + info))
+    return 'most operations were rejected: if clients conflict with each other, lower --clients'
+  if (clients > simulatedClients && isUsual(({ ok, fail, info }) => fail + info > ok))
+    return `most operations of the ${clients} clients did not succeed: if they conflict with each other, try --clients ${simulatedClients} as in simulation, and keep that in real.clients`
+  return 'increase --duration or use a less busy host'
 }
 
 function failuresOf(scenario: Scenario, runs: readonly ChaosRun[], how: ChaosReport): readonly Failure[] {
