@@ -28,7 +28,11 @@ export function findRepairs(history: History, model: Model, violation: Violation
     const others = relevant.filter((operation) => operation !== suspect)
     for (const repair of proposeRepairs(suspect, history, model)) {
       const repaired = [...others, ...applyRepair(repair, suspect, relevant[0]!)]
-      if (check(repaired, STEPS_PER_TRY).verdict === 'ok') repairs.push(repair)
+      if (check(repaired, STEPS_PER_TRY).verdict !== 'ok') continue
+      // An operation whose own result is impossible, such as a compare-and-set on a value never written, was not lost.
+      const withoutEffect: Operation = { ...suspect, outcome: 'fail', observed: true }
+      if (repair.kind === 'lost' && check([...others, withoutEffect], STEPS_PER_TRY).verdict !== 'ok') continue
+      repairs.push(repair)
     }
   }
   return repairs
