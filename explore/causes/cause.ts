@@ -1,6 +1,7 @@
 import type { Fault } from '../../sim/faults/faults.ts'
 import { type ByTabFault, isTabFault } from '../../sim/faults/tab-faults.ts'
 import type { Random } from '../../sim/machine/machine.ts'
+import { isNoisy, withoutLuck } from '../../sim/network/network-options.ts'
 import { mixText } from '../../sim/random/mix.ts'
 import { independentStream } from '../../sim/random/random.ts'
 import { hex } from '../../sim/events/run-record.ts'
@@ -88,6 +89,7 @@ export function causeOf(
 ): Cause {
   const violation = result.violations[0]
   const all = new Set(plan.faults.map(adversityOf))
+  if (isNoisy(plan.network)) all.add('network')
   const present = Math.max(0, ...[...all].map((adversity) => ADVERSITIES.indexOf(adversity)))
   // Without clock faults in the plan, `clock` is the same as `network`.
   const others = ADVERSITIES.slice(0, present).filter((adversity) => adversity !== 'clock' || all.has('clock'))
@@ -133,11 +135,12 @@ function milderPlan(scenario: Scenario, plan: RunPlan, adversity: Adversity, ran
     return [random === undefined ? own : withJitter(own, random)]
   })
   const noisy = random !== undefined && adversity !== 'none' && random.chance(0.5)
+  const kept = adversity === 'none' ? withoutLuck(network) : network
   return {
     ...plan,
     faults,
     endMs: settings.durationMs,
-    network: noisy ? { ...network, loss: NOISE, duplication: NOISE } : network,
+    network: noisy ? { ...network, loss: NOISE, duplication: NOISE } : kept,
   }
 }
 

@@ -1,6 +1,6 @@
 import { type Fault, selectorOf } from '../../sim/faults/faults.ts'
 import type { NodeId, PlainData, Random } from '../../sim/machine/machine.ts'
-import { withoutLuck } from '../../sim/network/network-options.ts'
+import { isNoisy, withoutLuck } from '../../sim/network/network-options.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import type { RunPlan, RunResult } from '../result.ts'
 import type { PlannedOperation, Scenario } from '../scenario/scenario.ts'
@@ -123,8 +123,7 @@ const coverFaults: Move = (plan, { scenario, offer, random }) => {
 
 /** Turns off background loss, duplication and reordering. */
 const quietNetwork: Move = (plan) => {
-  const { loss, duplication, anyOrder } = plan.network
-  if (loss === 0 && duplication === 0 && anyOrder !== true) return undefined
+  if (!isNoisy(plan.network)) return undefined
   return { ...plan, network: withoutLuck(plan.network) }
 }
 

@@ -40,7 +40,7 @@ export function causeSentence({ adversity, answeredBy }: Cause): string {
     answeredBy === undefined
       ? ''
       : answeredBy.length === 0
-        ? '; the wrong response involved no other node'
+        ? '; the server responded without asking another node'
         : `; the wrong response followed ${answeredBy.join(', ')}`
   return `${NEEDS[adversity] ?? adversity}${made}`
 }

@@ -2,6 +2,7 @@ import type { Fault } from '../../sim/faults/faults.ts'
 import { operationCount } from '../../explore/result.ts'
 import { faultWords } from '../text/fault-words.ts'
 import { forkWords } from '../text/fork-words.ts'
+import { describeNetworkNoise } from '../text/network-words.ts'
 import type { Story } from './story.ts'
 import { columnsOf, glyphsOf, heading } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
@@ -20,19 +21,22 @@ export function faultSection(story: Story, style: Style): readonly string[] {
   return [
     heading(first, style),
     ...others,
+    ...describeNetworkNoise(plan, story.result).flatMap((words) => wrap(`    always ${words}`, columnsOf(style), 11)),
     ...faults.slice(0, MAX_FAULTS).flatMap((fault) => faultLines(fault, story, style)),
     ...more,
     ...(plan.forks ?? []).flatMap((fork) => wrap(`    forked ${forkWords(fork)}`, columnsOf(style), 11)),
   ]
 }
 
-function headLines({ plan, shrunk }: Story, style: Style): readonly string[] {
+function headLines({ plan, shrunk, result }: Story, style: Style): readonly string[] {
   const choices = plan?.faults.filter((fault) => fault.kind === 'choice' && fault.type !== 'fault').length ?? 0
   const faults = (plan?.faults.length ?? 0) - choices
   const scheduling = choices === 0 ? '' : `, ${plural(choices, 'scheduling choice')}`
+  const isUndisturbed = faults === 0 && describeNetworkNoise(plan, result).length === 0
+  const faultCount = isUndisturbed ? 'none' : `${count(faults)}${faults === 0 ? ' planned' : ''}`
   if (shrunk === undefined || plan === undefined) {
     return leftAndRight(
-      `  FAULTS   ${faults === 0 ? 'none' : count(faults)}${scheduling}`,
+      `  FAULTS   ${faultCount}${scheduling}`,
       plan?.scheduling === 'fixed' ? '' : '(not shrunk)',
       columnsOf(style),
     )
@@ -41,9 +45,10 @@ function headLines({ plan, shrunk }: Story, style: Style): readonly string[] {
   const effort = `(${shrunk.isCutShort === true ? 'shrinking stopped early' : 'shrunk'}: ${plural(shrunk.replays, 'replay')})`
   // A script test plans no faults or operations to compare with.
   if (plan.script !== undefined || (before.faults === 0 && before.operations === 0))
-    return leftAndRight(`  FAULTS   ${faults === 0 ? 'none' : count(faults)}${scheduling}`, effort, columnsOf(style))
-  const kept =
-    faults === 0 ? `none of ${count(before.faults)} needed` : `${count(faults)} of ${count(before.faults)} kept`
+    return leftAndRight(`  FAULTS   ${faultCount}${scheduling}`, effort, columnsOf(style))
+  const kept = isUndisturbed
+    ? `none of ${count(before.faults)} needed`
+    : `${count(faults)} of ${count(before.faults)} kept`
   const rest = `ops ${count(operationCount(shrunk.result))} of ${count(before.operations)}, nodes ${plan.settings.nodes} of ${before.nodes}`
   return leftAndRight(`  FAULTS   ${kept}${scheduling}, ${rest}`, effort, columnsOf(style))
 }

@@ -10,6 +10,7 @@ import { moment } from '../text/words.ts'
 import { causalGraph, causalPast, causeChain } from '../trace/causality.ts'
 import { isLeading, roleChange } from '../trace/roles.ts'
 import { happenedWords, noteWords, type Telling, tellingOf } from '../trace/row-words.ts'
+import { listValueCarriers } from '../trace/value-path.ts'
 
 /** One row: an event, and the other nodes that noted the same. */
 export interface KeyEvent {
@@ -27,12 +28,25 @@ interface Ties {
   readonly deciding: ReadonlySet<number>
   /** The event in which it was detected, and the nearest causes of that. */
   readonly chain: ReadonlySet<TraceEvent>
+  /** The messages that carried a value which a conflicting operation read. */
+  readonly carriers: ReadonlySet<TraceEvent>
   /** The distance of each event in its causal past. */
   readonly past: ReadonlyMap<number, number>
 }
 
 /** What an event scores for each tie. */
-const SCORES = { deciding: 8, chain: 5, subject: 3, end: 3, namedLink: 2, note: 2, newLeader: 2, loss: 2, namedNode: 1 }
+const SCORES = {
+  deciding: 8,
+  chain: 5,
+  carrier: 3,
+  subject: 3,
+  end: 3,
+  namedLink: 2,
+  note: 2,
+  newLeader: 2,
+  loss: 2,
+  namedNode: 1,
+}
 /** A note or a loss alone says too little for its row. */
 const MIN_SCORE = 3
 /** A message, what sent it, and one round trip before. */
@@ -53,7 +67,8 @@ export function listKeyEvents(
 ): readonly KeyEvent[] {
   const before = trace.events.filter(({ atUs }) => atUs > 0 && atUs / 1000 <= violation.atMs)
   const ties = findTies(trace, before, violation, explanation)
-  const isDirect = (event: TraceEvent): boolean => ties.deciding.has(event.number) || ties.chain.has(event)
+  const isDirect = (event: TraceEvent): boolean =>
+    ties.deciding.has(event.number) || ties.chain.has(event) || ties.carriers.has(event)
   // A lost message is in nobody's past, so its sending stands for it.
   const distanceOf = ({ kind, cause, number }: TraceEvent): number | undefined =>
     ties.past.get(kind === 'drop' ? cause : number)
@@ -100,11 +115,12 @@ function findTies(
     subjects,
     deciding: new Set([...marked, ...evidence.flatMap(listDecidingEvents)]),
     chain: new Set(chain),
+    carriers: new Set(listValueCarriers(trace, violation)),
     past: causalPast(graph, targets.length > 0 ? targets : before.slice(-1)),
   }
 }
 
-function scoreOf(event: TraceEvent, { nodes, subjects, deciding, chain }: Ties): number {
+function scoreOf(event: TraceEvent, { nodes, subjects, deciding, chain, carriers }: Ties): number {
   const details = event.notes.map(({ detail }) => detail)
   const role = roleChange(event)
   const isNewLeader = role !== undefined && isLeading(role)
@@ -116,6 +132,7 @@ function scoreOf(event: TraceEvent, { nodes, subjects, deciding, chain }: Ties):
   return (
     SCORES.deciding * Number(deciding.has(event.number)) +
     SCORES.chain * Number(chain.has(event)) +
+    SCORES.carrier * Number(carriers.has(event)) +
     SCORES.subject * Number(somePart([event.body, details], (part) => isSubject(part, subjects))) +
     SCORES.end * Number(event.kind === 'exit' || event.kind === 'crash') +
     SCORES.namedLink * Number(isOnNamedLink) +

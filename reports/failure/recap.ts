@@ -1,4 +1,5 @@
 import { faultWords } from '../text/fault-words.ts'
+import { describeNetworkNoise } from '../text/network-words.ts'
 import { colours, columnsOf, glyphsOf, heading, type Style } from '../text/style.ts'
 import { clip, safe, wrap } from '../text/text.ts'
 import { propertyLabel } from '../text/violation-words.ts'
@@ -67,15 +68,16 @@ function joinLines(text: string): string {
 
 function listFaults({ plan, result }: Story, style: Style): readonly string[] {
   const faults = [...(plan?.faults ?? [])].sort((a, b) => a.atMs - b.atMs)
+  const rows = [
+    ...describeNetworkNoise(plan, result).map((words) => `always ${words}`),
+    ...faults.map((fault) => `${moment(fault.atMs)}  ${faultWords(fault, glyphsOf(style).arrow)}`),
+  ]
   // Without any fault, the speed of the run's disks can be all that it took.
   const usesDisk = result?.trace?.events.some(({ kind }) => kind === 'synced') === true
-  if (plan !== undefined && faults.length === 0 && usesDisk)
+  if (plan !== undefined && rows.length === 0 && usesDisk)
     return [`  FAULTS   none; a disk sync takes ${plan.syncMs.map((ms) => duration(ms)).join(' to ')} in this run`]
-  if (plan !== undefined && faults.length === 0 && result?.trace?.asyncNodes !== undefined) return ['  FAULTS   none']
-  return faults.map((fault, index) => {
-    const title = index === 0 ? 'FAULTS' : ''
-    return `  ${title.padEnd(9)}${moment(fault.atMs)}  ${faultWords(fault, glyphsOf(style).arrow)}`
-  })
+  if (plan !== undefined && rows.length === 0 && result?.trace?.asyncNodes !== undefined) return ['  FAULTS   none']
+  return rows.map((row, index) => `  ${(index === 0 ? 'FAULTS' : '').padEnd(9)}${row}`)
 }
 
 /** The events that explain the most, in the rows that are left. */

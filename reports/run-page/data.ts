@@ -11,6 +11,7 @@ import { Numbering, timelineColumns } from '../timeline/data.ts'
 import type { TimelineFile } from '../timeline/data.ts'
 import { dataWords, inputWords, outcomeWords } from '../text/data.ts'
 import { faultWords } from '../text/fault-words.ts'
+import { describeNetworkNoise } from '../text/network-words.ts'
 import { violationMarker } from '../text/violation-words.ts'
 import { count, duration, moment, plural, seedText } from '../text/words.ts'
 import { isLeading, roleChange, roleGlyph, roleWords } from '../trace/roles.ts'
@@ -243,6 +244,12 @@ function whyOf(story: Story | undefined, { bakedIn, required, cause, faultsBefor
     events.flatMap(({ kind, fault, number }) => (kind === 'fault' && fault !== undefined ? [[fault, number]] : [])),
   )
   const faults = [...(plan?.faults ?? [])].sort((a, b) => a.atMs - b.atMs || a.id - b.id)
+  const noise = describeNetworkNoise(plan, result).map((words): FaultLine => ({
+    time: 'always',
+    words,
+    proof: '',
+    event: 0,
+  }))
   return {
     shape:
       violation === undefined
@@ -251,16 +258,18 @@ function whyOf(story: Story | undefined, { bakedIn, required, cause, faultsBefor
           ? violationMarker(violation)
           : violation.property,
     conflict: story === undefined ? [] : operationsInConflict(story).map((parts, index) => cardOf(story, parts, index)),
-    faults: faults.map((fault): FaultLine => {
-      const proven = required?.find((one) => one.fault === fault.id)
-      const proof = proven === undefined ? '' : `without it ${proven.pass} of ${proven.of} runs pass`
-      // A script test's fault has another id in the trace than in the plan.
-      const event =
-        (fault.kind === 'choice'
-          ? events.find(({ atUs }) => atUs >= Math.round(fault.atMs * 1000))?.number
-          : began.get(fault.id)) ?? 0
-      return { time: moment(fault.atMs), words: faultWords(fault, '→'), proof, event }
-    }),
+    faults: noise.concat(
+      faults.map((fault): FaultLine => {
+        const proven = required?.find((one) => one.fault === fault.id)
+        const proof = proven === undefined ? '' : `without it ${proven.pass} of ${proven.of} runs pass`
+        // A script test's fault has another id in the trace than in the plan.
+        const event =
+          (fault.kind === 'choice'
+            ? events.find(({ atUs }) => atUs >= Math.round(fault.atMs * 1000))?.number
+            : began.get(fault.id)) ?? 0
+        return { time: moment(fault.atMs), words: faultWords(fault, '→'), proof, event }
+      }),
+    ),
     faultsAbout:
       faultsBefore === undefined || faultsBefore < faults.length
         ? ''

@@ -3,6 +3,7 @@ import { type HistoryExplanation, listDecidingEvents } from '../../explore/expla
 import type { Trace, TraceEvent } from '../../sim/events/trace.ts'
 import { roleChange } from './roles.ts'
 import { type Slice, sliceOf, type SliceRow } from './slice.ts'
+import { listValueCarriers } from './value-path.ts'
 
 /** A slice for the terminal, and the number of rows that were left out of it. */
 export interface FoldedSlice extends Slice {
@@ -22,9 +23,10 @@ export function foldSlice(
     ? [explanation.missed]
     : (explanation?.supported ?? []).map((one) => one.evidence)
   const named = evidence.flatMap(listDecidingEvents)
-  const slice = sliceOf(trace, violation, undefined, named)
+  const carriers = listValueCarriers(trace, violation).map(({ number }) => number)
+  const slice = sliceOf(trace, violation, undefined, [...named, ...carriers])
   const hasCause = explanation?.supported.length === 1
-  const related = new Set([...named, ...(explanation?.related ?? [])])
+  const related = new Set([...named, ...carriers, ...(explanation?.related ?? [])])
   const quietUntil = violation.operations.length === 0 ? 0 : (trace.events.find(endsQuietStart)?.number ?? 0)
   const isUnrelated = ({ number }: TraceEvent): boolean => (hasCause ? !related.has(number) : number < quietUntil)
   const isFolded = ({ events, violated }: SliceRow): boolean =>

@@ -46,11 +46,30 @@ const WORDS: Readonly<Record<StepType, (name: string) => string>> = {
   connect: () => 'a connection',
   request: (name) => name,
   response: (name) => `the response to ${name}`,
-  message: (name) => (name === '' ? 'a message' : `the message "${name}"`),
+  message: messageWords,
   datagram: (name) => (name === '' ? 'a datagram' : `the datagram "${name}"`),
   write: () => 'a write to the disk',
   browser: (name) => name,
   action: (name) => `the action ${name}`,
+}
+
+/** A message without a name of its own is called after its first byte. Tokens contain such names. */
+const FIRST_BYTE = /^0x[\da-f]{1,2}$/
+/** What the first bytes of Redis's protocol stand for. */
+const REDIS_MESSAGES: Readonly<Record<string, string>> = {
+  '*': 'command or list',
+  '+': 'status',
+  '-': 'error',
+  ':': 'number',
+  $: 'string',
+}
+
+function messageWords(name: string): string {
+  if (!FIRST_BYTE.test(name)) return name === '' ? 'a message' : `the message "${name}"`
+  const character = String.fromCharCode(Number(name))
+  const inRedis = REDIS_MESSAGES[character]
+  if (inRedis === undefined) return `a message that begins with the byte ${name}`
+  return `a message that begins with "${character}" (a Redis ${inRedis})`
 }
 
 /** For example `the response to POST /orders`. */

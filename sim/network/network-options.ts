@@ -18,6 +18,11 @@ export interface NetworkOptions {
   readonly anyOrder?: boolean
 }
 
+/** Whether the network has random loss, duplication or `anyOrder`. */
+export function isNoisy({ loss, duplication, anyOrder }: NetworkOptions): boolean {
+  return loss > 0 || duplication > 0 || anyOrder === true
+}
+
 /** Turns off random loss, duplication and `anyOrder`, keeping latency and bandwidth. */
 export function withoutLuck({ latencyMs, zones, bytesPerSecond }: NetworkOptions): NetworkOptions {
   return {

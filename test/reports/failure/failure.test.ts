@@ -23,7 +23,8 @@ FAIL raft-kv --bug R23 > linearizable(x)          seed 0x5eed1f  run 117/500  si
 
   FAULTS   1 of 41 kept, ops 2 of 312, nodes 3 of 5                             (shrunk: 63 replays)
     1.200  partition {n1,c2} | {n2,n3,c1} for 1.4 s      required: without it 20/20 pass
-  NEEDS    5f3a9c01  network faults or pauses are enough; the wrong response involved no other node
+  NEEDS    5f3a9c01  network faults or pauses are enough; the server responded without asking
+           another node
 
   TRACE    19 rows of 91 events: causal past of T1, T2; fault effects                 --full for all
     T+       c1       c2       n1       n2       n3
