@@ -172,6 +172,7 @@ export class FaultDriver {
   /** Begins the recovery phase: ends temporary faults and restarts the nodes that are not permanently lost. */
   calmDown(): void {
     this.host.calm = true
+    this.host.network.stopOrdering()
     this.host.record(Kind.calm, undefined, undefined, 'calm', 0, 0, 0)
     for (const fault of this.active) if (fault.forGood !== true) this.end(fault)
     for (const node of this.host.nodes) {

@@ -33,6 +33,7 @@ export interface FaultHost extends TabHost {
   readonly processes: {
     deploy(node: SimulatedNode, fault: FaultOf<'deploy'>): void
     crash(node: SimulatedNode, power: boolean, reason: string, fault: number | undefined): boolean
+    keepWrites?(node: SimulatedNode, count: number): void
     startIn(node: SimulatedNode, afterMs: Millis, request: StartRequest): void
     restartLater(node: SimulatedNode, cause: number, how: RestartPolicy): void
   }

@@ -6,6 +6,8 @@ import type { Flow, Segment } from './connection.ts'
 /** Steers a scripted run: it watches the traffic, injects faults as the run unfolds, and decides when the run ends. */
 export interface Director {
   readonly isOver: boolean
+  /** For a director that follows a list of steps: how many it could not take. */
+  readonly missedSteps?: number
   /** Host names that stand for several nodes. */
   readonly aliases: readonly NodeId[]
   /** The node that a new connection to a host name reaches. */

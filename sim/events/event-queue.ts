@@ -63,6 +63,12 @@ export class EventQueue {
     return Math.min(this.soon.first?.atUs ?? Infinity, this.later.first?.atUs ?? Infinity)
   }
 
+  /** Whether a pending event passes the test. This is quick if the next one does. */
+  some(test: (event: QueuedEvent) => boolean): boolean {
+    const { first } = this.soon
+    return (first !== undefined && test(first)) || this.waiting.some(test)
+  }
+
   /** Whether any event is due at or before `untilUs`. */
   hasDue(untilUs: number): boolean {
     const soon = this.soon.first

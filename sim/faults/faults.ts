@@ -96,7 +96,13 @@ export type ProcessFault =
   /** Kills the process. The page cache survives. */
   | ({ readonly kind: 'kill'; readonly node: NodeId; readonly atMs: Millis } & Restart)
   /** Unsynced writes may be lost, reordered or torn. */
-  | ({ readonly kind: 'power-loss'; readonly node: NodeId; readonly atMs: Millis } & Restart)
+  | ({
+      readonly kind: 'power-loss'
+      readonly node: NodeId
+      readonly atMs: Millis
+      /** The first so many unsynced writes survive, and the others are lost. By default, the seed decides. */
+      readonly keptWrites?: number
+    } & Restart)
   /**
    * Crashes during the next handler that has output (with `writing`, that writes to disk). A random prefix of the
    * output takes effect.

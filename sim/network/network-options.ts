@@ -16,6 +16,11 @@ export interface NetworkOptions {
    * becomes likely (based on partial order sampling: Yuan, Yang and Gu, CAV 2018).
    */
   readonly anyOrder?: boolean
+  /**
+   * Until the recovery phase, each message takes the least latency and arrives after those that were sent before it. A
+   * model check follows this natural schedule.
+   */
+  readonly inOrder?: boolean
 }
 
 /** Whether the network has random loss, duplication or `anyOrder`. */
@@ -24,12 +29,13 @@ export function isNoisy({ loss, duplication, anyOrder }: NetworkOptions): boolea
 }
 
 /** Turns off random loss, duplication and `anyOrder`, keeping latency and bandwidth. */
-export function withoutLuck({ latencyMs, zones, bytesPerSecond }: NetworkOptions): NetworkOptions {
+export function withoutLuck({ latencyMs, zones, bytesPerSecond, inOrder }: NetworkOptions): NetworkOptions {
   return {
     latencyMs,
     loss: 0,
     duplication: 0,
     ...(zones === undefined ? {} : { zones }),
     ...(bytesPerSecond === undefined ? {} : { bytesPerSecond }),
+    ...(inOrder === undefined ? {} : { inOrder }),
   }
 }

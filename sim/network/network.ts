@@ -14,6 +14,7 @@ import { Occurrences } from './occurrences.ts'
 import { delayUs } from '../faults/delay.ts'
 import { hashOf, type TypeInfo, typeInfo } from './type-info.ts'
 import { isSelected } from './selection.ts'
+import { SendingOrder } from './sending-order.ts'
 
 export type { Endpoint } from './endpoint.ts'
 export type { NetworkOptions } from './network-options.ts'
@@ -39,6 +40,7 @@ export class Network {
   private readonly zones: Zoning | undefined
   private readonly bytesPerSecond: number
   private readonly anyOrder: boolean
+  private order: SendingOrder | undefined
   private lossBelow: number
   private readonly duplicationBelow: number
   private readonly occurrences = new Occurrences()
@@ -67,6 +69,8 @@ export class Network {
   private passedUs = 0
   /** The delay that bandwidth faults added in the last `streamLatencyUs` call. */
   narrowedUs = 0
+  /** The delay that a `slow-message` fault adds to the message of the last `streamLuck` call. */
+  streamDelayUs = 0
   /** Identifies the message. Set only if a fault may affect it. */
   name: MessageName | undefined
   /** The fault that dropped the message, if any. */
@@ -74,6 +78,8 @@ export class Network {
   /** `onEffect` counts fault effects. The optional `onFate` receives the effect on each individual message. */
   onEffect: (effect: string) => void = () => {}
   onFate: ((record: FateRecord) => void) | undefined
+  /** Receives the name of each datagram and stream message when it is sent. */
+  onName: ((name: MessageName) => void) | undefined
 
   constructor(seed: number, protocol: Protocol, options: NetworkOptions) {
     this.seed = seed
@@ -81,6 +87,7 @@ export class Network {
     if (options.zones !== undefined) this.zones = new Zoning(options.zones, this.everywhere)
     this.bytesPerSecond = options.bytesPerSecond ?? Infinity
     this.anyOrder = options.anyOrder === true
+    if (options.inOrder === true) this.order = new SendingOrder()
     this.lossBelow = options.loss * 4294967296
     this.duplicationBelow = options.duplication * 4294967296
     this.undeclared = (protocol as Readonly<Record<string, MessageType<any>>>)['*'] ?? { transport: 'datagram' }
@@ -125,21 +132,13 @@ export class Network {
     this.copyAtUs = -1
     this.lost = this.lossBelow > 0 && draw(randomKey, 0) < this.lossBelow
     this.passedUs = this.bytesPerSecond === Infinity ? 0 : this.passUs(from, to, type.sizes.bytesOf(message), nowUs)
-    this.arrivalUs = nowUs + this.latencyUs(from, to, randomKey) + this.passedUs
+    this.arrivalUs = nowUs + this.latencyUs(from, to, randomKey, nowUs) + this.passedUs
     const isDuplicated = !this.lost && this.duplicationBelow > 0 && draw(randomKey, 2) < this.duplicationBelow
     if (isDuplicated) this.copyAtUs = this.arrivalUs + this.copyLaterUs(from, to, draw(randomKey, 3))
     this.unhinderedUs = this.arrivalUs
+    this.onName?.(nameOf(from, to, type, identity, occurrence))
     if (!this.lost && !isDuplicated && this.active.length === 0 && this.messageEffects.isEmpty) return true
-    this.name =
-      this.onFate === undefined && this.clogs === 0
-        ? undefined
-        : {
-            from: from.id,
-            to: to.id,
-            type: type.name,
-            identity: type.identity === hashOf ? identity : identity | 0,
-            occurrence,
-          }
+    this.name = this.onFate === undefined && this.clogs === 0 ? undefined : nameOf(from, to, type, identity, occurrence)
     this.applyFaults(from, to, type, message, nowUs, randomKey)
     if (!this.messageEffects.isEmpty) this.meetEffects(key, occurrence)
     return !this.lost && !this.corrupt && !this.clogged && this.copyAtUs < 0
@@ -258,8 +257,20 @@ export class Network {
 
   /** The random key for one stream message. */
   streamLuck(from: Endpoint, to: Endpoint, type: TypeInfo, message: Tagged): number {
-    const key = mix(mix(mix(from.key, to.key), type.key), type.identity(message) | 0)
-    return mix(mix(this.seed, key), this.occurrences.next(key))
+    const identity = type.identity(message) | 0
+    const key = mix(mix(mix(from.key, to.key), type.key), identity)
+    const occurrence = this.occurrences.next(key)
+    this.onName?.(nameOf(from, to, type, identity, occurrence))
+    this.streamDelayUs = this.messageEffects.isEmpty ? 0 : this.findStreamDelayUs(key, occurrence)
+    return mix(mix(this.seed, key), occurrence)
+  }
+
+  /** A stream neither loses nor repeats a message, so only a delay applies to it. */
+  private findStreamDelayUs(key: number, occurrence: number): number {
+    const slow = this.messageEffects.find(key, occurrence)?.slow
+    if (slow?.kind !== 'slow-message') return 0
+    this.onEffect('slow-message')
+    return Math.round(slow.byMs * 1000)
   }
 
   /**
@@ -275,7 +286,7 @@ export class Network {
     bytes: number,
     message?: { readonly type?: TypeInfo; readonly sentUs?: number },
   ): number {
-    const plainUs = this.latencyUs(from, to, randomKey)
+    const plainUs = this.latencyUs(from, to, randomKey, nowUs)
     let latencyUs = plainUs
     let maxDelayUs = MAX_STREAM_DELAY_US
     for (const active of this.active) {
@@ -320,8 +331,9 @@ export class Network {
     return within(drawn, 0, leastUs + spanUs)
   }
 
-  private latencyUs(from: Endpoint, to: Endpoint, randomKey: number): number {
+  private latencyUs(from: Endpoint, to: Endpoint, randomKey: number, nowUs: number): number {
     const { leastUs, spanUs } = this.distance(from, to)
+    if (this.order !== undefined) return this.order.latencyUs(leastUs, spanUs, nowUs)
     const latencyUs = leastUs + Math.floor(draw(randomKey, 1) * UNIT * (spanUs + 1))
     return this.anyOrder ? Math.ceil(latencyUs * ORDER_FACTORS[draw(randomKey, 4) >>> 29]!) : latencyUs
   }
@@ -344,6 +356,11 @@ export class Network {
   /** Adds (1) or removes (−1) one partition on the link. */
   close(from: number, to: number, by: 1 | -1): void {
     this.closed.close(from, to, by)
+  }
+
+  /** Ends `inOrder`. A protocol may need differing latencies to break a tie. */
+  stopOrdering(): void {
+    this.order = undefined
   }
 
   /** Ends the loss that the network has without any fault. */
@@ -401,6 +418,11 @@ export class Network {
     this.onEffect(effect)
     this.onFate?.({ kind, byMs, message: this.name!, atMs: nowUs / 1000 })
   }
+}
+
+function nameOf(from: Endpoint, to: Endpoint, type: TypeInfo, identity: number, occurrence: number): MessageName {
+  const storedIdentity = type.identity === hashOf ? identity : identity | 0
+  return { from: from.id, to: to.id, type: type.name, identity: storedIdentity, occurrence }
 }
 
 /** Latency factors for `anyOrder`, indexed by the top three bits of a draw. */

@@ -210,6 +210,11 @@ export class SimulatedDisk implements Disk {
     return this.carriedOut > 0
   }
 
+  /** The number of executed writes that are not durable yet. */
+  get unsyncedWrites(): number {
+    return this.carriedOut
+  }
+
   beginSync(): void {
     this.syncing = this.carriedOut
   }

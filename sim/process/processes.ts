@@ -228,6 +228,11 @@ export class Processes {
     return this.die(node, power, reason, fault, ending)
   }
 
+  /** Decides the fate of the unsynced writes, before a power loss would draw it. */
+  keepWrites(node: SimulatedNode, count: number): void {
+    node.disk.losePower((_write, index) => (index < count ? 'kept' : 'lost'), this.host.io)
+  }
+
   private die(
     node: SimulatedNode,
     power: boolean,
