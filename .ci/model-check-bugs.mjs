@@ -1,47 +1,45 @@
-// Model-checks the gallery's flaws and Raft's numbered bugs, for one CPU minute each. This takes over half an hour.
+// Model-checks planted bugs without any bound, for one CPU minute each. Without names, it takes the gallery's flaws and
+// all bugs of Raft, the DHT and Chord, which takes about an hour.
 //
-//     [CPU_SECONDS=60] node .ci/model-check-bugs.mjs BUILD [NAME...]
+//     [CPU_SECONDS=60] [CONFIG=FILE] node .ci/model-check-bugs.mjs BUILD [SCENARIO:BUG...]
 import { spawnSync } from 'node:child_process'
 import { join, resolve } from 'node:path'
 
 const CPU_SECONDS = Number(process.env.CPU_SECONDS ?? 60)
-const BOUNDS = '--operations 2 --timeouts 2 --power-losses 1 --depth 100 --max-states 100000000'
-const [root, ...only] = process.argv.slice(2)
+const SYSTEMS = new Set(['raft-kv', 'dht-kv', 'chord'])
+const [root, ...names] = process.argv.slice(2)
 const cli = resolve(root, 'dist/cli.js')
-const cwd = join(root, 'examples/protocol-flaws')
+const config = resolve(process.env.CONFIG ?? join(root, 'examples/protocol-flaws/petrel.config.ts'))
 
-/** Returns undefined if the command has used up its CPU time. */
+/** The result is undefined if the command has used up its CPU time. */
 function petrel(args) {
-  const limited = [
-    '-c',
-    `ulimit -t ${CPU_SECONDS}; exec "$@"`,
-    'sh',
-    process.execPath,
-    cli,
-    ...args.split(' '),
-    '--json',
-  ]
-  const { stdout, stderr, signal } = spawnSync('sh', limited, { cwd, encoding: 'utf8' })
-  if (signal === 'SIGKILL' || signal === 'SIGXCPU') return undefined
-  if (stdout === '') throw new Error(stderr)
-  return JSON.parse(stdout)
+  const script = `ulimit -t ${CPU_SECONDS}; TIMEFORMAT='%U %S'; time "$@"`
+  const command = [process.execPath, cli, ...args, '--config', config, '--json']
+  const { stdout, stderr } = spawnSync('bash', ['-c', script, 'bash', ...command], { encoding: 'utf8' })
+  const [user, system] = stderr.trim().split('\n').at(-1).split(' ').map(Number)
+  const cpuSeconds = user + system
+  if (stdout === '' && cpuSeconds < CPU_SECONDS - 1) throw new Error(stderr)
+  return { result: stdout === '' ? undefined : JSON.parse(stdout), cpuSeconds }
 }
 
-function check(name, model, bug) {
-  if (only.length > 0 && !only.includes(name)) return
-  const command = `run ${model} --exhaustive ${BOUNDS}`
-  const result = petrel(`${command} --bug ${bug}`)
-  if (result?.verdict !== 'violated')
-    return process.stdout.write(`${name}: missed (${result?.verdict ?? 'out of time'})\n`)
-  // A protocol that relies on clocks fails a model check even without its flaw.
-  const control = petrel(`${command} --depth ${result.depth}`)?.verdict ?? 'out of time'
-  process.stdout.write(
-    `${name}: found at depth ${result.depth} in ${result.states} states; without the bug: ${control}\n`,
+function describe(result) {
+  if (result?.verdict !== 'violated') return `missed (${result?.verdict ?? 'out of time'})`
+  const { secondPass, depth, token, violation } = result
+  const how = secondPass === undefined ? `at depth ${depth}` : `with ${secondPass.deviations} deviations`
+  const replay = token === undefined ? 'no token' : petrel(['replay', token]).result?.outcome
+  return `found ${how} (${violation.property}), replay: ${replay}`
+}
+
+function listBugs() {
+  const { scenarios } = petrel(['list']).result
+  const isListed = (name, id) => SYSTEMS.has(name) || id === 'flaw'
+  return scenarios.flatMap(({ name, bugs }) =>
+    bugs.filter(({ id }) => isListed(name, id)).map(({ id }) => `${name}:${id}`),
   )
 }
 
-const { scenarios } = petrel('list')
-for (const { name, bugs } of scenarios)
-  if (bugs.some(({ id }) => id === 'flaw')) check(name, `${name} --clients 2`, 'flaw')
-const raftBugs = scenarios.find(({ name }) => name === 'raft-kv').bugs.filter(({ id }) => /^[A-Z]\d+$/.test(id))
-for (const { id } of raftBugs) check(id, 'raft-kv --nodes 2 --clients 1 --duplicates 1', id)
+for (const name of names.length > 0 ? names : listBugs()) {
+  const [scenario, bug] = name.split(':')
+  const { result, cpuSeconds } = petrel(['run', scenario, '--exhaustive', '--bug', bug])
+  process.stdout.write(`${name}: ${describe(result)}, ${cpuSeconds.toFixed(1)} CPU s\n`)
+}

@@ -9,6 +9,7 @@ import type { NetworkOptions, PlannedOperation, Settings } from './scenario/scen
 import type { Scheduling } from '../sim/machine/choices.ts'
 import type { Facts, ScriptPlan } from './scenario/directed-search.ts'
 import type { SimulationSummary } from './coverage.ts'
+import type { ModelPath } from './model-path.ts'
 import type { HistoryExplanation } from './explain/explanation.ts'
 import type { DeploymentOption, StepCoverage } from './scenario/survey.ts'
 
@@ -30,6 +31,8 @@ export interface RunPlan {
   readonly scheduling?: Scheduling | undefined
   /** Set for a script test, unless it comes from a version 3 token. */
   readonly script?: ScriptPlan | undefined
+  /** Set for the counterexample of a model check without a clock. The run takes these steps and no others. */
+  readonly path?: ModelPath | undefined
   readonly operations: readonly PlannedOperation[]
   readonly calmAtMs: number
   /** When the run ends: the scenario's duration, unless shrinking shortened it. */
@@ -102,7 +105,7 @@ export interface RunResult {
   readonly unknownNodes?: { readonly [node: string]: number } | undefined
   /** The messages that would not arrive as sent if the machines ran on sockets. */
   readonly refusals?: readonly Refusal[] | undefined
-  /** In a script test: how many faults of the plan are aimed at something that did not happen. */
+  /** How many faults of a script test, or steps of a model check's path, are aimed at something that did not happen. */
   readonly missedFaults?: number | undefined
   /** In a script test: what the run exercised, and what its search learns from it. */
   readonly facts?: Facts | undefined

@@ -7,9 +7,12 @@ const ONE_RUN = flags('--config --seed --nemesis --strategy --nodes --clients --
 const REPORT = flags('--expect-fail --no-shrink --reporter --output-file --json --verbose --html')
 const SWEEP = [...REPORT, ...flags('--runs --time-limit --bail --all-failures --verify --wire --jobs')]
 const COVERAGE = flags('--coverage --coverage-include --coverage-exclude')
-const BOUNDS = flags(`
-  --depth --max-states --timeouts --timers --drops --duplicates --kills --power-losses --network --syncs
-  --symmetry --partial-order`)
+const MODEL = flags(`
+  --exhaustive --config --seed --nodes --clients --operations --duration --bug
+  --time-limit --expect-fail --json --no-shrink`)
+const COMMON_BOUNDS = flags('--workload --max-states --drops --duplicates --kills --power-losses')
+const STEP_BOUNDS = flags('--depth --timeouts --timers --network --syncs --symmetry --partial-order')
+const BOUNDS: readonly Flag[] = ['--deviations', ...COMMON_BOUNDS, ...STEP_BOUNDS]
 
 function has(option: string): (line: CommandLine) => boolean {
   return ({ options }) => options[option] !== undefined
@@ -24,14 +27,15 @@ const ADD_EXHAUSTIVE = adviceFor(BOUNDS, 'It only applies to model checking. Add
 export const RUN_RULES: OptionRules = {
   requests: [
     {
+      name: 'model checking with --deviations',
+      matches: (line) => has('exhaustive')(line) && has('deviations')(line),
+      takes: [...MODEL, ...COMMON_BOUNDS, '--deviations'],
+    },
+    {
       name: 'model checking',
       matches: has('exhaustive'),
-      takes: [
-        ...flags('--exhaustive --config --seed --nodes --clients --operations --duration --bug'),
-        ...flags('--time-limit --expect-fail --json'),
-        ...BOUNDS,
-      ],
-      ignores: flags('--all-failures --strategy --no-shrink --verbose --watch --routes'),
+      takes: [...MODEL, ...COMMON_BOUNDS, ...STEP_BOUNDS],
+      ignores: flags('--all-failures --strategy --verbose --watch --routes'),
     },
     {
       name: 'a run in the viewer',
@@ -47,6 +51,7 @@ export const RUN_RULES: OptionRules = {
       advice: ADD_EXHAUSTIVE,
     },
   ],
+  exceptions: [{ flags: ['--operations'], circumstance: 'with --workload', applies: has('workload') }],
 }
 
 const REPLAY = flags('--config --full --json')

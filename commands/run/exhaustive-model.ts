@@ -1,7 +1,7 @@
 /** Fills in the size and the bounds of a model check that the command line leaves open. */
 import { type Bounds, defaultBounds } from '../../explore/exhaustive/bounds.ts'
 import { findMeetingWorkload, type Workload } from '../../explore/exhaustive/default-workload.ts'
-import { exploreAll } from '../../explore/exhaustive/search.ts'
+import { refuseOtherNodes } from '../../explore/exhaustive/explore-all.ts'
 import { smallSystem } from '../../explore/exhaustive/small-scenario.ts'
 import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
 import { BOUNDS, type ExhaustiveOptions } from './exhaustive-options.ts'
@@ -15,7 +15,7 @@ const MAX_CLIENTS = 2
 /** A third operation is needed if every client begins alike, as with a write. */
 const OPERATION_COUNTS = [2, 3]
 
-export function chooseWorkload(scenario: Scenario, options: RunOptions): Workload {
+export function chooseWorkload(scenario: Scenario, options: RunOptions, inputs?: readonly unknown[]): Workload {
   const { defaults } = scenario
   const { seed = 1, bug = defaults.bug } = options
   const settingsOf = (defaultClients: number, operations: number): Settings => {
@@ -28,6 +28,10 @@ export function chooseWorkload(scenario: Scenario, options: RunOptions): Workloa
       ...(bug === undefined ? {} : { bug }),
     }
   }
+  if (inputs !== undefined) {
+    const clients = Math.min(inputs.length, Math.max(1, defaults.clients), MAX_CLIENTS)
+    return { settings: settingsOf(clients, inputs.length), seed }
+  }
   if (options.operations !== undefined) {
     const needsClient = defaults.clients > 0 || options.operations > 0
     return { settings: settingsOf(needsClient ? 1 : 0, options.operations), seed }
@@ -36,8 +40,7 @@ export function chooseWorkload(scenario: Scenario, options: RunOptions): Workloa
   if (clients === 0 || defaults.operations === 0) return { settings: settingsOf(clients, 0), seed }
   const sizes = OPERATION_COUNTS.map((operations) => settingsOf(clients, operations))
   const smallest = sizes[0]!
-  // Starting the nodes refuses those that are no state machines, before a simulation would run them.
-  exploreAll(smallSystem(scenario, smallest, seed), { depth: 0 })
+  refuseOtherNodes(smallSystem(scenario, smallest, seed))
   return findMeetingWorkload(scenario, sizes, options.seed) ?? { settings: smallest, seed }
 }
 

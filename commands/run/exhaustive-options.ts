@@ -5,6 +5,9 @@ import { parseCount } from '../../runner/terminal/arguments.ts'
 /** The bounds for model checking. The general run options select the scenario and its size. */
 export interface ExhaustiveOptions {
   readonly exhaustive?: boolean
+  readonly deviations?: number
+  /** The inputs of the operations as JSON, or the path of such a file. */
+  readonly workload?: string
   readonly depth?: number
   readonly maxStates?: number
   readonly timeouts?: number
@@ -19,7 +22,7 @@ export interface ExhaustiveOptions {
   readonly partialOrder?: boolean
 }
 
-/** The options that require `--exhaustive`. */
+/** The bounds of the search that tries every order of steps. */
 export const BOUNDS = [
   'depth',
   'maxStates',
@@ -35,8 +38,12 @@ export const BOUNDS = [
   'partialOrder',
 ] as const satisfies readonly (keyof ExhaustiveOptions)[]
 
+const MAX_COUNT = 1_000_000_000
+/** Each deviation multiplies the runs by tens or hundreds, so no search gets further. */
+const MAX_DEVIATIONS = 20
+
 export function addExhaustiveOptions(run: Command): void {
-  const bound = (flags: string, about: string, most = 1_000_000_000): Option =>
+  const bound = (flags: string, about: string, most = MAX_COUNT): Option =>
     new Option(flags, about).argParser(parseCount(flags.split(' ')[0]!, 0, most))
   run
     .optionsGroup('Model checking options (require --exhaustive):')
@@ -47,14 +54,31 @@ export function addExhaustiveOptions(run: Command): void {
       ).conflicts(['runs', 'shard', 'jobs', 'bail', 'verify', 'nemesis', 'wire', 'reporter', 'outputFile', 'html']),
     )
     .addOption(
+      bound(
+        '--deviations <count>',
+        'Explore whole runs that deviate from the natural schedule at most this many times, such as by a crash or a late message',
+        MAX_DEVIATIONS,
+      ),
+    )
+    .option(
+      '--workload <json>',
+      'The inputs of the operations to check, as a JSON array or the path of a file with one',
+    )
+    .addOption(
       bound('--depth <steps>', 'Maximum steps (deliveries, timeouts, faults) in one explored path (default: 10)'),
     )
-    .addOption(bound('--max-states <count>', 'Maximum states to explore (default: 1000000)', 1e8))
     .addOption(
       bound(
-        '--timeouts <count>',
-        'Maximum timer firings per node in one explored path (default: 1, and for a client 1 per operation)',
+        '--max-states <count>',
+        'Maximum states to explore (default: 1000000, and no limit with --deviations)',
+        1e8,
       ),
+    )
+    .addOption(
+      new Option(
+        '--timeouts <count>',
+        'Maximum timer firings per node in one explored path, or "unlimited" (default: 1, and for a client 1 per operation)',
+      ).argParser((text) => (text === 'unlimited' ? Infinity : parseCount('--timeouts', 0, MAX_COUNT)(text))),
     )
     .addOption(
       new Option('--timers <names>', 'Comma-separated names of the timers that may fire (default: all)').argParser(

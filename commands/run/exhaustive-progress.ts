@@ -11,17 +11,15 @@ export function reportProgress(
   write: (line: string) => void,
 ): (progress: SearchProgress, elapsedMs: number) => void {
   let dueAtMs = MIN_INTERVAL_MS
-  return ({ states, completeDepth, queuedStates }, elapsedMs) => {
+  return ({ states, completeDepth, completeDeviations, queuedStates }, elapsedMs) => {
     if (elapsedMs < dueAtMs) return
     dueAtMs = elapsedMs + Math.min(elapsedMs, MAX_INTERVAL_MS)
     const residentMib = Math.round(process.memoryUsage.rss() / (1024 * 1024))
-    const facts = [
-      `depth ${completeDepth} complete`,
-      plural(states, 'state'),
-      `${count(queuedStates)} queued`,
-      `${count(residentMib)} MiB`,
-      duration(elapsedMs),
-    ]
+    const search =
+      completeDeviations === undefined
+        ? [`depth ${completeDepth} complete`, plural(states, 'state'), `${count(queuedStates)} queued`]
+        : [`runs with ${plural(completeDeviations + 1, 'deviation')}`, plural(states, 'state')]
+    const facts = [...search, `${count(residentMib)} MiB`, duration(elapsedMs)]
     write(`${scenario}: ${facts.join(', ')}\n`)
   }
 }

@@ -36,6 +36,11 @@ export interface Bounds {
   readonly symmetry: boolean
   /** Partial-order reduction: skip orderings of independent steps that lead to the same state. */
   readonly partialOrder: boolean
+  /**
+   * Explores whole runs that deviate from the natural schedule at most this many times, instead of every order of steps.
+   * Only `maxStates` and the four numbers of faults can be combined with it.
+   */
+  readonly deviations?: number | undefined
   /** A state constraint. States for which it returns false are neither counted nor explored. */
   readonly within?: ((view: ClusterView) => boolean) | undefined
 }

@@ -1,4 +1,7 @@
 import type { VerdictName, Violation } from '../../checks/verdict.ts'
+import type { DeviationKind } from '../deviations/allowed.ts'
+import type { RunPlan } from '../result.ts'
+import type { PlannedOperation, Settings } from '../scenario/scenario.ts'
 import type { SearchLimit } from './bounds.ts'
 import type { Step } from './steps/step.ts'
 
@@ -6,10 +9,21 @@ import type { Step } from './steps/step.ts'
 export interface ExhaustiveResult {
   readonly verdict: VerdictName
   readonly violation: Violation | undefined
-  /** A shortest sequence of steps that leads to the violation. */
+  /** The steps that lead to the violation. Without `deviations`, no shorter sequence does. */
   readonly path: readonly Step[]
+  /** The violation's run, for `executeRun`. Undefined if the model does not come from a scenario. */
+  readonly plan?: RunPlan | undefined
+  /** In a search by deviations: how many the violation's run has. */
+  readonly deviations?: number
+  /** In a search by deviations: every run with up to this many was checked. It is −1 if not even the natural ones were. */
+  readonly completeDeviations?: number
+  /** In a search by deviations: the number of runs, and the workloads that were explored or that has the violation. */
+  readonly runs?: number
+  readonly workloads?: readonly CheckedWorkload[]
   /** Why the verdict is unknown. */
   readonly reason: string | undefined
+  /** True if that is because no property was judged. */
+  readonly isEmpty?: boolean
   /** `all`: every state within the bounds. `depth`: every state up to the depth limit. `a part`: it stopped early. */
   readonly explored: 'all' | 'depth' | 'a part'
   /** The number of distinct states. `steps` counts the transitions between them. */
@@ -21,12 +35,31 @@ export interface ExhaustiveResult {
   readonly depth: number
   /** Unless there is a violation: every path of up to this many steps was checked. */
   readonly completeDepth?: number
-  /** The limits that kept the search from a step. If a pass has none, it covers every behaviour of the model. */
+  /**
+   * The limits that kept the search from a step. If a pass has none, it covers every behaviour of the model. A search by
+   * deviations always has `depth`, which stands for their number.
+   */
   readonly cutBy?: readonly SearchLimit[]
   /** Properties that were not judged: they are not supported, were never evaluated, or read `view.truth`. */
   readonly leftOut: readonly string[]
+  /** Those of `leftOut` that accept any result of the workload's operations. */
+  readonly unbreakable?: readonly string[]
   /** `sometimes` properties that held in no state. */
   readonly neverSeen: readonly string[]
+}
+
+/** One workload of a search by deviations, and how far it was explored. */
+export interface CheckedWorkload {
+  /** The seeds of the scenario's choices, and of the nodes' random draws. */
+  readonly seed: number
+  readonly luck: number
+  readonly settings: Settings
+  /** In the order in which they begin. The last `finalOperations` begin when the faults have ended. */
+  readonly operations: readonly PlannedOperation[]
+  readonly finalOperations: number
+  /** The kinds of deviation that the fault model allows. */
+  readonly kinds: readonly DeviationKind[]
+  readonly completeDeviations: number
 }
 
 /** How far a running model check has come. */
@@ -35,6 +68,8 @@ export interface SearchProgress {
   readonly steps: number
   /** Every path of up to this many steps has been checked. */
   readonly completeDepth: number
+  /** In a search by deviations: every run with up to this many has been checked. */
+  readonly completeDeviations?: number
   /** The states whose steps are still to be explored. */
   readonly queuedStates: number
   /** The size of the next large allocation. */

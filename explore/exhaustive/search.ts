@@ -5,6 +5,7 @@ import { FingerprintTable } from './fingerprints/fingerprint-table.ts'
 import { MAX_INTERCHANGEABLE } from './fingerprints/symmetry.ts'
 import type { Row } from './parts/parts.ts'
 import { Rows } from './parts/rows.ts'
+import { planOfPath } from './plan-of-path.ts'
 import type { ExhaustiveResult, SearchMonitor, SearchStop } from './result.ts'
 import { SleepSets } from './sleep-sets.ts'
 import type { Action } from './steps/action.ts'
@@ -223,19 +224,23 @@ class Search {
       terminalStates: this.terminalStates,
       cutBy: [...cutBy, ...actions.cutBy].sort(),
       leftOut: watch.listNotJudged().filter((name) => name !== violation?.property),
+      unbreakable: watch.listUnbreakable(),
       neverSeen: watch.listNeverSeen(),
     } as const
     if (violation !== undefined) {
-      const path = this.replayPath()
-      return { verdict: 'violated', violation, path, reason: undefined, ...totals, depth: path.length }
+      const { path, draws } = this.replayPath()
+      const plan = planOfPath(this.world.system, this.bounds, { violation, path, draws, leftOut: totals.leftOut })
+      return { verdict: 'violated', violation, path, plan, reason: undefined, ...totals, depth: path.length }
     }
-    const reason = stop?.reason ?? this.undecided ?? this.findDoubt()
+    const doubt = stop?.reason ?? this.undecided ?? this.findDoubt()
+    const reason = doubt ?? watch.explainEmptyPass()
     const { depth, completeDepth } = this
     return {
       verdict: reason === undefined ? 'ok' : 'unknown',
       violation,
       path: [],
       reason,
+      ...(reason !== doubt && { isEmpty: true }),
       ...totals,
       depth,
       completeDepth,
@@ -246,11 +251,11 @@ class Search {
   private findDoubt(): string | undefined {
     if (this.visited.size === 0) return 'nothing was checked: "within" excludes every initial state'
     const node = this.world.transitions.findUnrepeatableNode()
-    if (node === undefined) return this.world.watch.explainEmptyPass()
+    if (node === undefined) return undefined
     return `a handler of ${node} gave two results for the same state and input; keep all mutable data in its state, and use ctx.random and ctx.now`
   }
 
-  private replayPath(): readonly Step[] {
+  private replayPath(): { readonly path: readonly Step[]; readonly draws: readonly number[] } {
     const { world } = this
     const edge = this.edge.slice()
     const edges: Int32Array[] = []
@@ -258,7 +263,9 @@ class Search {
       edges.push(edge.slice())
       this.edges.read(edge[PARENT]!, edge)
     }
-    const { row } = world.starts()[edge[BRANCH]!]!
-    return edges.reverse().map((taken) => world.replay(row, taken[ACTION]!, taken[BRANCH]!))
+    const start = world.starts()[edge[BRANCH]!]!
+    const draws = [...start.draws]
+    const path = edges.reverse().map((taken) => world.replay(start.row, taken[ACTION]!, taken[BRANCH]!, draws))
+    return { path, draws }
   }
 }

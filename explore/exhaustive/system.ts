@@ -1,6 +1,6 @@
 import type { Property } from '../../checks/property.ts'
 import type { Protocol } from '../../sim/machine/protocol.ts'
-import type { NodeSpec } from '../scenario/scenario.ts'
+import type { NodeSpec, PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
 
 /** A model for `exploreAll`: the nodes and the properties to check. */
 export interface SmallSystem {
@@ -14,4 +14,27 @@ export interface SmallSystem {
    * properties are checked in states with no further step.
    */
   readonly operations?: readonly number[] | undefined
+}
+
+/** What a model was made from, which the simulator needs in order to run it. */
+export interface Origin {
+  readonly scenario: Scenario
+  readonly settings: Settings
+  readonly seed: number
+  readonly operations: readonly PlannedOperation[]
+}
+
+/** By the model's nodes, so that a copy with other nodes has no origin. */
+const origins = new WeakMap<SmallSystem['nodes'], Origin & Pick<SmallSystem, 'protocol' | 'properties'>>()
+
+export function rememberOrigin({ nodes, protocol, properties }: SmallSystem, origin: Origin): void {
+  origins.set(nodes, { ...origin, protocol, properties })
+}
+
+/** Undefined for a model that was written by hand. */
+export function originOf({ nodes, protocol, properties }: SmallSystem): Origin | undefined {
+  const origin = origins.get(nodes)
+  if (origin === undefined || origin.protocol !== protocol) return undefined
+  if (origin.properties === properties) return origin
+  return { ...origin, scenario: { ...origin.scenario, properties: () => properties } }
 }

@@ -23,6 +23,11 @@ export interface Outcome {
   unknown: string | undefined
 }
 
+/** An initial state, and the outcomes of the random draws that led to it. */
+export interface Start extends Outcome {
+  readonly draws: readonly number[]
+}
+
 /** One way in which an action can go. It is undefined for a drop, in which no node takes part. */
 export type Branch = Transition | undefined
 
@@ -40,7 +45,7 @@ export class SmallWorld {
   readonly width: number
   /** The result of the last `perform`. It is reused, so that a step allocates nothing. */
   readonly outcome: Outcome
-  private readonly system: SmallSystem
+  readonly system: SmallSystem
   private readonly keepsDelivered: boolean
   private readonly includesAllDisks: boolean
 
@@ -64,11 +69,11 @@ export class SmallWorld {
   }
 
   /** Starts all nodes in order. There are several initial states if a `start` handler makes random choices. */
-  starts(): readonly Outcome[] {
+  starts(): readonly Start[] {
     // Every other kind of part gives its initial value the id 0.
     const row = new Int32Array(this.width)
     row.set(this.system.nodes.map((spec, place) => this.parts.nodes.intern(unstartedCell(spec, place)).id))
-    let outcomes: readonly Outcome[] = [{ row, violation: undefined, unknown: undefined }]
+    let outcomes: readonly Start[] = [{ row, violation: undefined, unknown: undefined, draws: [] }]
     for (const place of this.system.nodes.keys()) outcomes = outcomes.flatMap((before) => this.start(before, place))
     return outcomes
   }
@@ -119,8 +124,11 @@ export class SmallWorld {
     return this.parts.histories.all[row[this.parts.columns.history]!]!
   }
 
-  /** Advances `row` by a step of a counterexample. Its handler runs again, because transitions keep no notes. */
-  replay(row: Row, actionIndex: number, branchIndex: number): Step {
+  /**
+   * Advances `row` by a step of a counterexample, and adds to `draws`. Its handler runs again, because transitions keep
+   * neither notes nor draws.
+   */
+  replay(row: Row, actionIndex: number, branchIndex: number, draws: number[]): Step {
     this.actions.list(row)
     const action = this.actions.enabled[actionIndex]!
     const branch = this.branches(row, action)[branchIndex]
@@ -133,16 +141,19 @@ export class SmallWorld {
       )
     this.perform(row, action, branch)
     row.set(this.outcome.row)
+    draws.push(...(repeated?.draws ?? []))
     return stepOf(action, this.parts.names, repeated?.notes ?? [])
   }
 
-  private start(before: Outcome, place: number): readonly Outcome[] {
+  private start(before: Start, place: number): readonly Start[] {
     if (before.violation !== undefined) return [before]
     const action = firstStart(place)
-    return this.branches(before.row, action).map((branch) => {
+    const executions = this.stepper.executeAll(this.nodeAt(before.row, place), action, this.historyOf(before.row))
+    return this.branches(before.row, action).map((branch, index) => {
+      const draws = executions[index]?.draws ?? []
       this.perform(before.row, action, branch)
       const { row, violation, unknown } = this.outcome
-      return { row: row.slice(), violation, unknown: unknown ?? before.unknown }
+      return { row: row.slice(), violation, unknown: unknown ?? before.unknown, draws: [...before.draws, ...draws] }
     })
   }
 

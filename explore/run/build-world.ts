@@ -7,6 +7,8 @@ import type { Scenario, Topology } from '../scenario/scenario.ts'
 import { topologyOf } from '../scenario/topology.ts'
 import type { RunMode } from './mode.ts'
 import { knownNames } from './node-names.ts'
+import { PathDirector } from './path/path-director.ts'
+import { followingPath, timelessTopology } from './path/timeless.ts'
 
 /** Builds the world for a plan without running it, so that you can step through it. */
 export function worldOf(
@@ -25,7 +27,11 @@ export function buildWorld(
   watch: Pick<WorldOptions, 'observe' | 'noted' | 'continuesAfter'>,
 ): { readonly world: World; readonly topology: Topology } {
   checkScenario(scenario)
-  const topology = topologyOf(scenario, plan.seed, plan.settings, plan.operations)
+  const { path, settings, operations } = plan
+  const topology =
+    path === undefined
+      ? topologyOf(scenario, plan.seed, settings, operations)
+      : followingPath(timelessTopology(scenario, settings, operations), path.draws)
   const world = new World({
     ...createWorldOptions(scenario, plan, topology),
     ...watch,
@@ -38,6 +44,6 @@ export function buildWorld(
   world.faultDriver.rejectUnknownNodes(knownNames(scenario, plan.seed, plan.settings))
   const { refusals } = world.delivery
   refusals.checksContents = mode.checkContentsEvery !== undefined && (plan.seed - 1) % mode.checkContentsEvery === 0
-  world.director = topology.direct?.(world, plan.script)
+  world.director = path === undefined ? topology.direct?.(world, plan.script) : new PathDirector(world, path)
   return { world, topology }
 }

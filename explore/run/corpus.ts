@@ -67,5 +67,7 @@ export function metItsFaults({ plan }: TokenContent, { faults, operations, misse
   const named = new Map<string, number>()
   for (const { kind } of plan.faults) if (kind.endsWith('-message')) named.set(kind, (named.get(kind) ?? 0) + 1)
   const met = [...named].every(([kind, count]) => (faults[kind] ?? 0) >= count)
-  return met && missedFaults === 0 && operations.ok + operations.fail + operations.info >= plan.operations.length
+  // A path may end before the last operation begins.
+  const wanted = plan.path === undefined ? plan.operations.length : 0
+  return met && missedFaults === 0 && operations.ok + operations.fail + operations.info >= wanted
 }

@@ -92,6 +92,8 @@ interface Payload {
   readonly b?: string
   /** Set if scheduling is fixed, except for the choices listed among the faults. */
   readonly x?: true
+  /** The path of a model check. */
+  readonly u?: RunPlan['path']
   /** The plan of a script test. */
   readonly t?: RunPlan['script']
   /**
@@ -153,6 +155,7 @@ export function writeToken(scenario: Scenario, content: TokenContent): string {
     ...(plan.scheduling === 'fixed' ? { x: true } : {}),
     ...(databases === '' ? {} : { b: databases }),
     ...(plan.script && { t: { random: plan.script.random === true, experiment: plan.script.experiment } }),
+    ...(plan.path && { u: plan.path }),
     s: plan.settings,
     n: plan.network,
     d: plan.syncMs,
@@ -172,9 +175,13 @@ export function writeToken(scenario: Scenario, content: TokenContent): string {
 
 /** The version of a token whose run an earlier release would misread. */
 function newerVersionOf(scenario: Scenario, plan: RunPlan): 'v5' | 'v6' | 'v7' | undefined {
-  if (plan.settings.socketRules === true) return 'v7'
+  if (plan.settings.socketRules === true || isOfModelCheck(plan)) return 'v7'
   if (hasAsyncFeatures(scenario, plan)) return 'v6'
   return selectsMessages(plan) ? 'v5' : undefined
+}
+
+function isOfModelCheck({ path, network, faults }: RunPlan): boolean {
+  return path !== undefined || network.inOrder === true || faults.some((fault) => 'keptWrites' in fault)
 }
 
 function selectsMessages({ faults, forks = [] }: RunPlan): boolean {
@@ -245,6 +252,7 @@ export function readToken(scenario: Scenario, token: string): TokenContent {
       ...(version === 'v4' && { script: { random: value.t?.random === true, experiment: value.t?.experiment } }),
       ...(version < 'v3' && programsOf(scenario, seed, value.s).length > 0 ? { scheduling: 'legacy' } : {}),
       ...(value.r === undefined ? {} : { forks: value.r }),
+      ...(value.u === undefined ? {} : { path: value.u }),
       ...(passesFailures && { failures: { passed, sought: value.f } }),
       calmAtMs: value.m,
       endMs: value.e,
@@ -346,9 +354,16 @@ function parsed(json: Uint8Array): unknown {
 
 /** Validates a decoded payload. A correct checksum does not prove that Petrel wrote the token. */
 function isPayload(value: unknown): value is Payload {
-  const { c, h, k, s, n, d, a, m, e, o, p } = (value ?? {}) as Partial<Payload>
+  const { c, h, k, s, n, d, a, m, e, o, p, u } = (value ?? {}) as Partial<Payload>
   const sizes = [s?.nodes, s?.clients, s?.operations, s?.durationMs, m, e]
-  const lists: readonly unknown[] = [k, d, a, o ?? [], p ?? []]
+  const lists: readonly unknown[] = [
+    k,
+    d,
+    a,
+    o ?? [],
+    p ?? [],
+    ...(u === undefined ? [] : [u?.steps, u?.draws, u?.leftOut]),
+  ]
   return (
     typeof c === 'string' &&
     typeof h === 'string' &&

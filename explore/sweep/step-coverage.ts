@@ -15,13 +15,12 @@ export const DISK_KINDS: ReadonlySet<FaultKind> = new Set(['slow-sync', 'disk-er
 
 /** Adds up the coverage of two ranges of runs. The kinds keep the order in which they first appeared. */
 export function mergeSteps(earlier: readonly StepCoverage[], later: readonly StepCoverage[]): readonly StepCoverage[] {
-  const keyOf = ({ name, isRecovery = false }: StepCoverage): string => JSON.stringify([name, isRecovery])
-  const byKey = new Map(earlier.map((kind) => [keyOf(kind), kind]))
+  const byName = new Map(earlier.map((kind) => [kind.name, kind]))
   for (const kind of later) {
-    const runsWithFault = kind.runsWithFault + (byKey.get(keyOf(kind))?.runsWithFault ?? 0)
-    byKey.set(keyOf(kind), { ...kind, runsWithFault })
+    const runsWithFault = kind.runsWithFault + (byName.get(kind.name)?.runsWithFault ?? 0)
+    byName.set(kind.name, { ...kind, runsWithFault })
   }
-  return [...byKey.values()]
+  return [...byName.values()]
 }
 
 /** Returns a sentence if the nodes have traffic that the allowed faults could disturb, and none of it has met one. */

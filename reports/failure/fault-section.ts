@@ -37,7 +37,7 @@ function headLines({ plan, shrunk, result }: Story, style: Style): readonly stri
   if (shrunk === undefined || plan === undefined) {
     return leftAndRight(
       `  FAULTS   ${faultCount}${scheduling}`,
-      plan?.scheduling === 'fixed' ? '' : '(not shrunk)',
+      plan?.scheduling === 'fixed' || plan?.path !== undefined ? '' : '(not shrunk)',
       columnsOf(style),
     )
   }

@@ -1,5 +1,5 @@
 import type { RunPlan, RunResult } from '../../explore/result.ts'
-import { duration, percent } from './words.ts'
+import { duration, percent, plural } from './words.ts'
 
 /**
  * Describes the disturbances that a plan's network has besides its faults. Shrinking removes them if it can, so any that
@@ -7,6 +7,8 @@ import { duration, percent } from './words.ts'
  */
 export function describeNetworkNoise(plan: RunPlan | undefined, result: RunResult | undefined): readonly string[] {
   if (plan === undefined) return []
+  if (plan.path !== undefined)
+    return [`follows the ${plural(plan.path.steps.length, 'step')} of a model check, in which clocks stand still`]
   const { anyOrder, latencyMs, zones, loss, duplication } = plan.network
   const tookEffect = (effect: string): boolean => result === undefined || (result.faults[effect] ?? 0) > 0
   const usualLatency = zones === undefined ? latencyMs.map((ms) => duration(ms)).join(' to ') : 'latency'

@@ -1,6 +1,6 @@
 import type { Bounds } from '../../explore/exhaustive/bounds.ts'
-import type { ExhaustiveResult, SearchProgress, SearchStop } from '../../explore/exhaustive/result.ts'
-import { exploreAll as search } from '../../explore/exhaustive/search.ts'
+import { exploreAll as search } from '../../explore/exhaustive/explore-all.ts'
+import type { ExhaustiveResult, SearchMonitor, SearchProgress, SearchStop } from '../../explore/exhaustive/result.ts'
 import type { SmallSystem } from '../../explore/exhaustive/system.ts'
 import { checkMemory } from './memory-guard.ts'
 
@@ -17,7 +17,7 @@ const MEMORY_INTERVAL_MS = 20
 
 /**
  * Model-checks a system: explores every state within the bounds, breadth first, so a counterexample is as short as
- * possible. A check that nears the memory limit ends as `unknown`. States are compared by a 64-bit hash. With a million
+ * possible. With `deviations`, it explores whole runs instead. A check that nears the memory limit ends as `unknown`. States are compared by a 64-bit hash. With a million
  * states, the probability of a collision is about 3 in 100 million.
  */
 export function exploreAll(
@@ -25,10 +25,14 @@ export function exploreAll(
   bounds: Partial<Bounds> = {},
   options: ExploreOptions = {},
 ): ExhaustiveResult {
-  const { timeLimitMs = Infinity, onProgress } = options
+  return search(system, bounds, createMonitor(options))
+}
+
+/** Watches the time and the memory of a search that begins now. */
+export function createMonitor({ timeLimitMs = Infinity, onProgress }: ExploreOptions): SearchMonitor {
   const startedMs = performance.now()
   let measuredAtMs = 0
-  return search(system, bounds, (progress): SearchStop | undefined => {
+  return (progress): SearchStop | undefined => {
     const elapsedMs = performance.now() - startedMs
     onProgress?.(progress, elapsedMs)
     if (elapsedMs >= timeLimitMs)
@@ -36,5 +40,5 @@ export function exploreAll(
     if (elapsedMs - measuredAtMs < MEMORY_INTERVAL_MS) return undefined
     measuredAtMs = elapsedMs
     return checkMemory(progress)
-  })
+  }
 }

@@ -35,7 +35,7 @@ const SYSTEMS = [...STORES, ...PIPELINES]
 
 /** Arguments that select each request of the table. */
 const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
-  run: ['--exhaustive', '--watch', 'raft-kv'],
+  run: ['--exhaustive --deviations 1', '--exhaustive', '--watch', 'raft-kv'],
   replay: ['. --branch end', '.', 'raft-kv', 'failure.token'],
   chaos: ['distrisearch --https', 'raft-kv'],
   record: ['--from api.har', 'npm test'],

@@ -1,5 +1,6 @@
 import type { HistoryProperty } from '../../../checks/property.ts'
 import type { Verdict, Violation } from '../../../checks/verdict.ts'
+import { isBreakable } from '../../deviations/breakable.ts'
 import { verdictFrom } from '../../run/asked.ts'
 import { PairMap } from '../fingerprints/fingerprint-table.ts'
 import type { HistoryPart } from '../parts/histories.ts'
@@ -21,6 +22,8 @@ export class HistoryChecks {
   /** These may not hold until every operation has ended. */
   readonly ofFinished: readonly HistoryProperty[]
   /** The properties that have seen a history with responses that concern them. */
+  readonly evaluated = new Set<HistoryProperty>()
+  /** Those of them that would have rejected another result. */
   readonly judged = new Set<HistoryProperty>()
   private readonly afterResponses = new PairMap<Judgement>()
   private readonly afterWorkloads = new PairMap<Judgement>()
@@ -40,7 +43,7 @@ export class HistoryChecks {
   checkResponse({ history, canonical }: HistoryPart, row: Row): Judgement {
     const known = this.afterResponses.get(canonical.a, canonical.b)
     if (known !== undefined) return known
-    this.markJudged(this.prefixClosed, history)
+    this.markJudged(this.prefixClosed, history, row)
     return this.afterResponses.add(canonical.a, canonical.b, this.checkAll(this.prefixClosed, history, row))
   }
 
@@ -56,15 +59,18 @@ export class HistoryChecks {
     const haveAllBegun = (this.planned ?? []).every((planned) => operations.some(({ id }) => id === planned))
     if (!haveAllBegun || operations.some(({ open }) => open)) return PASSED
     // Timeouts finish any workload within a few steps, and leave nothing to compare.
-    if (operations.every(({ outcome }) => outcome !== 'info')) this.markJudged(this.ofFinished, history)
+    if (operations.every(({ outcome }) => outcome !== 'info')) this.markJudged(this.ofFinished, history, row)
     return this.checkAll(this.ofFinished, history, row)
   }
 
-  private markJudged(properties: readonly HistoryProperty[], { operations }: SmallHistory): void {
+  private markJudged(properties: readonly HistoryProperty[], { operations }: SmallHistory, row: Row): void {
     const answered = operations.filter(({ outcome }) => outcome !== 'info')
     for (const property of properties) {
       const { concerns } = property
-      if (concerns === undefined || answered.some(({ input }) => concerns(input))) this.judged.add(property)
+      if (this.judged.has(property) || (concerns !== undefined && !answered.some(({ input }) => concerns(input))))
+        continue
+      this.evaluated.add(property)
+      if (isBreakable(property, operations, this.views.show(row))) this.judged.add(property)
     }
   }
 

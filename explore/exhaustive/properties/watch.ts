@@ -1,5 +1,6 @@
 import type { AlwaysProperty, AnyGate, Property, SometimesProperty } from '../../../checks/property.ts'
 import type { Violation } from '../../../checks/verdict.ts'
+import { isDecisive, NOTHING_BREAKABLE } from '../../deviations/breakable.ts'
 import type { Parts, Row } from '../parts/parts.ts'
 import type { Transition } from '../steps/node-stepper.ts'
 import { violationOf } from '../steps/violation.ts'
@@ -75,6 +76,11 @@ export class Watch {
     return this.properties.filter((property) => !this.isJudged(property)).map(({ name }) => name)
   }
 
+  /** The names of the properties that were evaluated, but accept any result of the workload. */
+  listUnbreakable(): readonly string[] {
+    return this.findUnbreakable().map(({ name }) => name)
+  }
+
   listNeverSeen(): readonly string[] {
     return this.stateless.unseen.filter((property) => this.isJudged(property)).map(({ name }) => name)
   }
@@ -82,12 +88,19 @@ export class Watch {
   /** Returns a reason if there are properties, but none was judged. */
   explainEmptyPass(): string | undefined {
     if (this.properties.length === 0 || this.properties.some((property) => this.isJudged(property))) return undefined
+    const unbreakable = this.findUnbreakable()
+    if (unbreakable.length > 0) return unbreakable.every(isDecisive) ? NOTHING_BREAKABLE : undefined
     const [needsEnd] = this.histories.ofFinished
     if (needsEnd !== undefined)
       return `nothing was checked: "${needsEnd.name}" needs a finished history, but no path within these bounds answers every operation; raise --depth or --timeouts`
     if (this.histories.prefixClosed.length > 0)
       return 'nothing was checked: no operation that a property reads completed within these bounds; raise --depth, --timeouts or --operations'
     return 'nothing was checked: every property needs what only a simulated run has, such as its end or view.truth'
+  }
+
+  private findUnbreakable(): readonly Property[] {
+    const { evaluated, judged } = this.histories
+    return [...evaluated].filter((property) => !judged.has(property) && !this.views.needTruth.has(property))
   }
 
   private isJudged(property: Property): boolean {

@@ -42,6 +42,8 @@ export interface Execution {
   readonly transition: Transition
   readonly usedHistory: boolean
   readonly notes: readonly Note[]
+  /** The outcomes of the handler's explored random draws. */
+  readonly draws: readonly number[]
 }
 
 /** Runs the handlers of machines. */
@@ -107,7 +109,7 @@ export class NodeStepper {
       isIdle:
         keepsNode && node === before && executor.sent.length === 0 && violation === undefined && mutated === undefined,
     }
-    return { transition, usedHistory: turn.usedHistory, notes: turn.notes }
+    return { transition, usedHistory: turn.usedHistory, notes: turn.notes, draws: choices.taken }
   }
 
   /** Returns the node as its handler finds it. */

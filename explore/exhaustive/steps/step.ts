@@ -1,3 +1,5 @@
+import type { TraceEvent } from '../../../sim/events/trace.ts'
+import type { Fault } from '../../../sim/faults/faults.ts'
 import type { NodeId, PlainData } from '../../../sim/machine/machine.ts'
 import type { Action } from './action.ts'
 import type { Note } from './turn.ts'
@@ -31,4 +33,20 @@ export function stepOf(action: Action, names: readonly NodeId[], notes: readonly
     default:
       return step
   }
+}
+
+/** The steps among the events of a simulated run. */
+export function stepsOfTrace(events: readonly TraceEvent[]): readonly Step[] {
+  return events.flatMap(({ kind, node = '', peer, label, body, notes: traced }): readonly Step[] => {
+    const notes = traced.map(({ event, detail }) => ({ event, detail }))
+    const what = body as PlainData
+    if (kind === 'deliver' || kind === 'drop') return [{ kind, node, from: peer!, what, notes }]
+    if (kind === 'timer') return [{ kind: 'timeout', node, what, notes }]
+    if (kind === 'synced') return [{ kind, node, notes }]
+    if (kind === 'start' && label === 'restart') return [{ kind: 'restart', node, notes }]
+    if (kind !== 'fault') return []
+    const fault = body as Fault
+    if (fault.kind === 'power-loss') return [{ kind: 'power loss', node, kept: fault.keptWrites ?? 0, notes }]
+    return fault.kind === 'kill' ? [{ kind: 'kill', node, notes }] : []
+  })
 }

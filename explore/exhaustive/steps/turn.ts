@@ -10,9 +10,9 @@ import type {
   Tagged,
   TimerName,
 } from '../../../sim/machine/machine.ts'
-import { mix, mixText } from '../../../sim/random/mix.ts'
 import { timerKey } from '../../../sim/encoding/timer-key.ts'
-import { exploredRandom, type Choices } from './choices.ts'
+import { exploredRandom } from '../../run/path/explored-random.ts'
+import type { Choices } from './choices.ts'
 import { DiskDraft, type Files } from '../state/disk.ts'
 import { HistoryDraft, type SmallHistory } from '../state/history.ts'
 import type { ArmedTimer, Cell, Output } from '../state/state.ts'
@@ -69,8 +69,7 @@ export class Turn implements ClientContext<Tagged, TimerName> {
   }
 
   get random(): Random {
-    const key = mix(mixText(0, this.self), this.cell.incarnation)
-    return exploredRandom(this.choices, key, () => this.drawn++)
+    return exploredRandom(this.choices, this.self, this.cell.incarnation, () => this.drawn++)
   }
 
   get history(): HistoryRecorder {

@@ -10,7 +10,7 @@ import { always, defineConfig, defineScenario, linearizable, workloadClient } fr
 import { register } from 'petrel/checks'
 
 const store = (name, writes) => defineScenario({
-  name, about: 'Servers that never replicate', defaults: { nodes: 2 },
+  name, about: 'Servers that never replicate', defaults: { nodes: 2 }, faults: { kinds: [] },
   protocol: { request: { transport: 'stream', open: true }, response: { transport: 'stream' } },
   server: () => ({
     start: () => ({ value: null }),
@@ -29,7 +29,7 @@ const store = (name, writes) => defineScenario({
 })
 
 const serversOnly = (name, onTimer) => defineScenario({
-  name, about: 'No clients', defaults: { nodes: 1, clients: 0 }, protocol: {},
+  name, about: 'No clients', defaults: { nodes: 1, clients: 0 }, protocol: {}, faults: { kinds: [] },
   server: () => ({ start: (ctx) => (ctx.setTimer('tick', 1), { rows: [] }), onMessage() {}, onTimer }),
   properties: [always('holds', () => undefined)],
 })
@@ -38,6 +38,7 @@ export default defineConfig({ scenarios: [
   store('alternating', (_random, index) => index % 2 === 0),
   store('mostly-reads', (random) => random.chance(0.1)),
   serversOnly('once', () => {}),
+  serversOnly('idle', (_state, ctx) => ctx.setTimer('tick', 1)),
   serversOnly('growing', (state, ctx) => {
     ctx.setTimer('tick', 1)
     state.rows = Array(5000).fill((state.rows[0] ?? 0) + 1)
@@ -57,7 +58,10 @@ test.each(['alternating', 'mostly-reads'])(
   'the default check of the store %s fails, unless it has one server',
   (name) => {
     expect(check(name)).toMatchObject({ status: 1, stdout: expect.stringContaining('> linearizable') })
-    expect(check(`${name} --nodes 1`)).toMatchObject({ status: 0, stdout: expect.not.stringContaining('not judged') })
+    expect(check(`${name} --nodes 1 --depth 10`)).toMatchObject({
+      status: 0,
+      stdout: expect.not.stringContaining('not judged'),
+    })
   },
 )
 
@@ -67,6 +71,11 @@ test.each(['once', 'once --clients 0'])('a scenario without clients is checked: 
 
 test('a search that a bound has cut does not claim every behaviour', () => {
   expect(check('growing').stdout).toMatch(/^PASS growing no violation up to depth 1 [^]*cut by +--timeouts\n/)
+})
+
+test('--timeouts unlimited keeps no counter in the state', () => {
+  const statesWith = (timeouts: string) => JSON.parse(check(`idle --timeouts ${timeouts} --json`).stdout).states
+  expect([statesWith('9'), statesWith('unlimited')]).toEqual([10, 1])
 })
 
 test('a search that nears the limit of the heap ends as unknown, with its results so far', () => {

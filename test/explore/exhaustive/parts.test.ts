@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { Choices, exploredRandom } from '../../../explore/exhaustive/steps/choices.ts'
+import { Choices } from '../../../explore/exhaustive/steps/choices.ts'
+import { exploredRandom } from '../../../explore/run/path/explored-random.ts'
 import { Copying } from '../../../explore/exhaustive/objects/copy.ts'
 import { type Fingerprint, Hasher } from '../../../explore/exhaustive/fingerprints/fingerprint.ts'
 import { FingerprintTable } from '../../../explore/exhaustive/fingerprints/fingerprint-table.ts'
@@ -82,7 +83,7 @@ test('Choices enumerates every outcome of dependent random draws', () => {
   const choices = new Choices()
   const ways: string[] = []
   do {
-    const random = exploredRandom(choices, 1, () => 0)
+    const random = exploredRandom(choices, 'n1', 1, () => 0)
     ways.push(random.chance(0.5) ? `heads ${random.pick(['a', 'b', 'c'])}` : 'tails')
   } while (choices.next())
   expect(ways).toEqual(['tails', 'heads a', 'heads b', 'heads c'])

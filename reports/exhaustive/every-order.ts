@@ -1,61 +1,26 @@
-import type { Bounds, SearchLimit } from '../explore/exhaustive/bounds.ts'
-import type { ExhaustiveResult } from '../explore/exhaustive/result.ts'
-import type { Step } from '../explore/exhaustive/steps/step.ts'
-import type { PlannedOperation, Settings } from '../explore/scenario/scenario.ts'
-import { dataWords, detailWords } from './text/data.ts'
-import { columnsOf, colours, glyphsOf, heading, type Style } from './text/style.ts'
-import { clip, safe, wrap } from './text/text.ts'
-import { count, duration, plural, significant } from './text/words.ts'
-
-/** The model checking result for one scenario. */
-export interface ExhaustiveReport {
-  readonly scenario: string
-  readonly settings: Settings
-  /** The seed from which `operations` were generated. */
-  readonly seed: number
-  readonly operations: readonly PlannedOperation[]
-  readonly bounds: Bounds
-  readonly result: ExhaustiveResult
-  readonly wallMs: number
-}
+/** Describes a search that tries every order of steps. */
+import type { Bounds, SearchLimit } from '../../explore/exhaustive/bounds.ts'
+import type { ExhaustiveResult } from '../../explore/exhaustive/result.ts'
+import type { Step } from '../../explore/exhaustive/steps/step.ts'
+import type { PlannedOperation } from '../../explore/scenario/scenario.ts'
+import { dataWords, detailWords } from '../text/data.ts'
+import { columnsOf, colours, glyphsOf, heading, type Style } from '../text/style.ts'
+import { clip, safe } from '../text/text.ts'
+import { count, duration, plural, significant } from '../text/words.ts'
+import type { OrderPass } from './report.ts'
 
 const NOTES_AT = 58
 
-/** The text report of a model checking result and its coverage. Ends with a line break. */
-export function exhaustiveReport(report: ExhaustiveReport, style: Style): string {
-  const sections = [headLines(report, style), pathLines(report, style), figureLines(report, style)]
-  return sections
-    .filter((lines) => lines.length > 0)
-    .map((lines) => `${lines.join('\n')}\n`)
-    .join('\n')
-}
-
-const WORDS = { ok: 'PASS', violated: 'FAIL', unknown: 'UNKNOWN' } as const
-
-function headLines({ scenario, settings, result }: ExhaustiveReport, style: Style): readonly string[] {
-  const colour = colours(style)
-  const word = WORDS[result.verdict]
-  const paint = { ok: colour.bold.green, violated: colour.bold.red, unknown: colour.bold.yellow }[result.verdict]
-  const bug = settings.bug === undefined ? '' : ` --bug ${settings.bug}`
+export function describeOrders({ settings, result }: OrderPass): string {
+  const { verdict, explored, completeDepth, cutBy = [] } = result
   const { nodes, clients, operations } = settings
   const world = `${plural(nodes, 'server')}, ${plural(clients, 'client')}, ${plural(operations, 'operation')}`
-  const what =
-    result.violation === undefined
-      ? describeCoverage(result, world)
-      : `${result.violation.property}: ${result.violation.summary}`
-  const separator = result.violation === undefined ? ' ' : ' > '
-  const lines = wrap(safe(`${word} ${scenario}${bug}${separator}${what}`, style), columnsOf(style), 5)
-  return lines.map((line, index) => (index === 0 ? paint(word) + line.slice(word.length) : line))
-}
-
-function describeCoverage({ verdict, explored, completeDepth, cutBy = [] }: ExhaustiveResult, world: string): string {
   if (verdict === 'ok' && cutBy.length === 0) return `every behaviour of ${world}`
   const isUndecided = verdict === 'unknown' && explored !== 'a part'
   return `${isUndecided ? 'no verdict' : 'no violation'} up to depth ${completeDepth} with ${world}`
 }
 
-function pathLines({ result }: ExhaustiveReport, style: Style): readonly string[] {
-  const { path } = result
+export function pathLines(path: readonly Step[], style: Style): readonly string[] {
   if (path.length === 0) return []
   const width = String(path.length).length
   const colour = colours(style)
@@ -75,7 +40,7 @@ function pathLines({ result }: ExhaustiveReport, style: Style): readonly string[
 }
 
 /** One step in a few words: `n2 times out: election`, `n1 → n2 RequestVote term=1`. */
-export function stepWords({ kind, node, from, what, kept }: Step, style: Style): string {
+function stepWords({ kind, node, from, what, kept }: Step, style: Style): string {
   const message = (): string => {
     const { type, ...rest } = what as { readonly type: string }
     return `${from} ${glyphsOf(style).arrow} ${node} ${type} ${detailWords(rest)}`.trimEnd()
@@ -120,22 +85,18 @@ function describeWorkload(seed: number, operations: readonly PlannedOperation[])
   return [`seed ${seed}`, ...listed, ...caveat].join('; ')
 }
 
-function figureLines({ result, seed, operations, bounds, wallMs }: ExhaustiveReport, style: Style): readonly string[] {
-  const { states, steps, terminalStates, leftOut, neverSeen, reason, cutBy = [] } = result
+export function orderFigures({ result, seed, operations, bounds, wallMs }: OrderPass): readonly string[] {
+  const { states, steps, terminalStates, cutBy = [] } = result
   const limits = result.verdict === 'violated' ? [] : cutBy.map((limit) => LIMIT_NAMES[limit])
   const rate = wallMs > 0 ? `, ${significant(states / (wallMs / 1000))} states/s` : ''
-  const lines = [
+  return [
     `  states      ${plural(states, 'state')}, ${plural(steps, 'step')} between them, in ${duration(wallMs)}${rate}`,
     `  explored    ${exploredWords(result)}`,
     `  bounds      ${boundWords(bounds).join(', ')}`,
     ...(limits.length === 0 ? [] : [`  cut by      ${limits.join(', ')}`]),
     ...(operations.length === 0 ? [] : [`  workload    ${describeWorkload(seed, operations)}`]),
     ...(terminalStates > 0 ? [`  ends        ${plural(terminalStates, 'state')} with no further step`] : []),
-    ...(reason === undefined ? [] : [`  unknown     ${reason}`]),
-    ...(leftOut.length === 0 ? [] : [`  not judged  ${leftOut.join(', ')}`]),
-    ...(neverSeen.length === 0 ? [] : [`  never seen  ${neverSeen.join(', ')}`]),
   ]
-  return lines.flatMap((line) => wrap(safe(line, style), columnsOf(style), 14)).map((line) => heading(line, style))
 }
 
 function exploredWords({ explored, depth, completeDepth = 0, verdict }: ExhaustiveResult): string {
@@ -146,7 +107,7 @@ function exploredWords({ explored, depth, completeDepth = 0, verdict }: Exhausti
 }
 
 /** Describes the bounds of the search. */
-export function boundWords(bounds: Bounds): readonly string[] {
+function boundWords(bounds: Bounds): readonly string[] {
   const { timeouts, timers, drops, duplicates, kills, powerLosses, network, syncs, symmetry, partialOrder } = bounds
   const most = (value: number, what: string, many?: string): readonly string[] =>
     value === 0 ? [] : [Number.isFinite(value) ? `at most ${plural(value, what, many)}` : `any ${many ?? `${what}s`}`]
@@ -165,40 +126,4 @@ export function boundWords(bounds: Bounds): readonly string[] {
     ...(partialOrder ? ['partial-order reduction'] : []),
     `at most ${count(bounds.maxStates)} states`,
   ]
-}
-
-/** What `petrel run --exhaustive --json` prints. */
-export function exhaustiveDocument(reports: readonly ExhaustiveReport[]): object {
-  const scenarios = reports.map(fields)
-  const [only] = scenarios
-  const head = { schema: 1, command: 'run', exhaustive: true }
-  return scenarios.length === 1 ? { ...head, ...only } : { ...head, scenarios }
-}
-
-function fields({ scenario, settings, seed, bounds, result, wallMs }: ExhaustiveReport): object {
-  const { verdict, violation, path, reason, explored, states, steps, terminalStates, depth, leftOut, neverSeen } =
-    result
-  const { nodes, clients, operations, bug } = settings
-  return {
-    scenario,
-    verdict,
-    ...(violation === undefined ? {} : { violation }),
-    ...(path.length === 0 ? {} : { path }),
-    ...(reason === undefined ? {} : { reason }),
-    explored,
-    states,
-    steps,
-    depth,
-    completeDepth: result.completeDepth,
-    cutBy: result.cutBy,
-    terminalStates,
-    statesPerSecond: wallMs > 0 ? Math.round((states * 1000) / wallMs) : null,
-    wallMs,
-    settings: { nodes, clients, operations, ...(bug === undefined ? {} : { bug }) },
-    workloadSeed: seed,
-    // JSON writes an infinite bound as null.
-    bounds,
-    notJudged: leftOut,
-    neverSeen,
-  }
 }
