@@ -3,7 +3,7 @@ import type { PlainData } from '../../sim/machine/machine.ts'
 import type { PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
 import { UsageError } from '../usage-error.ts'
 import type { FaultLimits } from './allowed.ts'
-import { createModel, type Model, type ModelSetup } from './model.ts'
+import { createModel, type Model, type ModelSetup, withLongestStart } from './model.ts'
 import { Probe } from './probe.ts'
 import { type Role, Workloads } from './workloads.ts'
 
@@ -66,7 +66,7 @@ export function chooseModels(scenario: Scenario, request: ModelRequest): ChosenM
   }
   const seeds = Array.from({ length: request.seed === undefined ? SEEDS : 1 }, (_, index) => firstSeed + index)
   const starts = seeds.map((seed) => (seed === firstSeed ? start : createModel(setupOf(seed, SMALL_CLUSTER))))
-  if (!hasOperations) return { main: [start], further: starts.slice(1) }
+  if (!hasOperations) return { main: [withLongestStart(start)], further: starts.slice(1).map(withLongestStart) }
 
   const workloads = starts.map((model) => new Workloads(model))
   const [writeAndRead, ...short] = workloads.map((one) => one.withRoles(WRITE_AND_READ)!)

@@ -1,18 +1,15 @@
-import type { World } from '../../sim/world.ts'
 import { withSocketRules } from '../plan/socket-rules.ts'
 import type { RunPlan } from '../result.ts'
-import { worldOf } from '../run/build-world.ts'
 import type { PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
 import { subjectOf } from '../scenario/topology.ts'
 import { AllowedDeviations, type FaultLimits, listLatencies } from './allowed.ts'
 import type { Schedule } from './schedule.ts'
+import { findEndOfStartUs, maxWaitUs } from './settling.ts'
 
 /** The duration of a sync in the natural schedule. It is the shortest that a sweep draws. */
 const SYNC_MS = 0.2
 /** A crashed node is back after this time. A partition or a pause stands for a longer absence. */
 export const RESTART_MS = 1
-/** A round awaits no timer that would take more than this share of the time in which faults may happen. */
-const ROUND_SHARE = 1 / 6
 /** Operations that have not begun are planned this many durations ahead, where no run gets to. */
 const PARKED_AFTER_DURATIONS = 100
 
@@ -58,28 +55,20 @@ export function createModel({ scenario, settings: given, limits, seed, luck = se
     operations: [],
   }
   const latencyMs = Math.max(...listLatencies(network).map(([minMs]) => minMs))
-  const started = worldOf(scenario, plan)
-  started.run(0)
   return {
     scenario,
     plan,
     allowed: new AllowedDeviations(subjectOf(scenario, seed, settings).menu, network, limits),
     operations: [],
     finalOperations: 0,
-    settledUs: findEndOfRoundUs(started, plan),
+    settledUs: findEndOfStartUs(scenario, plan),
     stepUs: Math.round(1000 * (2 * latencyMs + SYNC_MS + RESTART_MS)),
   }
 }
 
-/** A round of timers ends when each timer that is now armed would have fired. */
-export function findEndOfRoundUs({ nodes, nowUs }: World, { calmAtMs }: RunPlan): number {
-  const latestUs = nowUs + 1000 * calmAtMs * ROUND_SHARE
-  let endUs = nowUs
-  for (const { up, timers } of nodes) {
-    if (!up) continue
-    for (const { deadlineUs } of timers.values()) if (deadlineUs > endUs && deadlineUs <= latestUs) endUs = deadlineUs
-  }
-  return endUs
+/** For a scenario that has no operations: its runs deviate for as long as a wait may take, and not only in their start. */
+export function withLongestStart(model: Model): Model {
+  return { ...model, settledUs: maxWaitUs(model.plan) }
 }
 
 /** When the operation with this index is planned for as long as it has not begun. */

@@ -11,8 +11,9 @@ import { Watch } from '../run/watch.ts'
 import { WorldView } from '../run/world-view.ts'
 import type { Topology } from '../scenario/scenario.ts'
 import { topologyOf } from '../scenario/topology.ts'
-import { findEndOfRoundUs, type Model, parkedAtMs, planOfSchedule } from './model.ts'
+import { type Model, parkedAtMs, planOfSchedule } from './model.ts'
 import { type Schedule, withStart } from './schedule.ts'
+import { findEndOfRoundUs } from './settling.ts'
 
 /** A decision takes effect this long after the latest event. That is before the next message, and after a fault. */
 const DECISION_DELAY_US = 2

@@ -81,9 +81,18 @@ function totalsOf(
 }
 
 function workloadOf({ model, completeDeviations }: ModelSearch): CheckedWorkload {
-  const { plan, operations, finalOperations, allowed } = model
+  const { plan, operations, finalOperations, allowed, settledUs } = model
   const { seed, luck, settings } = plan
-  return { seed, luck, settings, operations, finalOperations, kinds: allowed.list(), completeDeviations }
+  return {
+    seed,
+    luck,
+    settings,
+    operations,
+    finalOperations,
+    startMs: settledUs / 1000,
+    kinds: allowed.list(),
+    completeDeviations,
+  }
 }
 
 function failureOf(

@@ -1,7 +1,7 @@
 /** Converts the argument of `exploreAll` for a search by deviations. */
 import type { FaultLimits } from '../deviations/allowed.ts'
 import { atEachServer } from '../deviations/default-models.ts'
-import { createModel, type Model } from '../deviations/model.ts'
+import { createModel, type Model, withLongestStart } from '../deviations/model.ts'
 import { worldOf } from '../run/build-world.ts'
 import { NETWORK } from '../scenario/define-scenario.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -15,6 +15,7 @@ export function modelsOfSystem(system: SmallSystem, limits: FaultLimits): readon
   const origin = originOf(system)
   if (origin === undefined) return [modelOfNodes(system, limits)]
   const { scenario, settings, seed, operations } = origin
+  if (operations.length === 0) return [withLongestStart(createModel({ scenario, settings, seed, limits }))]
   const inOrder = [...operations].sort((left, right) => left.atMs - right.atMs)
   return atEachServer({ scenario, settings, seed, limits }, inOrder)
 }

@@ -57,6 +57,8 @@ export interface CheckedWorkload {
   /** In the order in which they begin. The last `finalOperations` begin when the faults have ended. */
   readonly operations: readonly PlannedOperation[]
   readonly finalOperations: number
+  /** How long the nodes take to start. A workload without operations has its deviations in this time. */
+  readonly startMs: number
   /** The kinds of deviation that the fault model allows. */
   readonly kinds: readonly DeviationKind[]
   readonly completeDeviations: number

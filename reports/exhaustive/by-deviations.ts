@@ -53,12 +53,12 @@ function describeLimits({ drops, duplicates, kills, powerLosses }: DeviationPass
   ]
 }
 
-function describeWorkload({ seed, luck, settings, operations, finalOperations }: CheckedWorkload): string {
+function describeWorkload({ seed, luck, settings, operations, finalOperations, startMs }: CheckedWorkload): string {
   const firstFinal = operations.length - finalOperations
   const listed = operations.map(
     ({ input }, index) => (index === firstFinal ? 'after the faults: ' : '') + dataWords(input),
   )
   const draws = luck === seed ? '' : `, draws ${luck}`
-  const what = listed.length === 0 ? 'the start, without operations' : listed.join('; ')
+  const what = listed.length === 0 ? `the first ${duration(startMs)}, without operations` : listed.join('; ')
   return `seed ${seed}${draws}, ${plural(settings.nodes, 'server')}: ${what}`
 }

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { always, eventually, inHistory } from '../../../checks/property.ts'
 import { chooseModels } from '../../../explore/deviations/default-models.ts'
+import { createModel } from '../../../explore/deviations/model.ts'
 import type { Bounds } from '../../../explore/exhaustive/bounds.ts'
 import { exploreDeviations } from '../../../explore/exhaustive/by-deviations.ts'
 import { exploreAll } from '../../../explore/exhaustive/explore-all.ts'
@@ -70,6 +71,24 @@ describe('liveness', () => {
 
   test('the correct protocol passes two deviations, with its property judged', () => {
     expect(check(commit, { deviations: 2 })).toMatchObject({ verdict: 'ok', completeDeviations: 2, leftOut: [] })
+  })
+
+  test('a protocol that counts ticks has deviations after its first tick', () => {
+    const ticking = (id: string): AnyMachine => ({
+      start: (ctx: Context) => (ctx.setTimer('tick', 10), { ticks: 0, isTold: false }),
+      onTimer: (state: { ticks: number }, ctx: Context) => {
+        if (++state.ticks === 20 && id === 'n1') ctx.send('n2', { type: 'news' })
+        ctx.setTimer('tick', 10)
+      },
+      onMessage: (state: { isTold: boolean }) => void (state.isTold = true),
+    })
+    const told = eventually('told', (view) =>
+      (view.node('n2')!.state as { isTold: boolean }).isTold ? undefined : 'no',
+    )
+    const scenario = twoServers({ news: { transport: 'datagram' } }, ticking, { kinds: ['loss'] }, [told])
+    expect(createModel({ scenario, settings: scenario.defaults, seed: 1, limits: {} }).settledUs).toBe(210_000)
+    expect(check(scenario, { deviations: 0 }).verdict).toBe('ok')
+    expect(check(scenario, { deviations: 1 }).verdict).toBe('violated')
   })
 
   test('a recovery that takes longer than the run is no violation', () => {
