@@ -4,6 +4,7 @@ import { UsageError } from '../../../explore/usage-error.ts'
 import { plural, sizeInWords } from '../../../reports/text/words.ts'
 import type { Shown } from '../../cluster/system/system.ts'
 import { CheckpointFolder, GENERATIONS } from './checkpoint-folder.ts'
+import type { Manifest } from './checkpoint-manifest.ts'
 import { type NodeClient, NotDone } from './node-client.ts'
 import { splitOptions } from './options.ts'
 import { parseDuration, parseCount } from '../../../runner/terminal/arguments.ts'
@@ -118,6 +119,51 @@ export function scheduleCheckpoints(
   }
 }
 
+interface Inspection {
+  /** The files that can be restored. */
+  readonly totals: Totals
+  readonly damaged: readonly string[]
+  readonly takenAt: string | null
+  /** Whether any file was selected, including accounts. */
+  readonly hasFiles: boolean
+}
+
+/** Checks a generation's list, and its files below `prefix`, against their checksums. */
+async function inspect(folder: CheckpointFolder, manifest: Manifest, prefix = ''): Promise<Inspection> {
+  const totals = new Totals()
+  const damaged: string[] = []
+  let hasFiles = false
+  for await (const file of manifest.files()) {
+    if (!isBelow(prefix, file)) continue
+    hasFiles = true
+    if (await folder.isIntact(file)) totals.add(file)
+    else damaged.push(nameOf(file))
+  }
+  const { takenAt = null } = (await manifest.header()) ?? {}
+  return { totals, damaged: [...damaged, ...manifest.damage], takenAt, hasFiles }
+}
+
+interface IntactGeneration {
+  readonly generation: number
+  readonly takenAt: string | null
+}
+
+/** The newest generation from which everything below `prefix` can be restored. */
+async function findIntact(folder: CheckpointFolder, prefix: string): Promise<IntactGeneration | undefined> {
+  for (const [index, manifest] of folder.generations().entries()) {
+    const { damaged, hasFiles, takenAt } = await inspect(folder, manifest, prefix)
+    if (damaged.length === 0 && (hasFiles || prefix === '')) return { generation: index + 1, takenAt }
+  }
+  return undefined
+}
+
+function describeIntact(intact: IntactGeneration | undefined): string {
+  if (intact === undefined) return '\nNo generation is intact.'
+  const { generation, takenAt } = intact
+  const date = takenAt === null ? '' : `, taken at ${takenAt},`
+  return `\nGeneration ${generation}${date} is intact. To use it, add generation=${generation} to petrel client distrisearch restore.`
+}
+
 /** Checks every generation against its checksums. It needs no cluster. */
 function verifyCheckpoints(path: string): Work {
   const folder = existingFolder(path)
@@ -125,21 +171,15 @@ function verifyCheckpoints(path: string): Work {
     const lines: string[] = []
     const generations = []
     for (const [index, manifest] of folder.generations().entries()) {
-      const totals = new Totals()
-      const damaged: string[] = []
-      for await (const file of manifest.files()) {
-        if (await folder.isIntact(file)) totals.add(file)
-        else damaged.push(nameOf(file))
-      }
-      damaged.push(...manifest.damage)
-      const { takenAt = null } = (await manifest.header()) ?? {}
+      const { totals, damaged, takenAt } = await inspect(folder, manifest)
       generations.push({ generation: index + 1, takenAt, files: totals.files, bytes: totals.bytes, damaged })
-      lines.push(
-        `generation ${index + 1}  ${takenAt ?? 'date unknown'}  ${totals.inWords} intact${section('Damaged', damaged)}`,
-      )
+      const state = damaged.length === 0 ? `${totals.inWords} intact` : `damaged, with ${totals.inWords} readable`
+      lines.push(`generation ${index + 1}  ${takenAt ?? 'date unknown'}  ${state}${section('Damaged', damaged)}`)
     }
+    const intact = generations.find(({ damaged }) => damaged.length === 0)
+    const advice = intact?.generation === 1 ? '' : describeIntact(intact)
     const outcome = generations.some(({ damaged }) => damaged.length > 0) ? 'no' : 'yes'
-    return { outcome, text: lines.join('\n'), document: { folder: path, generations } }
+    return { outcome, text: lines.join('\n') + advice, document: { folder: path, generations } }
   }
 }
 
@@ -170,7 +210,7 @@ export function restoreCheckpoint(path: string, options: RestoreOptions = {}): W
     const names: Record<Restored, string[]> = { restored: [], changed: [], deleted: [], damaged: [] }
     let replaced = 0
     for await (const file of manifest.files()) {
-      if (!isRestorable(file) || !`${nameOf(file).normalize()}/`.startsWith(prefix)) continue
+      if (!isRestorable(file) || !isBelow(prefix, file)) continue
       // Rolling files back must not also bring back removed accounts and old passwords.
       const isForced = overwrite && (only !== undefined || !isOfSystem(file))
       const result = await restoreFile(client, folder, file, isForced, isForced || only !== undefined)
@@ -186,6 +226,7 @@ export function restoreCheckpoint(path: string, options: RestoreOptions = {}): W
         'no',
       )
     }
+    const intact = damaged.length > 0 ? await findIntact(folder, prefix) : undefined
     return {
       outcome: damaged.length > 0 || (only !== undefined && changed.length > 0) ? 'no' : 'yes',
       text:
@@ -195,8 +236,18 @@ export function restoreCheckpoint(path: string, options: RestoreOptions = {}): W
           changed,
         ) +
         section('Not restored, because it was deleted in the cluster (name it to bring it back)', deleted) +
-        section('Damaged in the checkpoint', damaged),
-      document: { folder: path, files: restored.files, bytes: restored.bytes, replaced, changed, deleted, damaged },
+        section('Damaged in the checkpoint', damaged) +
+        (damaged.length > 0 ? describeIntact(intact) : ''),
+      document: {
+        folder: path,
+        files: restored.files,
+        bytes: restored.bytes,
+        replaced,
+        changed,
+        deleted,
+        damaged,
+        ...(intact && { intactGeneration: intact.generation }),
+      },
     }
   }
 }
@@ -247,6 +298,11 @@ function existingFolder(path: string): CheckpointFolder {
 
 function nameOf({ node, path }: FileVersion): string {
   return `${node}/${path}`
+}
+
+/** @param prefix a normalized NODE/PATH that ends with a slash, or the empty string for all files */
+function isBelow(prefix: string, file: FileVersion): boolean {
+  return `${nameOf(file).normalize()}/`.startsWith(prefix)
 }
 
 function section(heading: string, names: readonly string[]): string {

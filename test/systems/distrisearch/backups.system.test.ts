@@ -53,6 +53,28 @@ test('another cluster cannot overwrite a backup, and keeps its own files when it
   }
 })
 
+test('verify and restore name the intact generation if the newest one is damaged', async () => {
+  const [old, fresh, folder] = [await operatedNode(), await operatedNode(), temporaryFolder()]
+  for (const text of ['draft', 'plan']) {
+    await old.put('plan.txt', text)
+    await old.run('checkpoint', folder)
+  }
+  expect((await old.run('verify', folder)).text).not.toContain('generation=')
+  writeFileSync(join(folder, 'files.jsonl'), '')
+  const verified = await old.run('verify', folder)
+  expect(verified.text).toMatch(/^generation 1 .* damaged, with 0 files .*add generation=2 /s)
+  expect(await fresh.run('restore', folder)).toMatchObject({
+    outcome: 'no',
+    text: expect.stringContaining('add generation=2 '),
+    document: { intactGeneration: 2 },
+  })
+  expect((await fresh.run('restore', folder, 'generation=2')).outcome).toBe('yes')
+  expect(await fresh.read('plan.txt')).toBe('draft')
+
+  writeFileSync(pieceOf(folder, 'draft'), '')
+  expect((await fresh.run('restore', folder)).text).toContain('No generation is intact')
+})
+
 test.runIf(EXTENDED)('five generations are kept, and a single file can be restored from any', async () => {
   const { run, put, read, client } = await operatedNode()
   const folder = temporaryFolder()
