@@ -18,6 +18,7 @@ import { type AnySystem, hasBackupFiles, type Shown } from '../../systems/cluste
 import { quoted } from '../../reports/text/quoted.ts'
 import { plural } from '../../reports/text/words.ts'
 import { warn } from '../../runner/terminal/output.ts'
+import { formatAddress } from '../../runtime/net/addresses/address-text.ts'
 import { nodeUrl } from '../../runtime/net/addresses/node-url.ts'
 import type { KnownCluster } from '../../runtime/net/known-cluster.ts'
 import { schemaWords } from '../../runtime/schema-words.ts'
@@ -28,6 +29,7 @@ import { checkedFetch } from '../../systems/cluster/other-cluster.ts'
 import { isInsideContainer } from '../../systems/compose/inside.ts'
 import { readPublished, runsInContainers, throughPublishedPorts } from '../../systems/compose/published.ts'
 import { describeRecoveryInContainers, describeRestoreInContainers } from './container-advice.ts'
+import { clientCommandOf } from './next-steps.ts'
 
 export const DEFAULT_RETRY_MS = 30_000
 
@@ -104,7 +106,13 @@ async function contentsOf(source: Source, deadline: AbortSignal): Promise<Conten
   const running = views.flatMap((members) => members ?? []).map(({ tokens }) => tokens.length)
   const counts = running.length > 0 ? running : nodes.map(({ tokens }) => tokens)
   const tokens = counts.length > 0 ? Math.max(...counts) : undefined
-  return { entries: dhtEntries({ fetch, retryForMs: timeoutMs, deadline }, urls), tokens }
+  const removalOf = (member: string): string => {
+    if (address !== undefined)
+      return `petrel client ${system.name} remove ${member} --address ${formatAddress(address)}`
+    const name = nodes.find(({ url }) => url === member)?.node ?? member
+    return clientCommandOf(layout, system.name, `remove ${name}`)
+  }
+  return { entries: dhtEntries({ fetch, retryForMs: timeoutMs, deadline, removalOf }, urls), tokens }
 }
 
 async function save({ layout, system }: Source, file: string, { entries, tokens }: Contents): Promise<Shown> {

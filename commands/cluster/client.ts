@@ -9,18 +9,19 @@ import { splitWords } from '../../systems/cluster/split-words.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { aborted, exitingOnSignals, listenForInterruption } from '../../runner/terminal/interruption.ts'
 import { print, printJson, warn } from '../../runner/terminal/output.ts'
-import { parseAddress } from '../../runtime/net/addresses/address-text.ts'
+import { formatAddress, parseAddress } from '../../runtime/net/addresses/address-text.ts'
+import { nodeUrl } from '../../runtime/net/addresses/node-url.ts'
 import { systemOf } from '../../systems/index.ts'
-import type { Shown } from '../../systems/cluster/system/system.ts'
+import type { Members, Shown } from '../../systems/cluster/system/system.ts'
 import { clientPage } from './client-page.ts'
 import { ringClient } from './ring-client.ts'
 import { tlsFor, withTlsScheme } from '../../systems/cluster/tls.ts'
-import { readClient } from '../../systems/cluster/configuration.ts'
-import { knownClusterOf, refusalOf, withForeign } from '../../systems/cluster/other-cluster.ts'
+import { isSetUp, readClient } from '../../systems/cluster/configuration.ts'
+import { checkedFetch, knownClusterOf, refusalOf, withForeign } from '../../systems/cluster/other-cluster.ts'
 import { backupWork, isOffline } from './backups.ts'
-import { describeSilent, runWithDeadline } from '../../systems/cluster/deadline.ts'
-import { refuseContainers, runsInContainers } from '../../systems/compose/published.ts'
-import { warnIfSavedInContainer } from './container-advice.ts'
+import { type DeadlineOptions, describeSilent, fetchUntil, runWithDeadline } from '../../systems/cluster/deadline.ts'
+import { readPublished, refuseContainers, runsInContainers } from '../../systems/compose/published.ts'
+import { warnIfLostWithContainer } from './container-advice.ts'
 
 export interface ClientOptions {
   readonly directory?: string
@@ -28,7 +29,7 @@ export interface ClientOptions {
   readonly timeout?: number
   readonly key?: string
   readonly json?: boolean
-  /** The address of the server being added. */
+  /** The node to contact, or the address of the server being added. */
   readonly address?: string
   /** Serves the web page on this port or address instead. */
   readonly http?: string
@@ -44,9 +45,9 @@ const DEFAULT_TIMEOUT_MS = 30_000
 export async function clientCommand(name: string, words: readonly string[], options: ClientOptions): Promise<number> {
   const layout = layoutOf(options.directory ?? defaultDirectory(name))
   const system = withTlsScheme(await systemOf(name), tlsFor(layout).tls !== undefined)
-  warnIfSavedInContainer(words)
+  warnIfLostWithContainer(system, words)
+  const address = options.address === undefined ? undefined : addressIn(options.address)
   if (system.membership === 'open') {
-    const address = options.address === undefined ? undefined : addressIn(options.address)
     const hasDirectory = options.directory !== undefined
     return ringClient(system, words, {
       layout,
@@ -59,6 +60,7 @@ export async function clientCommand(name: string, words: readonly string[], opti
   }
   const cluster = isOffline(words) ? undefined : knownClusterOf(layout)
   const place = { layout, system, client: options.name, timeoutMs: options.timeout, cluster }
+  if (address !== undefined && !isOffline(words) && !addsServer(words)) refuseOtherServer(place, address)
   const backup = backupWork(place, words)
   if (backup === undefined) refuseContainers(layout, ['exec', 'n1', 'petrel', 'client', name, ...words])
   if (options.http !== undefined) {
@@ -66,7 +68,6 @@ export async function clientCommand(name: string, words: readonly string[], opti
       throw new UsageError('bad-request', `--http cannot be combined with a request ("${words.join(' ')}").`)
     return clientPage(place, options.http, options.allowedHosts)
   }
-  const address = options.address === undefined ? undefined : addressIn(options.address)
   const work = words.length === 0 ? undefined : workOf(place, words, address)
   if (typeof work === 'string') throw new UsageError('bad-request', work)
   if (work === undefined && options.json === true) {
@@ -74,8 +75,10 @@ export async function clientCommand(name: string, words: readonly string[], opti
   }
   // These need no session, and `verify` and `recover` must work without a configuration.
   if (typeof backup === 'function') {
-    const diagnose = async (): Promise<string | undefined> =>
-      isOffline(words) || runsInContainers(layout) ? undefined : diagnoseInNewSession(place)
+    const diagnose: DeadlineOptions['diagnose'] = async (withinMs, ended) => {
+      if (isOffline(words)) return undefined
+      return runsInContainers(layout) ? diagnoseContainers(place, withinMs, ended) : diagnoseInNewSession(place)
+    }
     const shown = await exitingOnSignals(() =>
       runWithDeadline({ timeoutMs: place.timeoutMs, diagnose, say: warn }, backup),
     )
@@ -92,6 +95,28 @@ export async function clientCommand(name: string, words: readonly string[], opti
   } finally {
     await session.close()
   }
+}
+
+/** `add KEY VALUE` is a write. */
+function addsServer([action, ...names]: readonly string[]): boolean {
+  return action === 'replace' || (action === 'add' && names.length === 1)
+}
+
+/**
+ * One address is not enough to reach a cluster: a server redirects to its leader by name, and the client needs the
+ * cluster's parameters and key. So the address must be one of the directory's.
+ */
+function refuseOtherServer({ layout, system, client }: SessionOptions, address: Address): void {
+  const servers = isSetUp(layout)
+    ? (readPublished(layout) ?? Object.values(readClient(layout, system, client).servers))
+    : []
+  const given = formatAddress(address)
+  const spellings = new Set([given, given.replace(/^localhost:/, '127.0.0.1:')])
+  if (servers.some((server) => spellings.has(formatAddress(server)))) return
+  throw new UsageError(
+    'other-cluster',
+    `--address ${given} is not a server in ${layout.directory}. A ${system.name} client needs the addresses of all servers, so pass --directory with a copy of that cluster's configuration.`,
+  )
 }
 
 /** Gives up at once if all servers are another cluster's. The session then closes, so the request is never sent. */
@@ -115,7 +140,10 @@ function runWork(place: SessionOptions, session: ClientSession, work: Work): Pro
 }
 
 async function diagnoseCluster({ system }: SessionOptions, session: ClientSession): Promise<string | undefined> {
-  const { leader, servers, answering } = await session.ask(system.client.members.look)
+  return describeProblem(await session.ask(system.client.members.look))
+}
+
+function describeProblem({ leader, servers, answering }: Members): string | undefined {
   const silent = describeSilent(servers.filter((server) => !answering.includes(server)))
   if (leader !== null) return silent
   return silent === undefined ? `${servers.join(', ')} have not elected a leader` : `${silent}, and there is no leader`
@@ -124,6 +152,20 @@ async function diagnoseCluster({ system }: SessionOptions, session: ClientSessio
 async function diagnoseInNewSession(place: SessionOptions): Promise<string | undefined> {
   const session = await ClientSession.open(place)
   return diagnoseCluster(place, session).finally(() => session.close())
+}
+
+/** The host reaches only the HTTP API of the containers. */
+async function diagnoseContainers(
+  { layout, cluster }: SessionOptions,
+  withinMs: number,
+  ended: AbortSignal,
+): Promise<string | undefined> {
+  const { fetchMembers } = await import('../../systems/raft-kv/backup-over-http.ts')
+  const url = nodeUrl(readPublished(layout)![0]!, 'http')
+  const members = await fetchMembers(fetchUntil(checkedFetch(fetch, cluster), ended), url, withinMs)
+  return members === undefined
+    ? `the service http has not reported the servers' status at ${url}`
+    : describeProblem(members)
 }
 
 /** Parses the arguments into an action on a session, or returns an error message. */

@@ -1,8 +1,10 @@
-/** What to do instead, when a backup command is given on the wrong side of a container's boundary. */
+/** What to do instead, when a command is given on the wrong side of a container's boundary. */
 import { quoted } from '../../reports/text/quoted.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import type { Layout } from '../../systems/cluster/layout.ts'
+import type { AnySystem } from '../../systems/cluster/system/system.ts'
+import { publishesEveryNode } from '../../systems/compose/cluster-plan.ts'
 import { isInsideContainer } from '../../systems/compose/inside.ts'
 import { containerPath } from '../../systems/compose/project.ts'
 import { composeCommandOf } from '../../systems/compose/published.ts'
@@ -10,9 +12,14 @@ import { clientCommandOf, startCommandOf } from './next-steps.ts'
 
 const SAVING_REQUESTS: ReadonlySet<string> = new Set(['backup', 'checkpoint', 'recover'])
 
-export function warnIfSavedInContainer([action = '']: readonly string[]): void {
-  if (isInsideContainer() && SAVING_REQUESTS.has(action))
+const MEMBER_REQUESTS: ReadonlySet<string> = new Set(['add', 'remove', 'replace'])
+
+export function warnIfLostWithContainer(system: AnySystem, [action = '']: readonly string[]): void {
+  if (!isInsideContainer()) return
+  if (SAVING_REQUESTS.has(action))
     warn('Files in a container are deleted with it. Run this command on the host, without docker compose.')
+  if (MEMBER_REQUESTS.has(action) && publishesEveryNode(system))
+    warn('A container cannot change compose.yaml. For that, run this command on the host, without docker compose.')
 }
 
 export function describeRestoreInContainers(layout: Layout, system: string, folder: string): string {

@@ -21,6 +21,8 @@ import { nodesHere } from '../../systems/cluster/ring/node-files.ts'
 import { ownKeyFile } from '../../systems/cluster/open-node.ts'
 import { endWithSupervisor } from '../../runtime/supervisor/parent-watchdog.ts'
 import { refuseContainers } from '../../systems/compose/published.ts'
+import { isInsideContainer } from '../../systems/compose/inside.ts'
+import { idleAfterLeaving, isMarkedAsLeft, markAsLeft } from './removed-container.ts'
 
 /** A joining node warns after this long without a response from its seeds. */
 const ALONE_MS = 5_000
@@ -65,6 +67,9 @@ export async function nodeCommand(name: string, id: string | undefined, options:
   refuseFolder(system, options, [server.dataDirectory])
   const self = id ?? server.self
   log = await jsonLog(self)
+  const containerHealth = isInsideContainer() ? options.metrics : undefined
+  if (containerHealth !== undefined && isMarkedAsLeft(server.dataDirectory))
+    return idleAfterLeaving(self, containerHealth, log)
   if (
     system.membership === 'open' &&
     (await rejoins(system, server, id === undefined ? undefined : layout, options, log))
@@ -82,9 +87,13 @@ export async function nodeCommand(name: string, id: string | undefined, options:
   const hosted = options.bug === undefined ? markingRealData(server) : server
   const end = await runNode({ ...hosted, log, onNote }, options.metrics)
   await keeper?.close()
+  const hasLeft = end.how === 'exit' && system.membership === 'open' && system.hasLeft(end.reason)
+  if (hasLeft && containerHealth !== undefined) {
+    markAsLeft(server.dataDirectory)
+    await idleAfterLeaving(self, containerHealth, log)
+  }
   endWithoutReaders()
-  if (end.how === 'exit' && system.membership === 'open' && system.hasLeft(end.reason)) return ExitCode.pass
-  return exitCodeAfter(self, end)
+  return hasLeft ? ExitCode.pass : exitCodeAfter(self, end)
 }
 
 /** Warns once if the node has not joined. The node keeps trying, because its seeds may not have started yet. */

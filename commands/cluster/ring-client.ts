@@ -17,7 +17,10 @@ import { exitingOnSignals } from '../../runner/terminal/interruption.ts'
 import { backupWork, isOffline } from './backups.ts'
 import { type DeadlineOptions, describeSilent, fetchUntil, runWithDeadline } from '../../systems/cluster/deadline.ts'
 import { findSilentNodes, operatorFetch } from '../../systems/cluster/ring/ring-nodes.ts'
-import { readPublished, refuseContainers } from '../../systems/compose/published.ts'
+import { refuseContainers } from '../../systems/compose/published.ts'
+import { isPublishedRing } from '../../systems/compose/ring-members.ts'
+import { ContainerOperator } from './container-members.ts'
+import { findTarget, urlsOf } from './ring-target.ts'
 
 /** A leaving node first hands over its data, which can take a long time. */
 const DEFAULT_TIMEOUT_MS = 120_000
@@ -42,13 +45,14 @@ export async function ringClient(
   if (givenKeyFile !== undefined && readKey(givenKeyFile) === undefined)
     throw new UsageError('no-key', `--key ${givenKeyFile}: there is no such file.`)
   const known = isOffline(words) ? undefined : knownClusterOf(layout)
+  // The address of `add` and `replace` is that of the new node.
+  const isContacted = address !== undefined && words[0] !== 'add' && words[0] !== 'replace'
+  const contact = isContacted ? nodeUrl(address, system.scheme) : undefined
   // An address without a directory may be that of any cluster, whatever is in the default directory.
-  const cluster = address === undefined || hasDirectory ? known : undefined
+  const cluster = contact === undefined || hasDirectory ? known : undefined
   const diagnose: DeadlineOptions['diagnose'] = async (withinMs, ended) => {
     if (isOffline(words)) return undefined
-    // The address of `add` and `replace` is that of the new node.
-    const isContacted = address !== undefined && words[0] !== 'add' && words[0] !== 'replace'
-    if (isContacted) return `${nodeUrl(address, system.scheme)} has not finished the request`
+    if (contact !== undefined) return `${contact} has not finished the request`
     const [urls, keyFile] = nodesToAsk(layout, system)
     const silent = await findSilentNodes(fetchUntil(operatorFetch(system, keyFile, known), ended), urls, withinMs)
     const nodes = nodesHere(layout, system)
@@ -69,24 +73,28 @@ export async function ringClient(
   const backup = backupWork({ layout, system, client: '', timeoutMs: timeout, address, cluster }, words)
   if (typeof backup === 'string') throw new UsageError('bad-request', backup)
   if (backup !== undefined) return finish(backup)
-  const createOperator = (signal: AbortSignal): RingOperator =>
-    new RingOperator({
-      signal,
-      layout,
-      system,
-      cluster: known,
-      patienceMs: timeout ?? DEFAULT_TIMEOUT_MS,
-      say: warn,
-    })
   const wantsCertificate = system.access === undefined && words.join(' ') === 'certificate'
   const own = wantsCertificate
     ? () => clientCertificate(layout)
     : system.client?.workOf(words, (result) => show(withForeign(result, known), words, json))
-  if (own === undefined) refuseContainers(layout, ['exec', 'n1', 'petrel', 'client', system.name, ...words])
-  if (own === undefined) return finish((deadline) => workOf(system, layout, words, createOperator(deadline), address))
-  if (address !== undefined)
-    return finish((deadline) => own([nodeUrl(address, system.scheme)], givenKeyFile, cluster, deadline))
-  return finish((deadline) => own(...nodesToAsk(layout, system), cluster, deadline))
+  if (own !== undefined && contact === undefined)
+    return finish((deadline) => own(...nodesToAsk(layout, system), cluster, deadline))
+  // Without accounts, the key only issues a certificate, which any node may see.
+  const keyForContact = system.access === undefined ? layout.keyFile : givenKeyFile
+  if (own !== undefined) return finish((deadline) => own([contact!], keyForContact, cluster, deadline))
+
+  const wish = { layout, hasDirectory, keyFile: givenKeyFile, timeout }
+  const { isOfDirectory, keyFile } = await findTarget(system, contact, wish)
+  const isInContainers = isOfDirectory && isPublishedRing(layout, system)
+  if (isOfDirectory && !isInContainers)
+    refuseContainers(layout, ['exec', 'n1', 'petrel', 'client', system.name, ...words])
+  return finish((signal) => {
+    const fetch = operatorFetch(system, keyFile, isOfDirectory ? known : undefined)
+    const patienceMs = timeout ?? DEFAULT_TIMEOUT_MS
+    const options = { signal, layout, system, fetch, contact, isOfDirectory, patienceMs, say: warn }
+    const operator = isInContainers ? new ContainerOperator(options) : new RingOperator(options)
+    return workOf(system, layout, words, operator, address)
+  })
 }
 
 function show({ outcome, text: raw, warning, document }: Shown, words: readonly string[], json: boolean): number {
@@ -111,8 +119,7 @@ async function clientCertificate({ keyFile, directory }: Layout): Promise<Shown>
 
 /** The nodes of the local cluster, or else a standalone node. The key is never sent to any other node. */
 function nodesToAsk(layout: Layout, system: OpenSystem): [urls: readonly string[], keyFile: string] {
-  const published = readPublished(layout)?.map((address) => nodeUrl(address, system.scheme))
-  const urls = published ?? nodesHere(layout, system).map(({ url }) => url)
+  const urls = urlsOf(layout, system)
   return urls.length > 0 ? [urls, layout.keyFile] : [[ownUrl(system)], ownKeyFile(ownDirectory(system))]
 }
 
@@ -120,7 +127,7 @@ function workOf(
   system: OpenSystem,
   layout: Layout,
   words: readonly string[],
-  operator: RingOperator,
+  operator: RingOperator | ContainerOperator,
   address?: Address,
 ): Promise<Shown> {
   const [action, name] = words

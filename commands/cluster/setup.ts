@@ -3,13 +3,14 @@ import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { exitingOnSignals } from '../../runner/terminal/interruption.ts'
-import { print, printJson } from '../../runner/terminal/output.ts'
+import { print, printJson, warn } from '../../runner/terminal/output.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { readParameters } from '../../systems/cluster/configuration.ts'
 import { defaultDirectory, type Layout, layoutOf } from '../../systems/cluster/layout.ts'
 import type { AnySystem } from '../../systems/cluster/system/system.ts'
 import { warnOfNoEffect } from '../options/check-options.ts'
 import { planAddresses, readAddresses } from '../../systems/cluster/setup/plan-addresses.ts'
+import { nodesHere } from '../../systems/cluster/ring/node-files.ts'
 import { setUp } from '../../systems/cluster/setup/set-up.ts'
 import { openSetUp } from '../../systems/cluster/setup/open-set-up.ts'
 import { systemOf } from '../../systems/index.ts'
@@ -18,6 +19,9 @@ import { plural } from '../../reports/text/words.ts'
 import { clusterPlan, containerAddresses } from '../../systems/compose/cluster-plan.ts'
 import { refuseOtherKind, writeProject } from '../../systems/compose/project.ts'
 import { readPublished } from '../../systems/compose/published.ts'
+import { readRemovedNodes } from '../../systems/compose/existing-project.ts'
+import { prepareEmptyDisks } from '../../systems/compose/initial-disks.ts'
+import { findMembersToKeep } from '../../systems/compose/ring-members.ts'
 import { usesTls, withTlsScheme } from '../../systems/cluster/tls.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { describeClusterUse } from './next-steps.ts'
@@ -40,6 +44,8 @@ export interface SetupOptions extends MonitoringFlags {
   readonly json?: boolean
 }
 
+const RESTORED_ONCE = '  only the first start gets these keys; after down --volumes, the cluster is empty'
+
 /** Writes the configuration of each server and client, and the servers' initial data directories. */
 export async function setupCommand(name: string, options: SetupOptions): Promise<number> {
   const system = await systemOf(name)
@@ -48,7 +54,7 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
   refuseOtherKind(layout, compose)
   if (compose && system.membership === 'fixed' && options.clients === 0)
     throw new UsageError('bad-option', '--compose needs a client for the HTTP API. Remove --clients 0.')
-  const onHost =
+  const planned =
     options.addresses === undefined
       ? await planAddresses({
           servers: options.servers ?? system.defaults.servers,
@@ -57,8 +63,13 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
           sparePorts: options.monitoring === true ? 1 : 0,
         })
       : readAddresses(options.addresses)
+  const keptMembers = options.force === true ? findMembersToKeep(layout, system, planned) : undefined
+  const onHost = keptMembers ?? planned
   const folders = foldersToMount(layout, system, options, Object.keys(onHost).length)
-  const grafana = planGrafana(options, Object.values(onHost).at(-1)!)
+  const grafana = planGrafana(
+    options,
+    Object.values(onHost).reduce((one, other) => (other.port > one.port ? other : one)),
+  )
   const addresses = compose ? containerAddresses(onHost) : onHost
   const { restoredKeys, ...wanted } = await withBackup(
     layout,
@@ -73,11 +84,19 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
     },
     compose,
   )
+  warnOfKeptTokens(layout, withTlsScheme(system, usesTls(layout)), options)
   const { servers, clients, withoutDisk } = await exitingOnSignals(async () =>
     // A signal cannot interrupt this synchronous call, so the directory is never left half written.
     setUp(layout, system, wanted),
   )
-  if (compose) writeProject(layout, clusterPlan(system, onHost, folders), grafana)
+  if (compose) {
+    prepareEmptyDisks(layout, system, addresses, restoredKeys !== undefined)
+    writeProject(layout, { ...clusterPlan(system, onHost, folders), removedNodes: readRemovedNodes(layout) }, grafana)
+  }
+  if (keptMembers !== undefined)
+    warn(
+      `The ring keeps its members ${servers.join(', ')} and their ports, whatever --nodes and --base-port say. Change them with petrel client ${name} add or remove.`,
+    )
   warnOfKeptReplicas(layout, system, options)
   if (options.json === true) {
     const places = Object.fromEntries(Object.entries(addresses).map(([id, at]) => [id, formatAddress(at)]))
@@ -100,6 +119,7 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
         `  clients: ${clients.join(', ') || 'none'}; parameters: ${layout.parametersFile}`,
         ...withoutDisk.map((id) => `  ${id} has no disk here, and will not start without one`),
         ...(restoredKeys === undefined ? [] : [`  restored ${plural(restoredKeys, 'key')} from ${options.restore}`]),
+        ...(restoredKeys !== undefined && compose ? [RESTORED_ONCE] : []),
         ...folders.map((folder, index) => `  ${servers[index]} watches ${folder}`),
         ...describeGrafana(layout, grafana),
         compose
@@ -109,6 +129,18 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
     )
   }
   return ExitCode.pass
+}
+
+/** A node stores its positions on the ring at its first start. */
+function warnOfKeptTokens(layout: Layout, system: AnySystem, { tokens, force }: SetupOptions): void {
+  if (tokens === undefined || force !== true || system.membership === 'fixed') return
+  try {
+    if (nodesHere(layout, system).some((node) => node.tokens !== tokens))
+      warnOfNoEffect('--tokens', 'on nodes that have already run', 'To change theirs, replace them.')
+  } catch (error) {
+    // A repeated setup is also the way to repair a damaged configuration.
+    if (!(error instanceof UsageError)) throw error
+  }
 }
 
 /** A repeated setup keeps the parameters, because nodes that differ in them do not form one ring. */

@@ -13,6 +13,11 @@ export function containerAddresses(onHost: Addresses): Addresses {
   return Object.fromEntries(Object.keys(onHost).map((node) => [node, { host: node, port: NODE_PORT }]))
 }
 
+/** Whether the host reaches every node of this system's containers, which it must to change their members. */
+export function publishesEveryNode(system: AnySystem): boolean {
+  return system.membership === 'open' && system.hasRoles !== true
+}
+
 /**
  * @param onHost a loopback address for each node. A system with a single entry point publishes only the first.
  * @param folders the folders that the first nodes watch, one each

@@ -17,6 +17,7 @@ import {
   WORKING_DIRECTORY,
   writeImage,
 } from './image.ts'
+import { type DiskCopy, planDiskCopy, RESTORE_FOLDER } from './initial-disks.ts'
 import { MONITORING_NETWORK, writeMonitoring } from './monitoring/monitoring.ts'
 import { composeFileOf, runsInContainers, writePublished } from './published.ts'
 import { healthCheck, LOGGING, UNPRIVILEGED } from './service.ts'
@@ -46,6 +47,8 @@ export interface PetrelService {
 export interface ComposePlan extends ImageOptions {
   readonly system: string
   readonly services: readonly PetrelService[]
+  /** Former members. Each keeps a service without containers, so that `up` removes its container, and `down --volumes` its data. */
+  readonly removedNodes?: readonly NodeId[]
   readonly networks?: object
   /** The network on which the nodes reach each other. Default: Compose's own. */
   readonly nodeNetwork?: string
@@ -92,6 +95,15 @@ export function refuseOtherKind(layout: Layout, wantsContainers: boolean): void 
 
 /** @param grafana where Grafana is published, if the project has monitoring */
 export function writeProject(layout: Layout, plan: ComposePlan, grafana?: Address): void {
+  writeComposeFile(layout, plan, grafana)
+  const ignoreFile = join(layout.directory, '.gitignore')
+  const ignored = ['configuration', 'data', RESTORE_FOLDER, `${IMAGE_FOLDER}/petrel`]
+  if (!existsSync(ignoreFile)) writeFileSync(ignoreFile, ignored.map((path) => `/${path}\n`).join(''))
+  writeImage(join(layout.directory, IMAGE_FOLDER), plan)
+}
+
+/** Like `writeProject`, but leaves the image as it is. */
+export function writeComposeFile(layout: Layout, plan: ComposePlan, grafana?: Address): void {
   const addresses = plan.services.flatMap(({ published }) => published?.address ?? [])
   const document = composeDocument(
     layout,
@@ -99,9 +111,6 @@ export function writeProject(layout: Layout, plan: ComposePlan, grafana?: Addres
     grafana !== undefined,
   )
   writePublished(layout, addresses)
-  const ignoreFile = join(layout.directory, '.gitignore')
-  if (!existsSync(ignoreFile)) writeFileSync(ignoreFile, `/configuration\n/data\n/${IMAGE_FOLDER}/petrel\n`)
-  writeImage(join(layout.directory, IMAGE_FOLDER), plan)
   const header = '# Written by petrel setup --compose. Put your own changes in compose.override.yaml.\n'
   // YAML 1.1 quotes the restart policy "no", which some parsers would read as false.
   const yaml = stringify(document, { version: '1.1', aliasDuplicateObjects: false, lineWidth: 0 })
@@ -120,19 +129,20 @@ function withMonitoring(layout: Layout, plan: ComposePlan, grafana: Address): Co
 }
 
 function composeDocument(layout: Layout, plan: ComposePlan, isMonitored: boolean): object {
-  const { system, services, networks, otherServices = {} } = plan
+  const { system, services, networks, otherServices = {}, removedNodes = [] } = plan
   const project = projectNameOf(layout, system)
   const image = `localhost/${project}`
-  const nodes = services.filter(isNode).map(({ name }) => name)
+  const nodes = [...services.filter(isNode).map(({ name }) => name), ...removedNodes]
   const volumes = ['configuration', ...nodes, ...Object.keys(otherServices)]
   return {
     name: project,
     services: {
-      [INIT]: { image, ...initService(plan, nodes, existsSync(layout.data)) },
+      [INIT]: { image, ...initService(plan, nodes, planDiskCopy(layout)) },
       ...otherServices,
       ...Object.fromEntries(
         services.map((service) => [service.name, { image, ...attributesOf(system, service, isMonitored) }]),
       ),
+      ...Object.fromEntries(removedNodes.map((node) => [node, { image, pull_policy: 'never', scale: 0 }])),
     },
     networks,
     volumes: Object.fromEntries(volumes.map((volume) => [volume, {}])),
@@ -147,18 +157,13 @@ function volumesOf(system: string, nodes: readonly NodeId[]): readonly string[] 
 }
 
 /** Builds the image and fills the volumes. It runs as root, because only their owner can read the keys on the host. */
-function initService({ system, hasDockerCli }: ComposePlan, nodes: readonly NodeId[], hasDisks: boolean): object {
-  const copyDisks = [
-    '# Only a new cluster gets initial disks. A node that lost its volume must not start as if it were new.',
-    'if [ -z "$$(find data -mindepth 2 -maxdepth 2)" ]; then',
-    '  cp -R /setup/data/. data',
-    `  chown -R ${CONTAINER_USER} data`,
-    'fi',
-  ]
+function initService(plan: ComposePlan, nodes: readonly NodeId[], disks: DiskCopy): object {
+  const { system, hasDockerCli, removedNodes = [] } = plan
   const script = [
     'cp -R /setup/configuration/. configuration',
     `chown -R ${CONTAINER_USER} configuration`,
-    ...(hasDisks ? copyDisks : []),
+    ...removedNodes.map((node) => `find configuration -name ${node}.json -delete`),
+    ...disks.script,
     `chown ${CONTAINER_USER} data/*`,
     'chmod 700 data/*',
   ]
@@ -166,7 +171,6 @@ function initService({ system, hasDockerCli }: ComposePlan, nodes: readonly Node
     NODE_IMAGE: `\${NODE_IMAGE:-${NODE_IMAGE}}`,
     ...(hasDockerCli === true && { DOCKER_CLI_IMAGE: `\${DOCKER_CLI_IMAGE:-${DOCKER_CLI_IMAGE}}` }),
   }
-  const folders = hasDisks ? ['configuration', 'data'] : ['configuration']
   return {
     build: { context: IMAGE_FOLDER, args },
     pull_policy: 'never',
@@ -175,7 +179,7 @@ function initService({ system, hasDockerCli }: ComposePlan, nodes: readonly Node
     logging: LOGGING,
     working_dir: containerPath(system),
     entrypoint: ['sh', '-ec', script.join('\n')],
-    volumes: [...folders.map((folder) => `./${folder}:/setup/${folder}:ro`), ...volumesOf(system, nodes)],
+    volumes: ['./configuration:/setup/configuration:ro', ...disks.mounts, ...volumesOf(system, nodes)],
   }
 }
 

@@ -14,6 +14,8 @@ interface Ring {
   readonly retryForMs: number
   /** Ends the whole backup. */
   readonly deadline?: AbortSignal
+  /** The command that removes the member with this URL. */
+  readonly removalOf?: (member: string) => string
 }
 
 /** Reads every key of a running ring. Each has the values it had at some time during the backup. */
@@ -86,8 +88,9 @@ function shortened(key: string): string {
 
 async function request<Body = Answer>(ring: Ring, member: string, path: string, body?: object): Promise<Body> {
   const unreachable = (): never => {
+    const removal = ring.removalOf?.(member) ?? `petrel client dht-kv remove ${member}`
     throw new NotDone(
-      `${member} does not respond, and may hold keys that no other member has. Start it, or remove it with petrel client dht-kv remove`,
+      `${member} does not respond, and may hold keys that no other member has. Start it, or remove it with ${removal}`,
     )
   }
   const post = body && { method: 'POST', body: JSON.stringify(body) }

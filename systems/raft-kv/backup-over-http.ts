@@ -1,5 +1,6 @@
 /** Carries a backup from the containers to the host, which reaches only the HTTP API. */
 import { pipeline } from 'node:stream/promises'
+import type { ServerStatus } from '../../nodes/raft/messages/asking.ts'
 import { hangUpSignal } from '../../runtime/http/hang-up.ts'
 import type { HttpAnswer, HttpExchange, ServedRoute } from '../../runtime/http/routes.ts'
 import { CLUSTER_HEADER } from '../../runtime/net/known-cluster.ts'
@@ -10,7 +11,10 @@ import { type BackupEntry, backupLines } from '../cluster/backup-file.ts'
 import type { SessionOptions } from '../cluster/client-session.ts'
 import { rawParameters } from '../cluster/configuration.ts'
 import { printable } from '../cluster/printable.ts'
+import { ask } from '../cluster/ring/ring-nodes.ts'
+import type { Members } from '../cluster/system/system.ts'
 import { raftEntries } from './backup.ts'
+import { membersIn } from './members.ts'
 
 const PATH = '/api/backup'
 
@@ -40,6 +44,13 @@ async function serveBackup(
   response.writeHead(200, { 'content-type': 'application/x-ndjson', 'cache-control': 'no-store' })
   await pipeline(backupLines(header, entries), response)
   return undefined
+}
+
+/** What a backup from the HTTP API at `url` has to work with. Undefined if the API does not tell in time. */
+export async function fetchMembers(fetchFrom: Fetch, url: string, timeoutMs: Millis): Promise<Members | undefined> {
+  const reply = await ask(fetchFrom, url, '/api/status', undefined, timeoutMs)
+  const { servers } = (reply?.body ?? {}) as { readonly servers?: readonly ServerStatus[] }
+  return Array.isArray(servers) ? membersIn({ outcome: 'status', servers }) : undefined
 }
 
 /** The bytes of a backup from the HTTP API at `url`. The caller verifies them. */

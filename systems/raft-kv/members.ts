@@ -13,7 +13,7 @@ export const raftKvMembers: SystemMembers = {
   }),
 }
 
-function membersIn(result: AskedOutcome): Members {
+export function membersIn(result: AskedOutcome): Members {
   const heard = result.outcome === 'status' ? result.servers : []
   const answering = heard.filter(({ status }) => status !== null).map(({ server }) => server)
   const [latest] = heard

@@ -34,7 +34,7 @@ export async function writeNode(
   const url = nodeUrl(at, system.scheme)
   const file = { system: system.name, node, listen: [at], url, tokens: first!.tokens }
   const seeds = nodes.slice(0, 2).map((other) => other.url)
-  writeFile(layout, { ...file, seeds })
+  writeNodeFile(layout, { ...file, seeds })
   return { ...file, seeds }
 }
 
@@ -44,12 +44,12 @@ export function removeNode(layout: Layout, nodes: readonly OpenNodeConfiguration
   for (const file of others) {
     if (!file.seeds.includes(gone.url)) continue
     const seeds = file.seeds.filter((seed) => seed !== gone.url)
-    writeFile(layout, { ...file, seeds: seeds.length > 0 ? seeds : others.slice(0, 2).map(({ url }) => url) })
+    writeNodeFile(layout, { ...file, seeds: seeds.length > 0 ? seeds : others.slice(0, 2).map(({ url }) => url) })
   }
   rmSync(configurationFile(layout, gone.node), { force: true })
 }
 
-function writeFile(layout: Layout, file: OpenNodeConfiguration): void {
+export function writeNodeFile(layout: Layout, file: OpenNodeConfiguration): void {
   writeJson(configurationFile(layout, file.node), { ...file, listen: file.listen.map(formatAddress) })
 }
 

@@ -21,6 +21,16 @@ export interface RingOperatorOptions {
   readonly say: (message: string) => void
   /** Ends the command, including its requests. */
   readonly signal?: AbortSignal
+  /** Sends the requests. Default: directly, with the directory's key. */
+  readonly fetch?: Fetch
+  /** The URL of the node through which to reach the ring, instead of the configured nodes. */
+  readonly contact?: string | undefined
+  /** False if the ring of `contact` is not that of the directory, whose files are then neither read nor changed. */
+  readonly isOfDirectory?: boolean
+  /** Updates the files after a removal. Default: deletes the node's configuration, if it has one here. */
+  readonly forget?: (file: OpenNodeConfiguration | undefined) => void
+  /** The command that starts the nodes. Default: `petrel up`. */
+  readonly startCommand?: string
 }
 
 type Named = Pick<ShownMember, 'nodeId' | 'name' | 'uri'>
@@ -44,23 +54,25 @@ export class RingOperator {
   private readonly fetch: Fetch
   /** Set once the current command has done something that may change the membership. */
   private mayHaveChanged = false
+  /** The members that `contact` has named. */
+  private membersOfContact: readonly string[] = []
 
   constructor(options: RingOperatorOptions) {
     this.options = options
     const { system, layout, cluster } = options
-    this.fetch = fetchUntil(operatorFetch(system, layout.keyFile, cluster), options.signal)
+    this.fetch = fetchUntil(options.fetch ?? operatorFetch(system, layout.keyFile, cluster), options.signal)
   }
 
-  /** Shows the ring as seen by the first configured node that responds. */
+  /** Shows the ring as seen by the contact, or else by the first configured node that responds. */
   status(): Promise<Shown> {
     return attempt(async () => {
       // Every node is asked, so that one of another cluster is noticed.
       const views = await this.retryWhileSlow(async (timeoutMs) => {
-        const all = await Promise.all(this.files.map(({ url }) => membersAt(this.fetch, url, timeoutMs)))
+        const all = await Promise.all(this.urls.map((url) => membersAt(this.fetch, url, timeoutMs)))
         return all.some((view) => view !== undefined) ? all : undefined
       })
       const members = views.find((view) => view !== undefined)!
-      const responding = this.files.filter((_, index) => views[index] !== undefined)
+      const responding = this.urls.filter((_, index) => views[index] !== undefined)
       const coordinator = await this.findCoordinator(responding)
       const names = await this.fetchNames(responding)
       const namesOf = ({ uri, name }: ShownMember): readonly string[] => {
@@ -96,30 +108,28 @@ export class RingOperator {
   }
 
   /** Returns the nodes' own names by URL, or undefined if the system uses their names in the ring. */
-  private async fetchNames(
-    nodes: readonly { readonly url: string }[],
-  ): Promise<ReadonlyMap<string, string> | undefined> {
+  private async fetchNames(urls: readonly string[]): Promise<ReadonlyMap<string, string> | undefined> {
     const { names } = this.options.system
     if (names === undefined) return undefined
-    const known = await Promise.all(nodes.map(({ url }) => names.knownAt(this.fetch, url)))
+    const known = await Promise.all(urls.map((url) => names.knownAt(this.fetch, url)))
     return new Map(known.flatMap((byUrl) => [...byUrl]))
   }
 
   /** Converts a node's own name to its configured name or its URL. Returns any other name unchanged. */
   private async resolve(name: string): Promise<string> {
     if (this.files.some(({ node }) => node === name)) return name
-    const names = (await this.fetchNames(this.files)) ?? []
+    const names = (await this.fetchNames(this.urls)) ?? []
     const [url] = [...names].find(([, own]) => own === name) ?? []
     return url === undefined ? name : (this.nameOf(url) ?? url)
   }
 
   /** Returns the coordinator's URL, null if no node hears one, or undefined if the system has none. */
-  private async findCoordinator(nodes: readonly OpenNodeConfiguration[]): Promise<string | null | undefined> {
+  private async findCoordinator(urls: readonly string[]): Promise<string | null | undefined> {
     const { coordinatorAt } = this.options.system
     if (coordinatorAt === undefined) return undefined
     const untilMs = performance.now() + Math.min(ELECTS_WITHIN_MS, this.options.patienceMs)
     for (;;) {
-      const heard = await Promise.all(nodes.map(({ url }) => coordinatorAt(this.fetch, url)))
+      const heard = await Promise.all(urls.map((url) => coordinatorAt(this.fetch, url)))
       const coordinator = heard.find((url) => url !== undefined)
       if (coordinator !== undefined || this.isPast(untilMs)) return coordinator ?? null
       await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS))
@@ -136,6 +146,8 @@ export class RingOperator {
   /** A responsive node hands over its data and leaves. An unresponsive one is removed as dead. */
   remove(name: string): Promise<Shown> {
     return this.attemptChange(async () => {
+      // The contact may be the node that leaves, so the others have to be known first.
+      if (this.options.contact !== undefined) this.membersOfContact = (await this.fetchMembers()).map(({ uri }) => uri)
       await this.removeMember(await this.resolve(name))
       return this.done(`${name} is no longer a member`, name)
     })
@@ -161,7 +173,14 @@ export class RingOperator {
   }
 
   private get files(): readonly OpenNodeConfiguration[] {
-    return nodesHere(this.options.layout, this.options.system)
+    const { layout, system, isOfDirectory = true } = this.options
+    return isOfDirectory ? nodesHere(layout, system) : []
+  }
+
+  /** The nodes to ask about the ring. */
+  private get urls(): readonly string[] {
+    const { contact } = this.options
+    return contact === undefined ? this.files.map(({ url }) => url) : [...new Set([contact, ...this.membersOfContact])]
   }
 
   private nameOf(uri: string): NodeId | undefined {
@@ -183,7 +202,7 @@ export class RingOperator {
     except?: string,
   ): Promise<Result> {
     return this.retryWhileSlow(async (timeoutMs) => {
-      for (const { url } of this.files) {
+      for (const url of this.urls) {
         const result = url === except ? undefined : await question(url, timeoutMs)
         if (result !== undefined) return result
       }
@@ -210,10 +229,12 @@ export class RingOperator {
   }
 
   private noneResponds(): never {
-    const { layout, system } = this.options
-    throw new NotDone(
-      `no other node is responding. Start them with petrel up ${system.name} --directory ${layout.directory}`,
-    )
+    const { layout, system, contact } = this.options
+    if (contact !== undefined && this.membersOfContact.length === 0)
+      throw new NotDone(`no member of a ring is responding at ${contact}`)
+    if (this.options.isOfDirectory === false) throw new NotDone('no other node is responding')
+    const { startCommand = `petrel up ${system.name} --directory ${layout.directory}` } = this.options
+    throw new NotDone(`no other node is responding. Start them with ${startCommand}`)
   }
 
   private async addMember(name?: NodeId, address?: Address): Promise<OpenNodeConfiguration> {
@@ -241,12 +262,16 @@ export class RingOperator {
   }
 
   private async removeMember(name: string): Promise<void> {
-    const { layout } = this.options
+    const { layout, forget } = this.options
     const file = this.files.find(({ node, url }) => node === name || url === name)
     const there = await this.fetchMembersAndLeavers(file?.url)
     const isGone = file !== undefined && there.every(({ uri }) => uri !== file.url)
-    if (!isGone) await this.removeFromRing(this.find(name, there))
-    if (file !== undefined) removeNode(layout, this.files, file)
+    const member = isGone ? undefined : this.find(name, there)
+    if (member !== undefined) await this.removeFromRing(member)
+    // The name may also be the member's id, or its name in the ring.
+    const gone = file ?? this.files.find(({ url }) => url === member?.uri)
+    if (forget !== undefined) forget(gone)
+    else if (gone !== undefined) removeNode(layout, this.files, gone)
   }
 
   /** Finds a member by its configured name, or by its ring name, URL or id. */

@@ -154,11 +154,19 @@ function refuseExisting({ directory, configuration, data }: Layout, system: Depl
   }
 }
 
-/** Builds the disks in a temporary folder and renames it, so that they appear atomically. */
-function writeDisks(layout: Layout, system: AnySystem, { addresses, disks }: SetUpOptions): void {
-  const { data } = layout
-  const servers = Object.keys(addresses)
+function writeDisks(layout: Layout, system: AnySystem, options: SetUpOptions): void {
   drawClusterId(layout)
+  writeInitialDisks(layout, system, options, layout.data)
+}
+
+/** Builds the disks in a temporary folder and renames it to `data`, so that they appear atomically. */
+export function writeInitialDisks(
+  layout: Layout,
+  system: AnySystem,
+  { addresses, disks }: Pick<SetUpOptions, 'addresses' | 'disks'>,
+  data: string,
+): void {
+  const servers = Object.keys(addresses)
   const staging = stagingOf(layout)
   rmSync(staging, { recursive: true, force: true })
   makePrivateFolder(staging)

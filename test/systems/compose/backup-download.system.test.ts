@@ -31,6 +31,27 @@ test.each<[string, (response: ServerResponse) => unknown, string]>([
   expect(readdirSync(folder)).toEqual([])
 })
 
+test('a backup from containers without a majority says whom it waits for, before it fails', async () => {
+  const servers = [
+    { server: 'n1', status: { role: 'follower', term: 1 } },
+    { server: 'n2', status: null },
+    { server: 'n3', status: null },
+  ]
+  let backup: ServerResponse | undefined
+  const server = createServer(({ url }, response) => {
+    if (url === '/api/status') response.end(JSON.stringify({ servers }))
+    else backup = response
+  }).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  const directory = await setUpFolder(3)
+  writeFileSync(join(directory, 'published-addresses'), `127.0.0.1:${(server.address() as AddressInfo).port}`)
+  const client = running(['client', 'raft-kv', 'backup', 'kv.backup', '--directory', directory], temporaryFolder())
+  await client.says(/Waiting: n2, n3 do not respond, and there is no leader/)
+  backup!.writeHead(503).end('{"error":"no majority"}')
+  expect(await client.closed).toBe(69)
+})
+
 test("outside containers, Raft's HTTP API does not list the keys", async () => {
   const api = running(['client', 'raft-kv', '--directory', await setUpFolder(1), '--http', '0'])
   const [url] = await api.says(/http:\S+/)

@@ -31,6 +31,14 @@ async function expectRestored(system: 'raft-kv' | 'dht-kv'): Promise<void> {
   const restored = await deployBy(site, `${setup.replace('FILE', `${system}.backup`)} --nodes 3`)
   await expectKeys(STORES[system](restored), keys)
   expect(await STORES[system](restored).read('bird')).toBe('petrel')
+  expect(await restored.compose('logs', 'init')).toContain('Copying the keys of the backup')
+
+  await restored.compose('down', '--volumes')
+  await restored.compose('up', '--wait')
+  expect(await restored.compose('logs', 'init')).toContain('starts without keys')
+  const emptied = STORES[system](restored)
+  await expect.poll(async () => (await emptied.write('gull')).ok, PATIENT).toBe(true)
+  expect([(await emptied.read('bird')) ?? null, await emptied.read('gull')]).toEqual([null, 'gull'])
 }
 
 test.runIf(HAS_ENGINE)('raft-kv is backed up under load, and restored without its volumes', LONG, () =>
@@ -81,7 +89,10 @@ test.runIf(RUNS_ALL)(
     expect(await site.petrel('client', 'backup', 'early.backup')).toContain('verified backup of 1 key')
 
     await site.compose('kill', 'n2', 'n3')
-    await expect(site.petrel('client', 'backup', 'kv.backup', '--timeout', '3s')).rejects.toMatchObject({ code: 69 })
+    await expect(site.petrel('client', 'backup', 'kv.backup', '--timeout', '8s')).rejects.toMatchObject({
+      code: 69,
+      stderr: expect.stringContaining('Waiting: n2, n3 do not respond'),
+    })
     for (const command of commandsIn(await site.refusal('petrel client raft-kv recover n1 kv.backup')))
       await site.shell(command)
     await site.compose('down', '--volumes')

@@ -1,7 +1,17 @@
-import { chmodSync, existsSync, readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { parse } from 'yaml'
+import { writeBackup } from '../../../systems/cluster/backup-file.ts'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { execFileSync } from '../../support/child-process.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
@@ -126,4 +136,38 @@ test.each([
   await setUp(folder, system)
   const outcome = await petrelInProcess(folder, `${words} --directory .`.split(' '))
   expect(outcome).toMatchObject({ status: 64, stderr: expect.stringContaining(advice) })
+})
+
+test('a node that is added to a DHT gets a service and a free port, and a repeated setup keeps it', async () => {
+  const folder = temporaryFolder()
+  const petrel = (words: string) => petrelInProcess(folder, `${words} --directory .`.split(' '))
+  const readServices = () => parse(readFileSync(join(folder, 'compose.yaml'), 'utf8')).services
+  const before = parse(await setUp(folder, 'dht-kv --nodes 2 --base-port 7555 --monitoring --tls')).services
+  for (const words of ['add n2', 'add grafana', 'add --address 127.0.0.1:7557', 'add --address 0.0.0.0:7560'])
+    expect(await petrel(`client dht-kv ${words}`)).toMatchObject({ status: 69 })
+  expect(readServices()).toEqual(before)
+
+  const added = await petrel('client dht-kv add --address 127.0.0.1:7560')
+  expect(added).toMatchObject({ status: 0, stdout: expect.stringMatching(/n3 joins.* up .*restart prometheus/s) })
+  const { n1, n2, grafana } = before
+  expect(readServices()).toMatchObject({ n1, n2, grafana, n3: { ports: ['127.0.0.1:7560:7101'] } })
+  expect(readFileSync(join(folder, 'monitoring/prometheus/prometheus.yml'), 'utf8')).toContain('n3:9101')
+
+  const again = await petrel('setup dht-kv --compose --nodes 2 --force --tokens 5 --replicas 5')
+  expect(again.stderr).toMatch(/--tokens has no effect.*keeps its members n1, n2, n3.*--replicas has no effect/s)
+  expect(readServices().n3.ports).toEqual(['127.0.0.1:7560:7101'])
+})
+
+test.each(['raft-kv', 'dht-kv'])('only a restored %s gets empty disks for a later start', async (system) => {
+  const folder = temporaryFolder({ 'restore/keys-copied': '' })
+  const header = { system, startedAt: '2026-01-01T00:00:00Z', parameters: {}, tokens: 2 }
+  await writeBackup(join(folder, 'saved'), header, [['bird', 'petrel']])
+  const restored = await setUp(folder, `${system} --nodes 1 --restore saved`)
+  expect(restored).toContain('restore/empty-disks')
+  expect(readdirSync(join(folder, 'restore'))).toEqual(['empty-disks'])
+
+  // Release 0.8 did not write this folder.
+  rmSync(join(folder, 'restore'), { recursive: true })
+  expect(await setUp(folder, `${system} --nodes 1 --force`)).toBe(restored)
+  expect(await setUp(temporaryFolder(), `${system} --nodes 1`)).not.toContain('restore')
 })
