@@ -87,6 +87,16 @@ test('seven nodes tolerate three failures', () => {
   expect(textsIn(cluster.answers(8_000))).toEqual(all('old'))
 })
 
+test('after a failover from six nodes to five, two more may fail', () => {
+  const asked = [...each(500, 'n1', (path) => store(path, 'old')), ...each(16_000, 'n1', find)]
+  const control = { voters: IDS.slice(0, 3), followsMembers: true }
+  const cluster = new SearchCluster(6, asked, RING, 1, Infinity, { ...CURRENT, control, replaceAfterMs: 2_000 })
+  stop(cluster, 3_000, ['n6'])
+  stop(cluster, 14_000, ['n2', 'n3'])
+  expect(cluster.state('n1').storage.history.members.size).toBe(5)
+  expect(textsIn(cluster.answers(19_000))).toEqual(all('old'))
+})
+
 test('a checkpoint needs a majority of the replicas of the records', () => {
   const asked = [[5_000, 'n1', { type: 'TAKE CHECKPOINT' }] as const]
   const statusWith = (down: readonly string[]) => {
