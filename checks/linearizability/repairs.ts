@@ -9,6 +9,8 @@ const MAX_SUSPECTS = 40
 const MAX_OPERATIONS = 2_000
 /** The budget of one try. All tries together then take fewer steps than the default check. */
 const STEPS_PER_TRY = 20_000
+/** A group that is not refuted quickly is split instead. */
+const STEPS_PER_GROUP = 500
 
 type Check = (history: History, budgetSteps: number) => Verdict
 
@@ -23,19 +25,69 @@ export function findRepairs(history: History, model: Model, violation: Violation
   const latestFirst = [...relevant].reverse()
   const inConflict = latestFirst.filter(({ id }) => violation.operations.includes(id))
   const suspects = new Set([...new Set([...inConflict, ...latestFirst])].slice(0, MAX_SUSPECTS))
-  const repairs: Repair[] = []
-  for (const suspect of relevant.filter((operation) => suspects.has(operation))) {
-    const others = relevant.filter((operation) => operation !== suspect)
-    for (const repair of proposeRepairs(suspect, history, model)) {
-      const repaired = [...others, ...applyRepair(repair, suspect, relevant[0]!)]
-      if (check(repaired, STEPS_PER_TRY).verdict !== 'ok') continue
-      // An operation whose own result is impossible, such as a compare-and-set on a value never written, was not lost.
-      const withoutEffect: Operation = { ...suspect, outcome: 'fail', observed: true }
-      if (repair.kind === 'lost' && check([...others, withoutEffect], STEPS_PER_TRY).verdict !== 'ok') continue
-      repairs.push(repair)
-    }
+  const proposals = new Map([...suspects].map((suspect) => [suspect, proposeRepairs(suspect, history, model)]))
+  const candidates = [...suspects].filter((suspect) => proposals.get(suspect)!.length > 0)
+  const promising = findPromising({ relevant, conflicting: new Set(inConflict), model, check }, candidates)
+  return relevant
+    .filter((operation) => promising.has(operation))
+    .flatMap((suspect) => proposals.get(suspect)!.filter((repair) => fits(repair, suspect, relevant, check)))
+}
+
+function fits(repair: Repair, suspect: Operation, relevant: History, check: Check): boolean {
+  const others = relevant.filter((operation) => operation !== suspect)
+  const isValidWith = (replacement: History): boolean =>
+    check([...others, ...replacement], STEPS_PER_TRY).verdict === 'ok'
+  if (!isValidWith(applyRepair(repair, suspect, relevant[0]!))) return false
+  // An operation whose own result is impossible, such as a compare-and-set on a value never written, was not lost.
+  return repair.kind !== 'lost' || isValidWith([{ ...suspect, outcome: 'fail', observed: true }])
+}
+
+interface Conflict {
+  /** The history until the violation. */
+  readonly relevant: History
+  readonly conflicting: ReadonlySet<Operation>
+  readonly model: Model
+  readonly check: Check
+}
+
+/**
+ * Rules out suspects in groups, since trying each repair by itself took most of the time of a check. A history that
+ * stays invalid when a whole group is unconstrained has no repair in that group.
+ */
+function findPromising(conflict: Conflict, candidates: History): ReadonlySet<Operation> {
+  const { relevant, conflicting, model, check } = conflict
+  const isIdle = (operation: Operation): boolean => isReadOnly(operation, model) === true && !conflicting.has(operation)
+  // Reads outside the conflict only add constraints, and no repair needs a failed operation other than its own.
+  const essential = relevant.filter(
+    (operation) => !isIdle(operation) && (operation.outcome !== 'fail' || hasAnswer(operation)),
+  )
+  const isStillViolated = (group: History): boolean => {
+    const constrained = essential.filter((operation) => !group.includes(operation))
+    const free = group.flatMap((operation) => unconstrained(operation, relevant[0]!, model))
+    return check([...constrained, ...free], STEPS_PER_GROUP).verdict === 'violated'
   }
-  return repairs
+  if (!isStillViolated([])) return new Set(candidates)
+  const narrow = (group: History): History => {
+    if (group.length === 0 || isStillViolated(group)) return []
+    if (group.length === 1) return group
+    const half = group.length >> 1
+    return [...narrow(group.slice(0, half)), ...narrow(group.slice(half))]
+  }
+  // A compare-and-set that reported a mismatch is no longer a read if that reply was another's.
+  const outside = candidates.filter((operation) => !conflicting.has(operation) && !isIdle(asPending(operation)))
+  return new Set([...conflicting, ...narrow(outside)].filter((operation) => candidates.includes(operation)))
+}
+
+/** Operations that allow every order which any repair of this one allows. */
+function unconstrained(operation: Operation, first: Operation, model: Model): History {
+  const mayBeStale = isReadOnly(operation, model) !== false
+  const { invokedAtMs, invokedAtEvent } = mayBeStale ? first : operation
+  const pending = { ...asPending(operation), invokedAtMs, invokedAtEvent }
+  return [pending, { ...pending, id: Number.MAX_SAFE_INTEGER - operation.id }]
+}
+
+function isReadOnly(operation: Operation, { readOnly }: Model): boolean | undefined {
+  return readOnly?.(operation.input, hasAnswer(operation) ? (operation.output ?? null) : undefined)
 }
 
 function ofSameKey(history: History, { key }: Model, [first]: History): History {
@@ -52,8 +104,8 @@ function untilViolation(history: History, conflicting: History): History {
 }
 
 function proposeRepairs(suspect: Operation, history: History, model: Model): readonly Repair[] {
-  const { id: operation, input, outcome } = suspect
-  const isRead = model.readOnly?.(input, hasAnswer(suspect) ? (suspect.output ?? null) : undefined)
+  const { id: operation, outcome } = suspect
+  const isRead = isReadOnly(suspect, model)
   if (!hasAnswer(suspect)) return isRead === true ? [] : [{ kind: outcome === 'fail' ? 'failed' : 'twice', operation }]
   const repairs: Repair[] = []
   if (isRead !== true) repairs.push({ kind: 'twice', operation }, { kind: 'lost', operation })
