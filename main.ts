@@ -26,6 +26,7 @@ import { addLab } from './commands/lab/lab-options.ts'
 import { addMaelstromTest } from './commands/maelstrom/maelstrom-test-options.ts'
 import { addLearn } from './commands/learn/learn-options.ts'
 import { addCompute, addData } from './commands/pipeline/pipeline-options.ts'
+import { enableCompileCache } from './runner/terminal/compile-cache.ts'
 import { ExitCode } from './runner/terminal/exit-code.ts'
 import { systemRefusal } from './runner/terminal/system-refusal.ts'
 import { UnavailableError } from './runner/terminal/unavailable-error.ts'
@@ -84,6 +85,7 @@ function addCommands(program: Command): void {
     end((await import('./commands/init/init.ts')).initCommand(folder, options)),
   )
   const run = addRun(program).action(async (scenarios, options) => {
+    enableCompileCache()
     if (options.exhaustive === true)
       return end((await import('./commands/run/exhaustive.ts')).exhaustiveCommand(scenarios, options))
     return end((await import('./commands/run/run.ts')).runCommand(scenarios, options))

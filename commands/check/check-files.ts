@@ -8,7 +8,6 @@ import { UsageError } from '../../explore/usage-error.ts'
 import { checkDocument, type CheckedFile } from '../../reports/check/check-document.ts'
 import { checkJunitDocument } from '../../reports/check/check-junit.ts'
 import { checkReport } from '../../reports/check/check-report.ts'
-import { timelineDocument } from '../../reports/timeline/document.ts'
 import type { Style } from '../../reports/text/style.ts'
 import { checkOutputFile, writeReport } from '../../runner/terminal/output-file.ts'
 import { ExitCode, worstExitCode } from '../../runner/terminal/exit-code.ts'
@@ -64,7 +63,10 @@ export async function checkFiles(paths: readonly string[], options: CheckOptions
   }
   if (checked.length === 0) throw new UsageError(NOTHING_TO_JUDGE, remarks.join(' '))
   remarks.push(...checked.flatMap(uncheckedActions))
-  if (options.html !== undefined) writeReport('--html', options.html, timelineDocument(checked))
+  if (options.html !== undefined) {
+    const { timelineDocument } = await import('../../reports/timeline/document.ts')
+    writeReport('--html', options.html, timelineDocument(checked))
+  }
   const code = worstExitCode(checked.map(({ verdict }) => codeOf(verdict.verdict)))
   const reporter = options.json === true ? 'json' : (options.reporter ?? 'terminal')
   if (options.outputFile === undefined) return { text: rendered(reporter, checked, style), code, remarks }

@@ -1,8 +1,11 @@
 /** Reads and checks histories in a worker thread, so that the main thread can still handle Ctrl-C. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { UsageError } from '../../explore/usage-error.ts'
-import { checkFiles } from './check-files.ts'
+import { enableCompileCache } from '../../runner/terminal/compile-cache.ts'
 import type { CheckAnswer, CheckWork } from './in-worker.ts'
+
+enableCompileCache()
+const { checkFiles } = await import('./check-files.ts')
 
 const { paths, options, style } = workerData as CheckWork
 

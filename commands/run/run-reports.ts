@@ -206,7 +206,8 @@ function terminalReport(
   }
   const context = {
     ...failingPass(summary),
-    codeHash: codeOf(catalogue, scenario),
+    // Hashing reads all of Petrel's code, and only the report of a failure shows the result.
+    codeHash: failures.length === 0 ? undefined : codeOf(catalogue, scenario),
     version: petrelVersion(),
   }
   const shown = (one: string): string => shownToken({ token: one, catalogue, scenario })

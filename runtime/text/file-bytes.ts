@@ -1,4 +1,4 @@
-import { createReadStream } from 'node:fs'
+import { createReadStream, readFileSync, statSync } from 'node:fs'
 import { Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 
@@ -15,6 +15,11 @@ const GZIP = Buffer.from([0x1f, 0x8b])
  * KiB, or the whole file.
  */
 export async function* fileBytes(path: string | typeof STANDARD_INPUT): AsyncGenerator<Buffer, void> {
+  const small = path === STANDARD_INPUT ? undefined : readIfSmall(path)
+  if (small !== undefined && !isGzip(small)) {
+    yield small
+    return
+  }
   const options = { highWaterMark: CHUNK_BYTES }
   const file = path === STANDARD_INPUT ? createReadStream('', { fd: 0, ...options }) : createReadStream(path, options)
   try {
@@ -24,10 +29,20 @@ export async function* fileBytes(path: string | typeof STANDARD_INPUT): AsyncGen
       yield head
       yield* chunks
     })()
-    yield* head.subarray(0, GZIP.length).equals(GZIP) ? fromHead(expanded(Readable.from(all))) : all
+    yield* isGzip(head) ? fromHead(expanded(Readable.from(all))) : all
   } finally {
     file.destroy()
   }
+}
+
+/** A stream costs more than reading a small file does. A pipe has no size. */
+function readIfSmall(path: string): Buffer | undefined {
+  const stats = statSync(path)
+  return stats.isFile() && stats.size <= HEAD_BYTES ? readFileSync(path) : undefined
+}
+
+function isGzip(head: Buffer): boolean {
+  return head.subarray(0, GZIP.length).equals(GZIP)
 }
 
 async function* fromHead(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
