@@ -5,7 +5,7 @@ import { unknownHosts } from '../nodejs/builtins/sockets/unknown-hosts.ts'
 import { running } from '../nodejs/host/current.ts'
 import { hideDomInRuns } from '../nodejs/host/dom-environment.ts'
 import { limitInlining } from '../nodejs/host/inlining.ts'
-import { outsidePromises } from '../nodejs/host/microtasks.ts'
+import { isOutsidePromises, outsidePromises } from '../nodejs/host/microtasks.ts'
 import { Program } from '../nodejs/host/program.ts'
 import { type Baseline, measureBaseline } from './checks/baseline.ts'
 import { createProperties, supervisors } from './checks/properties.ts'
@@ -22,7 +22,8 @@ import type { AsyncScenarioDefinition, Role } from './types.ts'
 import { createWorkload } from './workload.ts'
 import type { Survey } from '../explore/scenario/survey.ts'
 import { Sites } from './steps/sites.ts'
-import { createSurvey } from './survey.ts'
+import { observeRun } from './observer.ts'
+import { createSurvey, describeActing } from './survey.ts'
 
 const DEFAULTS = { actions: 30, durationMs: 5000, calmAt: 0.6 }
 /** A real page makes about one run a second, so that a sweep of one screen takes about a minute. */
@@ -109,6 +110,13 @@ export function defineAsyncScenario<Roles extends Readonly<Record<string, Role>>
       build: () => roles.forEach(({ build }) => build?.()),
       ...(hasPage && { defaultRuns: WITH_PAGE.runs }),
       survey: getSurvey,
+      describeActing: (settings) => describeActing(definition, layout.listClients(settings), getBaseline()),
+      observe: (run) => {
+        const { settings, operations } = run
+        const input = { definition, layout, sites, settings, operations, usualWork: getBaseline().work }
+        return observeRun(run, input, getBaseline())
+      },
+      canObserve: isOutsidePromises,
       listLoadedFiles: () => getBaseline().loadedFiles,
       longOutageMs: () => getSurvey().outagesMs[0],
       assign: (settings) => layout.assign(settings),

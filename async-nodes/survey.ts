@@ -1,6 +1,8 @@
-import type { Survey } from '../explore/scenario/survey.ts'
+import type { Acting, Survey } from '../explore/scenario/survey.ts'
 import type { Baseline } from './checks/baseline.ts'
 import type { Definition } from './definition.ts'
+import type { Member } from './layout.ts'
+import { DEFAULT_TIMEOUT_MS } from './run/process.ts'
 
 /** Back-off timers and a server's own lifetimes do not show without faults, so a long outage has a minimum. */
 const MIN_OUTAGE_MS = 40_000
@@ -33,6 +35,16 @@ export function createSurvey(definition: Definition, baseline: Baseline): Survey
     idlePeriodsMs: maxIdleMs === 0 ? [] : IDLE_PERIODS_MS.map((ms) => Math.min(ms, maxIdleMs)),
     affordableMs,
   }
+}
+
+export function describeActing(definition: Definition, clients: readonly Member[], { readyMs }: Baseline): Acting {
+  const actors = clients.map(({ id, role }, client) => ({
+    node: id,
+    client,
+    role: role.name,
+    actions: Object.keys(role.actions!),
+  }))
+  return { actors, readyMs, timeoutMs: definition.timeoutMs ?? DEFAULT_TIMEOUT_MS }
 }
 
 /** Keeps the longest of the lengths that lie close together, so that a timer with jitter counts once or twice. */

@@ -1,5 +1,5 @@
 import type { SweepSummary } from '../explore/result.ts'
-import type { DeploymentOption } from '../explore/scenario/survey.ts'
+import type { DeploymentOption, StepCoverage } from '../explore/scenario/survey.ts'
 import { sectionLines } from './coverage.ts'
 import { knownLines } from './known.ts'
 import type { Style } from './text/style.ts'
@@ -17,13 +17,26 @@ export function stepCoverageLines(
   style: Style,
 ): readonly string[] {
   if (steps.length === 0 || verdict === 'violated') return []
-  const untried = steps.filter(({ runsWithFault }) => runsWithFault === 0)
+  const ordinary = steps.filter(({ isRecovery }) => isRecovery !== true)
+  const ofRecovery = steps.filter(({ isRecovery }) => isRecovery === true)
   const sections = {
-    tried: [`${count(steps.length - untried.length)} of ${plural(steps.length, 'kind')} of step met a fault`],
-    'no fault at': untried.map(({ name }) => name),
+    tried: [
+      `${describeShare(ordinary)} of step met a fault`,
+      ...(ofRecovery.length === 0 ? [] : [`${describeShare(ofRecovery)} of recovery step met a fault`]),
+    ],
+    'no fault at': listUntried(ordinary),
+    recovery: listUntried(ofRecovery).map((name) => `no fault at ${name}`),
     'not set': unsetOptions.length === 0 ? [] : [unsetOptions.map((name) => UNTRIED_WITHOUT[name]).join(', ')],
   }
   return sectionLines(sections, style)
+}
+
+function listUntried(steps: readonly StepCoverage[]): readonly string[] {
+  return steps.filter(({ runsWithFault }) => runsWithFault === 0).map(({ name }) => name)
+}
+
+function describeShare(steps: readonly StepCoverage[]): string {
+  return `${count(steps.length - listUntried(steps).length)} of ${plural(steps.length, 'kind')}`
 }
 
 /** What a test prints when it has passed. Undefined unless its scenario has steps or known failures. */

@@ -20,6 +20,10 @@ export interface Baseline extends QuietResult {
   /** The longest timer that the nodes may need in order to settle. */
   readonly longestTimerMs: Millis
   readonly timerLengthsMs: ReadonlySet<Millis>
+  /** When the last node had started. One that takes longer than the actions does not count. */
+  readonly readyMs: Millis
+  /** The time over which a usual run spreads its actions. */
+  readonly activeMs: Millis
   /** Every value that a replica was seen to have. */
   readonly values: ReadonlySet<string>
   readonly hasLateGlobals: boolean
@@ -54,11 +58,14 @@ export function measureBaseline(input: RunInput, faultPhaseMs: Millis): Baseline
   const { durationMs } = input.settings
   const values = new Set<string>()
   const timerLengthsMs = new Set<Millis>()
+  const startedMs = new Map<string, Millis>()
   const isCompared = (): boolean => world.nowMs < durationMs && state.actions.size <= MAX_COMPARED_ACTIONS
   const phrase = `Running ${input.definition.name} without faults`
   const handled = (process: NodeProcess): void => {
     // The actions are most of the work, and they are performed once more to see that the run repeats.
     announceWork({ phrase, share: (state.actions.size + 1) / (2 * (input.operations.length + 1)) })
+    if (process.isReady && world.nowMs < durationMs && !startedMs.has(process.id))
+      startedMs.set(process.id, world.nowMs)
     if (world.nowMs <= durationMs + PERIOD_MS)
       for (const { lengthMs } of process.listTimers()) timerLengthsMs.add(lengthMs)
     const text = isCompared() && process.isReady && process.role.read !== undefined ? readText(process) : undefined
@@ -101,6 +108,8 @@ export function measureBaseline(input: RunInput, faultPhaseMs: Millis): Baseline
     ...quiet,
     longestTimerMs: shortTimersMs.reduce((max, ms) => Math.max(max, ms), neededTimerMs),
     timerLengthsMs,
+    readyMs: Math.ceil(Math.max(0, ...startedMs.values())),
+    activeMs: durationMs,
     values,
     hasLateGlobals: [...state.processes.values()].some(({ hasLateGlobals }) => hasLateGlobals),
     kinds,

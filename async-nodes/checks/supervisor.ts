@@ -10,6 +10,7 @@ import { StepCoverageLog } from '../steps/coverage.ts'
 import { ActingAgain } from './acting-again.ts'
 import { annotateTrace } from './annotate.ts'
 import type { Baseline } from './baseline.ts'
+import { findLostToTraffic } from './busy-connections.ts'
 import { areEqual, findDivergence } from './divergence.ts'
 import { findLost, findRepeated } from './exactly-once.ts'
 import { reportFailingStart } from './failing-starts.ts'
@@ -81,7 +82,7 @@ export class RunSupervisor implements Supervisor {
     this.replicas = new Replicas(state)
     this.deadlines = new Deadlines(input, state, world, baseline)
     this.actingAgain = new ActingAgain(input, state, world, baseline, this.deadlines.recoveryMs)
-    this.coverage = new StepCoverageLog(world, baseline.kinds, baseline.unreachedTimers)
+    this.coverage = new StepCoverageLog(world, baseline.kinds, baseline.unreachedTimers, state.log)
     this.silence = maxSilenceMs === undefined ? undefined : new SilenceWatch(world, state, maxSilenceMs)
     if (longOutages !== false) {
       const connections = new ConnectionRecovery(state, world, baseline, this.actingAgain, this.deadlines.recoveryMs)
@@ -131,6 +132,7 @@ export class RunSupervisor implements Supervisor {
       deadlines.restart()
       return false
     }
+    this.verdict ??= this.findFailing(this.judgeTraffic())
     this.hasEnded = true
     return true
   }
@@ -238,6 +240,12 @@ export class RunSupervisor implements Supervisor {
     const withoutFaults = this.repeatLater(connections.periodMs)
     yield verdictOf('connections settle', connections.judge(withoutFaults()))
     yield verdictOf('timers settle', timers.judge(withoutFaults))
+  }
+
+  private *judgeTraffic(): Generator<Verdict | undefined> {
+    const { input, state, world, baseline } = this
+    if (input.definition.longOutages !== false)
+      yield verdictOf('connections settle', findLostToTraffic(input, state, world, baseline))
   }
 
   private *judgeEventually(): Generator<Verdict> {

@@ -10,6 +10,8 @@ import type { ProcessKernel } from '../../sim/process/process-kernel.ts'
 /** What the sockets, the server and the storage of one process have in common. */
 export class IoHost {
   readonly program: Program
+  /** The key of `node.storage` that each pending sync is for, by the number of its request. */
+  readonly syncingKeys = new Map<number, string>()
   readonly kernel: ProcessKernel
   readonly id: NodeId
   readonly addresses: Addresses

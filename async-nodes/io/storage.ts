@@ -52,18 +52,20 @@ export class JournalStorage implements NodeStorage {
     this.#host.guard()
     this.#host.noteStored(record[0], record[1])
     appendRecord(this.#journal, this.#host.program.ctx.disk, record)
-    await this.#inOrder(this.#sync(), () => this.#apply(record))
+    await this.#inOrder(this.#sync(record[0]), () => this.#apply(record))
   }
 
   /** Unlike `disk.sync()`, this does not hold back later messages, which would hide an early acknowledgement. */
-  #sync(): Promise<void> {
+  #sync(key: string): Promise<void> {
     const { program } = this.#host
     const request = program.nextNumber()
     const subject = `sync ${request}`
+    this.#host.syncingKeys.set(request, key)
     program.ctx.kernel.syncFile(request, NODE_STORAGE_PATH)
     return new Promise((resolve) => {
       program.listen(subject, (event) => {
         program.listen(subject, undefined)
+        this.#host.syncingKeys.delete(request)
         // As databases do, the node stops after a failed sync, which may have left a hole in the journal.
         if (event.kind === 'synced' && event.failed) program.fail(fileError('EIO', 'fsync', NODE_STORAGE_PATH))
         else resolve()

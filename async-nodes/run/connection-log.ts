@@ -65,6 +65,15 @@ export interface ClientObserver {
   ended(node: SimulatedNode, socket: Outgoing, isByClient: boolean): void
 }
 
+/** A standing connection that has ended, and that no action had opened. */
+export interface EndedConnection {
+  readonly node: NodeId
+  readonly role: string
+  /** For example `GET /socket of api`. */
+  readonly route: string
+  readonly atMs: Millis
+}
+
 interface Client {
   readonly incarnation: number
   readonly sockets: Map<number, Outgoing>
@@ -93,6 +102,7 @@ export const AFTER_ACTION_MS = 1000
 /** Follows outgoing connections in the kernel, so that it does not matter which library opens them. */
 export class ConnectionLog implements KernelObserver {
   observer: ClientObserver | undefined
+  readonly endedConnections: EndedConnection[] = []
   private readonly world: World
   private readonly clients = new Map<SimulatedNode, Client>()
 
@@ -156,6 +166,11 @@ export class ConnectionLog implements KernelObserver {
     if (outcome !== undefined && outcome.atMs >= sinceMs && (outcome.isFailure || outcome.atMs === nowMs))
       return outcome.isFailure
     return [...sockets.values()].some((one) => isPending(one) && one.sinceMs >= sinceMs && one.sinceMs < nowMs)
+  }
+
+  /** Whether the last thing that the node got from the network was a failure. */
+  hasJustFailed(node: SimulatedNode): boolean {
+    return this.clientOf(node).outcome?.isFailure === true
   }
 
   /** Whether a server has closed an idle connection just as the node reused it, which needs no fault. */
@@ -261,6 +276,10 @@ export class ConnectionLog implements KernelObserver {
     const atMs = this.world.nowMs
     this.observer?.ended(node, socket, isByClient)
     client.sockets.delete(id)
+    const route = listAddresses(socket).at(-1)
+    const wasStanding = socket.stage === 'subscribed' || socket.stage === 'other protocol'
+    if (wasStanding && route?.isOpenedByAction === false)
+      this.endedConnections.push({ node: node.id, role: node.role, route: route.name, atMs })
     if (isFailure) client.outcome = { isFailure, atMs }
     for (const address of listAddresses(socket))
       if (socket.stage === 'requested') address.hasFailed = true

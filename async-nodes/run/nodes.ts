@@ -20,6 +20,8 @@ export interface RunInput extends Pick<ScenarioInput, 'settings' | 'operations'>
   readonly sites: Sites
   /** Undefined until the run without faults has ended. */
   readonly usualWork?: UsualWork | undefined
+  /** Whether the site of every step and timer is needed. */
+  readonly locatesAll?: boolean
 }
 
 export interface RunNodes {
@@ -61,11 +63,12 @@ export function createNodes(input: RunInput, hasLateGlobals: boolean): RunNodes 
     const { plan, calmAtMs } = world.faultDriver
     // The report of a dead connection names the line that waits on it.
     const namesConnections = plan.some(({ kind }) => kind === 'dead-connection')
+    const { locatesAll = false } = input
     state.siteNeedsOf = (role, id) => ({
-      locatesSteps: namesConnections || (sites.locatedRoles?.has(role) ?? true),
+      locatesSteps: locatesAll || namesConnections || (sites.locatedRoles?.has(role) ?? true),
       isSampling: () => state.work.isSampling,
       sampleTimer: (site) => state.work.sampleTimer(world.node(id), site),
-      timersFromMs: Number.isFinite(calmAtMs) ? calmAtMs : 0,
+      timersFromMs: Number.isFinite(calmAtMs) && !locatesAll ? calmAtMs : 0,
     })
     state.cascades = new Cascades(world)
     state.work = new WorkMeter(world, state, input.usualWork)

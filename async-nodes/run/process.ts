@@ -72,7 +72,7 @@ export type Inspection<Value> = { readonly value: Value } | { readonly thrown: T
 
 type Start = (node: AsyncNode, page: Page | undefined) => unknown
 
-const DEFAULT_TIMEOUT_MS = 1000
+export const DEFAULT_TIMEOUT_MS = 1000
 /** A user of a page types, and waits for several responses. */
 const DEFAULT_PAGE_TIMEOUT_MS = 10_000
 const RELOAD = 'reload'
@@ -169,6 +169,10 @@ export class NodeProcess {
     const { family, place } = this.program
     const imported = Object.keys(family.members[0]?.loader.Module._cache ?? {}).map((path) => place.real(path))
     return [...imported, ...(this.role.site?.().inputs ?? [])]
+  }
+
+  findSyncingKey(request: number): string | undefined {
+    return this.host.syncingKeys.get(request)
   }
 
   /** Has the node perform further actions. Call it between events. */

@@ -12,6 +12,7 @@ import { describeKind, type NamedKind } from './kind-names.ts'
 import { aimOf } from './survey.ts'
 import { DISK_KINDS, MILD_KINDS } from '../../explore/sweep/step-coverage.ts'
 import type { PendingTimer } from './process-sites.ts'
+import { type FailureLog, RecoverySteps } from './recovery-steps.ts'
 
 /** TCP hides these. */
 const DATAGRAM_KINDS: ReadonlySet<FaultKind> = new Set(['loss', 'duplication', 'corruption'])
@@ -29,10 +30,14 @@ export class StepCoverageLog implements TrafficObserver {
   private readonly world: World
   private readonly known: readonly NamedKind[]
   private readonly kinds = new Map<string, StepCoverage>()
+  private readonly recovery: RecoverySteps
+  private readonly recoveryKinds = new Map<string, StepCoverage>()
+  private readonly recoverySteps = new WeakSet<Step>()
   /** The latest step on each connection. */
   private readonly inFlight = new Map<Conversation, Step>()
 
-  constructor(world: World, known: readonly NamedKind[], unreachedTimers: readonly PendingTimer[]) {
+  constructor(world: World, known: readonly NamedKind[], unreachedTimers: readonly PendingTimer[], log: FailureLog) {
+    this.recovery = new RecoverySteps(known, log)
     this.world = world
     this.known = known.filter(({ aim }) => aim.type !== 'action')
     for (const { label, aim } of this.known) this.kinds.set(label, untested(label, aim.type))
@@ -44,15 +49,15 @@ export class StepCoverageLog implements TrafficObserver {
   }
 
   list(): readonly StepCoverage[] {
-    return [...this.kinds.values()]
+    return [...this.kinds.values(), ...this.recoveryKinds.values()]
   }
 
   stepped(step: Step): void {
-    if (step.type === 'action' || step.node.id === NEWCOMER || step.peer?.id === NEWCOMER) return
+    if (step.node.id === NEWCOMER || step.peer?.id === NEWCOMER) return
     if (step.node.role === BROWSER_ROLE || step.peer?.role === BROWSER_ROLE) return
-    const name = this.nameOf(step)
-    const hasRoom = this.kinds.size < this.known.length + MAX_NEW_KINDS
-    if (!this.kinds.has(name) && hasRoom) this.kinds.set(name, untested(name, step.type))
+    if (this.recovery.includes(step)) this.recoverySteps.add(step)
+    if (step.type === 'action') return
+    this.add(step)
     if (this.world.calm) return
     if (step.conversation !== undefined) this.inFlight.set(step.conversation, step)
     if (step.peer?.up === false) this.meet(step)
@@ -61,6 +66,7 @@ export class StepCoverageLog implements TrafficObserver {
   }
 
   faultBegan(fault: Fault, aimed: Step | undefined): void {
+    this.recovery.faultBegan()
     if (aimed !== undefined && !MILD_KINDS.has(fault.kind)) this.meet(aimed)
     // A delay holds up only what is sent after it has begun.
     if (aimed !== undefined || fault.kind === 'delay') return
@@ -70,9 +76,22 @@ export class StepCoverageLog implements TrafficObserver {
     }
   }
 
+  private add(step: Step): void {
+    const name = this.nameOf(step)
+    const isRecovery = this.recoverySteps.has(step)
+    const kinds = isRecovery ? this.recoveryKinds : this.kinds
+    const hasRoom = kinds.size < this.known.length + MAX_NEW_KINDS
+    if (!kinds.has(name) && hasRoom)
+      kinds.set(name, { ...untested(name, step.type), ...(isRecovery && { isRecovery }) })
+  }
+
+  /** A fault at a retry tests the ordinary step too, but not the other way round. */
   private meet(step: Step): void {
-    const kind = this.kinds.get(this.nameOf(step))
-    if (kind !== undefined) this.kinds.set(kind.name, { ...kind, runsWithFault: 1 })
+    const name = this.nameOf(step)
+    for (const kinds of this.recoverySteps.has(step) ? [this.kinds, this.recoveryKinds] : [this.kinds]) {
+      const kind = kinds.get(name)
+      if (kind !== undefined) kinds.set(name, { ...kind, runsWithFault: 1 })
+    }
   }
 
   private nameOf(step: Step): string {

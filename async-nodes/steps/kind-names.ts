@@ -4,6 +4,8 @@ import type { CallSite } from '../../sim/process/call-site.ts'
 
 export interface NamedKind extends StepKind {
   readonly label: string
+  /** Whether each node takes it only once with each peer, and not because of an action. */
+  readonly isOfStart: boolean
 }
 
 /** For example `customer to shop: POST /orders (client.ts:16)`. */

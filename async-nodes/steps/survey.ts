@@ -19,7 +19,7 @@ interface Sighting {
 }
 
 /** More names than this at one site are data, such as random ids, and not kinds of message. */
-const MAX_NAMES_PER_SITE = 8
+export const MAX_NAMES_PER_SITE = 8
 /** More sites than this for one name would spread the faults thinly over one helper's callers. */
 const MAX_SITES_PER_NAME = 4
 /** After the actions, only the first round of a step is aimed at, since a later one costs a longer run. */
@@ -89,7 +89,7 @@ function matchesApartFromSite(general: StepKind['aim'], { type, role, peerRole, 
   return general.type === type && isSameLink && (general.name === undefined || general.name === name)
 }
 
-function carrierOf({ conversation }: Step): StepKind['carrier'] {
+export function carrierOf({ conversation }: Step): StepKind['carrier'] {
   if (conversation === undefined) return undefined
   if (!conversation.isExposed) return 'mesh'
   const { phase } = conversation
@@ -133,7 +133,17 @@ function summarise(aim: StepKind['aim'], all: readonly Sighting[], activeMs: Mil
   )
   const isFromClient = step.conversation === undefined || step.conversation.client.node === step.node
   const lagMs = Math.ceil(lagsMs.reduce((max, ms) => Math.max(max, ms), 0))
-  return { aim, carrier, isFromClient, timesMs, actions, lagMs, label: describeKind(aim, step.site) }
+  const pairs = groupBy(all, (one) => JSON.stringify([one.step.node.id, one.step.peer?.id]))
+  const isOfStart = pairs.length === all.length && !isOfOwnAction
+  const fanOut = measureFanOut(sightings)
+  const label = describeKind(aim, step.site)
+  return { aim, carrier, isFromClient, timesMs, actions, lagMs, label, isOfStart, ...(fanOut > 1 && { fanOut }) }
+}
+
+/** The most peers to which one node has sent at one instant. */
+function measureFanOut(sightings: readonly Sighting[]): number {
+  const turns = groupBy(sightings, ({ step, atMs }) => JSON.stringify([step.node.id, atMs]))
+  return turns.reduce((most, turn) => Math.max(most, new Set(turn.map(({ step }) => step.peer)).size), 0)
 }
 
 function groupBy<Item>(items: Iterable<Item>, toKey: (item: Item) => string): readonly (readonly Item[])[] {

@@ -1,5 +1,5 @@
 import type { StepAim } from '../../sim/faults/step-aims.ts'
-import type { Millis } from '../../sim/machine/machine.ts'
+import type { Millis, NodeId } from '../../sim/machine/machine.ts'
 
 /** The steps that one role takes at one place in its code. */
 export interface StepKind {
@@ -14,6 +14,8 @@ export interface StepKind {
   readonly actions: readonly { readonly role: string; readonly action: string }[]
   /** The longest time for which its next step was awaited, after an action or an earlier step. */
   readonly lagMs: Millis
+  /** The most peers to which one node has sent such a step at once, if that is more than one. */
+  readonly fanOut?: number
 }
 
 /** The options of a scenario that turn on further faults. */
@@ -33,12 +35,65 @@ export interface Survey {
   readonly affordableMs: Millis
 }
 
+/** A node that has actions. */
+export interface Actor {
+  readonly node: NodeId
+  /** Its index among the scenario's clients. */
+  readonly client: number
+  readonly role: string
+  /** In the order of their definition. */
+  readonly actions: readonly string[]
+}
+
+/** What a planner needs in order to aim actions. */
+export interface Acting {
+  readonly actors: readonly Actor[]
+  /** When all nodes have started, in the run without faults. */
+  readonly readyMs: Millis
+  /** How long an action may take before the next one of its node overlaps it. */
+  readonly timeoutMs: Millis
+}
+
+/** One step of an observed run. */
+export interface SeenStep {
+  readonly kind: StepKind
+  /** Equal for the steps that one role takes at one place in its code. */
+  readonly place: string
+  readonly node: NodeId
+  /** The node that has opened the step's connection, or else the step's own. */
+  readonly client: NodeId
+  /** The role at the other end. */
+  readonly server: string
+  /** Whether it is the server's first message on its connection. */
+  readonly isFirstReply: boolean
+  readonly atMs: Millis
+  /** A fault finds the step again if it waits from `fromMs` on, and lets `skip` steps of the kind pass. */
+  readonly fromMs: Millis
+  readonly skip: number
+}
+
+/** A timer that a node has set in an observed run. */
+export interface SeenTimer extends Pick<SeenStep, 'place' | 'node' | 'atMs'> {
+  readonly lengthMs: Millis
+}
+
+/** What a run has done that further faults and actions can be aimed at. Each list is in order of time. */
+export interface Observations {
+  readonly recoverySteps: readonly SeenStep[]
+  /** The writes that another write of their node follows directly. */
+  readonly writes: readonly SeenStep[]
+  /** The timers that only faults lead to. */
+  readonly timers: readonly SeenTimer[]
+}
+
 /** How often one kind of step has met a fault. */
 export interface StepCoverage {
   /** For example `customer: POST /orders (client.ts:16)`. */
   readonly name: string
   /** False for a write to storage, and for the use of a browser's locks or channels. */
   readonly isTraffic: boolean
+  /** Whether the nodes take it while they recover from a fault, as with a retry or a new handshake. */
+  readonly isRecovery?: boolean | undefined
   /** The number of runs in which such a step met a fault. */
   readonly runsWithFault: number
 }

@@ -15,12 +15,13 @@ export const DISK_KINDS: ReadonlySet<FaultKind> = new Set(['slow-sync', 'disk-er
 
 /** Adds up the coverage of two ranges of runs. The kinds keep the order in which they first appeared. */
 export function mergeSteps(earlier: readonly StepCoverage[], later: readonly StepCoverage[]): readonly StepCoverage[] {
-  const byName = new Map(earlier.map((kind) => [kind.name, kind]))
+  const keyOf = ({ name, isRecovery = false }: StepCoverage): string => JSON.stringify([name, isRecovery])
+  const byKey = new Map(earlier.map((kind) => [keyOf(kind), kind]))
   for (const kind of later) {
-    const runsWithFault = kind.runsWithFault + (byName.get(kind.name)?.runsWithFault ?? 0)
-    byName.set(kind.name, { ...kind, runsWithFault })
+    const runsWithFault = kind.runsWithFault + (byKey.get(keyOf(kind))?.runsWithFault ?? 0)
+    byKey.set(keyOf(kind), { ...kind, runsWithFault })
   }
-  return [...byName.values()]
+  return [...byKey.values()]
 }
 
 /** Returns a sentence if the nodes have traffic that the allowed faults could disturb, and none of it has met one. */

@@ -41,14 +41,18 @@ export async function outsidePromises<Result>(work: () => Result): Promise<Resul
   })
 }
 
+export function isOutsidePromises(): boolean {
+  let ran = false
+  void Promise.resolve().then(() => (ran = true))
+  drainMicrotasks()
+  return ran
+}
+
 /**
  * Throws if called inside a microtask, where the queue cannot be drained and a program's promises would never settle.
  */
 export function mustBeOutsidePromises(): void {
-  let ran = false
-  void Promise.resolve().then(() => (ran = true))
-  drainMicrotasks()
-  if (ran) return
+  if (isOutsidePromises()) return
   throw new UsageError(
     'inside-a-promise',
     'A run with Node.js programs was started inside an async function, where their promises cannot settle. ' +

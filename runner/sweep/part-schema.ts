@@ -104,7 +104,9 @@ export const sweepPartSchema: z.ZodType<SweepPart> = z.looseObject({
     .max(MAX_ITEMS)
     .optional(),
   steps: z
-    .array(z.object({ name: sentence, isTraffic: z.boolean(), runsWithFault: count }))
+    .array(
+      z.object({ name: sentence, isTraffic: z.boolean(), isRecovery: z.boolean().optional(), runsWithFault: count }),
+    )
     .max(MAX_ITEMS)
     .optional(),
   unsetOptions: z.array(z.enum(['gateway', 'maxSilenceMs'])).optional(),

@@ -11,5 +11,7 @@ export interface Step {
   /** The node that it is sent to. */
   readonly peer?: SimulatedNode | undefined
   readonly site?: CallSite | undefined
+  /** The system call of a write. */
+  readonly sync?: { readonly request: number; readonly path: string | undefined }
   readonly conversation?: Conversation | undefined
 }

@@ -89,7 +89,7 @@ export class Traffic {
 
   /** Called before a system call other than `connect` takes effect. */
   called(node: SimulatedNode, call: KernelCall): void {
-    if (call.call === 'sync-file') this.reach({ type: 'write', name: '', node, site: this.sites.get(call) })
+    if (call.call === 'sync-file') this.reach({ type: 'write', name: '', node, site: this.sites.get(call), sync: call })
     if (call.call === 'listen') for (const observer of this.observers) observer.listened?.(node, call.port)
     if (call.call !== 'write') return
     const flow = this.host.kernels.connections.outgoingFlow(node, call.socket)

@@ -229,7 +229,8 @@ describe('after a long outage', () => {
       petrel.outsidePromises(() => {
         const scenario = define({ server, client }, options)
         const plans = Array.from({ length: 40 }, (_, seed) => petrel.planRun(scenario, seed, scenario.defaults, choice))
-        return Math.max(...plans.map(({ calmAtMs }) => calmAtMs))
+        // A busy run is long without any fault.
+        return Math.max(...plans.filter(({ faults }) => faults.length > 0).map(({ calmAtMs }) => calmAtMs))
       })
     expect(await longestMs({})).toBeGreaterThan(180_000)
     expect(await longestMs({ longOutages: false })).toBeLessThan(30_000)

@@ -1,4 +1,4 @@
-/** The kinds of run that the search of async nodes makes. Each adds faults to a plan that has none. */
+/** The kinds of run that aim faults at the steps of the survey, and leave the workload much as it is. */
 import type { Fault } from '../../../sim/faults/faults.ts'
 import type { Millis, Random } from '../../../sim/machine/machine.ts'
 import { toMicros } from '../../faults/draft.ts'
@@ -6,13 +6,15 @@ import type { RunPlan } from '../../result.ts'
 import { lastEffectMs, moveRecovery } from '../recovery-time.ts'
 import { type Aimer, lastStartMs, type Occurrence, type Target } from './aimer.ts'
 import { listTimedActions, withLaterActionsFinal } from './final-actions.ts'
-import { OUTAGES } from './moves.ts'
 
 export interface AimedInput {
   readonly aimer: Aimer
   readonly quiet: RunPlan
   /** How many runs of this kind a sweep from seed 1 has made before. */
   readonly index: number
+  /** The number of the seed's block, which has the size of a default sweep, and the same count within that block. */
+  readonly block: number
+  readonly turn: number
   readonly random: Random
 }
 
@@ -43,27 +45,6 @@ export const planCombination: AimedPlanner = ({ aimer, quiet, random }) => {
   return draft.finish()
 }
 
-/** Aims each of `length` moves at the recovery from the one before. */
-export function planChain(length: number): AimedPlanner {
-  return ({ aimer, quiet, random }) => {
-    if (aimer.targets.length === 0) return undefined
-    const draft = new AimedDraft(aimer, quiet, random)
-    draft.add(pickTarget(aimer, random))
-    for (let count = 1; count < length; count++) draft.followUp()
-    return draft.finish()
-  }
-}
-
-/** Takes one node away for longer than the program's timers. */
-export const planOutage: AimedPlanner = ({ aimer, quiet, index, random }) => {
-  const { outagesMs } = aimer.survey
-  const lists = OUTAGES.map((move) => aimer.listTargets(move)).filter(({ length }) => length > 0)
-  if (outagesMs.length === 0 || lists.length === 0) return undefined
-  const draft = new AimedDraft(aimer, quiet, random)
-  draft.add(random.pick(lists[index % lists.length]!), random.pick([outagesMs[0]!, ...outagesMs]))
-  return draft.finish()
-}
-
 /**
  * The users leave, and act again when tokens and sessions have expired. Their tabs may be frozen meanwhile. Nodes that
  * are too busy to simulate for so long are all suspended.
@@ -89,7 +70,7 @@ export const planAbsence: AimedPlanner = ({ aimer, quiet, index, random }) => {
   const suspended = longMs > affordableMs ? [...frozen, ...othersPaused] : random.pick([frozen, []])
   const draft = new AimedDraft(aimer, insertGap(quiet, leaveMs, longMs), random)
   for (const fault of suspended) draft.addTimed(fault)
-  if (aimer.targets.length > 0 && random.chance(0.5)) draft.addAtAnyStep({ fromMs: leaveMs + longMs })
+  if (aimer.targets.length > 0 && random.chance(0.5)) draft.addAtAnyStep(leaveMs + longMs)
   return draft.finish()
 }
 
@@ -137,19 +118,14 @@ class AimedDraft {
     this.aim(target, occurrence, forMs)
   }
 
-  followUp(): void {
-    const { id, atMs } = this.faults.at(-1)!
-    this.addAtAnyStep({ fromMs: atMs, afterFault: id })
-  }
-
-  /** Aims a move at one of the first steps that come once the given time or fault has passed. */
-  addAtAnyStep(from: Pick<Occurrence, 'fromMs' | 'afterFault'>): void {
+  /** Aims a move at one of the first steps that come once the given time has passed. */
+  addAtAnyStep(fromMs: Millis): void {
     const { aimer, random } = this
     const { kind, move } = pickTarget(aimer, random)
     const { name: _name, site: _site, ...anyName } = kind.aim
     const target = { move, kind: random.chance(CHANCE_OF_ANY_NAME) ? { ...kind, aim: anyName } : kind }
-    const dueMs = Math.max(from.fromMs, this.lastEndMs) + RETRY_WITHIN_MS
-    this.aim(target, { ...from, skip: random.pick(FOLLOW_UP_SKIPS), dueMs }, aimer.drawLengthMs(random))
+    const dueMs = Math.max(fromMs, this.lastEndMs) + RETRY_WITHIN_MS
+    this.aim(target, { fromMs, skip: random.pick(FOLLOW_UP_SKIPS), dueMs }, aimer.drawLengthMs(random))
   }
 
   addTimed(fault: Fault): void {

@@ -5,68 +5,121 @@ import type { Scenario } from '../../scenario/scenario.ts'
 import { subjectOf } from '../../scenario/topology.ts'
 import { adjusted, planQuietRun, type Planner, type PlanRequest } from '../drawn-plan.ts'
 import { databasesOf } from '../programs.ts'
-import { type AimedPlanner, planAbsence, planChain, planCombination, planOutage, planSingle } from './aimed-plans.ts'
+import { planBusy, planHold, planMinorities, planOutage } from './aimed-actions.ts'
+import { type AimedPlanner, planAbsence, planCombination, planSingle } from './aimed-plans.ts'
 import { Aimer } from './aimer.ts'
 import { withFinalActions } from './final-actions.ts'
+import { Lineage } from './lineage.ts'
 
-/** The kinds of run of consecutive seeds. `drawn` leaves a seed to the general strategies. */
-type Rotation = readonly (AimedPlanner | 'drawn')[]
+/** `drawn` leaves a seed to the general strategies, and `child` to the search in generations. */
+type RunKind = keyof typeof PLANNERS | 'drawn' | 'child'
+/** The kinds of run of consecutive seeds. */
+type Rotation = readonly RunKind[]
 
-const [single, combination, outage, absence] = [planSingle, planCombination, planOutage, planAbsence]
-const pair = planChain(2)
+const PLANNERS = {
+  single: planSingle,
+  combination: planCombination,
+  outage: planOutage,
+  hold: planHold,
+  busy: planBusy,
+  minorities: planMinorities,
+  absence: planAbsence,
+} satisfies Record<string, AimedPlanner>
 
-/** Any ten consecutive seeds have single faults, combinations, and a long outage. */
+/** Any twenty consecutive seeds have every kind of run. */
 const FIRST_PASS: Rotation = [
-  ...([single, combination, single, 'drawn', single, outage, single, pair, single, absence] as const),
-  ...([single, combination, single, 'drawn', single, outage, single, pair, combination, 'drawn'] as const),
+  ...(['single', 'minorities', 'single', 'drawn', 'single', 'outage', 'single', 'hold', 'single', 'absence'] as const),
+  ...(['single', 'child', 'single', 'busy', 'single', 'outage', 'single', 'child', 'child', 'drawn'] as const),
 ]
-const SECOND_PASS: Rotation = [single, single, pair, single, single, outage, single, combination, single, single]
-const THIRD_PASS: Rotation = [planChain(3)]
+const SECOND_PASS: Rotation = [
+  ...(['single', 'child', 'single', 'hold', 'child', 'outage', 'single', 'child', 'single', 'minorities'] as const),
+  ...(['single', 'child', 'single', 'hold', 'child', 'outage', 'single', 'child', 'single', 'busy'] as const),
+]
+/** For a scenario with more single faults than the usual passes can try. */
+const SECOND_PASS_OF_LARGE: Rotation = [
+  ...(['single', 'single', 'child', 'single', 'single', 'outage', 'single', 'child', 'single', 'single'] as const),
+  ...(['single', 'single', 'child', 'single', 'single', 'hold', 'single', 'busy', 'single', 'single'] as const),
+]
+const THIRD_PASS: Rotation = ['child']
 
-/** The second pass continues where the first pass of a default test, with 100 runs, has ended. */
-const RUNS_BEFORE_SECOND_PASS = 100
+/** The runs of a default test's first pass. Later passes continue from there, and each such block has its own lineage. */
+const BLOCK_RUNS = 100
+/** A later pass needs each lineage again. A longer sweep computes them again, so that its memory does not grow. */
+const MAX_KEPT_LINEAGES = 20
 
-const aimers = new WeakMap<Scenario, Map<string, Aimer>>()
+/** What is known about a scenario under one choice of settings and faults. */
+interface Search {
+  readonly aimer: Aimer
+  readonly passes: readonly Rotation[]
+  /** By the number of their block. */
+  readonly lineages: Map<number, Lineage>
+}
 
-export const planFirstPass = planBy(FIRST_PASS, () => 0)
-export const planSecondPass = planBy(SECOND_PASS, (planner) =>
-  countEarlier(FIRST_PASS, planner, RUNS_BEFORE_SECOND_PASS),
-)
-export const planThirdPass = planBy(THIRD_PASS, () => 0)
+const searches = new WeakMap<Scenario, Map<string, Search>>()
 
-function planBy(rotation: Rotation, countBefore: (planner: AimedPlanner) => number): Planner {
+export const planFirstPass = planPass(0)
+export const planSecondPass = planPass(1)
+export const planThirdPass = planPass(2)
+
+function planPass(pass: number): Planner {
   return (request) => {
     const { scenario, seed, choice } = request
     if (choice.nemesis?.length === 0) return undefined
-    const aimer = aimerOf(request)
+    const search = searchOf(request)
+    const { aimer, passes } = search
+    const rotation = passes[pass]!
     const position = Math.max(0, seed - 1)
-    const scheduled = rotation[position % rotation.length]!
+    const kind = rotation[position % rotation.length]!
     // The general strategies have no faults for tabs.
     const hasServers = aimer.subject.nodes.some(({ browser }) => browser === undefined)
-    if (scheduled === 'drawn' && hasServers) return undefined
-    const planner = scheduled === 'drawn' ? combination : scheduled
-    const index = countBefore(planner) + countEarlier(rotation, planner, position)
+    if (kind === 'drawn' && hasServers) return undefined
+    const inEarlierPasses = passes.slice(0, pass).reduce((sum, one) => sum + countTurns(one, kind, BLOCK_RUNS), 0)
+    const index = inEarlierPasses + countTurns(rotation, kind, position)
+    const turn = inEarlierPasses + countTurns(rotation, kind, position % BLOCK_RUNS)
+    const block = Math.floor(position / BLOCK_RUNS)
+    const child = kind === 'child' ? planChild(request, search, block, turn) : undefined
+    if (child !== undefined) return adjusted(scenario, child)
     const random = independentStream(seed, 'aims', choice.strategy ?? 'default')
-    const input = { aimer, quiet: withFinalActions(planQuietRun(request)), index, random }
-    const plan: RunPlan | undefined = planner(input) ?? combination(input)
+    const input = { aimer, quiet: withFinalActions(planQuietRun(request)), index, block, turn, random }
+    const planner = kind === 'drawn' || kind === 'child' ? planCombination : PLANNERS[kind]
+    const plan = planner(input) ?? planCombination(input)
     return plan && adjusted(scenario, plan)
   }
 }
 
-/** How often a planner has its turn in the first `runs` runs. */
-function countEarlier(rotation: Rotation, planner: AimedPlanner, runs: number): number {
-  const countIn = (turns: Rotation): number => turns.filter((turn) => turn === planner).length
+/** A child has its parent's `luck`, and so repeats it. */
+function planChild(request: PlanRequest, search: Search, block: number, turn: number): RunPlan | undefined {
+  const { scenario, seed } = request
+  if (scenario.asyncNodes!.canObserve?.() !== true) return undefined
+  const { lineages, aimer } = search
+  const lineage = lineages.get(block) ?? new Lineage({ ...request, seed: block * BLOCK_RUNS + 1 }, aimer)
+  lineages.set(block, lineage)
+  if (lineages.size > MAX_KEPT_LINEAGES) lineages.delete(lineages.keys().next().value!)
+  const plan = lineage.planChild(turn)
+  return plan && { ...plan, seed }
+}
+
+/** How often a kind of run has its turn in the first `runs` runs. */
+function countTurns(rotation: Rotation, kind: RunKind, runs: number): number {
+  const countIn = (turns: Rotation): number => turns.filter((turn) => turn === kind).length
   return Math.floor(runs / rotation.length) * countIn(rotation) + countIn(rotation.slice(0, runs % rotation.length))
 }
 
-function aimerOf({ scenario, settings, choice: { nemesis } }: PlanRequest): Aimer {
-  const known = aimers.get(scenario) ?? new Map<string, Aimer>()
-  aimers.set(scenario, known)
-  const key = JSON.stringify([settings, nemesis])
-  if (!known.has(key)) {
-    const databases = databasesOf(scenario, 1, settings)
-    const subject = { ...subjectOf(scenario, 1, settings), databases, calmAtMs: Infinity, nemesis }
-    known.set(key, new Aimer(scenario.asyncNodes!.survey!(), subject))
-  }
+function searchOf(request: PlanRequest): Search {
+  const { scenario, settings, choice } = request
+  const known = searches.get(scenario) ?? new Map<string, Search>()
+  searches.set(scenario, known)
+  const key = JSON.stringify([settings, choice.nemesis])
+  if (!known.has(key)) known.set(key, createSearch(request))
   return known.get(key)!
+}
+
+function createSearch({ scenario, settings, choice: { nemesis } }: PlanRequest): Search {
+  const databases = databasesOf(scenario, 1, settings)
+  const subject = { ...subjectOf(scenario, 1, settings), databases, calmAtMs: Infinity, nemesis }
+  const { survey, describeActing } = scenario.asyncNodes!
+  const aimer = new Aimer(survey!(), subject, describeActing?.(settings) ?? { actors: [], readyMs: 0, timeoutMs: 0 })
+  const usualSingles = countTurns(FIRST_PASS, 'single', BLOCK_RUNS) + countTurns(SECOND_PASS, 'single', BLOCK_RUNS)
+  const secondPass = aimer.targets.length > usualSingles ? SECOND_PASS_OF_LARGE : SECOND_PASS
+  return { aimer, passes: [FIRST_PASS, secondPass, THIRD_PASS], lineages: new Map() }
 }
