@@ -40,7 +40,8 @@ export class RecoverySteps {
   private readonly retries = new WeakSet<Conversation>()
 
   constructor(known: readonly NamedKind[], log: FailureLog) {
-    this.known = known
+    // Only some runs know the site of a step.
+    this.known = known.map(({ aim: { site: _site, ...aim }, ...kind }) => ({ ...kind, aim }))
     this.log = log
   }
 
@@ -52,7 +53,7 @@ export class RecoverySteps {
   includes(step: Step): boolean {
     if (step.type === 'action') this.actions++
     if (step.type === 'action' || step.type === 'connect') return false
-    const kind = this.known.find(({ aim }) => aim.type === step.type && matchesApartFromSite(aim, step))
+    const kind = this.known.find(({ aim }) => matches(aim, step))
     const signs = [kind === undefined, this.repeatsStart(kind, step), this.isOfHandshake(step), this.isOfRetry(step)]
     return this.hasFault && signs.includes(true)
   }
@@ -95,11 +96,6 @@ export class RecoverySteps {
     else if (type === 'request') this.retries.delete(conversation!)
     return (type === 'request' || type === 'response') && this.retries.has(conversation!)
   }
-}
-
-/** Only some runs know the site of a step. */
-function matchesApartFromSite({ site: _site, ...aim }: NamedKind['aim'], step: Step): boolean {
-  return matches(aim, step)
 }
 
 function pairOf(node: NodeId, peer: NodeId | undefined): string {

@@ -1,5 +1,5 @@
 /** The search in generations. What a run does only because of a fault is a *lead*, and children are aimed at it. */
-import type { Random } from '../../../sim/machine/machine.ts'
+import type { Millis, Random } from '../../../sim/machine/machine.ts'
 import { independentStream } from '../../../sim/random/random.ts'
 import type { RunPlan } from '../../result.ts'
 import type { Observations, SeenStep } from '../../scenario/survey.ts'
@@ -33,8 +33,8 @@ type Purpose = 'faults' | 'first replies' | 'actions'
 const PURPOSE_TURNS: readonly Purpose[] = ['faults', 'first replies', 'faults', 'faults', 'actions']
 
 interface Lead {
-  /** One for each observed run that has shown it. */
-  readonly children: Child[]
+  /** One for each time that it was seen, with the length of that run's faults. */
+  readonly sources: { readonly child: Child; readonly lengthMs: Millis }[]
   turns: number
 }
 
@@ -75,9 +75,10 @@ export class Lineage {
       const [child] = this.unobserved.splice(random.integer(0, Math.max(0, this.unobserved.length - 1)), 1)
       return child && this.observe(child)
     }
+    if (turn >= parents.length) return
     // The later half differs between lineages, so that a long sweep reaches all the parents of a large scenario.
     const isLater = turn >= OBSERVED.parents / 2 && parents.length > OBSERVED.parents
-    const parent = isLater ? random.pick(parents.slice(OBSERVED.parents / 2)) : parents[turn % parents.length]!
+    const parent = isLater ? random.pick(parents.slice(OBSERVED.parents / 2)) : parents[turn]!
     this.observe(parent(Sketch.of(aimer, withFinalActions(planQuietRun({ ...request, seed }))), random))
   }
 
@@ -109,28 +110,27 @@ export class Lineage {
 
   private addLeads(parent: Sketch, { recoverySteps, writes, timers }: Observations): void {
     const children = new Children(this.aimer, parent)
+    const addLead = (purpose: Purpose, place: string, child: Child | undefined): void => {
+      if (child === undefined) return
+      const leads = this.leads.get(purpose)!
+      if (!leads.has(place)) leads.set(place, { sources: [], turns: 0 })
+      leads.get(place)!.sources.push({ child, lengthMs: parent.endMs })
+    }
     // A child keeps all the faults of its parent, so its own comes after them.
     const fromMs = Math.max(0, ...parent.faults.map(({ atMs }) => atMs))
     for (const steps of groupByPlace(recoverySteps.filter(({ atMs }) => atMs > fromMs))) {
       const first = steps[0]!
       const ofEachClient = steps.filter((step) => steps.find(({ client }) => client === step.client) === step)
-      this.addLead('faults', first.place, children.disturb(first))
+      addLead('faults', first.place, children.disturb(first))
       const purpose = first.isFirstReply ? 'first replies' : 'actions'
-      this.addLead(purpose, first.place, children.actDuring(ofEachClient.slice(0, MAX_HELD_NODES)))
+      addLead(purpose, first.place, children.actDuring(ofEachClient.slice(0, MAX_HELD_NODES)))
     }
-    for (const write of writes) this.addLead('faults', write.place, children.crashAfter(write))
+    for (const write of writes) addLead('faults', write.place, children.crashAfter(write))
     const [firstTimer] = timers
     if (firstTimer === undefined) return
-    this.addLead('actions', firstTimer.place, children.actBefore(firstTimer))
+    addLead('actions', firstTimer.place, children.actBefore(firstTimer))
     const longest = timers.reduce((best, timer) => (timer.lengthMs > best.lengthMs ? timer : best))
-    this.addLead('faults', longest.place, children.outlast(longest))
-  }
-
-  private addLead(purpose: Purpose, place: string, child: Child | undefined): void {
-    if (child === undefined) return
-    const leads = this.leads.get(purpose)!
-    if (!leads.has(place)) leads.set(place, { children: [], turns: 0 })
-    leads.get(place)!.children.push(child)
+    addLead('faults', longest.place, children.outlast(longest))
   }
 }
 
@@ -142,11 +142,17 @@ function drawFrom(leads: readonly Lead[], random: Random): Sketch | undefined {
   // A lead may have turns for which the fault model allows nothing.
   for (let left = TURNS_OF_FIRST_RUN * leads.length; left > 0; left--) {
     const lead = leads.reduce((best, one) => (one.turns < best.turns ? one : best))
-    const child = lead.turns < TURNS_OF_FIRST_RUN ? lead.children[0]! : random.pick(lead.children)
+    const { child } = lead.turns < TURNS_OF_FIRST_RUN ? lead.sources[0]! : pickShort(lead.sources, random)
     const sketch = child(lead.turns++, random)
     if (sketch !== undefined) return sketch
   }
   return undefined
+}
+
+/** A child of a long outage repeats that outage, which costs several runs. So the shorter of two draws is taken. */
+function pickShort(sources: Lead['sources'], random: Random): Lead['sources'][number] {
+  const [first, second] = [random.pick(sources), random.pick(sources)]
+  return second.lengthMs < first.lengthMs ? second : first
 }
 
 function groupByPlace(steps: readonly SeenStep[]): readonly (readonly SeenStep[])[] {
