@@ -15,7 +15,10 @@ const config = resolve(process.env.CONFIG ?? join(root, 'examples/protocol-flaws
 function petrel(args) {
   const script = `ulimit -t ${CPU_SECONDS}; TIMEFORMAT='%U %S'; time "$@"`
   const command = [process.execPath, cli, ...args, '--config', config, '--json']
-  const { stdout, stderr } = spawnSync('bash', ['-c', script, 'bash', ...command], { encoding: 'utf8' })
+  const { stdout, stderr } = spawnSync('bash', ['-c', script, 'bash', ...command], {
+    encoding: 'utf8',
+    maxBuffer: Infinity,
+  })
   const [user, system] = stderr.trim().split('\n').at(-1).split(' ').map(Number)
   const cpuSeconds = user + system
   if (stdout === '' && cpuSeconds < CPU_SECONDS - 1) throw new Error(stderr)
@@ -25,7 +28,7 @@ function petrel(args) {
 function describe(result) {
   if (result?.verdict !== 'violated') return `missed (${result?.verdict ?? 'out of time'})`
   const { secondPass, depth, token, violation } = result
-  const how = secondPass === undefined ? `at depth ${depth}` : `with ${secondPass.deviations} deviations`
+  const how = secondPass === undefined ? `at depth ${depth}` : `with --deviations ${secondPass.deviations}`
   const replay = token === undefined ? 'no token' : petrel(['replay', token]).result?.outcome
   return `found ${how} (${violation.property}), replay: ${replay}`
 }

@@ -102,7 +102,11 @@ function failureOf(
 ): ExhaustiveResult {
   const violation = result.violations[0]!
   const { trace } = executeRun(search.model.scenario, plan, { trace: true })
-  const path = stepsOfTrace(trace!.events.slice(0, violation.atEvent))
+  const { events } = trace!
+  // A violation at the end of the run follows thousands of idle steps, which explain nothing.
+  const lastDecision = events.filter(({ kind }) => kind === 'calm' || kind === 'return').at(-1)
+  const isAtEnd = violation.atMs >= plan.endMs
+  const path = stepsOfTrace(events.slice(0, isAtEnd ? lastDecision?.number : violation.atEvent))
   return {
     verdict: 'violated',
     violation,

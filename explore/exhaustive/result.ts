@@ -9,7 +9,10 @@ import type { Step } from './steps/step.ts'
 export interface ExhaustiveResult {
   readonly verdict: VerdictName
   readonly violation: Violation | undefined
-  /** The steps that lead to the violation. Without `deviations`, no shorter sequence does. */
+  /**
+   * The steps that lead to the violation. Without `deviations`, no shorter sequence does. If it shows only at the end of a
+   * run, the steps after the last fault and response are left out.
+   */
   readonly path: readonly Step[]
   /** The violation's run, for `executeRun`. Undefined if the model does not come from a scenario. */
   readonly plan?: RunPlan | undefined

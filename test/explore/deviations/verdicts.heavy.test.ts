@@ -66,6 +66,7 @@ describe('liveness', () => {
     const result = check(commit, { deviations: 2 }, 'never-presumes')
     expect(result).toMatchObject({ verdict: 'violated', deviations: 1 })
     expect(result.violation!.because.join()).not.toContain('deadlocked')
+    expect(result.path.length).toBeLessThan(30)
     expect(replay(commit, result)).toEqual([result.violation])
   })
 
