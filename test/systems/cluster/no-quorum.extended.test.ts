@@ -164,13 +164,16 @@ test('a DHT node that cannot finish leaving names the missing member, and a slow
   const [first, second] = ['n1', 'n2'].map((node) => running(['node', 'dht-kv', node], folder))
   const status = async () => (await petrelInProcess(folder, 'client dht-kv status --timeout 60s'.split(' '))).stdout
   await expect.poll(async () => (await status()).match(/ up /g)?.length, POLL).toBe(2)
-  second!.signal('SIGKILL')
 
-  first!.signal('SIGSTOP')
+  const signalBoth = (signal: NodeJS.Signals) => [first!, second!].map((node) => node.signal(signal))
+  signalBoth('SIGSTOP')
   const client = running('client dht-kv status --timeout 60s'.split(' '), folder)
-  await client.says(/Waiting: n1, n2 do not respond/).finally(() => first!.signal('SIGCONT'))
+  await client.says(/Waiting: n1, n2 do not respond/).finally(() => signalBoth('SIGCONT'))
   await client.says(/n1 .* up /)
+  await expect.poll(async () => (await status()).match(/ up /g)?.length, POLL).toBe(2)
 
+  // A node that already suspects the other member would refuse to leave.
+  second!.signal('SIGKILL')
   await fetch(`http://127.0.0.1:${ports[0]}/shutdown`, { method: 'POST' })
   await first!.says(new RegExp(`Waiting to leave: http://127.0.0.1:${ports[1]} does not respond`))
 })
