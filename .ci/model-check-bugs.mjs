@@ -6,6 +6,8 @@ import { spawnSync } from 'node:child_process'
 import { join, resolve } from 'node:path'
 
 const CPU_SECONDS = Number(process.env.CPU_SECONDS ?? 60)
+/** The shell's status for SIGKILL, with which the kernel enforces the limit. */
+const KILLED = 137
 const SYSTEMS = new Set(['raft-kv', 'dht-kv', 'chord'])
 const [root, ...names] = process.argv.slice(2)
 const cli = resolve(root, 'dist/cli.js')
@@ -15,13 +17,13 @@ const config = resolve(process.env.CONFIG ?? join(root, 'examples/protocol-flaws
 function petrel(args) {
   const script = `ulimit -t ${CPU_SECONDS}; TIMEFORMAT='%U %S'; time "$@"`
   const command = [process.execPath, cli, ...args, '--config', config, '--json']
-  const { stdout, stderr } = spawnSync('bash', ['-c', script, 'bash', ...command], {
+  const { stdout, stderr, status } = spawnSync('bash', ['-c', script, 'bash', ...command], {
     encoding: 'utf8',
     maxBuffer: Infinity,
   })
   const [user, system] = stderr.trim().split('\n').at(-1).split(' ').map(Number)
   const cpuSeconds = user + system
-  if (stdout === '' && cpuSeconds < CPU_SECONDS - 1) throw new Error(stderr)
+  if (stdout === '' && status !== KILLED) throw new Error(stderr)
   return { result: stdout === '' ? undefined : JSON.parse(stdout), cpuSeconds }
 }
 

@@ -104,7 +104,7 @@ function failureOf(
   const { trace } = executeRun(search.model.scenario, plan, { trace: true })
   const { events } = trace!
   // A violation at the end of the run follows thousands of idle steps, which explain nothing.
-  const lastDecision = events.filter(({ kind }) => kind === 'calm' || kind === 'return').at(-1)
+  const lastDecision = [...events].reverse().find(({ kind }) => kind === 'calm' || kind === 'return')
   const isAtEnd = violation.atMs >= plan.endMs
   const path = stepsOfTrace(events.slice(0, isAtEnd ? lastDecision?.number : violation.atEvent))
   return {
