@@ -117,3 +117,6 @@ export function parseListenAddress(option: string): (text: string) => Address {
     }
   }
 }
+
+/** The first client whose configuration `petrel setup` writes. */
+export const DEFAULT_CLIENT = 'c1'

@@ -13,6 +13,8 @@ import { formatAddress, parseAddress } from '../../runtime/net/addresses/address
 import { nodeUrl } from '../../runtime/net/addresses/node-url.ts'
 import { systemOf } from '../../systems/index.ts'
 import type { Members, Shown } from '../../systems/cluster/system/system.ts'
+import { warnOfNoEffect } from '../options/check-options.ts'
+import { DEFAULT_CLIENT } from '../shared-options.ts'
 import { clientPage } from './client-page.ts'
 import { ringClient } from './ring-client.ts'
 import { tlsFor, withTlsScheme } from '../../systems/cluster/tls.ts'
@@ -75,6 +77,8 @@ export async function clientCommand(name: string, words: readonly string[], opti
   }
   // These need no session, and `verify` and `recover` must work without a configuration.
   if (typeof backup === 'function') {
+    if (options.name !== DEFAULT_CLIENT && !isOffline(words) && runsInContainers(layout))
+      warnOfNoEffect('--name', 'on a backup from containers, which a client inside them takes')
     const diagnose: DeadlineOptions['diagnose'] = async (withinMs, ended) => {
       if (isOffline(words)) return undefined
       return runsInContainers(layout) ? diagnoseContainers(place, withinMs, ended) : diagnoseInNewSession(place)

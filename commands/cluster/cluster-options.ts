@@ -9,6 +9,7 @@ import {
   configOption,
   datesOption,
   decimalsOption,
+  DEFAULT_CLIENT,
   end,
   examples,
   jsonOption,
@@ -325,7 +326,11 @@ function addClient(program: Command): void {
     .addOption(configOption())
     .argument('[request...]', 'One of the requests below. For raft-kv, omit it to start an interactive session')
     .addOption(directoryOption())
-    .option('--name <client>', 'Name of the client configuration file to use, as written by petrel setup', 'c1')
+    .option(
+      '--name <client>',
+      'Name of the client configuration file to use, as written by petrel setup',
+      DEFAULT_CLIENT,
+    )
     .option(
       '--timeout <time>',
       'Time limit for the whole command (default for a raft-kv request: TIME_TO_RETRY in params.json)',

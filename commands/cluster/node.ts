@@ -1,3 +1,4 @@
+import { existsSync, readdirSync } from 'node:fs'
 import type { Address, PlainData } from '../../sim/machine/machine.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import { jsonLog } from '../../runtime/log/json-log.ts'
@@ -67,6 +68,9 @@ export async function nodeCommand(name: string, id: string | undefined, options:
   refuseFolder(system, options, [server.dataDirectory])
   const self = id ?? server.self
   log = await jsonLog(self)
+  const hasData = existsSync(server.dataDirectory) && readdirSync(server.dataDirectory).length > 0
+  if (options.tokens !== undefined && hasData)
+    log.warn({ option: '--tokens' }, '--tokens has no effect on a node that is already a member of its ring')
   const containerHealth = isInsideContainer() ? options.metrics : undefined
   if (containerHealth !== undefined && isMarkedAsLeft(server.dataDirectory))
     return idleAfterLeaving(self, containerHealth, log)

@@ -7,6 +7,7 @@ import { findScenario, type Catalogue } from '../../runner/project/catalogue.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import { unknownName } from '../../runner/terminal/suggest.ts'
 import type { SweepRange } from '../../runner/sweep/sweep.ts'
+import { warnOfNoEffect } from '../options/check-options.ts'
 import type { RunOptions } from './run-options.ts'
 import { MIN_RUNS_FOR_LATER_PASSES } from '../../explore/sweep/later-passes.ts'
 import { describeUnfitStrategy } from '../../explore/plan/planners.ts'
@@ -102,6 +103,8 @@ export function requestOf(scenario: Scenario, options: Omit<RunOptions, 'shard' 
       'bad-option',
       `--${unusable} does not apply to the script test ${scenario.name}. Change its services or its body instead.`,
     )
+  if (scenario.scripted === true && allFailures === true)
+    warnOfNoEffect('--all-failures', `on the script test ${scenario.name}, whose runs end at their first failure`)
   if (scenario.asyncNodes !== undefined && nodes !== undefined)
     throw new UsageError(
       'bad-option',
