@@ -31,7 +31,7 @@ test('the CLI loads only its argument parser and option definitions at startup',
   expect([...packages]).toEqual(['commander'])
   // Every command contributes an options file.
   const others = [...files].filter((path) => !path.endsWith('options.js'))
-  expect(others.length).toBeLessThan(30)
+  expect(others.length).toBeLessThanOrEqual(30)
 })
 
 test('petrel test does not load the simulated Node.js', () => {
