@@ -43,3 +43,10 @@ test('Event and File timestamps use virtual time', async () => {
     console.log(new File(['ab'], 'a', { lastModified: 5 }).lastModified, new File([], 'a') instanceof File)`
   expect(output(await run({ n1: source }))).toEqual(['5 true', '10 true'])
 })
+
+test('the failure of a program that throws an Event shows virtual time', async () => {
+  const source = `setTimeout(() => { throw { event: new Event('close') } }, 10)`
+  const { findings } = await run({ n1: source })
+  expect(findings[0].summary).toContain('was thrown')
+  expect(findings[0].summary).toMatch(/timeStamp: 10\b(?!\.)/)
+})
