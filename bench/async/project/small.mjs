@@ -55,7 +55,8 @@ export function createSmallSystems({ defineAsyncScenario, role }) {
         },
         read: ({ items }) => [...items].sort(),
       })
-      return defineAsyncScenario({ name: 'gossip', roles: { peer } })
+      // The peers send only to those that they know from the start, so neither version admits a new replica.
+      return defineAsyncScenario({ name: 'gossip', roles: { peer }, newcomer: false })
     },
 
     'gives up after ten reconnects': (isFixed) => {
