@@ -1,5 +1,4 @@
 /** The error with which a program ends. */
-import { inspect } from 'node:util'
 import { isNativeError } from 'node:util/types'
 import type { Place } from '../helpers/place.ts'
 import { withRealPaths } from './stacks.ts'
@@ -25,13 +24,13 @@ function wrappedError(error: object): unknown {
  * Converts a thrown value to an `Error` of Petrel's realm. Handles errors from the program's realm, and objects from
  * old packages that only inherit from `Error`.
  */
-export function asError(thrown: unknown, place: Place): Error {
+export function asError(thrown: unknown, place: Place, print: (value: unknown) => string): Error {
   if (thrown instanceof Error) {
     Reflect.set(thrown, 'stack', withRealPaths(thrown.stack ?? '', place))
     return thrown
   }
   if (!isNativeError(thrown) && !inheritsFromError(thrown))
-    return new Error(`${inspect(thrown)} was thrown, which is no error`)
+    return new Error(`${print(thrown)} was thrown, which is no error`)
   const { name, message, stack = '' } = thrown as Error
   return Object.assign(new Error(message), { name, stack: withRealPaths(stack, place) })
 }

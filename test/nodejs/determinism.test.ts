@@ -47,6 +47,6 @@ test('Event and File timestamps use virtual time', async () => {
 test('the failure of a program that throws an Event shows virtual time', async () => {
   const source = `setTimeout(() => { throw { event: new Event('close') } }, 10)`
   const { findings } = await run({ n1: source })
-  expect(findings[0].summary).toContain('was thrown')
-  expect(findings[0].summary).toMatch(/timeStamp: 10\b(?!\.)/)
+  expect(findings[0]!.summary).toContain('was thrown')
+  expect(findings[0]!.summary).toMatch(/timeStamp: 10\b(?!\.)/)
 })
