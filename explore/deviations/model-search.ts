@@ -65,9 +65,11 @@ export class ModelSearch {
     while (++this.completeDeviations < this.maxDeviations) {
       const parents = level
       level = []
+      // A stride visits every parent only if it does not divide their number.
+      const stride = parents.length % STRIDE === 0 ? 1 : STRIDE
       for (let stripe = 0; stripe < STRIPES; stripe++) {
         for (let place = 0; place < parents.length; place++) {
-          const children = this.listDeviations(parents[(place * STRIDE) % parents.length]!)
+          const children = this.listDeviations(parents[(place * stride) % parents.length]!)
           const first = (stripe + place) % STRIPES
           for (let index = first; index < children.length; index += STRIPES)
             yield* this.explore(children[index]!, level)
