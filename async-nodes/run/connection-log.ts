@@ -69,7 +69,7 @@ export interface ClientObserver {
 export interface EndedConnection {
   readonly node: NodeId
   readonly role: string
-  /** For example `GET /socket of api`. */
+  /** The request and its server, for example `GET /socket of api`. */
   readonly route: string
   readonly atMs: Millis
 }

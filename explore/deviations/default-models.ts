@@ -14,8 +14,8 @@ const CHANGING_CLUSTER = 4
 const MAX_CLIENTS = 4
 /** Each seed has its own settings, operations and choice of servers. */
 const SEEDS = 12
-/** With three servers, this many values of luck miss one of them in 1 of 1,000 workloads. */
-const MAX_TRIED_LUCKS = 20
+/** The number of random seeds to try. With three servers, they miss one of the servers in 1 of 1,000 workloads. */
+const MAX_TRIED_SEEDS = 20
 
 /** The cost of one deviation grows with the square of a run's length. A system within this can afford more workloads. */
 const MAX_EVENTS_OF_SHORT_RUN = 50
@@ -114,10 +114,10 @@ export function planInputs(
   }))
 }
 
-/** One model for each server that the last operation can go to, since a stale read may happen at only one. */
+/** Returns a model for each server that the last operation can go to, since a stale read may happen at only one. */
 export function atEachServer(setup: ModelSetup, operations: readonly PlannedOperation[]): readonly Model[] {
   const byServer = new Map<string | undefined, Model>()
-  for (let attempt = 0; attempt < MAX_TRIED_LUCKS && byServer.size < Math.max(1, setup.settings.nodes); attempt++) {
+  for (let attempt = 0; attempt < MAX_TRIED_SEEDS && byServer.size < Math.max(1, setup.settings.nodes); attempt++) {
     const model = createModel({ ...setup, luck: setup.seed + attempt })
     const server = new Probe(model).findLastServer(operations)
     if (!byServer.has(server)) byServer.set(server, { ...model, operations })

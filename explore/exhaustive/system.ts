@@ -24,7 +24,7 @@ export interface Origin {
   readonly operations: readonly PlannedOperation[]
 }
 
-/** By the model's nodes, so that a copy with other nodes has no origin. */
+/** The origin of each model. The key is the model's list of nodes, so that a copy with other nodes has no origin. */
 const origins = new WeakMap<SmallSystem['nodes'], Origin & Pick<SmallSystem, 'protocol' | 'properties'>>()
 
 export function rememberOrigin({ nodes, protocol, properties }: SmallSystem, origin: Origin): void {

@@ -13,7 +13,7 @@ import { readGrafanaAddress, readPublishedNodes, readRemovedNodes } from './exis
 import { writeComposeFile } from './project.ts'
 import { composeFileOf, runsInContainers } from './published.ts'
 
-/** Such names cannot collide with another service or volume. */
+/** A node's name is `n` and a number, which cannot collide with the name of another service or volume. */
 const NUMBERED_NAME = /^n([1-9]\d{0,5})$/
 
 export interface NewMember {

@@ -28,7 +28,7 @@ function taskOf(input: SearchInput, history: History<SearchInput>): string | und
   return action === 'download' && isStored(file, history) ? `download ${file}` : undefined
 }
 
-/** Without a quorum, no node can tell that a file is absent. */
+/** Only a stored file has to be served, because no node can tell without a quorum that a file is absent. */
 function isStored(file: string, history: History<SearchInput>): boolean {
   const isWrite = ({ input }: Operation<SearchInput>): boolean => 'isNumbered' in input && input.file === file
   const last = [...history].reverse().find(isWrite)

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 
-/** With `isBrowser`, the token is returned in an HttpOnly cookie instead of the body. */
+/** A login request. With `isBrowser`, the token is returned in an HttpOnly cookie instead of the body. */
 export type Login = { readonly isBrowser: boolean } & (
   | { readonly name: string; readonly password: string }
   | { readonly link: string }
@@ -8,7 +8,10 @@ export type Login = { readonly isBrowser: boolean } & (
 
 const text = z.string().optional()
 
-/** One object instead of a union, whose errors name no field. `username` is the original design's word for `name`. */
+/**
+ * The schema of a login request. It is a single object, because the errors of a union name no field. `username` is the
+ * original design's word for `name`.
+ */
 export const loginBody: z.ZodType<Login, unknown> = z
   .strictObject({ name: text, username: text, password: text, link: text, isBrowser: z.boolean().default(false) })
   .transform(({ name, username, password, link, isBrowser }, context) => {
