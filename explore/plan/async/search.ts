@@ -87,7 +87,7 @@ function planPass(pass: number): Planner {
   }
 }
 
-/** A child has its parent's `luck`, and so repeats it. */
+/** Plans a child run. It has the random seed of its parent, and so repeats the parent's run up to the new fault. */
 function planChild(request: PlanRequest, search: Search, block: number, turn: number): RunPlan | undefined {
   const { scenario, seed } = request
   if (scenario.asyncNodes!.canObserve?.() !== true) return undefined
