@@ -1,4 +1,4 @@
-import type { OperationFinding } from './operation-results.ts'
+import type { OperationFinding } from '../service-checks/results/operation-results.ts'
 
 /** A violated property, with a minimal counterexample and an explanation. */
 export interface Violation {

@@ -1,5 +1,5 @@
 import type { Refusal } from '../sim/delivery/refusals.ts'
-import type { RecordedFinding } from '../checks/operation-results.ts'
+import type { RecordedFinding } from '../service-checks/results/operation-results.ts'
 import type { Fault } from '../sim/faults/faults.ts'
 import type { Fork } from '../sim/delivery/forks.ts'
 import type { Trace } from '../sim/events/trace.ts'

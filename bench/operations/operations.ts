@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url'
-import type { TrialCount } from '../../checks/operation-results.ts'
+import type { TrialCount } from '../../service-checks/results/operation-results.ts'
 import type { Figure } from '../../reports/documents/json.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import { checkOperations } from '../../runner/testing/simulation.ts'

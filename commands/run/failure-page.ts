@@ -9,7 +9,7 @@ import { writeReport } from '../../runner/terminal/output-file.ts'
 import { saying } from '../../runner/terminal/progress.ts'
 import { runPage } from '../report/page.ts'
 import type { ScenarioOutcome } from './scenario-outcome.ts'
-import { reportPage } from '../../reports/findings/page.ts'
+import { reportPage } from '../../service-checks/reports/findings/page.ts'
 import { failurePage } from '../../reports/run-page/page.ts'
 import { operationsReportOf, outcomeOnPage, storiesOf } from './operations-report.ts'
 

@@ -1,7 +1,7 @@
 /** Prepares results for a file that other jobs read: the cache, or the output of a shard. */
-import { withoutCredentials } from '../../reports/operations/differences.ts'
-import { narrowReplies } from '../../reports/operations/reply-columns.ts'
-import { narrowRows } from '../../reports/operations/row-columns.ts'
+import { withoutCredentials } from '../../service-checks/reports/operations/differences.ts'
+import { narrowReplies } from '../../service-checks/reports/operations/reply-columns.ts'
+import { narrowRows } from '../../service-checks/reports/operations/row-columns.ts'
 import { codeHash, shippedFiles } from '../../runner/project/code-hash.ts'
 import { petrelVersion } from '../../runner/project/version.ts'
 import { hashText } from '../../service-checks/in-suite/check/cache/fingerprint.ts'

@@ -1,6 +1,6 @@
 /** Joins the results of `petrel test --shard` into the report of the whole check. */
 import { isDeepStrictEqual } from 'node:util'
-import type { SuiteOutcome } from '../../checks/suite-results.ts'
+import type { SuiteOutcome } from '../../service-checks/results/suite-results.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { Secrets } from '../../reports/activity/secrets.ts'
 import { checkComplete, parseShardFile } from '../../runner/sweep/shard-file.ts'

@@ -1,4 +1,4 @@
-import { obstacleText } from '../../reports/operations/obstacles.ts'
+import { obstacleText } from '../../service-checks/reports/operations/obstacles.ts'
 import { printable } from '../../reports/text/text.ts'
 import { plural } from '../../reports/text/words.ts'
 import { warn } from '../../runner/terminal/output.ts'

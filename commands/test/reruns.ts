@@ -2,7 +2,7 @@
  * Decides when the suite runs again. Trials cannot restore memory, so a failed run is repeated without them. Only a
  * run without the agent shows that a failure is the suite's own.
  */
-import type { SuiteOutcome } from '../../checks/suite-results.ts'
+import type { SuiteOutcome } from '../../service-checks/results/suite-results.ts'
 import type { SuiteRun } from './run-suite.ts'
 
 export interface FinishedRun extends Pick<SuiteRun, 'exitCode' | 'fileResults'> {

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import type { Severity } from '../../checks/operation-results.ts'
+import type { Severity } from '../../service-checks/results/operation-results.ts'
 import { parseDuration, parseShard, type Shard } from '../../runner/terminal/arguments.ts'
 import type { TrialSelection } from '../../service-checks/in-suite/check/options.ts'
 import { examples, HOUR_MS, jsonOption } from '../shared-options.ts'

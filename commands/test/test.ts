@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
-import type { SuiteOutcome } from '../../checks/suite-results.ts'
+import type { SuiteOutcome } from '../../service-checks/results/suite-results.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { checkOutputFile } from '../../runner/terminal/output-file.ts'

@@ -1,4 +1,4 @@
-import type { CheckResult, CheckText } from '../../checks/check-result.ts'
+import type { CheckResult, CheckText } from '../../service-checks/results/check-result.ts'
 import type { ChoiceFault } from '../../sim/faults/faults.ts'
 
 /** What a run of a script test does, apart from the faults that its plan lists. */

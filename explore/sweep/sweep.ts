@@ -1,5 +1,5 @@
-import { type CheckResult, joinShards } from '../../checks/check-result.ts'
-import { failsCheck } from '../../checks/operation-results.ts'
+import { type CheckResult, joinShards } from '../../service-checks/results/check-result.ts'
+import { failsCheck } from '../../service-checks/results/operation-results.ts'
 import { chainHashes, NO_RUNS } from './chained-hash.ts'
 import { latenciesOf, type LatencyCounts, LatencyTally } from './latencies.ts'
 import type { Shown } from '../guided/knowledge.ts'

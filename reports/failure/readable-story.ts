@@ -3,7 +3,7 @@ import type { Failure, RunPlan, RunResult } from '../../explore/result.ts'
 import type { Trace, TraceEvent } from '../../sim/events/trace.ts'
 import type { Fault } from '../../sim/faults/faults.ts'
 import { activityOf, readableTrace, redactorOf } from '../activity/readable.ts'
-import { explainedViolation } from '../operations/finding-text.ts'
+import { explainedViolation } from '../../service-checks/reports/operations/finding-text.ts'
 import type { Story } from './story.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { FINDING_STYLE } from '../operations/finding-html.ts'
+import { FINDING_STYLE } from '../../service-checks/reports/operations/finding-html.ts'
 
 const ACTIVITY_STYLE = `
 #activity, #details, .activity main, .activity aside.right, .activity #strip { display: none }

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { LONGEST_TOKEN, scenarioOfToken } from '../../explore/run/token.ts'
-import { RECIPES } from '../../reports/operations/remedy-words.ts'
+import { RECIPES } from '../../service-checks/reports/operations/remedy-words.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { pagePath, reportsFolder } from './saved-page.ts'
 import { packageRoot } from './version.ts'

@@ -1,7 +1,7 @@
 /** Reads the shards of versions up to 0.4, which have the result of a check as JSON in the names of their counters. */
-import { type RouteCoverage, withStatuses } from '../../checks/check-result.ts'
-import type { JourneysResult } from '../../checks/journey-results.ts'
-import type { OperationsResult } from '../../checks/operation-results.ts'
+import { type RouteCoverage, withStatuses } from '../../service-checks/results/check-result.ts'
+import type { JourneysResult } from '../../service-checks/results/journey-results.ts'
+import type { OperationsResult } from '../../service-checks/results/operation-results.ts'
 import { detailsOfCall, factKey, SEPARATOR } from '../../explore/coverage.ts'
 import type { SweepPart } from '../../explore/sweep/sweep.ts'
 import type { UndeclaredCall } from '../../explore/undeclared.ts'

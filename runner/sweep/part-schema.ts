@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { CheckResult } from '../../checks/check-result.ts'
+import type { CheckResult } from '../../service-checks/results/check-result.ts'
 import { STRATEGY_NAMES } from '../../explore/strategies/names.ts'
 import { NEMESIS_KINDS } from '../../sim/faults/faults.ts'
 import type { Recipe } from '../../explore/guided/recipe.ts'

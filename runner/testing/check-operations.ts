@@ -8,7 +8,7 @@ import { SweepMerge, type SweepPart, type SweepRequest } from '../../explore/swe
 import type { StateExperiment } from '../../service-checks/journeys/check/state-check.ts'
 import type { Experiment } from '../../service-checks/search/data/trial.ts'
 import type { Story } from '../../reports/failure/story.ts'
-import type { CheckReport } from '../../reports/findings/report.ts'
+import type { CheckReport } from '../../service-checks/reports/findings/report.ts'
 import { printable } from '../../reports/text/text.ts'
 import { recipesFrom, savedToken } from '../project/report-files.ts'
 import { reportsFolder } from '../project/saved-page.ts'
@@ -89,7 +89,8 @@ export async function sweepOperations(job: Job, codeHash: string): Promise<void>
   }
   const threads = new CheckThreads(job.portable)
   await finiteSweep(sweepJob, merge).finally(() => threads.close())
-  const { failureOfStory, reportedFinding, worstFirst } = await import('../../reports/findings/report.ts')
+  const { failureOfStory, reportedFinding, worstFirst } =
+    await import('../../service-checks/reports/findings/report.ts')
   const totals = merge.totals()
   const inOrder = totals.failures.map(({ fingerprint }) => stories.get(fingerprint)!)
   const ranked = worstFirst(inOrder)
@@ -102,7 +103,7 @@ export async function sweepOperations(job: Job, codeHash: string): Promise<void>
     // The services or the setup have failed, so there are no routes to show.
     return inOrder.length === 0 ? await conclude(job, summary, codeHash) : await fail(job, ...inOrder)
   }
-  const { reportBody, reportText } = await import('../../reports/findings/text.ts')
+  const { reportBody, reportText } = await import('../../service-checks/reports/findings/text.ts')
   const report = await writeReports(scenario, ranked, coverage)
   const style = { colour: 0, unicode: styleFor({}).unicode } as const
   const detail = { isVerbose: process.env['PETREL_VERBOSE'] === '1', verboseSwitch: 'PETREL_VERBOSE=1' }
@@ -121,8 +122,8 @@ export async function sweepOperations(job: Job, codeHash: string): Promise<void>
 
 async function writeReports(scenario: Scenario, stories: readonly Story[], coverage: Coverage): Promise<CheckReport> {
   const { writeHtml, writePage } = await import('../vitest/report.ts')
-  const { reportPage } = await import('../../reports/findings/page.ts')
-  const { simulatedReport } = await import('../../reports/findings/report.ts')
+  const { reportPage } = await import('../../service-checks/reports/findings/page.ts')
+  const { simulatedReport } = await import('../../service-checks/reports/findings/report.ts')
   const findings: Story[] = []
   for (const story of stories) findings.push({ ...story, reportPath: await writePage(scenario, story) })
   const report = simulatedReport(scenario.name, coverage, findings)!

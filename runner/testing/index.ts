@@ -7,11 +7,15 @@ export type {
   OperationResponse,
   OperationsSetup,
 } from '../../service-checks/search/types.ts'
-export type { RouteGap, RouteResult, RouteStatus } from '../../checks/check-result.ts'
-export type { Cause as FindingCause, Remedy } from '../../checks/finding-cause.ts'
-export type { OperationFinding, OperationsResult, ReportedFinding } from '../../checks/operation-results.ts'
+export type { RouteGap, RouteResult, RouteStatus } from '../../service-checks/results/check-result.ts'
+export type { Cause as FindingCause, Remedy } from '../../service-checks/results/finding-cause.ts'
+export type {
+  OperationFinding,
+  OperationsResult,
+  ReportedFinding,
+} from '../../service-checks/results/operation-results.ts'
 export type { JourneysSetup, RequestSigner, RequestToSign } from '../../service-checks/journeys/check/types.ts'
-export type { JourneysResult } from '../../checks/journey-results.ts'
+export type { JourneysResult } from '../../service-checks/results/journey-results.ts'
 export {
   checkJourneys,
   checkOperations,
@@ -31,8 +35,8 @@ export { postgres, type PostgresDatabase, type PostgresOptions } from '../../sto
 export { rabbitmq, type QueuedMessage, type RabbitmqOptions } from '../../stores/rabbitmq/rabbitmq.ts'
 export { redis, type RedisOptions } from '../../stores/databases/redis/redis.ts'
 export type { Database, DatabaseOptions, RedisPersistence, SetUpOptions } from '../../stores/databases/types.ts'
-export type { CauseStep, ContestedData, Damage, SourceLocation } from '../../checks/finding-cause.ts'
-export type { BrokenJourney, UncheckedReason } from '../../checks/journey-results.ts'
+export type { CauseStep, ContestedData, Damage, SourceLocation } from '../../service-checks/results/finding-cause.ts'
+export type { BrokenJourney, UncheckedReason } from '../../service-checks/results/journey-results.ts'
 export type {
   CallSummary,
   Difference,
@@ -44,9 +48,9 @@ export type {
   UnknownReason,
   UnracedPair,
   WarningReason,
-} from '../../checks/operation-results.ts'
+} from '../../service-checks/results/operation-results.ts'
 export type { ExternalServerOptions } from '../../stores/databases/types.ts'
-export type { GapReason } from '../../checks/check-result.ts'
+export type { GapReason } from '../../service-checks/results/check-result.ts'
 export type { SimulationSummary } from '../../explore/coverage.ts'
 export { SimulationFailure } from '../vitest/failure.ts'
 export type { QueryContext, RequestLabel, ServiceProvider } from '../../stores/contract/service-provider.ts'

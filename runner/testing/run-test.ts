@@ -178,7 +178,7 @@ async function errorOf(
         : `\n  To search past this failure, add known: ['${story.fingerprint}'].\n`
     reports.push((await reportFailure(scenario, story, test.command)) + hint)
   }
-  const { failureOfStory, reportedFinding } = await import('../../reports/findings/report.ts')
+  const { failureOfStory, reportedFinding } = await import('../../service-checks/reports/findings/report.ts')
   return new SimulationFailure(
     reports.join('\n') + ending,
     site,

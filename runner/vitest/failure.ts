@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, normalize, relative, resolve } from 'node:path'
 import { type Medium, replayArgument } from '../project/report-files.ts'
-import type { ReportedFinding } from '../../checks/operation-results.ts'
+import type { ReportedFinding } from '../../service-checks/results/operation-results.ts'
 import type { Failure, SweepSummary } from '../../explore/result.ts'
 import { describeMissingFeatures } from '../../reports/failure/missing-features.ts'
 import { failureReport } from '../../reports/failure/failure.ts'

@@ -1,5 +1,5 @@
 /** The part of the agent that `petrel test` and `petrel record` share: it catches requests, however they are sent. */
-import type { PackageFeature } from '../../checks/suite-results.ts'
+import type { PackageFeature } from '../results/suite-results.ts'
 import { preloadInChildren } from './children.ts'
 import { watchRouteFile } from './entries/fetch-handlers.ts'
 import { watchHttp } from './entries/node-http.ts'

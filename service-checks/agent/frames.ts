@@ -3,7 +3,7 @@ import { createHook, executionAsyncResource } from 'node:async_hooks'
 import { existsSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { findDataLibrary } from '../../checks/data-libraries.ts'
+import { findDataLibrary } from '../results/data-libraries.ts'
 import type { Frame } from './protocol.ts'
 import { isInTrial, state } from './state.ts'
 

@@ -1,6 +1,6 @@
 /** What `petrel test` (the hub) and the agent in each process of a suite send each other, as lines of JSON. */
-import type { DataLibrary, StoreKind } from '../../checks/finding-cause.ts'
-import type { Obstacle, UnsupportedPackage } from '../../checks/suite-results.ts'
+import type { DataLibrary, StoreKind } from '../results/finding-cause.ts'
+import type { Obstacle, UnsupportedPackage } from '../results/suite-results.ts'
 import type { SqliteDump } from '../../stores/databases/sqlite/dump.ts'
 import type { HttpHeaders } from '../../sim/protocols/http.ts'
 import type { StepRequest } from '../../sim/protocols/steps.ts'

@@ -1,6 +1,6 @@
 /** What the parts of the agent share. There is one agent in each thread. */
 import { AsyncLocalStorage } from 'node:async_hooks'
-import type { Obstacle } from '../../checks/suite-results.ts'
+import type { Obstacle } from '../results/suite-results.ts'
 import type { DeclaredRoute, OriginId } from './protocol.ts'
 import type { AnyFunction } from './native.ts'
 

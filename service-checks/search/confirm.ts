@@ -1,5 +1,5 @@
 /** Judges the trials, settles doubts about their values, and repeats each anomaly in a new world. */
-import { DAMAGES } from '../../checks/finding-cause.ts'
+import { DAMAGES } from '../results/finding-cause.ts'
 import { differsOnlyInTimes } from '../../sim/encoding/time-cells.ts'
 import type { Evidence } from './data/executor.ts'
 import { SECOND_MS } from './data/instants.ts'

@@ -1,5 +1,5 @@
 /** Validates the options of `checkOperations`, and fills in their defaults. */
-import { SEVERITIES } from '../../checks/operation-results.ts'
+import { SEVERITIES } from '../results/operation-results.ts'
 import {
   aFlag,
   aFunction,

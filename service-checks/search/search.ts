@@ -1,5 +1,5 @@
 /** Learns from serial runs, tries races and faults, and confirms what it finds. See contributing/verdicts.md. */
-import type { OperationsResult } from '../../checks/operation-results.ts'
+import type { OperationsResult } from '../results/operation-results.ts'
 import type { SearchControl } from '../../explore/scenario/directed-search.ts'
 import { type Background, learnBackground, tryJobs, withPass } from './background/background.ts'
 import { canPause, confirmPass, type PassSetting, TrialPass } from './trial-pass.ts'

@@ -1,7 +1,7 @@
 /** Plans the races and faults of the operations, tries the most promising first, and confirms what they show. */
-import type { OperationsResult, ResetCost, UnknownReason } from '../../checks/operation-results.ts'
+import type { OperationsResult, ResetCost, UnknownReason } from '../results/operation-results.ts'
 import type { SearchControl } from '../../explore/scenario/directed-search.ts'
-import { announcementOf, progressText } from '../../reports/operations/progress.ts'
+import { announcementOf, progressText } from '../reports/operations/progress.ts'
 import { type Pass, withPass } from './background/background.ts'
 import { Patience } from './background/patience.ts'
 import { Confirmer } from './confirm.ts'

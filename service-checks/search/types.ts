@@ -1,4 +1,4 @@
-import type { Severity } from '../../checks/operation-results.ts'
+import type { Severity } from '../results/operation-results.ts'
 import type { Duration, Simulation, SimulationSetup } from '../script/types.ts'
 
 /** `ok` promises that an operation has happened, `refused` that it has not, and `unknown` promises nothing. */

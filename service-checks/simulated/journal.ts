@@ -13,7 +13,7 @@ import type { JournalStep } from '../search/data/journal.ts'
 import { unique } from '../search/data/lists.ts'
 import { isProgram, type Spec } from '../search/data/spec.ts'
 import { helperLines, type Line, lineOf, sourceOf, withTellingLines } from '../search/run/sources.ts'
-import { findDataLibrary } from '../../checks/data-libraries.ts'
+import { findDataLibrary } from '../results/data-libraries.ts'
 
 /** Bounds the size of a result for a service that polls often. */
 const MAX_ENTRIES = 2000

@@ -1,8 +1,8 @@
 /** Presents a check of operations as a scenario, so that test runners, workers and replays treat it like any other. */
-import type { OperationFinding } from '../../checks/operation-results.ts'
+import type { OperationFinding } from '../results/operation-results.ts'
 import type { DirectedRuns, ScriptPlan, SearchControl } from '../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { describeCheck } from '../../reports/operations/check-text.ts'
+import { describeCheck } from '../reports/operations/check-text.ts'
 import { toMs } from '../script/duration.ts'
 import type { ScriptRun } from '../script/script-run.ts'
 import { scriptScenario } from '../script/script-scenario.ts'

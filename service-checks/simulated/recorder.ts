@@ -1,4 +1,4 @@
-import type { Crash } from '../../checks/operation-results.ts'
+import type { Crash } from '../results/operation-results.ts'
 import { isConnectionFailure, messageOf } from '../../nodejs/client-errors.ts'
 import { eventLoopsOf, processOf } from '../../nodejs/machine.ts'
 import type { SimulatedNode } from '../../sim/node/node.ts'

@@ -1,6 +1,6 @@
 /** Fails a run with its finding, and keeps the credentials in the URLs of providers out of that finding and the trace. */
-import type { OperationFinding } from '../../checks/operation-results.ts'
-import { violationOf } from '../../reports/operations/finding.ts'
+import type { OperationFinding } from '../results/operation-results.ts'
+import { violationOf } from '../reports/operations/finding.ts'
 import type { ScriptRun } from '../script/script-run.ts'
 import type { Evidence } from '../search/data/executor.ts'
 import { serviceOf } from '../search/data/paths.ts'

@@ -1,6 +1,6 @@
 /** Edits a request on its way out of the test, so that derived arguments work with any HTTP client. */
 import { readRequestLine } from '../../sim/protocols/http-lines.ts'
-import type { ArgumentEdit } from '../../checks/operation-results.ts'
+import type { ArgumentEdit } from '../results/operation-results.ts'
 import type { Flow } from '../../sim/delivery/connection.ts'
 import { headerOf, httpDecoder, type HttpMessage } from '../../sim/protocols/http.ts'
 import type { ScriptRun } from '../script/script-run.ts'

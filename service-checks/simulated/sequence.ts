@@ -1,4 +1,4 @@
-import type { ResetCost } from '../../checks/operation-results.ts'
+import type { ResetCost } from '../results/operation-results.ts'
 import {
   type CallResult,
   type Experiment,

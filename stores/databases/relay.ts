@@ -1,6 +1,6 @@
 /** What `petrel test` needs of a store: to relay a suite's connections, and to send its trials to a copy. */
-import type { CauseStep, DroppedIndex } from '../../checks/finding-cause.ts'
-import { MAX_DATABASE_MIB, Obstructed } from '../../checks/suite-results.ts'
+import type { CauseStep, DroppedIndex } from '../../service-checks/results/finding-cause.ts'
+import { MAX_DATABASE_MIB, Obstructed } from '../../service-checks/results/suite-results.ts'
 import type { ChangeTracker } from '../contract/service-provider.ts'
 import type { StepRequest } from '../../sim/protocols/steps.ts'
 import type { TableImage } from './data/table-copy.ts'

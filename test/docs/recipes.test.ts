@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { Remedy } from '../../checks/finding-cause.ts'
-import { OPERATION_CHECKS } from '../../checks/operation-results.ts'
+import type { Remedy } from '../../service-checks/results/finding-cause.ts'
+import { OPERATION_CHECKS } from '../../service-checks/results/operation-results.ts'
 import { anchors } from '../tidy/links.ts'
 import { RECIPES, RECIPES_PAGE } from './recipes/page.ts'
 

@@ -1,6 +1,6 @@
 /** The few changes to other packages that no extension point and no exported object allows. None changes a line number. */
 import type { AnyNode } from 'acorn'
-import type { PackageFeature } from '../../../checks/suite-results.ts'
+import type { PackageFeature } from '../../results/suite-results.ts'
 import { parseSource } from '../parse-source.ts'
 import { HOOKS, VITEST_RUNNER } from '../packages/files.ts'
 

@@ -1,5 +1,5 @@
 /** The files of other packages whose exports the agent wraps. This is plain data, because a loader's thread reads it too. */
-import type { PackageFeature } from '../../../checks/suite-results.ts'
+import type { PackageFeature } from '../../results/suite-results.ts'
 
 export const HOOKS_KEY = 'petrel.test.hooks'
 /** The expression with which added code reaches the agent. */

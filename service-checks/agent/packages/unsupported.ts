@@ -1,7 +1,7 @@
 /** Tells the hub of a package whose version the agent cannot follow. */
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import type { PackageFeature, UnsupportedPackage } from '../../../checks/suite-results.ts'
+import type { PackageFeature, UnsupportedPackage } from '../../results/suite-results.ts'
 import { send } from '../channel.ts'
 import { guard } from '../fences.ts'
 import { origins, state } from '../state.ts'

@@ -1,5 +1,5 @@
 /** Tests whether what a failed request leaves matters: keeps it, and sends the other requests that read its tables. */
-import type { OperationFinding, WarningReason } from '../../../checks/operation-results.ts'
+import type { OperationFinding, WarningReason } from '../../results/operation-results.ts'
 import { minus, unique } from '../../search/data/lists.ts'
 import { ID_RANGES } from '../../search/data/masks.ts'
 import { coveredBy, pathOf } from '../../search/data/paths.ts'

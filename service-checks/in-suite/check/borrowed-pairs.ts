@@ -1,5 +1,5 @@
 /** Bounds the races between requests of different tests, and knows which conflicting pairs were never raced. */
-import type { UnracedPair } from '../../../checks/operation-results.ts'
+import type { UnracedPair } from '../../results/operation-results.ts'
 import { distinct } from '../../search/data/lists.ts'
 import type { GoalRecord } from './goal-record.ts'
 import { type Goal, identifyPair, listRoutes } from './goals.ts'

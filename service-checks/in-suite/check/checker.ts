@@ -1,5 +1,5 @@
 /** Turns the requests of one process into goals, and notes why a route has none. */
-import type { RouteGap } from '../../../checks/check-result.ts'
+import type { RouteGap } from '../../results/check-result.ts'
 import { isWrite, withoutIds } from '../../../sim/protocols/steps.ts'
 import type { CapturedRequest, OriginId } from '../../agent/protocol.ts'
 import type { Hub } from '../hub/hub.ts'

@@ -2,8 +2,8 @@
  * Finds the findings that a job might repair. Jobs do not run during a trial. A fault's damage that one of them might
  * repair is shown, but leaves the verdict unknown.
  */
-import type { Symptom } from '../../../checks/operation-results.ts'
-import type { Obstacle } from '../../../checks/suite-results.ts'
+import type { Symptom } from '../../results/operation-results.ts'
+import type { Obstacle } from '../../results/suite-results.ts'
 import { serviceOf } from '../../search/data/paths.ts'
 import { mentions } from '../../search/learn/profile.ts'
 import type { ConfirmedFinding, ObservedJob } from '../trials/executor.ts'

@@ -1,6 +1,6 @@
 /** Tests that drop a collection drop its indexes too, and trials then find duplicates that production rejects. */
-import type { DroppedIndex } from '../../../checks/finding-cause.ts'
-import type { OperationFinding } from '../../../checks/operation-results.ts'
+import type { DroppedIndex } from '../../results/finding-cause.ts'
+import type { OperationFinding } from '../../results/operation-results.ts'
 import { type Goal, listDatabases } from './goals.ts'
 
 export async function listDroppedIndexes(goal: Goal): Promise<readonly DroppedIndex[]> {

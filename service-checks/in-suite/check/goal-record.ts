@@ -1,4 +1,4 @@
-import type { Obstacle } from '../../../checks/suite-results.ts'
+import type { Obstacle } from '../../results/suite-results.ts'
 import type { Attempt, CheckedAttempt } from './attempt.ts'
 
 /**

@@ -1,6 +1,6 @@
 /** What only the whole suite shows about a finding: whether any request reads its log, and whether its index holds. */
-import type { Guess } from '../../../checks/excuses.ts'
-import type { OperationFinding, WarningReason } from '../../../checks/operation-results.ts'
+import type { Guess } from '../../results/excuses.ts'
+import type { OperationFinding, WarningReason } from '../../results/operation-results.ts'
 import type { TableImage } from '../../../stores/databases/data/table-copy.ts'
 import { distinct } from '../../search/data/lists.ts'
 import {

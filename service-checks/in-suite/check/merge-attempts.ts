@@ -1,6 +1,6 @@
 /** Makes one result of the attempts of a whole suite. */
-import type { CheckResult, RouteCoverage } from '../../../checks/check-result.ts'
-import type { OperationFinding, OperationsResult, UnracedPair } from '../../../checks/operation-results.ts'
+import type { CheckResult, RouteCoverage } from '../../results/check-result.ts'
+import type { OperationFinding, OperationsResult, UnracedPair } from '../../results/operation-results.ts'
 import { factsOfCause, groupFindings } from '../../journeys/check/causes.ts'
 import { mergeResults } from '../../journeys/check/tally.ts'
 import { unique } from '../../search/data/lists.ts'

@@ -1,5 +1,5 @@
 /** Compares the writing routes that the applications declare with the requests of the tests. */
-import type { RouteCoverage } from '../../../checks/suite-results.ts'
+import type { RouteCoverage } from '../../results/suite-results.ts'
 import type { DeclaredRoute } from '../../agent/protocol.ts'
 import { matchesRoute } from '../../journeys/format/routes.ts'
 import { normalizeRoutePath } from '../hub/requests.ts'

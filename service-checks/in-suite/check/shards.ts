@@ -1,6 +1,6 @@
 /** Divides the routes among CI jobs. Each job runs the whole suite, and checks only its own routes. */
 import { createHash } from 'node:crypto'
-import type { RouteCoverage, RouteGap } from '../../../checks/check-result.ts'
+import type { RouteCoverage, RouteGap } from '../../results/check-result.ts'
 import { distinct, groupBy } from '../../search/data/lists.ts'
 import type { CheckSummary } from './merge-attempts.ts'
 import type { Shard } from './options.ts'

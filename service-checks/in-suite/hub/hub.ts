@@ -1,7 +1,7 @@
 /** Accepts the agents of one run of a suite, and has what they share. */
 import { once } from 'node:events'
 import { createServer } from 'node:net'
-import type { UnsupportedPackage } from '../../../checks/suite-results.ts'
+import type { UnsupportedPackage } from '../../results/suite-results.ts'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { RelayedServer, SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { isLoopback, STORES } from '../../../stores/databases/stores.ts'

@@ -1,5 +1,5 @@
 /** Follows the real connections of one process to anything but a relayed store. */
-import type { Obstacle } from '../../../checks/suite-results.ts'
+import type { Obstacle } from '../../results/suite-results.ts'
 import { accessOfRequests } from '../../../stores/contract/data-access.ts'
 import { httpDecoder, type HttpMessage } from '../../../sim/protocols/http.ts'
 import { httpStep } from '../../../sim/protocols/http-steps.ts'

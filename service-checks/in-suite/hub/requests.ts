@@ -1,5 +1,5 @@
 /** A request of the tests, with what it did. */
-import type { Obstacle } from '../../../checks/suite-results.ts'
+import type { Obstacle } from '../../results/suite-results.ts'
 import type { TableImage } from '../../../stores/databases/data/table-copy.ts'
 import type { DatabaseImage, SuiteDatabase } from '../../../stores/databases/relay.ts'
 import type { ChangedRow, Footprint } from '../../journeys/check/effects.ts'

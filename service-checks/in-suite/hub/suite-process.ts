@@ -1,6 +1,6 @@
 /** The hub's end of the connection to one agent. */
 import type { Socket } from 'node:net'
-import { type Obstacle, Obstructed } from '../../../checks/suite-results.ts'
+import { type Obstacle, Obstructed } from '../../results/suite-results.ts'
 import type { Relay } from '../../../stores/databases/relay.ts'
 import {
   type AgentMessage,

@@ -1,6 +1,6 @@
 /** Lets the requests of one process run on the suite's own data, and notes what each does and what it has found there. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { type Obstacle, Obstructed } from '../../../checks/suite-results.ts'
+import { type Obstacle, Obstructed } from '../../results/suite-results.ts'
 import { findChangedObject, type RelayedRequest, type SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import type { AgentMessage, CapturedRequest, OriginId } from '../../agent/protocol.ts'

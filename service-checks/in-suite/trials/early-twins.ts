@@ -1,5 +1,5 @@
 /** The twins with another clock that have run without waiting for the next second of the stores. */
-import type { TrialDamage } from '../../../checks/operation-results.ts'
+import type { TrialDamage } from '../../results/operation-results.ts'
 import type { Spec } from '../../search/data/spec.ts'
 import type { Experiment, TrialResult } from '../../search/data/trial.ts'
 import { isWord, tokensOf } from '../../search/data/values.ts'

@@ -1,6 +1,6 @@
 /** What has passed between the application and its stores and providers in one trial. */
 import { relative, sep } from 'node:path'
-import type { CauseStep, SourceLocation } from '../../../checks/finding-cause.ts'
+import type { CauseStep, SourceLocation } from '../../results/finding-cause.ts'
 import type { JournalStep } from '../../search/data/journal.ts'
 import { groupBy, unique } from '../../search/data/lists.ts'
 import type { Hit, SeenStep } from '../../search/data/trial.ts'

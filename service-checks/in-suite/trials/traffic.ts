@@ -1,7 +1,7 @@
 /** Sends the statements of one trial to the copies, and holds or fails the step at which the trial aims. */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Crash } from '../../../checks/operation-results.ts'
-import type { Obstacle } from '../../../checks/suite-results.ts'
+import type { Crash } from '../../results/operation-results.ts'
+import type { Obstacle } from '../../results/suite-results.ts'
 import type { Execution } from '../../../stores/databases/relay.ts'
 import type { Trial } from '../../search/data/trial.ts'
 import { HOLDING_KINDS } from '../../search/run/calls.ts'

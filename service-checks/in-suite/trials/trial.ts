@@ -1,6 +1,6 @@
 /** Carries out one trial on the application of a running suite. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { Obstructed } from '../../../checks/suite-results.ts'
+import { Obstructed } from '../../results/suite-results.ts'
 import type { Period } from '../../search/data/instants.ts'
 import type { Operation, Spec } from '../../search/data/spec.ts'
 import type {

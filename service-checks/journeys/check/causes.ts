@@ -1,6 +1,6 @@
 /** Groups the findings of all states by their cause. */
-import { DAMAGES } from '../../../checks/finding-cause.ts'
-import type { OperationFinding } from '../../../checks/operation-results.ts'
+import { DAMAGES } from '../../results/finding-cause.ts'
+import type { OperationFinding } from '../../results/operation-results.ts'
 import { differsOnlyInTimes } from '../../../sim/encoding/time-cells.ts'
 import { distinct, sortedBy, unique } from '../../search/data/lists.ts'
 import { selectDistinctDamages } from '../../search/explain/damage.ts'

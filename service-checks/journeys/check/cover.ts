@@ -1,5 +1,5 @@
 /** Picks few states in which each kind of write, and each conflicting pair of writes, is checked once. */
-import type { JourneysResult, UncheckedReason } from '../../../checks/journey-results.ts'
+import type { JourneysResult, UncheckedReason } from '../../results/journey-results.ts'
 import { distinct, sortedBy, unique } from '../../search/data/lists.ts'
 import type { PlannedRequest } from './catalogue.ts'
 import type { AvailableWrite, ExploredState } from './effects.ts'

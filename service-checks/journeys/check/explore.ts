@@ -1,5 +1,5 @@
 /** Tries requests in states where they were not recorded, and undoes each of them. */
-import type { JourneysResult } from '../../../checks/journey-results.ts'
+import type { JourneysResult } from '../../results/journey-results.ts'
 import { groupBy } from '../../search/data/lists.ts'
 import { HANG_MS } from '../../search/data/trial.ts'
 import { isOutOfTime } from '../../simulated/deadline.ts'

@@ -1,5 +1,5 @@
 /** Replays journeys as they were recorded, to see which still work and what each request writes. */
-import type { BrokenJourney, JourneysResult, MismatchCause } from '../../../checks/journey-results.ts'
+import type { BrokenJourney, JourneysResult, MismatchCause } from '../../results/journey-results.ts'
 import { messageOf } from '../../../nodejs/client-errors.ts'
 import { processOf } from '../../../nodejs/machine.ts'
 import { Secrets } from '../../../reports/activity/secrets.ts'

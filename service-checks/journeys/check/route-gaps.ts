@@ -1,7 +1,7 @@
 /** Decides which routes count as checked, and why the others do not. */
-import type { RouteCoverage, RouteGap } from '../../../checks/check-result.ts'
-import type { JourneysResult, UncheckedReason } from '../../../checks/journey-results.ts'
-import type { UnknownReason } from '../../../checks/operation-results.ts'
+import type { RouteCoverage, RouteGap } from '../../results/check-result.ts'
+import type { JourneysResult, UncheckedReason } from '../../results/journey-results.ts'
+import type { UnknownReason } from '../../results/operation-results.ts'
 import { unique } from '../../search/data/lists.ts'
 import { succeeded } from '../format/journey.ts'
 import { isDeclaredRead } from '../format/routes.ts'

@@ -1,7 +1,7 @@
 /** Decides whether one change to the application would fix two findings. */
-import type { CauseRole, CauseStep } from '../../../checks/finding-cause.ts'
-import type { OperationFinding } from '../../../checks/operation-results.ts'
-import { findIgnoredCommit, listBypassingWrites } from '../../../reports/operations/patterns.ts'
+import type { CauseRole, CauseStep } from '../../results/finding-cause.ts'
+import type { OperationFinding } from '../../results/operation-results.ts'
+import { findIgnoredCommit, listBypassingWrites } from '../../reports/operations/patterns.ts'
 import { unique } from '../../search/data/lists.ts'
 import { pathOf } from '../../search/data/paths.ts'
 import {

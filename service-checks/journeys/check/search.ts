@@ -1,7 +1,7 @@
 /** Runs the phases of a check of journeys. See "Journeys" in contributing/verdicts.md. */
-import type { RouteCoverage } from '../../../checks/check-result.ts'
-import type { JourneysResult } from '../../../checks/journey-results.ts'
-import type { OperationsResult } from '../../../checks/operation-results.ts'
+import type { RouteCoverage } from '../../results/check-result.ts'
+import type { JourneysResult } from '../../results/journey-results.ts'
+import type { OperationsResult } from '../../results/operation-results.ts'
 import { type Branching, type SearchControl, SKIPPED } from '../../../explore/scenario/directed-search.ts'
 import { distinct, sortedBy, unique } from '../../search/data/lists.ts'
 import type { RouteTableUse } from '../../search/data/table-use.ts'

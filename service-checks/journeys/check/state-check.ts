@@ -1,5 +1,5 @@
 /** Runs the search of `checkOperations` from one state, a stage at a time. */
-import type { OperationsResult } from '../../../checks/operation-results.ts'
+import type { OperationsResult } from '../../results/operation-results.ts'
 import { type DirectedRun, type SearchControl, SKIPPED } from '../../../explore/scenario/directed-search.ts'
 import { SerialStates } from '../../search/data/serial-states.ts'
 import type { Spec } from '../../search/data/spec.ts'

@@ -1,5 +1,5 @@
 /** Presents one state of a journey as a check of operations. */
-import type { FindingJourney } from '../../../checks/journey-results.ts'
+import type { FindingJourney } from '../../results/journey-results.ts'
 import type { Operation, Spec } from '../../search/data/spec.ts'
 import { specOf } from '../../search/options.ts'
 import type { ScriptRun } from '../../script/script-run.ts'

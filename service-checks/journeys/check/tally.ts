@@ -1,5 +1,5 @@
 /** Sums up the results of all states. */
-import type { OperationsResult, TrialCount, UnknownReason } from '../../../checks/operation-results.ts'
+import type { OperationsResult, TrialCount, UnknownReason } from '../../results/operation-results.ts'
 import { distinct, unique } from '../../search/data/lists.ts'
 import { mergedCounts } from '../../search/explain/result.ts'
 import type { Cause, StateFinding } from './causes.ts'

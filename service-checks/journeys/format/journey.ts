@@ -1,5 +1,5 @@
 /** The contents of a journey file. docs/reference/journey-files.md describes them for users. */
-import type { TestAid } from '../../../checks/journey-results.ts'
+import type { TestAid } from '../../results/journey-results.ts'
 import { type Fixture, MAX_FIXTURE_ROWS } from '../../../stores/contract/service-provider.ts'
 
 /** Format 2 added shared tables, common headers, signatures, and references in the names of fields. */

@@ -1,7 +1,7 @@
 /** Reads and validates journey files, which users may have edited. */
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { TEST_AIDS } from '../../../checks/journey-results.ts'
+import { TEST_AIDS } from '../../results/journey-results.ts'
 import {
   aFlag,
   aNumber,

@@ -1,5 +1,5 @@
 /** The part of a check that concerns timers, pending jobs, leases and replicas. See contributing/verdicts.md. */
-import type { Omission, OperationsResult, UnknownReason } from '../../../checks/operation-results.ts'
+import type { Omission, OperationsResult, UnknownReason } from '../../results/operation-results.ts'
 import type { SearchControl } from '../../../explore/scenario/directed-search.ts'
 import { distinct, minus, unique } from '../data/lists.ts'
 import type { Excuse } from '../data/masks.ts'

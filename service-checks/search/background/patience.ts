@@ -1,5 +1,5 @@
 /** Repeats a fault with a day to recover, if a job that is leased or due later may still change its outcome. */
-import type { Remark } from '../../../checks/operation-results.ts'
+import type { Remark } from '../../results/operation-results.ts'
 import { unique } from '../data/lists.ts'
 import { pathOf } from '../data/paths.ts'
 import { serialTrial, type Trial, type TrialResult, withFullWait } from '../data/trial.ts'

@@ -1,5 +1,5 @@
 /** Looks days ahead once, to find out whether a service has background work that the ordinary trials do not cover. */
-import type { Omission } from '../../../checks/operation-results.ts'
+import type { Omission } from '../../results/operation-results.ts'
 import { distinct, groupBy } from '../data/lists.ts'
 import { type Preparation, serialTrial, type TrialResult } from '../data/trial.ts'
 import { AFTER_SETUP_MS, succeeded } from '../learn/alone.ts'

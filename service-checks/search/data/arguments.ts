@@ -1,5 +1,5 @@
 /** Reads and edits the arguments of a request, whether they are in its path, its query or its body. */
-import type { ArgumentEdit } from '../../../checks/operation-results.ts'
+import type { ArgumentEdit } from '../../results/operation-results.ts'
 import type { RequestArguments } from './trial.ts'
 import { isTree, parsedIfJson } from './values.ts'
 

@@ -3,12 +3,7 @@
  * {@link ExperimentRequest}, and is resumed with an {@link ExperimentAnswer} for each. It knows nothing else of the
  * services, so an executor may be synchronous, asynchronous or spread over workers.
  */
-import {
-  type Capability,
-  type OperationFinding,
-  RACE_KINDS,
-  type TrialKind,
-} from '../../../checks/operation-results.ts'
+import { type Capability, type OperationFinding, RACE_KINDS, type TrialKind } from '../../results/operation-results.ts'
 import type { Origin } from './masks.ts'
 import type { TableStates } from './serial-states.ts'
 import type { Experiment, ExperimentResult, Trial, TrialResult } from './trial.ts'

@@ -1,4 +1,4 @@
-import type { CauseStep } from '../../../checks/finding-cause.ts'
+import type { CauseStep } from '../../results/finding-cause.ts'
 import type { DataAccess } from '../../../stores/contract/data-access.ts'
 
 /** A request to a store or a fake, in a trial that had a world of its own. */

@@ -1,5 +1,5 @@
 /** What the serial runs have shown about the data. */
-import type { ExcuseReason, ValueSource } from '../../../checks/operation-results.ts'
+import type { ExcuseReason, ValueSource } from '../../results/operation-results.ts'
 
 /** Id counters are moved to these ranges, so that ids of different tables are never equal. */
 export const ID_RANGES = { firstId: 710_000_000, spacing: 100_000, count: 800 }

@@ -1,5 +1,5 @@
 /** A path names data: `service/table`, then `.column` and the fields of a JSON value. */
-import type { Difference } from '../../../checks/operation-results.ts'
+import type { Difference } from '../../results/operation-results.ts'
 import { isProgram, isReadReplica, type Spec } from './spec.ts'
 
 /** The table that holds the result of the user's `observe` function. */

@@ -1,4 +1,4 @@
-import type { ArgumentEdit } from '../../../checks/operation-results.ts'
+import type { ArgumentEdit } from '../../results/operation-results.ts'
 import type { OperationsSetup } from '../types.ts'
 import type { RouteTableUse } from './table-use.ts'
 

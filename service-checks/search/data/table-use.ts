@@ -1,5 +1,5 @@
 /** How the requests of an application use its tables. A log is a table that they only insert into. */
-import type { BookkeepingColumn } from '../../../checks/operation-results.ts'
+import type { BookkeepingColumn } from '../../results/operation-results.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import type { ColumnUse, DataAccess } from '../../../stores/contract/data-access.ts'
 import { distinct, unique } from './lists.ts'

@@ -1,5 +1,5 @@
 /** The plain data that passes between the runs of `checkOperations` and the search that plans them. */
-import type { UncountedReason } from '../../../checks/excuses.ts'
+import type { UncountedReason } from '../../results/excuses.ts'
 import type {
   BookkeepingColumn,
   Crash,
@@ -8,7 +8,7 @@ import type {
   ResetCost,
   TrialKind,
   ValueSource,
-} from '../../../checks/operation-results.ts'
+} from '../../results/operation-results.ts'
 import type { StepRequest } from '../../../sim/protocols/steps.ts'
 import type { DataAccess } from '../../../stores/contract/data-access.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'

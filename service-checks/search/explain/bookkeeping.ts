@@ -1,6 +1,6 @@
 /** Finds the writes that may stay when a request fails, such as that of a login middleware to `last_active_at`. */
 import { isIP } from 'node:net'
-import type { BookkeepingColumn } from '../../../checks/operation-results.ts'
+import type { BookkeepingColumn } from '../../results/operation-results.ts'
 import { isTimeCell } from '../../../sim/encoding/time-cells.ts'
 import { distinct } from '../data/lists.ts'
 import { isSetFirst, tableUsesOf } from '../data/table-use.ts'

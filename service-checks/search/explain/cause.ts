@@ -1,5 +1,5 @@
 /** Explains an anomaly by the steps of its trial. */
-import type { Cause } from '../../../checks/finding-cause.ts'
+import type { Cause } from '../../results/finding-cause.ts'
 import type { Spec } from '../data/spec.ts'
 import { type Anomaly, checkOf } from '../judge/anomaly.ts'
 import type { SerialRuns } from '../judge/serial-runs.ts'

@@ -1,6 +1,6 @@
-import type { Damage } from '../../../checks/finding-cause.ts'
-import type { Difference, TrialDamage } from '../../../checks/operation-results.ts'
-import { identifyDamage } from '../../../reports/operations/differences.ts'
+import type { Damage } from '../../results/finding-cause.ts'
+import type { Difference, TrialDamage } from '../../results/operation-results.ts'
+import { identifyDamage } from '../../reports/operations/differences.ts'
 import { type Anomaly, checkOf } from '../judge/anomaly.ts'
 
 /** The worst that an anomaly does. Without `isSideEffect`, all data counts alike. */

@@ -1,6 +1,6 @@
 /** Words the values that a guess has excused, without any text that might be a credential. */
-import type { Guess } from '../../../checks/excuses.ts'
-import type { Difference } from '../../../checks/operation-results.ts'
+import type { Guess } from '../../results/excuses.ts'
+import type { Difference } from '../../results/operation-results.ts'
 import { isSecretName } from '../../../sim/secrets/policy.ts'
 import { listArguments } from '../data/arguments.ts'
 import type { TrialResult } from '../data/trial.ts'

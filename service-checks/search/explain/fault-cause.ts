@@ -1,5 +1,5 @@
 /** Finds what a fault has left committed, what it has prevented, and what it has caused to happen twice. */
-import type { Cause, CauseStep } from '../../../checks/finding-cause.ts'
+import type { Cause, CauseStep } from '../../results/finding-cause.ts'
 import { minus } from '../data/lists.ts'
 import type { Spec } from '../data/spec.ts'
 import type { TrialResult } from '../data/trial.ts'

@@ -1,5 +1,5 @@
 /** Turns an anomaly into the finding that reports show. */
-import type { Damage } from '../../../checks/finding-cause.ts'
+import type { Damage } from '../../results/finding-cause.ts'
 import type {
   CallSummary,
   Difference,
@@ -9,8 +9,8 @@ import type {
   RequestSummary,
   TrialDamage,
   WarningReason,
-} from '../../../checks/operation-results.ts'
-import { omitQueueIndexes, parseRow, readJob } from '../../../reports/operations/queued-jobs.ts'
+} from '../../results/operation-results.ts'
+import { omitQueueIndexes, parseRow, readJob } from '../../reports/operations/queued-jobs.ts'
 import type { GroupFacts } from '../data/executor.ts'
 import { distinct, minus, unique } from '../data/lists.ts'
 import { pathOf, serviceOf, shortPath } from '../data/paths.ts'

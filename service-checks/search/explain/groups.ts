@@ -1,4 +1,4 @@
-import { DAMAGES } from '../../../checks/finding-cause.ts'
+import { DAMAGES } from '../../results/finding-cause.ts'
 import {
   type Difference,
   needsFault,
@@ -6,7 +6,7 @@ import {
   type Symptom,
   type TrialKind,
   type WarningReason,
-} from '../../../checks/operation-results.ts'
+} from '../../results/operation-results.ts'
 import { differsOnlyInTimes } from '../../../sim/encoding/time-cells.ts'
 import { sortedBy, unique } from '../data/lists.ts'
 import { findMocksOfFile, pathOf } from '../data/paths.ts'

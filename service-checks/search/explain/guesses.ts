@@ -1,6 +1,6 @@
 /** Describes what guesses have excused, for the report. */
-import { type Guess, isGuess } from '../../../checks/excuses.ts'
-import { needsFault, type WarningReason } from '../../../checks/operation-results.ts'
+import { type Guess, isGuess } from '../../results/excuses.ts'
+import { needsFault, type WarningReason } from '../../results/operation-results.ts'
 import { isSecretName } from '../../../sim/secrets/policy.ts'
 import { unique } from '../data/lists.ts'
 import { CALLS, coveredBy, JOB, namesAspect, OUTCOME, pathOf, shortPath } from '../data/paths.ts'

@@ -1,6 +1,6 @@
 /** Finds the options with which correct code would pass. Each is checked by judging the trial again with it. */
-import type { Damage } from '../../../checks/finding-cause.ts'
-import type { Difference, Hint } from '../../../checks/operation-results.ts'
+import type { Damage } from '../../results/finding-cause.ts'
+import type { Difference, Hint } from '../../results/operation-results.ts'
 import { distinct, unique } from '../data/lists.ts'
 import type { Masks } from '../data/masks.ts'
 import { pathOf, responsePath, serviceOf } from '../data/paths.ts'

@@ -2,7 +2,7 @@
  * The entries of `known`. An id such as `half done: pay` accepts every finding of that kind in that operation. The
  * entries that reports offer add the cause and the data, so that they do not accept the next bug.
  */
-import { omitQueueIndexes } from '../../../reports/operations/queued-jobs.ts'
+import { omitQueueIndexes } from '../../reports/operations/queued-jobs.ts'
 import { groupBy, unique } from '../data/lists.ts'
 import { findMocksOfFile, pathOf, shortPath } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'

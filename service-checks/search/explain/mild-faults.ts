@@ -1,6 +1,6 @@
 /** Recognises the faults whose damage the client can put right, or that leave none. */
-import type { Difference, WarningReason } from '../../../checks/operation-results.ts'
-import { parseRow, readJob } from '../../../reports/operations/queued-jobs.ts'
+import type { Difference, WarningReason } from '../../results/operation-results.ts'
+import { parseRow, readJob } from '../../reports/operations/queued-jobs.ts'
 import { pathOf, serviceOf } from '../data/paths.ts'
 import type { Anomaly } from '../judge/anomaly.ts'
 import { numberIn } from '../judge/comparer.ts'

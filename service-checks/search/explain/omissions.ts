@@ -1,5 +1,5 @@
 /** Lists what a check did not compare or try, so that a pass never hides it. */
-import type { Omission } from '../../../checks/operation-results.ts'
+import type { Omission } from '../../results/operation-results.ts'
 import { listArguments } from '../data/arguments.ts'
 import { distinct } from '../data/lists.ts'
 import { allOrigins, listExpiringKeys, type Masks } from '../data/masks.ts'

@@ -1,6 +1,6 @@
 /** Explains findings about the jobs of BullMQ. */
-import type { Cause, CauseStep } from '../../../checks/finding-cause.ts'
-import { type QueuedJob, readJob } from '../../../reports/operations/queued-jobs.ts'
+import type { Cause, CauseStep } from '../../results/finding-cause.ts'
+import { type QueuedJob, readJob } from '../../reports/operations/queued-jobs.ts'
 import type { Anomaly } from '../judge/anomaly.ts'
 
 /** Replaces the scripts that add jobs by what they mean. */

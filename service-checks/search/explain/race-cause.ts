@@ -1,6 +1,6 @@
 /** Finds the read that went stale in a race, the write that it missed, and the write that relied on it. */
-import type { Cause, ContestedData } from '../../../checks/finding-cause.ts'
-import type { Difference } from '../../../checks/operation-results.ts'
+import type { Cause, ContestedData } from '../../results/finding-cause.ts'
+import type { Difference } from '../../results/operation-results.ts'
 import { isAnyTime } from '../../../sim/encoding/time-cells.ts'
 import { mayRead, mayWrite } from '../../../stores/contract/data-access.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'

@@ -1,5 +1,5 @@
 /** Sums up what a check has tried, and why it may have no verdict. */
-import type { OperationsResult, TrialCount, UnknownReason } from '../../../checks/operation-results.ts'
+import type { OperationsResult, TrialCount, UnknownReason } from '../../results/operation-results.ts'
 import { distinct, groupBy, unique } from '../data/lists.ts'
 import { hasMissed, type TrialResult } from '../data/trial.ts'
 import { type Anomaly, checkOf, identityOf, idOf, namesIn } from '../judge/anomaly.ts'

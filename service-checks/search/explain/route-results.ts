@@ -1,6 +1,6 @@
 /** Builds the result of a whole check from those of its searches. */
-import { type CheckParts, type CheckResult, type RouteGap, withStatuses } from '../../../checks/check-result.ts'
-import type { OperationsResult } from '../../../checks/operation-results.ts'
+import { type CheckParts, type CheckResult, type RouteGap, withStatuses } from '../../results/check-result.ts'
+import type { OperationsResult } from '../../results/operation-results.ts'
 import { Secrets } from '../../../reports/activity/secrets.ts'
 import { unique } from '../data/lists.ts'
 import type { Spec } from '../data/spec.ts'

@@ -1,5 +1,5 @@
 /** Decides which anomalies are only warnings. Each rule asks for evidence, and whatever lacks it is an error. */
-import type { Difference, WarningReason } from '../../../checks/operation-results.ts'
+import type { Difference, WarningReason } from '../../results/operation-results.ts'
 import { distinct, unique } from '../data/lists.ts'
 import type { Masks } from '../data/masks.ts'
 import { CALLS, pathOf } from '../data/paths.ts'

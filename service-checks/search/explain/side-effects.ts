@@ -1,5 +1,5 @@
 /** Decides which data may be offered for `ignore`. That needs evidence: data that nobody reads may still be the point. */
-import type { Difference, LogTable, SideEffectEvidence } from '../../../checks/operation-results.ts'
+import type { Difference, LogTable, SideEffectEvidence } from '../../results/operation-results.ts'
 import { isTimeCell } from '../../../sim/encoding/time-cells.ts'
 import { unique } from '../data/lists.ts'
 import { pathOf, serviceOf } from '../data/paths.ts'

@@ -1,5 +1,5 @@
 /** Reads from the journal of a trial what was read and written, and when each write became visible. */
-import type { CauseRole, CauseStep } from '../../../checks/finding-cause.ts'
+import type { CauseRole, CauseStep } from '../../results/finding-cause.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import type { JournalStep } from '../data/journal.ts'
 import { serviceOf } from '../data/paths.ts'

@@ -1,5 +1,5 @@
 /** Finds transactions that did not do what their code suggests. */
-import type { Cause, CauseStep } from '../../../checks/finding-cause.ts'
+import type { Cause, CauseStep } from '../../results/finding-cause.ts'
 import type { JournalStep } from '../data/journal.ts'
 import type { TrialResult } from '../data/trial.ts'
 import { type Action, causeStep, isRefusedCommit } from './timeline.ts'

@@ -1,5 +1,5 @@
 /** Derives from a lookup the unique index that would enforce it, and tests that against serial states. */
-import type { Cause, ColumnValue, ContestedData, UniqueIndex } from '../../../checks/finding-cause.ts'
+import type { Cause, ColumnValue, ContestedData, UniqueIndex } from '../../results/finding-cause.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
 import { type Argument, listArguments } from '../data/arguments.ts'
 import type { JournalStep } from '../data/journal.ts'

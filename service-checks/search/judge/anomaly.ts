@@ -1,4 +1,4 @@
-import type { GuessId } from '../../../checks/excuses.ts'
+import type { GuessId } from '../../results/excuses.ts'
 import type {
   Difference,
   OperationCheck,
@@ -6,7 +6,7 @@ import type {
   Remark,
   Symptom,
   WarningReason,
-} from '../../../checks/operation-results.ts'
+} from '../../results/operation-results.ts'
 import { unique } from '../data/lists.ts'
 import type { Spec } from '../data/spec.ts'
 import { BACKGROUND_WORK, isAboutPendingJob, type TrialResult } from '../data/trial.ts'

@@ -1,4 +1,4 @@
-import type { Difference, ExcuseReason } from '../../../checks/operation-results.ts'
+import type { Difference, ExcuseReason } from '../../results/operation-results.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
 import { groupBy, unique } from '../data/lists.ts'
 import { allOrigins, type Excuse, type Masks } from '../data/masks.ts'

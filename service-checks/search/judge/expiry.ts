@@ -1,5 +1,5 @@
 /** The rule for keys that expire, in races and under faults. Their use and their lifetime decide what may differ. */
-import { RACE_KINDS } from '../../../checks/operation-results.ts'
+import { RACE_KINDS } from '../../results/operation-results.ts'
 import { isTimeCell } from '../../../sim/encoding/time-cells.ts'
 import { type Excuses, type ExpiringKeys, listExpiringKeys } from '../data/masks.ts'
 import type { Changes, TrialResult } from '../data/trial.ts'

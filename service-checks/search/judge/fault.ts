@@ -1,5 +1,5 @@
 /** Under a fault, an acknowledged operation happens once, a refused one not at all, and any other does either. */
-import type { Difference } from '../../../checks/operation-results.ts'
+import type { Difference } from '../../results/operation-results.ts'
 import type { TrialResult } from '../data/trial.ts'
 import type { Anomaly, Ruling } from './anomaly.ts'
 import { numberIn } from './comparer.ts'

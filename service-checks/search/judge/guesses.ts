@@ -1,6 +1,6 @@
 /** Collects what the guesses of checks/excuses.ts have excused in a trial, and lets the user's options overrule them. */
-import { type GuessId, isGuess } from '../../../checks/excuses.ts'
-import type { Difference, Symptom } from '../../../checks/operation-results.ts'
+import { type GuessId, isGuess } from '../../results/excuses.ts'
+import type { Difference, Symptom } from '../../results/operation-results.ts'
 import { coveredBy, namedBy, namesAspect, OUTCOME, pathOf, responsePath } from '../data/paths.ts'
 import type { Rules, Spec } from '../data/spec.ts'
 import type { TrialResult } from '../data/trial.ts'

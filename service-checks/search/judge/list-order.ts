@@ -1,5 +1,5 @@
 /** Compares the order of lists, which masked rows leave out. */
-import type { Difference } from '../../../checks/operation-results.ts'
+import type { Difference } from '../../results/operation-results.ts'
 import { groupBy, minus } from '../data/lists.ts'
 import type { Masked } from './masker.ts'
 import { rowNameOf } from './rows.ts'

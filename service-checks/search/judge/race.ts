@@ -1,5 +1,5 @@
 /** Two concurrent operations must end like some serial order, and get responses that it could give. */
-import type { Symptom } from '../../../checks/operation-results.ts'
+import type { Symptom } from '../../results/operation-results.ts'
 import { minus, unique } from '../data/lists.ts'
 import type { CallResult, TrialResult } from '../data/trial.ts'
 import type { OperationOutcome } from '../types.ts'

@@ -1,5 +1,5 @@
 /** Compares states up to the renaming of new ids: each id must connect the same rows in both. */
-import type { Difference } from '../../../checks/operation-results.ts'
+import type { Difference } from '../../results/operation-results.ts'
 import { groupBy, minus } from '../data/lists.ts'
 import type { Masked } from './masker.ts'
 

@@ -1,5 +1,5 @@
 /** Compares masked rows. */
-import type { Difference } from '../../../checks/operation-results.ts'
+import type { Difference } from '../../results/operation-results.ts'
 import { mixText } from '../../../sim/random/mix.ts'
 import { instantLabel, isSameInstant } from '../data/instants.ts'
 import { groupBy, unique } from '../data/lists.ts'

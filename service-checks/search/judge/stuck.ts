@@ -1,5 +1,5 @@
 /** Once a trial has ended, the services must work again. */
-import type { Difference } from '../../../checks/operation-results.ts'
+import type { Difference } from '../../results/operation-results.ts'
 import { isTimeCell } from '../../../sim/encoding/time-cells.ts'
 import { timeOf } from '../data/instants.ts'
 import { pathOf } from '../data/paths.ts'

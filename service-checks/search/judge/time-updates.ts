@@ -2,7 +2,7 @@
  * Follows the times in updated rows. By its distance from the clock, a time that `setup` stored equals one that a call has
  * refreshed, so the ordinary comparison cannot see that a race has put the old one back.
  */
-import type { Difference } from '../../../checks/operation-results.ts'
+import type { Difference } from '../../results/operation-results.ts'
 import { SECOND_MS } from '../data/instants.ts'
 import { groupBy } from '../data/lists.ts'
 import type { Masked } from './masker.ts'

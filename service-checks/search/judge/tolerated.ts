@@ -1,5 +1,5 @@
 /** Lists how a trial still differs from the serial runs that are taken to explain it. */
-import type { GuessId } from '../../../checks/excuses.ts'
+import type { GuessId } from '../../results/excuses.ts'
 import { coveredBy, EXACT_TIME, JOB, ORDER, pathOf } from '../data/paths.ts'
 import type { TrialResult } from '../data/trial.ts'
 import type { GuessedDifference, Ruling } from './anomaly.ts'

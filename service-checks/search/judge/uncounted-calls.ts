@@ -1,5 +1,5 @@
 /** Compares the calls that seem to have no effect. A gateway may well send a text message for a GET. */
-import type { UncountedReason } from '../../../checks/excuses.ts'
+import type { UncountedReason } from '../../results/excuses.ts'
 import { distinct } from '../data/lists.ts'
 import { CALLS, coveredBy } from '../data/paths.ts'
 import type { TrialResult, UncountedCall } from '../data/trial.ts'

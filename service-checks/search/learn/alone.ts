@@ -1,5 +1,5 @@
 /** Runs each operation alone, and finds a starting point at which they all succeed. */
-import type { UnknownReason } from '../../../checks/operation-results.ts'
+import type { UnknownReason } from '../../results/operation-results.ts'
 import { NO_EXCUSES } from '../data/masks.ts'
 import { OBSERVED } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'

@@ -1,5 +1,5 @@
 /** Finds the origin of each value of a trial, from how it differs in twins that have one source of values changed. */
-import { RACE_KINDS, type ValueSource } from '../../../checks/operation-results.ts'
+import { RACE_KINDS, type ValueSource } from '../../results/operation-results.ts'
 import { type Instant, isSameInstant, timeOf } from '../data/instants.ts'
 import { distinct, unique } from '../data/lists.ts'
 import { EARLIER_IDS, type Origin } from '../data/masks.ts'

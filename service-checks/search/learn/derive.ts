@@ -2,7 +2,7 @@
  * Derives other requests from those of the operations. Two copies of one request write the same values, so an update
  * that one of them loses cannot be seen.
  */
-import type { ArgumentEdit } from '../../../checks/operation-results.ts'
+import type { ArgumentEdit } from '../../results/operation-results.ts'
 import { isSecretName } from '../../../sim/secrets/policy.ts'
 import { type Argument, listArguments, otherValue, type Scalar } from '../data/arguments.ts'
 import { distinct, minus } from '../data/lists.ts'

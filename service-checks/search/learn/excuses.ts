@@ -1,5 +1,5 @@
 /** Finds the data that changes for other reasons than the operations, from the serial runs. */
-import type { ExcuseReason } from '../../../checks/operation-results.ts'
+import type { ExcuseReason } from '../../results/operation-results.ts'
 import { distinct, groupBy, unique } from '../data/lists.ts'
 import { type Excuse, type Excuses, NO_EXCUSES, type Origin } from '../data/masks.ts'
 import { OBSERVED, pathOf } from '../data/paths.ts'

@@ -1,5 +1,5 @@
 /** Learns from serial runs what each operation does, where its values come from, and whether worlds can be reused. */
-import type { UnknownReason } from '../../../checks/operation-results.ts'
+import type { UnknownReason } from '../../results/operation-results.ts'
 import { minus } from '../data/lists.ts'
 import { type Excuses, type Masks, NO_EXCUSES } from '../data/masks.ts'
 import { isOrderStrict, pathOf, shortPath } from '../data/paths.ts'

@@ -1,5 +1,5 @@
 /** Finds the operations that leave something in the memory of a service, which a reset of the data does not undo. */
-import type { ResetCost } from '../../../checks/operation-results.ts'
+import type { ResetCost } from '../../results/operation-results.ts'
 import { groupBy } from '../data/lists.ts'
 import { isProgram } from '../data/spec.ts'
 import type { Preparation, SeenStep, TrialResult } from '../data/trial.ts'

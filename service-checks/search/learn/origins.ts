@@ -1,5 +1,5 @@
 /** Repeats trials in twin worlds, in which one source of values differs, to learn where each value comes from. */
-import type { ValueSource } from '../../../checks/operation-results.ts'
+import type { ValueSource } from '../../results/operation-results.ts'
 import { distinct, unique } from '../data/lists.ts'
 import type { Origin } from '../data/masks.ts'
 import { type Spec, withDerivations } from '../data/spec.ts'

@@ -1,5 +1,5 @@
 /** Turns the requests and mails that a fake has received into rows, so that they are compared like stored data. */
-import type { UncountedReason } from '../../../checks/excuses.ts'
+import type { UncountedReason } from '../../results/excuses.ts'
 import { httpStep } from '../../../sim/protocols/http-steps.ts'
 import { digestOf } from '../../script/mail.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'

@@ -1,4 +1,4 @@
-import type { Difference } from '../../../checks/operation-results.ts'
+import type { Difference } from '../../results/operation-results.ts'
 import { minus, sortedBy } from '../data/lists.ts'
 import type { StartRows } from '../data/trial.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'

@@ -1,5 +1,5 @@
 /** Puts what an executor has observed into the form in which the search compares it. */
-import type { Crash } from '../../../checks/operation-results.ts'
+import type { Crash } from '../../results/operation-results.ts'
 import { withoutNames } from '../../../explore/run/fingerprint.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import { mixText } from '../../../sim/random/mix.ts'

@@ -1,5 +1,5 @@
 /** Distributes trials over worlds, with the cheapest reset that makes each start like a new world. */
-import type { ResetCost } from '../../../checks/operation-results.ts'
+import type { ResetCost } from '../../results/operation-results.ts'
 import { groupBy, unique } from '../data/lists.ts'
 import {
   type Experiment,

@@ -1,6 +1,6 @@
 /** Chooses the line of the application that a report shows for a statement. */
 import { join } from 'node:path'
-import type { SourceLocation } from '../../../checks/finding-cause.ts'
+import type { SourceLocation } from '../../results/finding-cause.ts'
 import { readSourceLines } from '../../../nodejs/helpers/source-lines.ts'
 import { isPackageFrame, packageOfFrame } from '../../../sim/process/stack.ts'
 import { isWrite, type StepRequest } from '../../../sim/protocols/steps.ts'

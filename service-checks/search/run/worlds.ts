@@ -1,4 +1,4 @@
-import type { Capability, UnknownReason } from '../../../checks/operation-results.ts'
+import type { Capability, UnknownReason } from '../../results/operation-results.ts'
 import type { Evidence, Executor, ExperimentRequest, Planning } from '../data/executor.ts'
 import { distinct } from '../data/lists.ts'
 import { SerialStates } from '../data/serial-states.ts'

@@ -1,6 +1,6 @@
 /** What the requests of all relays share. */
-import type { CauseStep } from '../../../checks/finding-cause.ts'
-import { Obstructed } from '../../../checks/suite-results.ts'
+import type { CauseStep } from '../../../service-checks/results/finding-cause.ts'
+import { Obstructed } from '../../../service-checks/results/suite-results.ts'
 import type { RelayedRequest, SuiteDatabase } from '../relay.ts'
 import { NO_BYTES, type Wire } from './wire.ts'
 

@@ -1,6 +1,6 @@
 import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { CheckRecord } from '../../../reports/documents/check-record.ts'
+import type { CheckRecord } from '../../../service-checks/reports/documents/check-record.ts'
 import { pack } from './archive.ts'
 import { createProject } from './make-operations.ts'
 import { type Build, mustRun } from './petrel.ts'

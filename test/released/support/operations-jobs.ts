@@ -1,6 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ReportedFinding } from '../../../checks/operation-results.ts'
+import type { ReportedFinding } from '../../../service-checks/results/operation-results.ts'
 import type { SimulationSummary } from '../../../explore/coverage.ts'
 import { spawnSync } from '../../support/child-process.ts'
 

@@ -1,7 +1,7 @@
 /** The same serial test is checked inside the suite, and recorded and simulated. */
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import type { OperationFinding } from '../../../checks/operation-results.ts'
+import type { OperationFinding } from '../../../service-checks/results/operation-results.ts'
 import { checkJourneys, postgres, SimulationFailure } from '../../../runner/testing/index.ts'
 import { pathOf } from '../search/support/cases.ts'
 import { POSTGRES_BINS } from '../../support/databases.ts'

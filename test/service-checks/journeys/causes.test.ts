@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { otherRoutesLine } from '../../../reports/operations/finding.ts'
+import { otherRoutesLine } from '../../../service-checks/reports/operations/finding.ts'
 import { factsOfCause, groupFindings, type StateFinding } from '../../../service-checks/journeys/check/causes.ts'
 import { mergeResults } from '../../../service-checks/journeys/check/tally.ts'
 

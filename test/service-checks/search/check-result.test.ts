@@ -7,15 +7,15 @@ import {
   type RouteGap,
   unusedKnownOf,
   verdictOf,
-} from '../../../checks/check-result.ts'
-import type { OperationsResult, TrialCount } from '../../../checks/operation-results.ts'
+} from '../../../service-checks/results/check-result.ts'
+import type { OperationsResult, TrialCount } from '../../../service-checks/results/operation-results.ts'
 import { Coverage } from '../../../explore/coverage.ts'
 import { Tally } from '../../../explore/sweep/sweep.ts'
 import { checkAnnotations } from '../../../reports/documents/github.ts'
-import { reportPage } from '../../../reports/findings/page.ts'
-import { checkReport } from '../../../reports/findings/report.ts'
-import { reportText } from '../../../reports/findings/text.ts'
-import { describeCheck } from '../../../reports/operations/check-text.ts'
+import { reportPage } from '../../../service-checks/reports/findings/page.ts'
+import { checkReport } from '../../../service-checks/reports/findings/report.ts'
+import { reportText } from '../../../service-checks/reports/findings/text.ts'
+import { describeCheck } from '../../../service-checks/reports/operations/check-text.ts'
 import { PLAIN } from '../../../reports/text/style.ts'
 import { recordOf } from '../../../runner/project/check-records.ts'
 import { withTypedResult } from '../../../runner/sweep/former-shards.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { violationOf } from '../../../reports/operations/finding.ts'
+import { violationOf } from '../../../service-checks/reports/operations/finding.ts'
 import { applyEdit, argumentsOf, otherValue } from '../../../service-checks/search/data/arguments.ts'
 import type { Origin } from '../../../service-checks/search/data/masks.ts'
 import type { TrialResult } from '../../../service-checks/search/data/trial.ts'

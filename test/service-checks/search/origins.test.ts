@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { ValueSource } from '../../../checks/operation-results.ts'
+import type { ValueSource } from '../../../service-checks/results/operation-results.ts'
 import { timeOf } from '../../../service-checks/search/data/instants.ts'
 import { Comparer } from '../../../service-checks/search/judge/comparer.ts'
 import { classify, type Twin } from '../../../service-checks/search/learn/classify.ts'

@@ -1,6 +1,6 @@
 /** Judges the recorded trials of all reference services. `cases.slow.test.ts` runs the same services live. */
 import { expect, test } from 'vitest'
-import { reportText } from '../../../reports/findings/text.ts'
+import { reportText } from '../../../service-checks/reports/findings/text.ts'
 import { PLAIN } from '../../../reports/text/style.ts'
 import { offeredIn } from './support/cases.ts'
 import { judgeCase } from './support/recordings.ts'

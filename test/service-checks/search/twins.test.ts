@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { ValueSource } from '../../../checks/operation-results.ts'
+import type { ValueSource } from '../../../service-checks/results/operation-results.ts'
 import { EARLIER_IDS } from '../../../service-checks/search/data/masks.ts'
 import type { TrialResult } from '../../../service-checks/search/data/trial.ts'
 import { align } from '../../../service-checks/search/learn/align.ts'

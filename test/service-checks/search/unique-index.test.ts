@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Cause } from '../../../checks/finding-cause.ts'
+import type { Cause } from '../../../service-checks/results/finding-cause.ts'
 import { suggestIndex, withTestedIndex } from '../../../service-checks/search/explain/unique-index.ts'
 
 function suggest(matches: string[], row: object, body: object, evidence: object = {}) {

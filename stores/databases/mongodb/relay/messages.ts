@@ -1,6 +1,6 @@
 /** Edits messages in place. Decoding and encoding a document would change the order of numeric keys. */
 import { type Document, serialize } from 'bson'
-import type { CauseStep } from '../../../../checks/finding-cause.ts'
+import type { CauseStep } from '../../../../service-checks/results/finding-cause.ts'
 import { batchOf, errorOf, mongodbDecoder, OP_MSG } from '../../../../sim/protocols/mongodb.ts'
 import { countOf, INJECTED_MESSAGE, summaryOfRow } from '../../relaying/requests.ts'
 

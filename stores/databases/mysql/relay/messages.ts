@@ -1,5 +1,5 @@
 /** Reads and writes the packets of a relayed connection. */
-import type { CauseStep } from '../../../../checks/finding-cause.ts'
+import type { CauseStep } from '../../../../service-checks/results/finding-cause.ts'
 import { Decoder, textOf } from '../../../../sim/protocols/decoder.ts'
 import { columnOf, formatMysqlValue, rowOf } from '../../../../sim/protocols/mysql-values.ts'
 import { ERROR, mysqlPacket, type MysqlResponse } from '../../../../sim/protocols/mysql.ts'

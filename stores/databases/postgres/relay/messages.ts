@@ -1,5 +1,5 @@
 /** Writes and reads messages of PostgreSQL's protocol. */
-import type { CauseStep } from '../../../../checks/finding-cause.ts'
+import type { CauseStep } from '../../../../service-checks/results/finding-cause.ts'
 import { textOf } from '../../../../sim/protocols/decoder.ts'
 import {
   formatPostgresValue,

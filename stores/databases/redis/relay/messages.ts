@@ -1,5 +1,5 @@
 /** Reads and writes the commands and replies of a relayed connection. */
-import type { CauseStep } from '../../../../checks/finding-cause.ts'
+import type { CauseStep } from '../../../../service-checks/results/finding-cause.ts'
 import { redisDecoder, type RedisMessage, type RedisValue } from '../../../../sim/protocols/redis.ts'
 import { countOf, INJECTED_MESSAGE } from '../../relaying/requests.ts'
 import { type Frame, Framer } from '../../relaying/wire.ts'

@@ -1,6 +1,6 @@
 import { expect } from 'vitest'
-import type { OperationFinding } from '../../../../checks/operation-results.ts'
-import { offersOf } from '../../../../reports/operations/hints.ts'
+import type { OperationFinding } from '../../../../service-checks/results/operation-results.ts'
+import { offersOf } from '../../../../service-checks/reports/operations/hints.ts'
 
 /** Pastes the options of each finding, and then all `known` entries. Returns the number of findings. */
 export async function expectOffersToWork(findWith: (options: object) => Promise<readonly OperationFinding[]>) {

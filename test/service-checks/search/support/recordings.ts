@@ -2,12 +2,12 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib'
-import type { OperationFinding } from '../../../../checks/operation-results.ts'
+import type { OperationFinding } from '../../../../service-checks/results/operation-results.ts'
 import { planRun } from '../../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../../explore/run/run.ts'
 import type { Scenario } from '../../../../explore/scenario/scenario.ts'
 import { outsidePromises } from '../../../../nodejs/host/microtasks.ts'
-import { type CheckReport, checkReport, failureOfFinding } from '../../../../reports/findings/report.ts'
+import { type CheckReport, checkReport, failureOfFinding } from '../../../../service-checks/reports/findings/report.ts'
 import { judgeConfirmation } from '../../../../service-checks/search/confirm.ts'
 import {
   CAPABILITIES,

@@ -1,5 +1,5 @@
 /** Builds the recorded trials that the judge, the masks and the planner take, without running anything. */
-import type { TrialKind } from '../../../../checks/operation-results.ts'
+import type { TrialKind } from '../../../../service-checks/results/operation-results.ts'
 import { type Excuses, NO_EXCUSES, type Origin } from '../../../../service-checks/search/data/masks.ts'
 import type { Spec } from '../../../../service-checks/search/data/spec.ts'
 import type {
