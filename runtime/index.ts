@@ -16,12 +16,12 @@ export type {
   ReplayOutcome,
   ReplayRecordingOptions,
 } from './recording/replay/replay-recording.ts'
-export { branchRecording, RecordingDiverged } from './recording/branch/branch-recording.ts'
-export type { BranchRecordingOptions, RecordingBranch } from './recording/branch/branch-recording.ts'
-export type { BranchPoint } from './recording/branch/branch-point.ts'
-export type { Casting } from './recording/branch/branch-scenario.ts'
-export type { Cut } from './recording/branch/cut.ts'
-export type { NodeMoment } from './recording/branch/moment.ts'
+export { branchRecording, RecordingDiverged } from '../runner/branch/branch-recording.ts'
+export type { BranchRecordingOptions, RecordingBranch } from '../runner/branch/branch-recording.ts'
+export type { BranchPoint } from '../runner/branch/branch-point.ts'
+export type { Casting } from '../runner/branch/branch-scenario.ts'
+export type { Cut } from '../runner/branch/cut.ts'
+export type { NodeMoment } from '../runner/branch/moment.ts'
 export type { RecordedCode, ReplayedEvent } from './recording/replay/replay-node.ts'
 export type { PeerService, PeerServices, ServiceHost } from './host/services.ts'
 export type { ClusterOptions } from './host/cluster-identity.ts'

@@ -1,5 +1,5 @@
 import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
-import type { ChaosRun } from '../../runtime/chaos/run.ts'
+import type { ChaosRun } from '../../runner/chaos/run.ts'
 
 /** The seed and output paths of one run. */
 export interface PlannedRun {

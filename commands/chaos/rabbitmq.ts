@@ -1,7 +1,7 @@
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { UsageError } from '../../explore/usage-error.ts'
 import { UnavailableError } from '../../runner/terminal/unavailable-error.ts'
-import { checkRabbitMq, type RabbitMqChoice } from '../../runtime/chaos/rabbitmq/borrowed-broker.ts'
+import { checkRabbitMq, type RabbitMqChoice } from '../../runner/chaos/rabbitmq/borrowed-broker.ts'
 
 interface BrokerOptions {
   readonly broker?: string | undefined

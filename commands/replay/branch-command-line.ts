@@ -1,5 +1,5 @@
 import { quoted } from '../../reports/text/quoted.ts'
-import type { RecordingBranch } from '../../runtime/recording/branch/branch-recording.ts'
+import type { RecordingBranch } from '../../runner/branch/branch-recording.ts'
 import type { BranchOptions } from './branch-options.ts'
 
 /** The `petrel replay` arguments that repeat one seed of a branch. A token would not include the recording. */

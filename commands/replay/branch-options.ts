@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander'
 import { parseCount, parseDuration, parseNemesis, parseSeed } from '../../runner/terminal/arguments.ts'
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import type { Millis } from '../../sim/machine/machine.ts'
-import { type BranchPoint, parseBranchPoint } from '../../runtime/recording/branch/branch-point.ts'
+import { type BranchPoint, parseBranchPoint } from '../../runner/branch/branch-point.ts'
 
 /** The options of `petrel replay DIR --branch`. */
 export interface BranchOptions {

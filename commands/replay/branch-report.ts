@@ -8,8 +8,8 @@ import { storyOf } from '../../reports/failure/story.ts'
 import type { Style } from '../../reports/text/style.ts'
 import { sweepSummary } from '../../reports/summary.ts'
 import { count, plural } from '../../reports/text/words.ts'
-import type { RecordingBranch } from '../../runtime/recording/branch/branch-recording.ts'
-import type { NodeMoment } from '../../runtime/recording/branch/moment.ts'
+import type { RecordingBranch } from '../../runner/branch/branch-recording.ts'
+import type { NodeMoment } from '../../runner/branch/moment.ts'
 import { petrelVersion } from '../../runner/project/version.ts'
 
 /** A distinct failure and its representative run. */

@@ -12,11 +12,7 @@ import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { listenForInterruption } from '../../runner/terminal/interruption.ts'
 import { print, printJson, sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
 import { ProgressLine } from '../../runner/terminal/progress.ts'
-import {
-  branchRecording,
-  RecordingDiverged,
-  type RecordingBranch,
-} from '../../runtime/recording/branch/branch-recording.ts'
+import { branchRecording, RecordingDiverged, type RecordingBranch } from '../../runner/branch/branch-recording.ts'
 import { recordedMachines } from './recorded-code.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 import { commandOf } from './branch-command-line.ts'

@@ -1,6 +1,6 @@
 import { UsageError } from '../../explore/usage-error.ts'
 import { loadCatalogue, type Catalogue } from '../../runner/project/catalogue.ts'
-import { isOfChaos, recordedConfig, recordedServer } from '../../runtime/chaos/servers/recorded.ts'
+import { isOfChaos, recordedConfig, recordedServer } from '../../runner/chaos/servers/recorded.ts'
 import { loadUserModule } from '../../runner/project/load-user-code.ts'
 import { loadSystems } from '../../systems/index.ts'
 import type { AnySystem, OpenNodeConfiguration, ServerConfiguration } from '../../systems/cluster/system/system.ts'

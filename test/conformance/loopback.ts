@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { InjectedLinkFaults } from '../../runtime/chaos/servers/injected-link-faults.ts'
+import { InjectedLinkFaults } from '../../runner/chaos/servers/injected-link-faults.ts'
 import { hostMachine, type HostedMachine } from '../../runtime/host/host-machine.ts'
 import { reservePorts } from '../support/ports.ts'
 import type { Address, AnyMachine, NodeId } from '../../sim/machine/machine.ts'

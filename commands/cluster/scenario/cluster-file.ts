@@ -7,7 +7,7 @@ import { writeJson } from '../../../systems/cluster/setup/write-json.ts'
 import type { PlannedOperation, Scenario, Settings, Topology } from '../../../explore/scenario/scenario.ts'
 import { topologyOf } from '../../../explore/scenario/topology.ts'
 import { UsageError } from '../../../explore/usage-error.ts'
-import { TIMEOUT_FACTOR } from '../../../runtime/chaos/system-under-test.ts'
+import { TIMEOUT_FACTOR } from '../../../runner/chaos/system-under-test.ts'
 import { makeFolder } from '../../../runtime/disk/make-folder.ts'
 import { formatAddress } from '../../../runtime/net/addresses/address-text.ts'
 

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { endLeftServers } from '../../../runtime/chaos/servers/left-servers.ts'
+import { endLeftServers } from '../../../runner/chaos/servers/left-servers.ts'
 import { lockFileOf } from '../../../runtime/host/data/data-lock.ts'
 import { makeFolder } from '../../../runtime/disk/make-folder.ts'
 import { temporaryFolder } from '../../../runtime/host/data/temporary-folder.ts'

@@ -1,5 +1,5 @@
 import type { AnyPlainData } from '../../../../sim/machine/machine.ts'
-import type { ChaosRecorder } from '../../../../runtime/chaos/recorder.ts'
+import type { ChaosRecorder } from '../../../../runner/chaos/recorder.ts'
 import type { HttpsClient } from './https-client.ts'
 import type { Uploads } from './uploads.ts'
 

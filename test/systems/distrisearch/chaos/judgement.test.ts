@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Operation } from '../../../../checks/history.ts'
-import { judgeRun } from '../../../../runtime/chaos/judge.ts'
+import { judgeRun } from '../../../../runner/chaos/judge.ts'
 import { overHttps } from '../../../../systems/distrisearch/chaos/scenario.ts'
 import { distriSearch } from '../../../../scenarios/distrisearch.ts'
 import { raftKv } from '../../../../scenarios/raft-kv.ts'
