@@ -21,7 +21,7 @@ describe.each(releasesWith('distrisearch'))('DistriSearch data from %s', { timeo
     const cluster = running(['up', 'distrisearch', '--directory', 'cluster', '--folder', 'watched'], folder)
     await cluster.says(/(?:[^]*?process \d+\n){3}/)
     await expectContents(folder, 'cluster', SEARCH_PORT + 1)
-    await client(folder, `put watched/${WATCHED.path} news/storm.txt --directory cluster`)
+    await client(folder, `put watched/${WATCHED.path} news/storm.txt overwrite=true --directory cluster`)
     expect(await client(folder, 'get uploads/news/storm.txt - --directory cluster')).toBe(WATCHED.text)
     cluster.signal('SIGINT')
     expect(await cluster.closed).toBe(0)

@@ -1,17 +1,33 @@
-import { expect, test } from 'vitest'
+import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { beforeAll, expect, test } from 'vitest'
+import { sharedFolder } from '../support/temp-folder.ts'
 import { type Documents, documentsOf } from './support/documents.ts'
+import { makeRecording } from './support/make-clusters.ts'
 import type { Ended } from './support/petrel.ts'
 import { copyOf, keptJson, present, releasesWithFile } from './support/releases.ts'
 import { missingIn } from './support/shape.ts'
 
+const fresh = sharedFolder()
 const known = new Map<string, Ended>()
+
+// Some fields need a run that still fails, or a recording that still replays. An old one need not do either.
+beforeAll(async () => {
+  await makeRecording(present, fresh)
+  const { stdout } = await present.call(fresh, 'run raft-kv --bug R14 --bail --jobs 1 --json'.split(' '))
+  mkdirSync(join(fresh, 'tokens'))
+  writeFileSync(join(fresh, 'tokens', 'R14.token'), JSON.parse(stdout).failures[0].token)
+}, 240_000)
 
 test.each(releasesWithFile('documents.json'))(
   'commands keep the JSON fields and exit codes of %s',
   { timeout: 600_000 },
   async (release) => {
     const then = keptJson<Documents>(release, 'documents.json')
-    const { exits, fields } = await documentsOf(present, copyOf(release), known)
+    const folder = copyOf(release)
+    rmSync(join(folder, 'recording'), { recursive: true })
+    cpSync(fresh, folder, { recursive: true })
+    const { exits, fields } = await documentsOf(present, folder, known)
     // The outcome of replaying a recording or measuring mutants depends on the code version.
     const isOfCode = ([words]: readonly [string, unknown]): boolean => /^(?:replay recording|mutants)/.test(words)
     const fixed = Object.entries(then.exits).filter((entry) => !isOfCode(entry))
@@ -19,7 +35,8 @@ test.each(releasesWithFile('documents.json'))(
     const missing = Object.entries(then.fields).flatMap(([command, shape]) =>
       missingIn(fields[command] ?? {}, shape).map((finding) => `${command}: ${finding}`),
     )
-    expect(missing).toEqual([])
+    // Only `petrel merge` of the same version reads the runs of a shard.
+    expect(missing.filter((finding) => !/^run: shard\.scenarios\[]\.(?:part|wallMs)/.test(finding))).toEqual([])
   },
 )
 

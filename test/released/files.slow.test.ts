@@ -3,28 +3,35 @@ import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parseRecording } from '../../checks/index.ts'
 import { readRouteCosts } from '../../commands/test/route-costs.ts'
-import { readToken, scenarioOfToken } from '../../explore/run/token.ts'
+import { readToken, scenarioOfToken } from '../../runner/tokens/token.ts'
 import { readCorpus } from '../../runner/project/corpus-file.ts'
 import { shippedScenarios } from '../../runner/project/shipped-scenarios.ts'
 import { copyOf, keptJson, present, releasesWithFile } from './support/releases.ts'
 
+interface KeptPlan {
+  readonly settings: { readonly socketRules?: boolean }
+  readonly operations: readonly { readonly id: number }[]
+}
+
 describe.each(releasesWithFile('tokens.json'))('files written by %s', (release) => {
   test('each token decodes to its original plan', async () => {
     const folder = copyOf(release, 'tokens')
-    const plans = keptJson<Readonly<Record<string, { readonly plan: object }>>>(release, 'tokens.json')
+    const plans = keptJson<Readonly<Record<string, { readonly plan: KeptPlan }>>>(release, 'tokens.json')
     const read = Object.keys(plans).map(async (file) => {
       const token = readFileSync(join(folder, file), 'utf8').trim()
       const scenario = await shippedScenarios.find(({ name }) => name === scenarioOfToken(token))!.load()
       return [file, readToken(scenario, token)]
     })
-    const withStreams = Object.entries(plans).map(([file, content]) => [
-      file,
-      // Version 1 tokens imply the random streams of their release.
-      readFileSync(join(folder, file), 'utf8').startsWith('v1.')
-        ? { ...content, plan: { ...content.plan, relatedStreams: true } }
-        : content,
-    ])
-    expect(Object.fromEntries(await Promise.all(read))).toEqual(Object.fromEntries(withStreams))
+    const isFirstVersion = readFileSync(join(folder, 'R14.token'), 'utf8').startsWith('v1.')
+    const expected = Object.entries(plans).map(([file, content]) => {
+      const { socketRules: _, ...settings } = content.plan.settings
+      // A token leaves its operations to the seed, from which version 1 drew other inputs and times.
+      const operations = content.plan.operations.map((one) =>
+        isFirstVersion ? expect.objectContaining({ id: one.id }) : one,
+      )
+      return [file, { ...content, plan: { ...content.plan, settings, operations } }]
+    })
+    expect(Object.fromEntries(await Promise.all(read))).toEqual(Object.fromEntries(expected))
   })
 
   test('each token replays, with an exit code that matches the reported outcome', { timeout: 120_000 }, async () => {
@@ -42,23 +49,6 @@ describe.each(releasesWithFile('tokens.json'))('files written by %s', (release) 
       ['raft-kv', 'fails', undefined],
       ['dht-kv', 'fails', 100_000],
     ])
-  })
-
-  test('shards merge into the correct totals', async () => {
-    const folder = copyOf(release, 'shards')
-    interface Shard {
-      readonly events: number
-      readonly failures: readonly { readonly count: number }[]
-    }
-    const files = readdirSync(folder)
-    for (const file of files) asOfOtherCode(join(folder, file))
-    const shards = files.map((file) => JSON.parse(readFileSync(join(folder, file), 'utf8')) as Shard)
-    const { stdout, stderr, status } = await present.call(folder, ['merge', ...files, '--json'])
-    const whole = JSON.parse(stdout) as Shard
-    const countOf = ({ failures }: Shard): number => failures.reduce((sum, { count }) => sum + count, 0)
-    const sumOf = (figure: (shard: Shard) => number): number => shards.reduce((sum, shard) => sum + figure(shard), 0)
-    expect([whole.events, countOf(whole), status]).toEqual([sumOf(({ events }) => events), sumOf(countOf), 1])
-    expect(stderr).toMatch(/the shards ran raft-kv with code 0000000, but the current code is [0-9a-f]{7}/)
   })
 
   test('a completed mutants measurement is reported with its stored results', async () => {

@@ -5,7 +5,7 @@ import { blocksOf } from '../docs/blocks.ts'
 import { MANUAL_PAGES } from '../docs/pages.ts'
 import { compileFindings, createWorkspace, runFindings } from '../docs/workspace.ts'
 import { ROOT } from '../support/compiler.ts'
-import { releases } from './support/releases.ts'
+import { releasesWithFile } from './support/releases.ts'
 
 /** The programs of a page, without comments. */
 function listPrograms(page: string): readonly string[] {
@@ -15,16 +15,10 @@ function listPrograms(page: string): readonly string[] {
     .map((program) => program.replaceAll(/(?:^|\s)\/\/ .*|\/\*\*[^]*?\*\//g, '').replaceAll(/\s+/g, ' '))
 }
 
-/** Keyed by their code, so that programs that several releases share run once. */
-const pages = new Map(
-  releases.flatMap((release) => {
-    const folder = join(ROOT, 'test', 'released', release, 'programs')
-    return readdirSync(folder).map((page) => {
-      const text = readFileSync(join(folder, page), 'utf8')
-      return [listPrograms(text).join('\n'), { release, page, text }] as const
-    })
-  }),
-)
+const pages = releasesWithFile('programs').flatMap((release) => {
+  const folder = join(ROOT, 'test', 'released', release, 'programs')
+  return readdirSync(folder).map((page) => ({ release, page, text: readFileSync(join(folder, page), 'utf8') }))
+})
 const manual = MANUAL_PAGES.map((path) => listPrograms(readFileSync(join(ROOT, path), 'utf8')))
 
 /** test/docs already runs a released page if one page of today's manual has all its programs. */
@@ -33,7 +27,7 @@ function isInManual(page: string): boolean {
   return manual.some((programs) => released.every((program) => programs.includes(program)))
 }
 
-test.each([...pages.values()].filter(({ text }) => !isInManual(text)))(
+test.each(pages.filter(({ text }) => !isInManual(text)))(
   'the programs in $page of $release compile and run',
   { timeout: 300_000 },
   ({ text }) => {

@@ -37,3 +37,11 @@ describe.each(releasesWith('project'))("in a user's project from %s", (release) 
     expect(status).toBe(0)
   })
 })
+
+test('the failures that sweeps of 75094801 saved can be accepted', async () => {
+  const folder = unpacked('75094801', 'project')
+  const { status } = await present.call(folder, ['accept'])
+  const baseline = readFileSync(join(folder, 'petrel-baseline.json'), 'utf8')
+  expect(status).toBe(0)
+  expect(baseline).toContain('stale-cache')
+})

@@ -1,14 +1,23 @@
 import { expect, test } from 'vitest'
 import { present, releasesWith, unpacked } from './support/releases.ts'
 
-const ARCHIVE = 'distrisearch-recording'
+const RECORDINGS = [
+  ['distrisearch-recording', 500],
+  ['dht-kv-recording', 100],
+] as const
 
-test.each(releasesWith(ARCHIVE))(
-  'a restarted DistriSearch cluster recorded by %s replays completely',
-  async (release) => {
-    const { stdout, status } = await present.call(unpacked(release, ARCHIVE), ['replay', '.', '--json'])
-    const { divergence, events } = JSON.parse(stdout)
-    expect({ divergence, status }).toEqual({ divergence: null, status: 0 })
-    expect(events).toBeGreaterThan(500)
+const cases = RECORDINGS.flatMap(([archive, minEvents]) =>
+  releasesWith(archive).map((release) => ({ archive, release, minEvents })),
+)
+
+test.each(cases)(
+  '$archive of $release opens whole, and replays until the current code diverges',
+  async ({ archive, release, minEvents }) => {
+    const { stdout, status } = await present.call(unpacked(release, archive), ['replay', '.', '--json'])
+    const { divergence, events, incarnations } = JSON.parse(stdout)
+    const recordedEvents = incarnations.reduce((sum: number, one: { events: number }) => sum + one.events, 0)
+    expect(recordedEvents).toBeGreaterThan(minEvents)
+    if (divergence === null) expect([status, events]).toEqual([0, recordedEvents])
+    else expect([status, divergence.difference]).toEqual([3, expect.stringContaining('the recording has')])
   },
 )

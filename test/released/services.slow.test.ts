@@ -40,6 +40,8 @@ describe.each(releasesWith('services'))('script tests from %s', { timeout: TIMEO
 
   test('reproduce a token on the command line', () => {
     const report = node('node_modules/petrel/dist/cli.js replay tokens/http-two-faults.token --json', 1)
-    expect(JSON.parse(report)).toMatchObject({ outcome: 'reproduced' })
+    const { outcome, faults } = JSON.parse(report)
+    expect(outcome).toBe('reproduced')
+    expect(faults).not.toEqual({})
   })
 })

@@ -52,8 +52,8 @@ export const COMMANDS: readonly string[] = [
   'node raft-kv n9 --directory made/raft-kv',
 ]
 
-/** These read no fixture, so they give the same result for every release. */
-const INDEPENDENT = /^(?:list|run|mutants|bench) /
+/** These read no fixture, or only the token and the recording, which the test makes once for all releases. */
+const INDEPENDENT = /^(?:list|run|mutants|bench|shrink|replay|explore|diff) /
 /** These host a node, which needs a process of its own. */
 const HOSTING = /^(?:node|client) /
 
@@ -61,6 +61,12 @@ const HOSTING = /^(?:node|client) /
 export async function documentsOf(build: Build, folder: string, known = new Map<string, Ended>()): Promise<Documents> {
   const made = join(folder, 'made')
   mkdirSync(made)
+  // Only the build that has written a shard can merge it.
+  mkdirSync(join(folder, 'shards'))
+  for (const index of [1, 2, 3]) {
+    const sweep = `run raft-kv --bug R14 --runs 30 --no-shrink --jobs 1 --shard ${index}/3`
+    await build.call(folder, `${sweep} --json --output-file shards/${index}.json`.split(' '))
+  }
   const documents = new Map<string, unknown[]>()
   const exits: Record<string, number | null> = {}
   for (const words of COMMANDS) {
@@ -74,6 +80,7 @@ export async function documentsOf(build: Build, folder: string, known = new Map<
     exits[words] = status
   }
   rmSync(made, { recursive: true })
+  rmSync(join(folder, 'shards'), { recursive: true })
   return {
     exits,
     fields: Object.fromEntries([...documents].map(([command, all]) => [command, shapeOf(...all)])),

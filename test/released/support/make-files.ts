@@ -1,7 +1,7 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { basename, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type * as tokens from '../../../explore/run/token.ts'
+import type * as tokens from '../../../runner/tokens/token.ts'
 import type * as shipped from '../../../runner/project/shipped-scenarios.ts'
 import { blocksOf } from '../../docs/blocks.ts'
 import { FURTHER_PAGES } from '../../docs/pages.ts'
@@ -30,7 +30,7 @@ export function makeTokens(build: Build, folder: string): void {
 /** What each token says, as the build reads it: by the token's file. */
 export async function readTokens(build: Build, folder: string): Promise<Readonly<Record<string, unknown>>> {
   const load = (path: string): Promise<unknown> => import(pathToFileURL(join(build.root, 'dist', path)).href)
-  const { readToken, scenarioOfToken } = (await load('explore/run/token.js')) as typeof tokens
+  const { readToken, scenarioOfToken } = (await load('runner/tokens/token.js')) as typeof tokens
   const { shippedScenarios } = (await load('runner/project/shipped-scenarios.js')) as typeof shipped
   const files = readdirSync(join(folder, 'tokens')).filter((name) => name.endsWith('.token'))
   const said = files.sort().map(async (file) => {
@@ -42,22 +42,12 @@ export async function readTokens(build: Build, folder: string): Promise<Readonly
 }
 
 export function makeSweeps(build: Build, folder: string): void {
-  mkdirSync(join(folder, 'shards'))
-  const shard = (of: number): readonly string[] => [
-    '--shard',
-    `${of}/3`,
-    '--json',
-    '--output-file',
-    `shards/${of}.json`,
-  ]
-  const sweep = ['run', 'raft-kv', '--bug', 'R14', '--runs', '30', '--no-shrink', '--jobs', '1']
-  for (const index of [1, 2, 3]) build.run(folder, [...sweep, ...shard(index)])
   const add = (token: string, ...more: readonly string[]): void => {
     const { status, stderr } = build.run(folder, ['corpus', 'add', token, '--file', 'corpus.jsonl', ...more])
     if (status !== 0) throw new Error(stderr)
   }
   add('tokens/R14.token', '--why', 'half of the servers are taken for a majority')
-  add('tokens/D06.token', '--most-events', '100000')
+  add('tokens/D06.token', '--max-events', '100000')
   const measure = ['mutants', '--bugs', 'R14,R19', '--searches', '3', '--budget', '100', '--no-baseline']
   build.run(folder, [...measure, '--jobs', '1', '--state', 'mutants.jsonl'])
 }
@@ -89,19 +79,9 @@ export function makePrograms(build: Build, folder: string): void {
     const texts = blocks.map(
       ({ language, options, code }) => `\`\`\`${[language, ...options].join(' ')}\n${code}\`\`\`\n`,
     )
-    // Most pages outside the manual are named README.md, so their folders tell them apart.
-    const name = furtherPages.includes(page) ? page.replaceAll('/', '-') : basename(page)
+    // Folders tell apart the pages that share a name, as most of those outside the manual do.
+    const needsFolder = furtherPages.includes(page) || existsSync(join(folder, 'programs', basename(page)))
+    const name = needsFolder ? page.replaceAll('/', '-') : basename(page)
     if (texts.length > 0) writeFileSync(join(folder, 'programs', name), texts.join('\n'))
   }
-}
-
-/** Removes the pages of programs that another release already has. */
-export function removeKeptPrograms(folder: string): void {
-  const listPages = (release: string): string[] => {
-    const programs = join(dirname(folder), release, 'programs')
-    return existsSync(programs) ? readdirSync(programs).map((page) => join(programs, page)) : []
-  }
-  const others = readdirSync(dirname(folder)).filter((name) => name !== basename(folder))
-  const kept = new Set(others.flatMap(listPages).map((page) => readFileSync(page, 'utf8')))
-  for (const page of listPages(basename(folder))) if (kept.has(readFileSync(page, 'utf8'))) rmSync(page)
 }

@@ -26,7 +26,7 @@ export function makeProject(build: Build, release: string): void {
   }
   mustRun(build, folder, 'replay tokens/register.token --save tokens/register.saved.json', { exits: 1 })
   mustRun(build, folder, 'corpus add tokens/store.token')
-  const lesson = blocksOf(readFileSync(join(release, 'programs', 'learning.md'), 'utf8')).find(({ code }) =>
+  const lesson = blocksOf(readFileSync(join(release, 'programs', 'teaching.md'), 'utf8')).find(({ code }) =>
     code.includes('export default lesson'),
   )
   writeFileSync(join(folder, 'lesson.ts'), lesson!.code)

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ReportedFinding } from '../../../service-checks/results/operation-results.ts'
-import type { SimulationSummary } from '../../../explore/coverage.ts'
+import type { SimulationSummary } from '../../../service-checks/results/simulation-summary.ts'
 import { spawnSync } from '../../support/child-process.ts'
 
 /** One call of `checkOperations` or `simulation`, as `run.ts` in operations.md takes it. */

@@ -1,4 +1,13 @@
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { strFromU8, unzipSync } from 'fflate'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
@@ -66,7 +75,14 @@ export function releasesWithFile(file: string): readonly string[] {
 export function unpacked(release: string, name: string): string {
   const folder = realpathSync(temporaryFolder())
   unpack(archiveOf(release, name), folder)
+  if (name === 'project') openRequests(join(folder, 'simulation', 'register.ts'))
   return folder
+}
+
+/** Takes the upgrade step for the socket rules. Until 0.4, `petrel init` wrote a request that sockets refuse. */
+function openRequests(path: string): void {
+  const closed = "ask: { transport: 'datagram', identity"
+  writeFileSync(path, readFileSync(path, 'utf8').replace(closed, "ask: { transport: 'datagram', open: true, identity"))
 }
 
 /** Like `unpacked`, for a project that imports the current build and `pg`. */
