@@ -7,7 +7,6 @@ import type { SimulatedLimits } from '../sockets/deployment.ts'
 import { reconnectDelayMs } from '../sockets/reconnection.ts'
 
 const HANDSHAKE_US = linkLimits.handshakeMs * 1000
-const [BACKOFF_FIRST_US, BACKOFF_MAX_US] = linkLimits.backoffMs.map((ms) => ms * 1000) as [number, number]
 
 /** The parts of the world that connection attempts use. */
 export interface AttemptHost {
@@ -42,11 +41,7 @@ export class Attempts {
   }
 
   private backoffUs(failures: number, drawn: number): number {
-    const { areEnforced, limits } = this.host.sockets
-    if (areEnforced) return Math.round(1000 * reconnectDelayMs(limits.backoffMs, failures, drawn * UNIT))
-    // Tokens before version 7 were recorded with these longer delays.
-    const backoffUs = Math.min(BACKOFF_MAX_US, BACKOFF_FIRST_US * (1 << Math.min(10, failures)))
-    return backoffUs + ((drawn % (backoffUs + 1)) >> 1)
+    return Math.round(1000 * reconnectDelayMs(this.host.sockets.limits.backoffMs, failures, drawn * UNIT))
   }
 
   /** Handles a `probe` event: completes the attempt or, if it is blocked, waits until the handshake times out. */

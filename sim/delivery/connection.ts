@@ -4,6 +4,7 @@ import type { Interface, KeepAliveProbes, KernelEvent } from '../machine/kernel.
 import type { Endpoint } from '../network/endpoint.ts'
 import type { MessageFate } from './forks.ts'
 import type { ConnectionLoss } from '../events/trace.ts'
+import { concatBytes } from '../encoding/bytes.ts'
 
 /** The parts of the world that TCP connections use. */
 export interface ConnectionHost {
@@ -171,13 +172,6 @@ export function chooseReadSize(flow: Flow, nowUs: number, choices: Choices): num
   return cut >= 1 ? Math.min(Math.floor(cut), READ_BYTES) : READ_BYTES
 }
 
-/** The read size for version 2 replay tokens, whose runs split a write only between full packets. */
-export function legacyReadSize({ bytes }: Segment, drawn: number): number {
-  if (bytes.length <= PACKET_BYTES || drawn % 4 !== 0) return READ_BYTES
-  const packets = Math.ceil(bytes.length / PACKET_BYTES)
-  return Math.min(READ_BYTES, PACKET_BYTES * (1 + ((drawn >>> 2) % (packets - 1))))
-}
-
 /** Drops the part of a blocked write that did not fit the kernel's buffer, which is lost when the process dies. */
 export function dropUnbuffered(flow: Flow): void {
   const last = flow.segments.at(-1)
@@ -206,17 +200,7 @@ export function read(
     if (part.length === last.bytes.length) flow.segments.shift()
     else last.bytes = last.bytes.subarray(part.length)
   }
-  return { bytes: parts.length === 1 ? parts[0]! : joined(parts), last }
-}
-
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0))
-  let at = 0
-  for (const part of parts) {
-    whole.set(part, at)
-    at += part.length
-  }
-  return whole
+  return { bytes: concatBytes(parts), last }
 }
 
 /** Drops the end of the unread data. Of more than one byte, some stays and some goes, whatever the share. */

@@ -8,7 +8,6 @@ import {
   type Flow,
   type KeepAlive,
   keepShare,
-  legacyReadSize,
   MOST_UNREAD_BYTES,
   newFlow,
   read,
@@ -238,10 +237,7 @@ export class Connections {
     const { from, to } = flow
     const [first] = flow.segments
     if (first!.kind === 'data') {
-      const choices = this.host.choicesOf(to.node)
-      const maxBytes = choices.isLegacy
-        ? legacyReadSize(first!, draw(mix(this.network.seed, flow.key), flow.count))
-        : chooseReadSize(flow, this.host.nowUs, choices)
+      const maxBytes = chooseReadSize(flow, this.host.nowUs, this.host.choicesOf(to.node))
       const { bytes, last } = read(flow, this.host.nowUs, maxBytes)
       this.makeRoom(flow, last.cause)
       this.host.director?.received(flow, bytes)

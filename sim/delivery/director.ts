@@ -20,6 +20,8 @@ export interface Director {
   readonly randomMaskOf?: ((node: Endpoint) => number) | undefined
   /** Replaces what a process writes to a connection. Returns undefined to keep the bytes back for a later write. */
   readonly rewrite?: ((flow: Flow, bytes: Uint8Array) => Uint8Array | undefined) | undefined
+  /** Takes the secrets out of a name that a replay token may store. */
+  maskName?(name: string): string
   sent(flow: Flow, segment: Segment): void
   /** Called before a flow's next segment is delivered. Returns false if a fault has delayed or removed the segment. */
   admits(flow: Flow): boolean

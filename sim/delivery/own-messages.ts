@@ -3,13 +3,14 @@ import type { Tagged } from '../machine/machine.ts'
 import type { SimulatedNode } from '../node/node.ts'
 import { BURST_EVENTS } from '../sockets/burst.ts'
 import type { DeliveryHost } from './delivery-host.ts'
+import type { Parcel } from './parcel.ts'
 
 /** The time that a burst of events takes, so that a node which keeps sending to itself does not stop the clock. */
 const BURST_US = 1_000
 
 /**
- * The datagrams and stream messages that a node sends to itself under the socket rules. A real node queues them in
- * order and by reference, so no fault, encoding or size limit applies.
+ * The datagrams and stream messages that a node sends to itself. A real node queues them in
+ * order, so no fault or size limit applies.
  */
 export class OwnMessages {
   private readonly host: DeliveryHost
@@ -22,7 +23,7 @@ export class OwnMessages {
     this.host = host
   }
 
-  send({ index, incarnation }: SimulatedNode, message: Tagged, number: number, cause: number): void {
+  send({ index, incarnation }: SimulatedNode, message: Tagged | Parcel, number: number, cause: number): void {
     const { nowUs, eventsNow, queue } = this.host
     const atUs = Math.max(this.lastArrivalUs[index] ?? 0, nowUs + (eventsNow < BURST_EVENTS ? 0 : BURST_US))
     this.lastArrivalUs[index] = atUs

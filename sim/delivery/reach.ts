@@ -1,5 +1,5 @@
 import type { Address, NodeId } from '../machine/machine.ts'
-import type { SimulatedNode } from '../node/node.ts'
+import type { NodeSpec, SimulatedNode } from '../node/node.ts'
 import { type Carrier, isFromPlace } from '../sockets/acceptance.ts'
 import { Acquaintances } from '../sockets/acquaintances.ts'
 import type { Deployment } from '../sockets/deployment.ts'
@@ -13,7 +13,6 @@ interface ReachHost {
 
 /** Who knows whom, and where, as the address books of real nodes would have it. */
 export class Reach {
-  clientsArePeers: boolean
   private readonly host: ReachHost
   private readonly deployment: Deployment
   private readonly maxOutsiders: number
@@ -23,7 +22,6 @@ export class Reach {
   constructor(host: ReachHost, deployment: Deployment, maxOutsiders: number) {
     this.host = host
     this.deployment = deployment
-    this.clientsArePeers = deployment.clientsArePeers === true
     this.maxOutsiders = maxOutsiders
   }
 
@@ -36,14 +34,13 @@ export class Reach {
     this.learnedBy(node).introduce(peer, address ?? derived)
   }
 
-  /** Makes another node a peer at its right address. */
-  introduceRightly(node: SimulatedNode, peer: NodeId): void {
-    this.learnedBy(node).introduce(peer, 'right')
-  }
-
   /** Call when a node accepts a datagram from an outsider. */
   learn(node: SimulatedNode, outsider: SimulatedNode): void {
     this.learnedBy(node).learn(outsider.id, 'right')
+  }
+
+  hasIntroduced(node: SimulatedNode, other: SimulatedNode): boolean {
+    return this.learned[node.index]?.placeOfPeer(other.id) !== undefined
   }
 
   isPeer(node: SimulatedNode, other: SimulatedNode): boolean {
@@ -74,16 +71,20 @@ export class Reach {
     return introduced ?? (this.isConfigured(node, other) ? 'right' : undefined)
   }
 
-  /** Whether `other` is in the node's `peers` option. That defaults to all but the clients, as under `petrel up`. */
   private isConfigured(node: SimulatedNode, other: SimulatedNode): boolean {
     // Saved state does not say whom a process had introduced or heard from.
     if (node === other || node.spec.past !== undefined || other.spec.past !== undefined) return true
-    return node.spec.peers?.includes(other.id) ?? (other.role !== 'client' || this.clientsArePeers)
+    return isConfiguredPeer(node.spec, other.spec, this.deployment)
   }
 
   private learnedBy(node: SimulatedNode): Acquaintances<Place> {
     return (this.learned[node.index] ??= new Acquaintances(this.maxOutsiders))
   }
+}
+
+/** Whether `other` is in the node's `peers` option. That defaults to all but the clients, as under `petrel up`. */
+export function isConfiguredPeer({ peers }: NodeSpec, other: NodeSpec, { clientsArePeers }: Deployment): boolean {
+  return peers?.includes(other.id) ?? (other.role !== 'client' || clientsArePeers === true)
 }
 
 /** A node without a declared address is wherever it is said to be. */

@@ -17,6 +17,8 @@ export type RuleVerdict = 'pass' | 'drop' | 'hold' | { readonly delayMs: Millis 
 
 /** User-defined message rules, and the messages that they are holding. */
 export class Rules {
+  /** Set by a director that orders every message. No network carries a node's messages to itself, so other rules miss them. */
+  seeOwnMessages = false
   private readonly rules: ((packet: Packet) => RuleVerdict)[] = []
   private held: { readonly packet: Packet; readonly letGo: () => void }[] = []
 

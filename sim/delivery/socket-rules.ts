@@ -1,3 +1,4 @@
+import type { EventQueue } from '../events/event-queue.ts'
 import type { Address, NodeId, Tagged } from '../machine/machine.ts'
 import type { Protocol } from '../machine/protocol.ts'
 import { linkLimits } from '../network/link-limits.ts'
@@ -9,12 +10,20 @@ import { describeBadName, maxDatagramPayloadBytes } from '../sockets/sizes.ts'
 import { UsageError } from '../validation/usage-error.ts'
 import { examineDecodedCopy } from './decoded-copy.ts'
 import { Reach } from './reach.ts'
-import { Refusals, type SocketRule } from './refusals.ts'
+import { describeRefusal, type Refusal, SOCKETS_PROPERTY, type SocketRule } from './refusals.ts'
+
+/** The time in which news of a node must reach the nodes that it sends to. Gossip takes a few rounds. */
+const INTRODUCTION_GRACE_US = 5_000_000
 
 /** The parts of the world that the socket rules use. */
 export interface SocketHost {
   readonly nodes: readonly SimulatedNode[]
+  readonly nowUs: number
+  readonly queue: EventQueue
+  /** Whether the run is still one without faults. */
+  readonly isUndisturbed: boolean
   find(id: NodeId): SimulatedNode | undefined
+  finding(property: string, summary: string, node: SimulatedNode): void
 }
 
 export interface SocketOptions {
@@ -27,14 +36,17 @@ export interface SocketOptions {
 export type ArrivalRule = Extract<SocketRule, 'not open' | 'wrong address'>
 
 /**
- * Applies the rules of `sim/sockets` to simulated nodes. Every broken rule is recorded. If the rules are enforced, the
- * message also meets the fate that it would have on sockets.
+ * Applies the rules of `sim/sockets` to simulated nodes, so that a message meets the fate that it would have on sockets.
+ * A correct protocol can have a message refused after a fault, but a refusal before any fault fails the run.
  */
 export class SocketRules {
-  readonly refusals: Refusals = new Refusals(this)
+  /** The first refusal for each rule and type of message. */
+  readonly refusals: Refusal[] = []
   readonly reach: Reach
+  /** False if refused messages are delivered. */
   readonly areEnforced: boolean
   readonly limits: SimulatedLimits
+  private readonly reported = new Set<string>()
   private readonly host: SocketHost
   private readonly protocol: Protocol
   private readonly hasTls: boolean
@@ -45,7 +57,7 @@ export class SocketRules {
     this.host = host
     this.protocol = protocol
     this.isCatchAll = '*' in protocol
-    this.areEnforced = socketRules === true && !this.isCatchAll
+    this.areEnforced = socketRules !== false && !this.isCatchAll
     this.hasTls = deployment.tls === true
     this.limits = deployment.limits === undefined ? linkLimits : { ...linkLimits, ...deployment.limits }
     this.reach = new Reach(host, deployment, this.limits.outsiders)
@@ -60,12 +72,10 @@ export class SocketRules {
     return carrierOf(transport as Carrier, this.hasTls)
   }
 
-  /** Call before a node's first start. */
+  /** Call once a node has its machine, which shows whether the runtime would host it. */
   checkName(node: SimulatedNode): void {
-    const problem = this.isCatchAll ? undefined : describeBadName(node.id)
-    if (problem === undefined) return
-    if (this.areEnforced) throw new UsageError('bad-scenario', `${problem}.`)
-    this.refusals.record('node name', node, node.id, '', problem)
+    const problem = this.areEnforced && this.isHosted(node) ? describeBadName(node.id) : undefined
+    if (problem !== undefined) throw new UsageError('bad-scenario', `${problem}.`)
   }
 
   introduce(node: SimulatedNode, peer: NodeId, address: Address | undefined): void {
@@ -77,9 +87,9 @@ export class SocketRules {
 
   /** Call within the sender's handler, where a real node throws. */
   checkDeclared(node: SimulatedNode, to: NodeId, type: string): void {
-    if (Object.hasOwn(node.protocol ?? this.protocol, type) || !this.isHosted(node)) return
-    this.refusals.record('undeclared', node, to, type)
-    if (this.areEnforced) throw undeclaredError(type)
+    if (Object.hasOwn(node.protocol ?? this.protocol, type) || !this.areEnforced || !this.isHosted(node)) return
+    this.list({ rule: 'undeclared', type, from: node.id, to })
+    throw undeclaredError(type)
   }
 
   /** Records what encoding and the receiver's schema would do to a message. */
@@ -87,7 +97,8 @@ export class SocketRules {
     const protocol = (to.upgraded ? to.spec.upgradedProtocol : to.spec.protocol) ?? this.protocol
     const { bytes, problem } = examineDecodedCopy(message, protocol)
     if (problem !== undefined) this.record(problem.rule, from, to, type.name, problem.detail)
-    if (bytes > this.maxBytes(from, type)) this.record('too large', from, to, type.name, this.carrierOf(type))
+    if (from !== to && bytes > this.maxBytes(from, type))
+      this.record('too large', from, to, type.name, this.carrierOf(type))
   }
 
   /** The size of the largest encoded message of this type that a node can send. */
@@ -125,7 +136,33 @@ export class SocketRules {
   }
 
   record(rule: SocketRule, from: SimulatedNode, to: SimulatedNode, type: string, detail?: string): void {
-    if (this.isHosted(from)) this.refusals.record(rule, from, to.id, type, detail)
+    if (!this.areEnforced || !this.isHosted(from)) return
+    const refusal = { rule, type, from: from.id, to: to.id, detail }
+    this.list(refusal)
+    // An unchecked address refuses no message.
+    if (rule === 'unchecked address' || !this.host.isUndisturbed) return
+    // Nodes that introduce each other do so at different times, so the first message can be merely early.
+    if (rule === 'not open' && this.reach.hasIntroduced(from, to))
+      this.host.queue.pushIntroductionDue(this.host.nowUs + INTRODUCTION_GRACE_US, refusal)
+    else this.fail(refusal)
+  }
+
+  /** Call when the receiver of an early message has had time to introduce its sender. */
+  checkIntroduced(refusal: Refusal): void {
+    const isIntroduced = this.reach.isPeer(this.host.find(refusal.to)!, this.host.find(refusal.from)!)
+    if (!isIntroduced && this.host.isUndisturbed) this.fail(refusal)
+  }
+
+  private fail(refusal: Refusal): void {
+    const summary = describeRefusal(refusal)
+    if (this.reported.has(summary)) return
+    this.reported.add(summary)
+    this.host.finding(SOCKETS_PROPERTY, summary, this.host.find(refusal.from)!)
+  }
+
+  private list(refusal: Refusal): void {
+    if (!this.refusals.some(({ rule, type }) => rule === refusal.rule && type === refusal.type))
+      this.refusals.push(refusal)
   }
 
   private findArrivalRule(

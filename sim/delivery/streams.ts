@@ -88,9 +88,7 @@ export class Streams {
     const end = endOf(line, from)
     this.ensureConnecting(line, end)
     if (end.status === 'up') this.cut(line, from)
-    else if (end.status !== 'connecting') return
-    else if (this.host.sockets.areEnforced) this.abandon(line, end)
-    else this.attemptFailed(line)
+    else if (end.status === 'connecting') this.abandon(line, end)
   }
 
   /**
@@ -207,7 +205,7 @@ export class Streams {
     const end = endOf(pipe.line, pipe.to)
     end.heard = undefined
     // An outsider that has been introduced since the break is dialled after all.
-    if (end.status === 'new' && this.host.sockets.areEnforced && this.host.isPeer(end.node.index, end.peer.index)) {
+    if (end.status === 'new' && this.host.isPeer(end.node.index, end.peer.index)) {
       end.status = 'down'
       this.tryAgain(pipe.line, Math.max(1, pipe.line.failures))
     }
@@ -348,7 +346,6 @@ export class Streams {
 
   /** The failures with which reconnecting starts after the current connection has broken. */
   private countFailuresAtBreak(line: Line): number {
-    if (!this.host.sockets.areEnforced) return 1
     const { shortConnections = 0, upSinceUs = 0 } = line
     line.shortConnections = countBreaks(shortConnections, (this.host.nowUs - upSinceUs) / 1000)
     return line.shortConnections
@@ -401,8 +398,7 @@ export class Streams {
       const end = endOf(line, node)
       this.lose(end)
       Object.assign(end, { status: 'new', heard: undefined, owesDown: false })
-      const startsAgain = wasUp && this.host.sockets.areEnforced
-      this.tryAgain(line, startsAgain ? this.countFailuresAtBreak(line) : Math.max(1, line.failures))
+      this.tryAgain(line, wasUp ? this.countFailuresAtBreak(line) : Math.max(1, line.failures))
     }
   }
 

@@ -24,6 +24,7 @@ export const EventKind = {
   fileSynced: 15,
   signal: 16,
   graceOver: 17,
+  introductionDue: 18,
 } as const
 
 /** The node index of events that belong to no node. */
@@ -128,6 +129,10 @@ export class EventQueue {
   /** Schedules the end of a fault. */
   pushHeal(atUs: number, fault: Fault): void {
     this.push(atUs, EventKind.heal, NOWHERE, 0, 0, 0, 0, fault)
+  }
+
+  pushIntroductionDue(atUs: number, refusal: unknown): void {
+    this.push(atUs, EventKind.introductionDue, NOWHERE, 0, 0, 0, 0, refusal)
   }
 
   pushCalm(atUs: number): void {

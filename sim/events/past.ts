@@ -36,9 +36,6 @@ export type PastOutput =
   | { readonly kind: 'sync' }
   | { readonly kind: 'exit'; readonly reason: string }
 
-/** @deprecated Use {@link PastOutput}. */
-export type PastSaying = PastOutput
-
 /** An operation from before the simulation started. */
 export interface PastOperation {
   readonly input: PlainData

@@ -15,9 +15,8 @@ export type ChoiceType = (typeof CHOICE_TYPES)[number]
  * Where choices come from.
  * - `seeded`: they are drawn from the seed.
  * - `fixed`: everything happens in the usual order, except for the `choice` entries among the faults.
- * - `legacy`: programs run with the timing and the disk that tokens of version 2 were recorded with.
  */
-export type Scheduling = 'seeded' | 'fixed' | 'legacy'
+export type Scheduling = 'seeded' | 'fixed'
 
 /**
  * Draws the value of a choice. `random()` and `ofRun` are in [0, 1). `ofRun` is the same for all choices of one type in
@@ -27,7 +26,6 @@ export type DrawChoice = (random: () => number, ofRun: number) => number
 
 /** Makes one node's nondeterministic choices, such as the order in which asynchronous calls complete. */
 export interface Choices {
-  readonly isLegacy: boolean
   /** Returns 0 for the usual behaviour. `operation` identifies the choice in tokens and names it in reports. */
   choose(type: ChoiceType, operation: string, draw: DrawChoice): number
   /** Records that an operation takes effect now, so that reports can say what a delayed operation raced with. */

@@ -220,6 +220,6 @@ export function partDisk(disk: Disk, prefix: string): Disk {
     remove: (path) => disk.remove(prefix + path),
     list: (more = '') => disk.list(prefix + more).map((path) => path.slice(prefix.length)),
     sync: () => disk.sync(),
-    ...(disk.durableLength === undefined ? {} : { durableLength: (path) => disk.durableLength!(prefix + path) }),
+    durableLength: (path) => disk.durableLength(prefix + path),
   }
 }

@@ -105,14 +105,15 @@ export interface Disk {
   list(prefix?: string): readonly string[]
   /**
    * A barrier: later messages and disk operations wait until all earlier writes are durable. Timers and notes do not
-   * wait. A failed sync stops the node.
+   * wait. A failed sync stops the node. As on Linux, the data that it covered can still be read after the restart, but
+   * it becomes durable only if it is written again.
    */
   sync(): void
   /**
-   * The number of bytes that completed syncs have made durable. Present only on disks that can persist appends out of
-   * order, and absent in simulation.
+   * The most bytes of a file that are certain to be durable before a write that is made now. It is `Infinity` on a disk
+   * that begins no write before the earlier syncs have completed, as in simulation.
    */
-  durableLength?(path: string): number
+  durableLength(path: string): number
 }
 
 export type DiskErrorCode = 'ENOSPC' | 'EIO' | 'ENOENT'

@@ -7,3 +7,8 @@ export function extended<Base extends object, const More extends object>(base: B
 }
 
 type Extended<Base, More> = Base extends unknown ? Omit<Base, keyof More> & More : never
+
+/** Whether a value is an object with named fields, as opposed to an array, a map, a set or bytes. */
+export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !(Symbol.iterator in value) && !ArrayBuffer.isView(value)
+}

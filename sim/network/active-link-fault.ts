@@ -4,7 +4,18 @@ import type { Endpoint } from './endpoint.ts'
 /** The link faults that are evaluated for each message. Partitions instead close the whole link. */
 export type DrawnLinkFault = Extract<
   Fault,
-  { readonly kind: 'loss' | 'duplication' | 'delay' | 'reordering' | 'clog' | 'slow-link' | 'bandwidth' | 'corruption' }
+  {
+    readonly kind:
+      | 'loss'
+      | 'duplication'
+      | 'delay'
+      | 'reordering'
+      | 'clog'
+      | 'slow-link'
+      | 'bandwidth'
+      | 'fragment-loss'
+      | 'corruption'
+  }
 >
 
 /**
@@ -29,6 +40,7 @@ export interface ActiveLinkFault {
   readonly withinMs: number
   readonly factor: number
   readonly bytesPerSecond: number
+  readonly aboveBytes: number
 }
 
 const NO_DELAY: Delay = { shape: 'constant', ms: 0 }
@@ -49,6 +61,7 @@ export function toActiveFault(fault: DrawnLinkFault): ActiveLinkFault {
     withinMs: kind === 'reordering' ? fault.withinMs : 0,
     factor: kind === 'slow-link' ? fault.factor : 1,
     bytesPerSecond: kind === 'bandwidth' ? fault.bytesPerSecond : Infinity,
+    aboveBytes: kind === 'fragment-loss' ? fault.aboveBytes : Infinity,
   }
 }
 

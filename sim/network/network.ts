@@ -9,6 +9,7 @@ import type { Tagged } from '../machine/machine.ts'
 import { MessageEffects } from '../faults/message-effects.ts'
 import type { MessageType, Protocol } from '../machine/protocol.ts'
 import { draw, mix, UNIT, within } from '../random/mix.ts'
+import { maxDatagramPayloadBytes } from '../sockets/sizes.ts'
 import { NarrowLinks } from './narrow-links.ts'
 import { Occurrences } from './occurrences.ts'
 import { delayUs } from '../faults/delay.ts'
@@ -180,6 +181,12 @@ export class Network {
           this.lost = true
           this.lostBy = active.fault
           this.record('loss', 'lost-message', 0, nowUs)
+          break
+        case 'fragment-loss':
+          if (this.lost || !type.sizes.exceeds(message, maxDatagramPayloadBytes(from.id, active.aboveBytes))) break
+          this.lost = true
+          this.lostBy = active.fault
+          this.record('fragment-loss', 'lost-message', 0, nowUs)
           break
         case 'duplication':
           if (!hit || this.lost || this.copyAtUs >= 0) break

@@ -176,6 +176,10 @@ export class SimulatedDisk implements Disk {
     this.emit({ kind: 'remove', path, removed: this.existing(path) })
   }
 
+  durableLength(): number {
+    return Infinity
+  }
+
   sync(): void {
     this.host.synced()
   }
@@ -230,6 +234,17 @@ export class SimulatedDisk implements Disk {
     this.syncing = 0
   }
 
+  /** Fails a state machine's sync, as {@link failFileSync} fails that of each file. The node must stop. */
+  failSync(): void {
+    // A write that ran ahead of its barrier survives only if all earlier writes do.
+    this.carriedOut = Math.min(this.syncing, this.aheadFrom)
+    this.aheadFrom = Infinity
+    this.kill()
+    for (const file of new Set(this.writes.flatMap((write) => ('bytes' in write ? [write.file] : [])))) {
+      this.failFileSync({ file, covered: new Set(this.writes.filter((write) => holds(write, file))) })
+    }
+  }
+
   /** Starts a sync of one file, or only of directory entries if there is no path. Several syncs may overlap. */
   beginFileSync(path: string | undefined, file = this.files.get(path ?? '')): FileSync {
     return { file, covered: new Set(coveredBy(this.writes, path, file, this.profile)) }
@@ -237,7 +252,6 @@ export class SimulatedDisk implements Disk {
 
   /** The data that a failed sync covered is no longer pending, and has not been written. */
   failFileSync({ file, covered }: FileSync): void {
-    if (this.profile === undefined) return
     const pending = this.writes.filter((write) => holds(write, file))
     for (const write of pending) {
       if (covered.has(write) && 'bytes' in write) dropPages(write)
@@ -360,7 +374,7 @@ export class SimulatedDisk implements Disk {
   }
 
   private emit(write: Write): void {
-    if (this.profile !== undefined) dirtyPages(write)
+    dirtyPages(write)
     this.apply(write)
     this.writes.push(write)
     this.host.wrote(write)

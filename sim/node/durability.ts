@@ -82,9 +82,10 @@ export function dropPages(write: Write): void {
 /** A page that is changed again is written as a whole by the next sync. */
 export function dirtyPages(write: Write): void {
   if (write.kind !== 'truncate' && !('bytes' in write)) return
+  if (write.file.unwritten === undefined) return
   const [from, to] = 'bytes' in write ? [write.offset, write.offset + write.bytes.length - 1] : [write.length, Infinity]
   const { file } = write
-  file.unwritten = file.unwritten?.filter(({ offset }) => pageOf(offset) < pageOf(from) || pageOf(offset) > pageOf(to))
+  file.unwritten = file.unwritten!.filter(({ offset }) => pageOf(offset) < pageOf(from) || pageOf(offset) > pageOf(to))
 }
 
 function pageOf(offset: number): number {

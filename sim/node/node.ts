@@ -34,9 +34,6 @@ export interface NodeSpec {
   readonly past?: () => NodePast
 }
 
-/** @deprecated Use {@link NodeSpec}. */
-export type WorldNode = NodeSpec
-
 /** A timer of a running process. At most one queued event refers to it, and checks its deadline when it fires. */
 export interface ArmedTimer {
   readonly key: string

@@ -19,7 +19,7 @@ import { type KernelCaller, ProcessKernel } from './process-kernel.ts'
 export interface ContextHost extends KernelCaller {
   readonly nowUs: number
   readonly delivery: {
-    readonly sockets: Pick<SocketRules, 'reach'>
+    readonly sockets: Pick<SocketRules, 'reach' | 'checkName'>
     introduce(node: SimulatedNode, peer: NodeId, address: Address | undefined): void
   }
   send(node: SimulatedNode, to: NodeId, message: Tagged): void

@@ -30,7 +30,6 @@ export interface OutputHost {
     endSync(node: SimulatedNode, sync: FileSync, failed: boolean, cause: number): void
   }
   readonly delivery: {
-    readonly sockets: { readonly areEnforced: boolean }
     dispatch(node: SimulatedNode, to: number, message: Tagged, cause: number): void
   }
   record(
@@ -117,6 +116,7 @@ export class Outputs {
     if (syncFails(node, node.syncCount)) {
       this.host.record(Kind.syncFailed, node, undefined, 'sync', 0, 0, cause)
       this.host.count('disk-error')
+      node.disk.failSync()
       this.host.processes.stop(node, 'a sync failed')
       return
     }
@@ -196,9 +196,7 @@ export class Outputs {
    * start that would only delay the node, as a pause does.
    */
   private coversEarlierProcess({ unsyncedSinceUs = Infinity, machine }: SimulatedNode): boolean {
-    return (
-      unsyncedSinceUs < this.host.nowUs && this.host.delivery.sockets.areEnforced && machine?.onKernel === undefined
-    )
+    return unsyncedSinceUs < this.host.nowUs && machine?.onKernel === undefined
   }
 
   private beginSync(node: SimulatedNode, cause: number): void {

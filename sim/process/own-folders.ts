@@ -23,7 +23,7 @@ export const OWN_FOLDERS: Readonly<Record<string, FolderTraits>> = {
   runtime: { decidesRuns: false, hostsPrograms: false, isBundled: false },
   scenarios: { decidesRuns: true, hostsPrograms: false, isBundled: true },
   'service-checks': {
-    decidesRuns: ['journeys', 'script', 'search', 'simulated'],
+    decidesRuns: ['journeys', 'results', 'script', 'search', 'simulated'],
     hostsPrograms: true,
     isBundled: true,
   },

@@ -186,7 +186,7 @@ export class ProcessKernel implements Kernel {
   }
 
   keepAlive(socket: number, idleMs: number, probes?: KeepAliveProbes): void {
-    if (!this.choices.isLegacy) this.enqueue({ call: 'keep-alive', socket, idleMs, ...(probes && { probes }) })
+    this.enqueue({ call: 'keep-alive', socket, idleMs, ...(probes && { probes }) })
   }
 
   endWriting(socket: number): void {

@@ -155,15 +155,16 @@ export class Processes {
       return (node.state = node.machine.start(context))
     }
     this.host.handle(node, starting, 'start')
+    this.host.delivery.sockets.checkName(node)
   }
 
   /** Gives a program the disk of its host. */
   private mount(node: SimulatedNode, cause: number): void {
-    const { nodes, options } = this.host
+    const { nodes } = this.host
     const { host, profile } = node.machine!.mount!
     const others = nodes.filter((other) => host !== undefined && other !== node && other.machine?.mount?.host === host)
     if (others[0] !== undefined) (node.context as NodeContext).disk = node.disk = others[0].disk
-    if (options.scheduling !== 'legacy') node.disk.profile = { ...node.disk.profile, ...profile }
+    node.disk.profile = { ...node.disk.profile, ...profile }
     node.awaitsPower = false
     for (const other of others) if (other.awaitsPower) this.startIn(other, 0, { cause, disk: 'kept', upgrade: false })
   }

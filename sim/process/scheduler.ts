@@ -8,6 +8,8 @@ interface SchedulerHost {
   readonly seed: number
   readonly nowUs: number
   readonly nodes: readonly SimulatedNode[]
+  readonly secrets: { mask(text: string): string }
+  readonly director: { maskName?(name: string): string } | undefined
   readonly options: {
     readonly scheduling?: Scheduling | undefined
     readonly faults?: readonly Fault[]
@@ -69,7 +71,6 @@ export class Scheduler {
 
   choicesOf(node: SimulatedNode): Choices {
     return {
-      isLegacy: this.host.options.scheduling === 'legacy',
       choose: (type, operation, drawChoice) => this.choose(node, type, operation, drawChoice),
       happened: (operation) => this.happened(node, operation),
       beforeRequest: (id, idleMs) =>
@@ -80,8 +81,9 @@ export class Scheduler {
     }
   }
 
-  happened(node: SimulatedNode, operation: string): void {
+  happened(node: SimulatedNode, given: string): void {
     if (this.lasting.length === 0) return
+    const operation = this.mask(given)
     this.lasting = this.lasting.filter(({ choice, untilUs }) => {
       const isPending = choice.type === 'delay' && (choice.node !== node.id || choice.operation !== operation)
       return untilUs + (isPending ? USUAL_CALL_US : 0) > this.host.nowUs
@@ -91,12 +93,24 @@ export class Scheduler {
         other.meanwhile.push(other.node === node ? operation : `${operation} on ${node.id}`)
   }
 
+  /** A replay token stores the names of operations, and the path of a file may contain a secret. */
+  private mask(operation: string): string {
+    const { director, secrets } = this.host
+    return director?.maskName?.(operation) ?? secrets.mask(operation)
+  }
+
+  /** A token may have been written with or without masks. */
+  private findListed(node: SimulatedNode, type: ChoiceType, operation: string, occurrence: number): number | undefined {
+    const keyOf = (name: string): string => `${node.id} ${type} ${name} ${occurrence}`
+    return this.listed.get(keyOf(operation)) ?? this.listed.get(keyOf(this.mask(operation)))
+  }
+
   private choose(node: SimulatedNode, type: ChoiceType, operation: string, drawChoice: DrawChoice): number {
     const { seed, nowUs, options } = this.host
     const name = `${node.id} ${type} ${operation}`
     const occurrence = this.occurrences.get(name) ?? 0
     this.occurrences.set(name, occurrence + 1)
-    let value = this.listed.size === 0 ? undefined : this.listed.get(`${name} ${occurrence}`)
+    let value = this.listed.size === 0 ? undefined : this.findListed(node, type, operation, occurrence)
     if (value === undefined) {
       if ((options.scheduling ?? 'seeded') !== 'seeded') return 0
       const key = mix(mixText(seed, name), occurrence)
@@ -105,7 +119,15 @@ export class Scheduler {
     }
     if (value !== 0 && this.made !== undefined) {
       const meanwhile: string[] = []
-      const choice = { kind: 'choice', atMs: nowUs / 1000, node: node.id, type, operation, occurrence, value } as const
+      const choice = {
+        kind: 'choice',
+        atMs: nowUs / 1000,
+        node: node.id,
+        type,
+        operation: this.mask(operation),
+        occurrence,
+        value,
+      } as const
       this.made.push({ choice, meanwhile })
       if (type === 'delay' || type === 'late-callback')
         this.lasting.push({

@@ -28,16 +28,13 @@ const POLLING_DELAY_US = 1_000
  */
 export class Timers {
   private readonly host: TimerHost
-  /** Whether a delay of zero takes time, as it does on a real host. */
-  private readonly delaysZero: boolean
   /** Whether the running handler is that of a timer with a delay of zero. */
   private isPolling = false
   /** The timers with a delay of zero that may not have fired yet, in the order in which they were set. */
   private readonly lateTimers = new Map<ArmedTimer, LateTimer>()
 
-  constructor(host: TimerHost, delaysZero: boolean) {
+  constructor(host: TimerHost) {
     this.host = host
-    this.delaysZero = delaysZero
   }
 
   /** Returns the deadline in microseconds of global time. */
@@ -46,7 +43,7 @@ export class Timers {
     const delayUs =
       typeof after === 'number' ? toUs(after) : drawnDelayUs(after, randomKeyOf(node, armed), armed.draws++)
     // A program has an event loop of its own.
-    armed.isZero = delayUs === 0 && this.delaysZero && node.machine?.onKernel === undefined
+    armed.isZero = delayUs === 0 && node.machine?.onKernel === undefined
     const localUs = armed.isZero ? this.zeroDelayUs(node, armed) : delayUs
     armed.timer = timer
     armed.deadlineUs = Math.max(this.host.nowUs, node.busyUntilUs) + node.clock.worldDurationUs(localUs)

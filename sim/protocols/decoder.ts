@@ -1,3 +1,5 @@
+import { concatBytes } from '../encoding/bytes.ts'
+
 declare const TextDecoder: new () => { decode(bytes: Uint8Array): string }
 
 export type Side = 'client' | 'server'
@@ -19,17 +21,6 @@ export function textOf(bytes: Uint8Array): string {
 /** Changes only ASCII letters, so the result does not depend on the host's Unicode version. */
 export function asciiCase(text: string, to: 'lower' | 'upper'): string {
   return text.replace(to === 'lower' ? /[A-Z]/g : /[a-z]/g, (letter) => String.fromCharCode(letter.charCodeAt(0) ^ 32))
-}
-
-export function concat(parts: readonly Uint8Array[]): Uint8Array {
-  if (parts.length === 1) return parts[0]!
-  const bytes = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0))
-  let offset = 0
-  for (const part of parts) {
-    bytes.set(part, offset)
-    offset += part.length
-  }
-  return bytes
 }
 
 /** Reads an unsigned big-endian integer. */
@@ -62,7 +53,7 @@ export class Input<Message = unknown> {
     if (length <= this.unread.length) return this.consume(length)
     const parts: Uint8Array[] = []
     yield* this.collect(length, parts)
-    return concat(parts)
+    return concatBytes(parts)
   }
 
   /** Reads a line that ends with CRLF or LF. */
@@ -112,7 +103,7 @@ export class Decoder<Message extends object> {
     if (this.isBroken) return messages
     const direction = this.directions[from]
     const { input } = direction
-    input.unread = input.unread.length === 0 ? bytes : concat([input.unread, bytes])
+    input.unread = input.unread.length === 0 ? bytes : concatBytes([input.unread, bytes])
     try {
       while (direction.parsing !== undefined || input.unread.length > 0) {
         const { done, value } = (direction.parsing ??= this.parse(input, from)).next()

@@ -1,5 +1,6 @@
-import { asciiCase, concat, Decoder, type Input, integerOf, type Parsing } from './decoder.ts'
+import { asciiCase, Decoder, type Input, integerOf, type Parsing } from './decoder.ts'
 import { isInterim, readRequestLine, readStatusLine } from './http-lines.ts'
+import { concatBytes } from '../encoding/bytes.ts'
 
 /** Names are in lower case. */
 export type HttpHeaders = readonly (readonly [name: string, value: string])[]
@@ -52,7 +53,7 @@ export function httpDecoder(): Decoder<HttpMessage> {
     if (status === 101) upgrade = asciiCase(headerOf(head.headers, 'upgrade') ?? '', 'lower')
     else if (isInterim(status)) return undefined
     const isEmpty = methods.shift() === 'HEAD' || [101, 204, 304].includes(status)
-    return isEmpty ? { ...head, body: concat([]) } : yield* readBody(input, head)
+    return isEmpty ? { ...head, body: concatBytes([]) } : yield* readBody(input, head)
   })
 }
 
@@ -68,7 +69,7 @@ function* readHeaders(input: Input): Parsing<HttpHeaders> {
 
 function* readBody(input: Input<HttpMessage>, head: Head): Parsing<HttpMessage> {
   const parts: Uint8Array[] = []
-  input.partial = () => ({ body: concat(parts), ...head })
+  input.partial = () => ({ body: concatBytes(parts), ...head })
   const length = headerOf(head.headers, 'content-length')
   if (/\bchunked$/i.test(headerOf(head.headers, 'transfer-encoding') ?? '')) {
     for (;;) {
@@ -98,5 +99,5 @@ function* readFrame(input: Input, fragments: Fragments): Parsing<HttpMessage | u
   if (head.opcode >= 8) return { ...head, body }
   if (head.opcode !== 0) fragments.head = head
   fragments.parts.push(body)
-  return first & 0x80 ? { ...(fragments.head ?? head), body: concat(fragments.parts.splice(0)) } : undefined
+  return first & 0x80 ? { ...(fragments.head ?? head), body: concatBytes(fragments.parts.splice(0)) } : undefined
 }

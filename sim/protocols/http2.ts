@@ -2,8 +2,9 @@
  * HTTP/2 frames (RFC 9113). Both ends of a connection are always simulated, so header blocks use only HPACK's plain
  * literals (RFC 7541, section 6.2.2), and are never split.
  */
-import { concat, Decoder, integerOf, textOf } from './decoder.ts'
+import { Decoder, integerOf, textOf } from './decoder.ts'
 import type { HttpHeaders } from './http.ts'
+import { concatBytes } from '../encoding/bytes.ts'
 
 export const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'
 export const FrameType = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goaway: 7, windowUpdate: 8 } as const
@@ -36,7 +37,7 @@ export function http2Decoder(): Decoder<Frame> {
 }
 
 export function encodeFrame(type: number, flags: number, stream: number, payload: Uint8Array): Uint8Array {
-  return concat([uint32(payload.length).subarray(1), Uint8Array.of(type, flags), uint32(stream), payload])
+  return concatBytes([uint32(payload.length).subarray(1), Uint8Array.of(type, flags), uint32(stream), payload])
 }
 
 export function uint32(value: number): Uint8Array {

@@ -1,5 +1,6 @@
-import { concat, Decoder, type Input, type Parsing, textOf } from './decoder.ts'
+import { Decoder, type Input, type Parsing, textOf } from './decoder.ts'
 import { type MysqlColumn, MysqlFields, type MysqlValue } from './mysql-values.ts'
+import { concatBytes } from '../encoding/bytes.ts'
 
 export const CAPABILITIES = {
   compress: 1 << 5,
@@ -86,7 +87,7 @@ export function* mysqlPacket(input: Input<object>): Parsing<{ sequence: number; 
     sequence ??= head[3]!
     parts.push(yield* input.bytes(head[0]! | (head[1]! << 8) | (head[2]! << 16)))
   } while (parts.at(-1)!.length === MAX_PACKET_BYTES)
-  return { sequence, body: concat(parts) }
+  return { sequence, body: concatBytes(parts) }
 }
 
 /** Decodes the client/server protocol of MySQL and MariaDB, without compression or cursors. */

@@ -1,6 +1,7 @@
 /** SMTP (RFC 5321), with PIPELINING, CHUNKING and AUTH. Simulated TLS does not encrypt, so STARTTLS changes nothing. */
-import { asciiCase, concat, Decoder, type Input, type Parsing, textOf } from './decoder.ts'
+import { asciiCase, Decoder, type Input, type Parsing, textOf } from './decoder.ts'
 import type { StepReader, StepRequest } from './steps.ts'
+import { concatBytes } from '../encoding/bytes.ts'
 
 export type SmtpMessage =
   | { readonly type: 'command'; readonly verb: string; readonly argument: string }
@@ -57,7 +58,7 @@ function* readContent(input: Input): Parsing<Uint8Array> {
   for (;;) {
     while (!input.unread.includes(LINE_FEED)) yield
     const line = yield* input.bytes(input.unread.indexOf(LINE_FEED) + 1)
-    if (line[0] === DOT && line.length <= 3 && textOf(line).trim() === '.') return concat(lines)
+    if (line[0] === DOT && line.length <= 3 && textOf(line).trim() === '.') return concatBytes(lines)
     lines.push(line[0] === DOT ? line.subarray(1) : line)
   }
 }
@@ -87,7 +88,9 @@ export function acceptedMail(): (message: SmtpMessage) => Envelope | undefined {
     if (request.type === 'command' && request.verb === 'RCPT') recipients.push(addressIn(request.argument))
     if (request.type !== 'content') return undefined
     parts.push(request.bytes)
-    return request.isLast ? { sender, recipients: recipients.splice(0), content: concat(parts.splice(0)) } : undefined
+    return request.isLast
+      ? { sender, recipients: recipients.splice(0), content: concatBytes(parts.splice(0)) }
+      : undefined
   }
 }
 

@@ -1,6 +1,6 @@
 import seedrandom from 'seedrandom'
 import type { NodeId, Random } from '../machine/machine.ts'
-import { hashedNames, joinedNames, type Naming } from './stream-keys.ts'
+import { hashedNames } from './stream-keys.ts'
 import { Xor128 } from './xor128.ts'
 
 type Words = readonly (string | number)[]
@@ -8,25 +8,12 @@ type Words = readonly (string | number)[]
 /** Creates a seeded random stream that is independent of streams with other names: `independentStream(seed, 'client', 2)`. */
 export function independentStream(seed: number, ...words: Words): Random {
   const key = [seed, ...words].reduce<string>((outer, word) => hashedNames(outer)(String(word)), '')
-  return streamOf(key, hashedNames, ofSeedrandom)
+  return streamOf(key, ofSeedrandom)
 }
 
-/**
- * Creates seedrandom's `xor128` stream for the seed and names, joined by slashes. Its numbers will not change.
- *
- * @deprecated Use {@link independentStream}. Streams whose names have the same length are correlated for every seed.
- */
-export function randomStream(seed: number, ...words: Words): Random {
-  return streamOf([seed, ...words].join('/'), joinedNames, ofSeedrandom)
-}
-
-/**
- * Creates a node's `ctx.random`, which savepoints can rewind. `luck` is a hash, so nodes get independent streams.
- *
- * @param isRelated use the correlated named streams of old tokens and recordings
- */
-export function nodeStream(seed: number, node: NodeId, luck: number, isRelated = false): Random {
-  return streamOf(`${seed}/node/${node}/${luck}`, isRelated ? joinedNames : hashedNames, rewindable)
+/** Creates a node's `ctx.random`, which savepoints can rewind. `luck` is a hash, so nodes get independent streams. */
+export function nodeStream(seed: number, node: NodeId, luck: number): Random {
+  return streamOf(`${seed}/node/${node}/${luck}`, rewindable)
 }
 
 /**
@@ -35,7 +22,7 @@ export function nodeStream(seed: number, node: NodeId, luck: number, isRelated =
  */
 export function flippedNodeStream(seed: number, node: NodeId, luck: number, mask: () => number): Random {
   const rootKey = `${seed}/node/${node}/${luck}`
-  return streamOf(rootKey, hashedNames, (key) => {
+  return streamOf(rootKey, (key) => {
     const generator = rewindable(key)
     return key === rootKey ? generator : { int32: () => generator.int32() ^ mask() }
   })
@@ -59,9 +46,9 @@ function rewindable(key: string): Generator {
   return new Xor128(key)
 }
 
-function streamOf(key: string, naming: Naming, generatorOf: (key: string) => Generator): Random {
+function streamOf(key: string, generatorOf: (key: string) => Generator): Random {
   const generator = generatorOf(key)
-  let keyOf: ReturnType<Naming> | undefined
+  let keyOf: ReturnType<typeof hashedNames> | undefined
   const stream: Stream = {
     generator,
     streams: undefined,
@@ -72,8 +59,8 @@ function streamOf(key: string, naming: Naming, generatorOf: (key: string) => Gen
     named: (name) => {
       let named = stream.streams?.get(name)
       if (named === undefined) {
-        keyOf ??= naming(key)
-        named = streamOf(keyOf(String(name)), naming, generatorOf)
+        keyOf ??= hashedNames(key)
+        named = streamOf(keyOf(String(name)), generatorOf)
         stream.streams ??= new Map()
         stream.streams.set(name, named)
       }

@@ -1,8 +1,5 @@
 import { finish, mixText } from './mix.ts'
 
-/** Derives the key of a named substream from the key of its parent. */
-export type Naming = (key: string) => (name: string) => string
-
 /** The initial values of the four hashes that fill the generator's 128 bits of state. */
 const LANES = [0x243f6a88, 0x13198a2e, 0x299f31d0, 0x082efa98] as const
 
@@ -10,7 +7,7 @@ const LANES = [0x243f6a88, 0x13198a2e, 0x299f31d0, 0x082efa98] as const
  * Hashes names to decorrelate their streams. The generator is linear, so keys that differ in one letter would give
  * numbers that differ in the same bits for every seed: coin flips would always agree, or always disagree.
  */
-export const hashedNames: Naming = (key) => {
+export function hashedNames(key: string): (name: string) => string {
   const lanes = LANES.map((first) => mixText(first, key))
   return (name) => {
     const a = finish(mixText(lanes[0]!, name))
@@ -20,6 +17,3 @@ export const hashedNames: Naming = (key) => {
     return String.fromCharCode(a & 0xffff, a >>> 16, b & 0xffff, b >>> 16, c & 0xffff, c >>> 16, d & 0xffff, d >>> 16)
   }
 }
-
-/** Produces correlated streams, as used by version 1 tokens and version 3 recordings. */
-export const joinedNames: Naming = (key) => (name) => `${key}/${name}`

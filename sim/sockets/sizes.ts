@@ -4,9 +4,12 @@ import type { NodeId } from '../machine/machine.ts'
 
 export const MAX_NAME_BYTES = 64
 /** The header of a datagram or handshake, without the sender's name. */
-export const FIXED_HEADER_BYTES = 18
+export const FIXED_HEADER_BYTES = 14
 /** Each message in a datagram begins with its length. */
 export const LENGTH_BYTES = 4
+
+/** The largest datagram that no IP path fragments: IPv6's minimum MTU of 1,280 bytes, less room for headers. */
+export const UNFRAGMENTED_BYTES = 1_200
 
 /** Says why a node cannot have this name. Undefined if it can. */
 export function describeBadName(name: NodeId): string | undefined {

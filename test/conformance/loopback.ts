@@ -4,7 +4,7 @@ import { InjectedLinkFaults } from '../../runner/chaos/servers/injected-link-fau
 import { hostMachine, type HostedMachine } from '../../runtime/host/host-machine.ts'
 import { reservePorts } from '../support/ports.ts'
 import type { Address, AnyMachine, NodeId } from '../../sim/machine/machine.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import { temporaryFolder } from '../support/temp-folder.ts'
 import { machineOf, words, type Handlers, type Stage } from './stage.ts'
 import { fork, type ChildProcess } from '../support/child-process.ts'
@@ -81,7 +81,7 @@ export function loopbackStage(fillDisk: () => void = cannotFill): Stage {
       peers = Object.fromEntries(ids.map((id, place) => [id, { host: '127.0.0.1', port: ports[place]! }]))
       if (apart !== undefined) await startApart(apart)
       for (const [id, handlers] of Object.entries(nodes)) {
-        const links = new InjectedLinkFaults(id, STILL, randomStream(1, id))
+        const links = new InjectedLinkFaults(id, STILL, independentStream(1, id))
         const player = { id, handlers, links, heard: [], incarnation: 0, node: undefined, ended: undefined }
         players.set(id, player)
         await start(player)

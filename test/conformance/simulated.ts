@@ -19,7 +19,6 @@ export function simulatedStage(): Stage {
         seed: 7,
         protocol: Object.assign({}, words, ...Object.values(nodes).map(({ protocol }) => protocol)) as Protocol,
         wire: true,
-        socketRules: true,
         network: { latencyMs: [1, 5], loss: 0, duplication: 0 },
         nodes: Object.entries(apart === undefined ? nodes : { [apart]: {}, ...nodes }).map(([id, handlers]) => {
           heard.set(id, [])

@@ -5,7 +5,7 @@ import { news, type Word } from './stage.ts'
 import { WORLDS } from './worlds.ts'
 
 /** A datagram also holds a header with the sender's name, `a`, and the message length. */
-const MAX_BYTES = { datagram: linkLimits.datagramBytes - 19 - 4, stream: linkLimits.frameBytes }
+const MAX_BYTES = { datagram: linkLimits.datagramBytes - 15 - 4, stream: linkLimits.frameBytes }
 
 /** A message with exactly this encoded size. */
 function messageOf(type: 'datagram' | 'stream', n: number, bytes: number): Word {

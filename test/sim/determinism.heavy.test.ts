@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { FAULT_KINDS, type Fault } from '../../sim/faults/faults.ts'
+import type { Fault } from '../../sim/faults/faults.ts'
+import { DRAWN_KINDS } from '../../explore/faults/draw-faults.ts'
 import type { World, WorldOptions } from '../../sim/world.ts'
 import { EVERY_KIND, smallSystem } from './support/small-system.ts'
 import { node, worldOf, type TestContext } from './support/world.ts'
@@ -50,19 +51,19 @@ describe('the same seed', () => {
     }
   })
 
-  test('matches the golden hashes, on which every recorded run depends', () => {
+  test('matches the golden hashes, so a seed gives the same run on every host', () => {
     const golden = [1, 2, 3, 20, 0x5eed1f, 2 ** 53 - 1].map((seed) => {
       const { hash, messages } = ran(seed)
       return `${seed.toString(16)} ${hash.hex} events ${hash.events} messages ${messages}`
     })
     expect(golden).toMatchInlineSnapshot(`
       [
-        "1 0569cae7a86cce02 events 9112 messages 5311",
-        "2 37d11caa4da716d2 events 8869 messages 5172",
-        "3 bdb25e15afc8e5e5 events 8974 messages 5246",
-        "14 58ae783dc1700130 events 8855 messages 5158",
-        "5eed1f 1b991ed805bc38f8 events 8904 messages 5202",
-        "1fffffffffffff a23f9c7397aa78f5 events 8725 messages 5087",
+        "1 916b4973767bf703 events 9111 messages 5311",
+        "2 e9d10a96298bb3c0 events 8869 messages 5172",
+        "3 4df216f1e42b688b events 8979 messages 5246",
+        "14 28045b6757261dd9 events 8863 messages 5158",
+        "5eed1f 3d18b3d0ec89643a events 8907 messages 5202",
+        "1fffffffffffff b0c49239f0497824 events 8723 messages 5087",
       ]
     `)
   })
@@ -79,7 +80,7 @@ describe('the same seed', () => {
       'buggify',
     ]
     // Delays and partitions are counted by their shape.
-    const kinds = FAULT_KINDS.filter((kind) => kind !== 'delay' && kind !== 'partition')
+    const kinds = DRAWN_KINDS.filter((kind) => kind !== 'delay' && kind !== 'partition')
     expect([...kinds, ...names].filter((name) => !effects.has(name))).toEqual([])
   })
 

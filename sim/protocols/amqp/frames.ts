@@ -1,6 +1,7 @@
-import { concat, Decoder, type Input, integerOf, type Parsing } from '../decoder.ts'
+import { Decoder, type Input, integerOf, type Parsing } from '../decoder.ts'
 import { FIELD_TYPES, type MethodFields, METHODS, type Properties, PROPERTY_TYPES } from './methods.ts'
 import { encodeValue, plainTable, Reader, withLength } from './values.ts'
+import { concatBytes } from '../../encoding/bytes.ts'
 
 export interface AmqpContent {
   readonly properties: Properties
@@ -80,7 +81,7 @@ function* readFrame(input: Input, unfinished: Map<number, Unfinished>): Parsing<
   if (open.missingBytes < 0) throw new RangeError('body too long')
   if (open.missingBytes > 0) return undefined
   unfinished.delete(channel)
-  return { ...open.method, content: { properties: open.properties, body: concat(open.parts) } }
+  return { ...open.method, content: { properties: open.properties, body: concatBytes(open.parts) } }
 }
 
 function readMethod(channel: number, reader: Reader): AmqpMessage {
@@ -112,7 +113,7 @@ export function encodeProperties(properties: Properties): Uint8Array {
     flags |= FIRST_PROPERTY_FLAG >> index
     return [encodeValue(type, value)]
   })
-  return concat([encodeValue(2, flags), ...parts])
+  return concatBytes([encodeValue(2, flags), ...parts])
 }
 
 /** Properties as JSON values. */
@@ -137,7 +138,7 @@ export function encodeContent(channel: number, { properties, body }: AmqpContent
   const frames = [frame(FRAME.header, channel, header)]
   const step = frameBytes - FRAME_OVERHEAD_BYTES
   for (let at = 0; at < body.length; at += step) frames.push(frame(FRAME.body, channel, [body.subarray(at, at + step)]))
-  return concat(frames)
+  return concatBytes(frames)
 }
 
 export function encodeHeartbeat(): Uint8Array {
@@ -145,5 +146,5 @@ export function encodeHeartbeat(): Uint8Array {
 }
 
 function frame(type: number, channel: number, parts: readonly Uint8Array[]): Uint8Array {
-  return concat([Uint8Array.of(type), encodeValue(2, channel), withLength(4, parts), Uint8Array.of(FRAME_END)])
+  return concatBytes([Uint8Array.of(type), encodeValue(2, channel), withLength(4, parts), Uint8Array.of(FRAME_END)])
 }

@@ -1,5 +1,6 @@
 /** The value types of AMQP 0-9-1, with RabbitMQ's letters for the types in a field table. */
-import { concat, integerOf, textOf } from '../decoder.ts'
+import { integerOf, textOf } from '../decoder.ts'
+import { concatBytes } from '../../encoding/bytes.ts'
 
 declare const TextEncoder: new () => { encode(text: string): Uint8Array }
 
@@ -107,14 +108,14 @@ export function encodeValue(type: ValueType, value: unknown): Uint8Array {
 }
 
 export function withLength(lengthBytes: 1 | 4, parts: readonly Uint8Array[]): Uint8Array {
-  const bytes = concat(parts)
-  return concat([encodeValue(lengthBytes, bytes.length), bytes])
+  const bytes = concatBytes(parts)
+  return concatBytes([encodeValue(lengthBytes, bytes.length), bytes])
 }
 
 function encodeField(field: Field): Uint8Array {
-  if ('table' in field) return concat([utf8.encode('F'), encodeValue('table', field.table)])
-  if ('items' in field) return concat([utf8.encode('A'), withLength(4, field.items.map(encodeField))])
-  return concat([utf8.encode(field.type), field.type in SCALARS ? field.bytes : withLength(4, [field.bytes])])
+  if ('table' in field) return concatBytes([utf8.encode('F'), encodeValue('table', field.table)])
+  if ('items' in field) return concatBytes([utf8.encode('A'), withLength(4, field.items.map(encodeField))])
+  return concatBytes([utf8.encode(field.type), field.type in SCALARS ? field.bytes : withLength(4, [field.bytes])])
 }
 
 /** A number must be a non-negative integer. */

@@ -22,6 +22,7 @@ export const PROTOCOL: Protocol = {
   'checked datagram': { transport: 'datagram', ...checked },
   'checked stream': { transport: 'stream', ...checked },
   local: { transport: 'local' },
+  step: { transport: 'local' },
 }
 
 const VALUES: Record<Payload, () => unknown> = {

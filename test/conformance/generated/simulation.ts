@@ -1,5 +1,5 @@
 import { mix } from '../../../sim/random/mix.ts'
-import { randomStream } from '../../../sim/random/random.ts'
+import { independentStream } from '../../../sim/random/random.ts'
 import { World } from '../../../sim/world.ts'
 import { type Addresses, LIMITS, machineOf, PROTOCOL, Sightings } from './machine.ts'
 import { NODES, type Program } from './programs.ts'
@@ -22,7 +22,6 @@ function simulate(program: Program, addresses: Addresses, schedules: readonly nu
   const world = new World({
     seed: 1,
     protocol: PROTOCOL,
-    socketRules: true,
     wire: true,
     deployment: { tls, namesAreAddresses, limits: LIMITS },
     // Messages can be faster or slower than timers and syncs.
@@ -61,7 +60,7 @@ function takeStep(world: World, { steps }: Program, index: number): void {
 
 /** A real process can stall between any two events, which simulation has as a fault. */
 function stall(world: World, schedule: number): void {
-  const random = randomStream(schedule, 'stalls')
+  const random = independentStream(schedule, 'stalls')
   const untilUs = world.nowUs + (STEP_MS * 1000) / 2
   for (let count = random.integer(1, MAX_STALLS); count > 0; count--) {
     let events = random.integer(0, random.pick([2, MAX_EVENTS_BEFORE_STALL]))

@@ -59,7 +59,8 @@ describe('a node resumed from a recorded state', () => {
     expect(heard(world, 'a')).toEqual([
       'before',
       'timer retry 7',
-      '5000 1800000000000',
+      // A timer that is already due waits for the next millisecond, as on a real host.
+      expect.stringMatching(/^5000\.\d+ 1800000000000\.\d+$/),
       'timer tick',
       '5020 1800000000020',
     ])

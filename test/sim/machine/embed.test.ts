@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { embed, embedProtocol, type EmbeddedMessage, type EmbeddedTimer } from '../../../sim/machine/embed.ts'
 import type { Machine } from '../../../sim/machine/machine.ts'
 import { protocol } from '../../../sim/machine/protocol.ts'
-import { randomStream } from '../../../sim/random/random.ts'
+import { independentStream } from '../../../sim/random/random.ts'
 import { World } from '../../../sim/world.ts'
 
 /** A part that periodically pings a peer, counts the replies on disk and draws a random number. */
@@ -188,7 +188,7 @@ describe('the protocol of an embedded machine', () => {
 
 describe('a named stream of random numbers', () => {
   test('keeps its position and does not affect other streams', () => {
-    const [one, other] = [randomStream(1, 'node'), randomStream(1, 'node')]
+    const [one, other] = [independentStream(1, 'node'), independentStream(1, 'node')]
     const drawn = [one.named('a').float(), one.named('a').float()]
     expect(drawn[0]).not.toBe(drawn[1])
     expect([other.named('a').float(), other.named('b').float(), other.named('a').float()]).toEqual([

@@ -44,19 +44,18 @@ test('reports the timer that fires on a machine without onTimer', () => {
 })
 
 describe('a zero-delay loop', () => {
-  test('is reported with its node and timer, and stops only that node', () => {
+  test('of a timer lets time pass, as on a real host', () => {
     const loops = node('n1', {
       start: (ctx) => ctx.setTimer('tick', 1),
       onTimer: (ctx) => ctx.setTimer('tick', 0),
     })
     const world = worldOf([loops, node('n2', { start: (ctx) => ctx.setTimer('later', 50) })], { trace: false })
     world.run(100)
-    expect(world.findings).toMatchObject([{ node: 'n1', property: 'time goes on', atMs: 1 }])
-    expect(world.findings[0]!.summary).toMatch(/the last of them the timer tick$/)
-    expect([world.node('n1').up, heard(world, 'n2')]).toEqual([false, ['timer later']])
+    expect(world.findings).toEqual([])
+    expect([world.node('n1').up, heard(world, 'n2')]).toEqual([true, ['timer later']])
   })
 
-  test('is also detected in an exchange of messages', () => {
+  test('is reported in an exchange of messages', () => {
     const echoes = (id: string, to: string) =>
       node(id, {
         start: (ctx) => ctx.send(to, { type: 'datagram', n: 1 }),

@@ -13,13 +13,13 @@ const racing = (...others: readonly string[]) =>
   })
 
 test('two timers of one instant both fire after a pending timer of zero', () => {
-  const world = worldOf([racing('a', 'b')], { socketRules: true })
+  const world = worldOf([racing('a', 'b')])
   world.run(10)
   expect(logOf(world, 'n1')).toEqual(['start', 'timer begin', 'timer zero', 'timer a', 'timer b'])
 })
 
 test('a slow node fires a timer that gave way to a timer of zero', () => {
-  const world = worldOf([racing('a')], { socketRules: true })
+  const world = worldOf([racing('a')])
   world.run(0.5)
   world.inject({ kind: 'slow-process', node: 'n1', byMs: 5, forMs: 1_000 })
   // Counting steps keeps a livelock from hanging the test.

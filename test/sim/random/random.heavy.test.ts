@@ -3,7 +3,7 @@ import seedrandom from 'seedrandom'
 import { describe, expect, test } from 'vitest'
 import type { Random } from '../../../sim/machine/machine.ts'
 import { finish } from '../../../sim/random/mix.ts'
-import { independentStream, nodeStream, randomStream } from '../../../sim/random/random.ts'
+import { independentStream, nodeStream } from '../../../sim/random/random.ts'
 import { Xor128 } from '../../../sim/random/xor128.ts'
 
 const text = fc.string({ unit: 'binary' })
@@ -14,16 +14,6 @@ test('the rewindable Xor128 generator matches seedrandom', () => {
     fc.property(text, (key) => {
       const [own, theirs] = [new Xor128(key), seedrandom.xor128(key)]
       for (let drawn = 0; drawn < 10; drawn++) expect(own.int32()).toBe(theirs.int32())
-    }),
-    { seed: 1 },
-  )
-})
-
-test('legacy node streams for old tokens and recordings match randomStream', () => {
-  fc.assert(
-    fc.property(fc.maxSafeNat(), text, fc.integer(), fc.array(text, { maxLength: 3 }), (seed, node, luck, names) => {
-      const named = names.reduce((outer, name) => outer.named(name), nodeStream(seed, node, luck, true))
-      expect(numbersOf(named)).toEqual(numbersOf(randomStream(seed, 'node', node, luck, ...names)))
     }),
     { seed: 1 },
   )
@@ -61,9 +51,5 @@ describe('coin flips from three streams', () => {
       // Five standard deviations.
       for (const count of frequencies) expect(Math.abs(count - SEEDS / 8)).toBeLessThan(105)
     }
-  })
-
-  test('give only two combinations with the legacy correlated streams', () => {
-    expect(outcomeCounts((seed) => NAMES.map((name) => randomStream(seed, name)), 0)).toHaveLength(2)
   })
 })
