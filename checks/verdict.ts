@@ -1,4 +1,25 @@
-import type { OperationFinding } from '../service-checks/results/operation-results.ts'
+/** A line of the application. `file` is relative to the project. */
+export interface SourceLocation {
+  readonly file: string
+  readonly line: number
+  /** The text of the line. */
+  readonly code?: string | undefined
+  /** The lines around it, and its own indentation, for a code frame. */
+  readonly before?: readonly string[] | undefined
+  readonly after?: readonly string[] | undefined
+  readonly indent?: string | undefined
+}
+
+/** What a search has found out about a violation. The folder that implements the search declares the other fields. */
+export interface Finding {
+  /** False for a warning that lets its check pass. */
+  readonly failsCheck?: boolean
+}
+
+/** Every failure fails its check, except a warning that `failOn` lets pass. */
+export function failsCheck(finding: Finding | undefined): boolean {
+  return finding?.failsCheck !== false
+}
 
 /** A violated property, with a minimal counterexample and an explanation. */
 export interface Violation {
@@ -40,7 +61,7 @@ export interface Violation {
   /** The position of the failed assertion, as `file:line:column`. */
   readonly source?: string | undefined
   /** The finding of `checkOperations` that this violation describes. */
-  readonly finding?: OperationFinding | undefined
+  readonly finding?: Finding | undefined
   /** The first operation that fits into no valid order. */
   readonly blocked?: number | undefined
   /** A few of the longest valid partial orders, longest first. */

@@ -1,13 +1,10 @@
-import type { CheckResult, CheckText, RouteResult } from '../service-checks/results/check-result.ts'
 import { counted } from '../checks/plain.ts'
-import type { JourneysResult } from '../service-checks/results/journey-results.ts'
-import { type OperationsResult, RACE_KINDS, type ReportedFinding } from '../service-checks/results/operation-results.ts'
-import type { DirectedSearch, Facts } from './scenario/directed-search.ts'
+import type { DirectedSearch, Facts, SearchOutline, SearchResult } from './scenario/directed-search.ts'
 import { type CallPhase, type UndeclaredCall, undeclaredCalls, undeclaredText } from './undeclared.ts'
 import { BODY_OBJECTS_ADVICE } from './scenario/async-nodes.ts'
 
 /** What the runs of a script test exercised. */
-export interface SimulationSummary {
+export interface RunCoverage {
   readonly runs: number
   /** How many single faults (a step, a kind and a duration) the fault-free run allows, and how many were tried. */
   readonly faults: { readonly tried: number; readonly possible: number }
@@ -24,14 +21,6 @@ export interface SimulationSummary {
   readonly notes: readonly string[]
   /** Reasons to doubt the pass. */
   readonly warnings: readonly string[]
-  /** For `checkOperations` and `checkJourneys`: the status of each operation or route. */
-  readonly routes?: readonly RouteResult[]
-  /** For `checkOperations`: its trials, and what it did not compare. */
-  readonly operations?: OperationsResult
-  /** For `checkOperations` and `checkJourneys` in a test: the findings, worst first. */
-  readonly findings?: readonly ReportedFinding[]
-  /** For `checkJourneys`: the routes that it checked, and the journeys that no longer replay. */
-  readonly journeys?: JourneysResult
   /** For both checks: what the operations call in vain, unless it is in `ignore`. */
   readonly undeclared?: readonly UndeclaredCall[]
 }
@@ -45,12 +34,11 @@ export type FactKind =
   | 'possible' | 'tried' | 'faulted' | 'write' | 'late write' | 'source'
   | 'status' | 'server' | 'called' | 'exit' | 'unprovoked exit' | 'timer'
   | 'window' | 'target' | 'succeeded' | 'refused' | 'watched' | 'examined' | 'status read' | 'requests read'
-  | 'matched' | 'unmatched' | 'swallowed' | 'known' | 'ended at known' | 'notice' | 'warning' | 'unknown'
+  | 'matched' | 'unmatched' | 'swallowed' | 'ended at known' | 'notice' | 'warning' | 'unknown'
   | 'unanswered' | 'unreadable'
 
-export const SEPARATOR = '\u001f'
+const SEPARATOR = '\u001f'
 const MAX_EXAMPLES = 3
-const NO_TEXT: CheckText = { notes: [], warnings: [], problems: [] }
 
 export function factKey(kind: FactKind, ...details: readonly (string | number)[]): string {
   return [kind, ...details].join(SEPARATOR)
@@ -64,25 +52,24 @@ export function detailsOfCall({ host, port, request }: UndeclaredCall): readonly
 interface Totals {
   readonly runs: number
   readonly facts?: Facts | undefined
-  readonly check?: CheckResult | undefined
-  readonly known?: SimulationSummary['known'] | undefined
+  readonly check?: SearchResult | undefined
+  readonly known?: RunCoverage['known'] | undefined
 }
 
 /** Summarizes what a script test exercised, from the counters ("facts") of all its runs and the result of its search. */
 export class Coverage {
-  readonly check: CheckResult | undefined
-  private readonly checkText: CheckText
+  readonly check: SearchResult | undefined
+  private readonly outline: SearchOutline | undefined
   private readonly facts: Facts
   private readonly runs: number
-  private readonly known: SimulationSummary['known']
+  private readonly known: RunCoverage['known']
 
   constructor({ runs, facts = {}, check, known }: Totals, search: DirectedSearch | undefined) {
     this.check = check
-    this.checkText = (check && search?.describe?.(check)) ?? NO_TEXT
+    this.outline = check && search?.results?.outline(check)
     this.facts = facts
     this.runs = runs
-    // The shards of earlier releases count their known failures among the facts.
-    this.known = { ...known, ...Object.fromEntries(this.list('known').map(([one]) => [one, this.count('known', one)])) }
+    this.known = known ?? {}
   }
 
   count(kind: FactKind, ...details: readonly string[]): number {
@@ -91,18 +78,15 @@ export class Coverage {
 
   /** The reasons why a pass would prove nothing. Empty if there are none. */
   gaps(): readonly string[] {
-    const known = this.list('known').reduce(
-      (sum, [entry]) => sum + this.count('known', entry),
-      this.count('ended at known'),
-    )
-    const undeclared = this.isOfJourneys ? this.undeclared() : []
+    const known = this.count('ended at known')
+    const undeclared = this.outline?.needsDeclaredHosts === true ? this.undeclared() : []
     return [
       ...(undeclared.length > 0 ? [undeclaredText(undeclared)] : []),
       ...this.list('unreadable').map(
         ([fake]) =>
           `The fake ${fake} receives something other than HTTP requests or SMTP, which Petrel cannot compare. Return what it has received from "observe", and add it to "ignore".`,
       ),
-      ...new Set([...this.checkText.problems, ...this.list('unknown').map(([reason]) => reason)]),
+      ...new Set([...(this.outline?.problems ?? []), ...this.list('unknown').map(([reason]) => reason)]),
       ...(known >= this.runs && this.runs > 1 && this.check === undefined
         ? ['every run ended at a known failure.']
         : []),
@@ -120,16 +104,13 @@ export class Coverage {
     return this.list('notice').map(([notice]) => notice)
   }
 
-  summary(): SimulationSummary {
+  summary(): RunCoverage {
     const writes = new Set([...this.list('write'), ...this.list('late write')].map(([step]) => step))
-    const { check } = this
+    const { outline } = this
     const undeclared = this.undeclared()
     return {
       runs: this.runs,
-      faults:
-        check !== undefined
-          ? faultsOf(check.operations)
-          : { tried: this.count('tried'), possible: Number(this.list('possible')[0]?.[0] ?? 0) },
+      faults: outline?.faults ?? { tried: this.count('tried'), possible: Number(this.list('possible')[0]?.[0] ?? 0) },
       untestedWrites: [...writes]
         .filter((step) => this.count('faulted', step) === 0)
         .map((step) => ({
@@ -146,11 +127,10 @@ export class Coverage {
         count: this.count('exit', service, reason),
       })),
       neverCalled: this.list('server').flatMap(([service]) => (this.count('called', service) > 0 ? [] : service)),
-      known: { ...this.known, ...check?.operations.known },
-      notes: [...new Set([...this.checkText.notes, ...this.notices()])],
+      known: { ...this.known, ...outline?.known },
+      notes: [...new Set([...(outline?.notes ?? []), ...this.notices()])],
       warnings: this.warnings(),
-      ...(check && { routes: check.routes, operations: check.operations }),
-      ...(check?.journeys && { journeys: check.journeys }),
+      ...outline?.details,
       ...(undeclared.length > 0 && { undeclared }),
     }
   }
@@ -161,10 +141,6 @@ export class Coverage {
     return Object.keys(this.facts)
       .filter((key) => key.startsWith(prefix))
       .map((key) => key.slice(prefix.length).split(SEPARATOR) as [string, string, string])
-  }
-
-  private get isOfJourneys(): boolean {
-    return this.check?.journeys !== undefined
   }
 
   private undeclared(): readonly UndeclaredCall[] {
@@ -228,13 +204,12 @@ export class Coverage {
       ),
     ]
     const unseen = Object.keys(this.known).filter((entry) => this.known[entry] === 0 && this.runs > 1)
-    // Tests of operations passed with such calls in earlier versions, so only journeys lose their verdict.
-    const undeclared = this.isOfJourneys ? [] : this.undeclared()
+    const undeclared = this.outline?.needsDeclaredHosts === true ? [] : this.undeclared()
     return [
       ...(undeclared.length > 0 ? [undeclaredText(undeclared)] : []),
       ...groups.flatMap((group) => group.slice(0, MAX_EXAMPLES)),
       ...unseen.map(describeUnseen),
-      ...this.checkText.warnings,
+      ...(this.outline?.warnings ?? []),
       ...this.list('warning').map(([warning]) => warning),
     ]
   }
@@ -243,12 +218,4 @@ export class Coverage {
 /** The warning about an entry of `known` or of the baseline that no run has matched. */
 export function describeUnseen(entry: string): string {
   return `The known failure "${entry}" did not occur. If it is fixed, remove it from "known", or from the baseline with petrel accept.`
-}
-
-/** The trials with a fault. A check that was stopped does not say how many of its untried ones have one, so all count. */
-function faultsOf(result: OperationsResult): SimulationSummary['faults'] {
-  const counts = result.trials.filter(({ kind }) => !RACE_KINDS.has(kind))
-  const tried = counts.reduce((sum, { trials }) => sum + trials, 0)
-  const untried = result.unknown.map((reason) => (reason.kind === 'stopped' ? (reason.untried ?? 0) : 0))
-  return { tried, possible: untried.reduce((sum, count) => sum + count, tried) }
 }

@@ -1,17 +1,17 @@
 import type { Refusal } from '../sim/delivery/refusals.ts'
-import type { RecordedFinding } from '../service-checks/results/operation-results.ts'
 import type { Fault } from '../sim/faults/faults.ts'
 import type { Fork } from '../sim/delivery/forks.ts'
 import type { Trace } from '../sim/events/trace.ts'
 import type { History } from '../checks/history.ts'
-import type { VerdictName, Violation } from '../checks/verdict.ts'
+import type { Finding, SourceLocation, VerdictName, Violation } from '../checks/verdict.ts'
 import type { NetworkOptions, PlannedOperation, Settings } from './scenario/scenario.ts'
 import type { Scheduling } from '../sim/machine/choices.ts'
 import type { Facts, ScriptPlan } from './scenario/directed-search.ts'
-import type { SimulationSummary } from './coverage.ts'
+import type { RunCoverage } from './coverage.ts'
 import type { ModelPath } from './model-path.ts'
 import type { HistoryExplanation } from './explain/explanation.ts'
 import type { DeploymentOption, Exploration, StepCoverage } from './scenario/survey.ts'
+import type { StrategyName } from './strategies/names.ts'
 
 /** Everything that determines a run, as plain data. The same plan and code always produce the same run. */
 export interface RunPlan {
@@ -37,8 +37,6 @@ export interface RunPlan {
   readonly calmAtMs: number
   /** When the run ends: the scenario's duration, unless shrinking shortened it. */
   readonly endMs: number
-  /** Set for version 1 tokens, which need the correlated random streams that they were recorded with. */
-  readonly relatedStreams?: true
   /** Set to reproduce a failure, whichever failures the scenario accepts by now. */
   readonly failures?: PlannedFailures | undefined
 }
@@ -235,7 +233,7 @@ export interface Failure {
   readonly shrunk?: Shrunk | undefined
   readonly token: string
   /** For a check of operations, once it is reported. */
-  readonly finding?: RecordedFinding | undefined
+  readonly finding?: FindingRecord | undefined
 }
 
 /** The result of running a scenario over many seeds. */
@@ -248,7 +246,7 @@ export interface SweepSummary {
   /** Problems in a passing sweep that violate no property, such as timeouts in runs without faults. */
   readonly warnings?: readonly string[] | undefined
   /** What a script test exercised. */
-  readonly coverage?: SimulationSummary | undefined
+  readonly coverage?: RunCoverage | undefined
   /** For async nodes: each kind of step, and in how many runs of all passes it met a fault. */
   readonly steps?: readonly StepCoverage[] | undefined
   /** For async nodes with a server: the options about its deployment that the scenario does not set. */
@@ -279,33 +277,23 @@ export interface SweepSummary {
   readonly failures: readonly Failure[]
   /** For each entry of `known` and of the baseline: in how many runs of all passes it matched. */
   readonly known?: Readonly<Record<string, number>> | undefined
+  /** The entries that have matched only by the fingerprint of an earlier release, for `petrel accept` to rewrite. */
+  readonly renamed?: readonly RenamedEntry[] | undefined
   /** The seeds that behaved differently when they ran again. */
   readonly diverged?: readonly DivergedSeed[]
   /**
-   * The totals of the second pass. The verdict, `failures` and `diverged` cover all passes. All other totals are those
-   * of the first.
+   * Each pass in order. The verdict, `failures` and `diverged` cover all of them. The other totals of the summary are
+   * those of the first.
    */
-  readonly secondPass?: SecondPass | undefined
-  readonly thirdPass?: ThirdPass | undefined
-  readonly fourthPass?: FourthPass | undefined
+  readonly passes: readonly PassTotals[]
 }
 
-/** The totals of running a sweep's seeds again, with faults aimed at messages. */
-export interface SecondPass extends Pick<
+/** The totals of running a sweep's seeds with one strategy. */
+export interface PassTotals extends Pick<
   SweepSummary,
   'runs' | 'events' | 'messages' | 'virtualMs' | 'wallMs' | 'traceHash' | 'operations' | 'faults' | 'unknown'
 > {
-  readonly strategy: 'messages'
-}
-
-/** The totals of running a sweep's first seeds again, with a node interrupted at a rare event. */
-export interface ThirdPass extends Omit<SecondPass, 'strategy'> {
-  readonly strategy: 'aftermath'
-}
-
-/** The totals of running a sweep's first seeds again, with repeated failovers. */
-export interface FourthPass extends Omit<SecondPass, 'strategy'> {
-  readonly strategy: 'failovers'
+  readonly strategy: StrategyName
 }
 
 /** Latencies of successful operations in virtual milliseconds, rounded up to two significant digits. */
@@ -321,4 +309,19 @@ export interface DivergedSeed {
   readonly seed: number
   readonly event: number
   readonly handler: string
+}
+
+/** What documents show of a {@link Finding}. The folder that implements its search declares the other fields. */
+export interface FindingRecord extends Finding {
+  readonly id: string
+  readonly headline: string
+  /** Its part of the terminal report. */
+  readonly text: string
+  readonly location: SourceLocation | undefined
+}
+
+/** An entry of a baseline whose fingerprint an earlier release has computed, and the same entry with today's. */
+export interface RenamedEntry {
+  readonly from: string
+  readonly to: string
 }

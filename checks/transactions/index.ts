@@ -2,8 +2,6 @@
 export { checkTransactions, isolated } from './check-transactions.ts'
 export type { Anomaly, TransactionOptions, TransactionVerdict } from './check-transactions.ts'
 export type { AnomalyName } from './levels/anomalies.ts'
-export { ISOLATION_LEVELS, isolationLevel } from './levels/levels.ts'
 export type { IsolationLevel } from './levels/levels.ts'
 export type { RegisterAssumptions } from './registers/register-versions.ts'
-export { describeTransaction } from './history/transaction.ts'
 export type { MicroOperation, Transaction, TransactionHistory, Workload } from './history/transaction.ts'

@@ -13,6 +13,7 @@ export function withoutFaults(plan: RunPlan): RunPlan {
 export function withBaseline(scenario: Scenario, plan: RunPlan, result: RunResult): RunResult {
   const { trace, verdict } = result
   if (verdict !== 'violated' || plan.faults.length === 0 || trace?.events.some(isOfProgram) !== true) return result
+  if (trace.baseline !== undefined) return result
   // The report of async nodes compares replicas with each other instead.
   if (scenario.asyncNodes !== undefined) return result
   // Until it is shrunk, a script test draws faults that its plan does not list.

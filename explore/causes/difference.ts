@@ -4,6 +4,7 @@ import type { Fault } from '../../sim/faults/faults.ts'
 import type { TraceEvent } from '../../sim/events/trace.ts'
 import type { NodeAtEnd, RunPlan, RunResult } from '../result.ts'
 import { firstDifference } from '../sweep/verify.ts'
+import { isRecord } from '../../sim/machine/records.ts'
 
 /** A run to compare. Its result must include the trace, the content hashes and the final node states. */
 export interface ComparedRun {
@@ -192,10 +193,6 @@ function* fieldPairs(a: unknown, b: unknown, path: string): Generator<Pair<unkno
   for (const field of new Set([...Object.keys(a), ...Object.keys(b)])) {
     yield* fieldPairs(a[field], b[field], path === '' ? field : `${path}.${field}`)
   }
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !(Symbol.iterator in value) && !ArrayBuffer.isView(value)
 }
 
 function violationOf({ verdict, violations }: RunResult): string {

@@ -1,7 +1,7 @@
 /** Chooses the configurations and workloads that a search by deviations explores. */
 import type { PlainData } from '../../sim/machine/machine.ts'
 import type { PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
-import { UsageError } from '../usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { FaultLimits } from './allowed.ts'
 import { createModel, type Model, type ModelSetup, withLongestStart } from './model.ts'
 import { Probe } from './probe.ts'

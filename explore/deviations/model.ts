@@ -1,4 +1,3 @@
-import { withSocketRules } from '../plan/socket-rules.ts'
 import type { RunPlan } from '../result.ts'
 import type { PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
 import { subjectOf } from '../scenario/topology.ts'
@@ -40,8 +39,7 @@ export interface ModelSetup {
 }
 
 /** Creates a model without operations. */
-export function createModel({ scenario, settings: given, limits, seed, luck = seed }: ModelSetup): Model {
-  const settings = withSocketRules(scenario, given)
+export function createModel({ scenario, settings, limits, seed, luck = seed }: ModelSetup): Model {
   const calmAtMs = Math.round(settings.durationMs * scenario.calmAt)
   const unadjusted = { settings, network: scenario.network, faults: [], calmAtMs, endMs: settings.durationMs }
   const network = scenario.adjustPlan?.({ ...unadjusted, operations: [] }, seed)?.network ?? scenario.network

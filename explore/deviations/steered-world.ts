@@ -4,8 +4,7 @@ import { EventKind } from '../../sim/events/event-queue.ts'
 import type { QueuedEvent } from '../../sim/events/queued-event.ts'
 import type { SimulatedNode } from '../../sim/node/node.ts'
 import { World, type WorldOptions } from '../../sim/world.ts'
-import { decodesMessages } from '../plan/socket-rules.ts'
-import { createWorldOptions } from '../plan/world-options.ts'
+import { createWorldOptions, decodesMessages } from '../plan/world-options.ts'
 import { absentNode } from '../run/node-names.ts'
 import { Watch } from '../run/watch.ts'
 import { WorldView } from '../run/world-view.ts'
@@ -46,7 +45,7 @@ export class SteeredWorld {
     this.schedule = schedule
     this.options = createWorldOptions(scenario, plan, topology)
     // Decoding makes a run several times as slow.
-    this.options.wire = schedule.deviations === 0 && decodesMessages(plan)
+    this.options.wire = schedule.deviations === 0 && decodesMessages(scenario, plan, topology)
     this.options.observe = this.observe.bind(this)
     this.world = new World(this.options)
     this.limitExceeded = topology.limitExceeded

@@ -73,9 +73,9 @@ class WorkloadProbe {
 
   /** Returns the operations that were answered. */
   private simulate(operations: readonly PlannedOperation[], seed: number): History {
-    const { protocol, nodes } = systemWith(this.scenario, this.settings, operations)
+    const { protocol, nodes, socketRules, deployment } = systemWith(this.scenario, this.settings, operations)
     const network = { ...this.scenario.network, loss: 0, duplication: 0 }
-    const world = new World({ seed, protocol, nodes, network })
+    const world = new World({ seed, protocol, nodes, network, socketRules, deployment })
     const listAnswered = () => world.history.operations.filter(({ outcome }) => outcome !== 'info')
     // A finding is left to the model check, which reports it with a shortest path.
     const isOver = (): boolean =>

@@ -1,4 +1,4 @@
-import { UsageError } from '../usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Bounds } from './bounds.ts'
 import { exploreDeviations } from './by-deviations.ts'
 import { modelsOfSystem } from './models-of-system.ts'

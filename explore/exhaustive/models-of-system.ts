@@ -33,7 +33,8 @@ function modelOfNodes(system: SmallSystem, limits: FaultLimits): Model {
 }
 
 /** Messages can be late, as in every model check. All other faults need their bound. */
-function scenarioOf({ protocol, nodes, properties, role = 'server' }: SmallSystem): Scenario {
+function scenarioOf(system: SmallSystem): Scenario {
+  const { protocol, nodes, properties, role = 'server', socketRules = true, deployment = {} } = system
   const crashing = nodes.some((node) => node.role === role) ? [role] : []
   return {
     name: 'model',
@@ -44,7 +45,8 @@ function scenarioOf({ protocol, nodes, properties, role = 'server' }: SmallSyste
     evidence: 0,
     faults: { kinds: ['delay'], roles: { kill: crashing, 'power-loss': crashing } },
     workload: () => [],
-    topology: () => ({ protocol, nodes }),
+    real: { socketRules },
+    topology: () => ({ protocol, nodes, deployment }),
     properties: () => properties,
   }
 }

@@ -61,7 +61,7 @@ function toPathStep({ kind, node, from, what, kept = 0 }: Step, staysInFlight: (
       const message = what as unknown as Tagged
       const named = { node, from: from!, type: message.type, content: contentOf(message) }
       if (kind === 'drop') return { kind, ...named }
-      const keepsCopy = kind === 'duplicate' || staysInFlight(message.type)
+      const keepsCopy = kind === 'duplicate' || (node !== from && staysInFlight(message.type))
       return { kind: 'deliver', ...named, ...(keepsCopy && { keepsCopy }) }
     }
     case 'timeout':

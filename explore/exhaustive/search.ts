@@ -1,5 +1,5 @@
 import type { Violation } from '../../checks/verdict.ts'
-import { UsageError } from '../usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { type Bounds, defaultBounds, type SearchLimit } from './bounds.ts'
 import { FingerprintTable } from './fingerprints/fingerprint-table.ts'
 import { MAX_INTERCHANGEABLE } from './fingerprints/symmetry.ts'

@@ -1,6 +1,7 @@
 import type { PlainData } from '../../sim/machine/machine.ts'
 import { planInputs } from '../deviations/default-models.ts'
 import { planOperations } from '../plan/plan-run.ts'
+import { socketOptionsOf } from '../plan/world-options.ts'
 import { chooseFirst, timelessTopology } from '../run/path/timeless.ts'
 import type { PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
 import { rememberOrigin, type SmallSystem } from './system.ts'
@@ -30,10 +31,10 @@ export function systemWith(
   operations: readonly PlannedOperation[],
   seed = 1,
 ): SmallSystem {
-  const { protocol, nodes } = timelessTopology(scenario, settings, operations)
+  const topology = timelessTopology(scenario, settings, operations)
   const system = {
-    protocol,
-    nodes: [...nodes],
+    ...socketOptionsOf(scenario, topology),
+    nodes: [...topology.nodes],
     properties: scenario.properties(settings),
     role: scenario.faults.quorumRole,
     operations: operations.map(({ id }) => id),

@@ -1,5 +1,6 @@
 import type { Property } from '../../checks/property.ts'
 import type { Protocol } from '../../sim/machine/protocol.ts'
+import type { Deployment } from '../../sim/sockets/deployment.ts'
 import type { NodeSpec, PlannedOperation, Scenario, Settings } from '../scenario/scenario.ts'
 
 /** A model for `exploreAll`: the nodes and the properties to check. */
@@ -7,6 +8,9 @@ export interface SmallSystem {
   readonly protocol: Protocol
   readonly nodes: readonly NodeSpec[]
   readonly properties: readonly Property[]
+  /** `false` delivers the messages that sockets would refuse. Default: true. */
+  readonly socketRules?: boolean | undefined
+  readonly deployment?: Deployment | undefined
   /** The role of the nodes that may crash and that symmetry reduction treats as interchangeable. Default: `server`. */
   readonly role?: string | undefined
   /**

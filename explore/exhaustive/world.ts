@@ -1,5 +1,5 @@
 import type { Violation } from '../../checks/verdict.ts'
-import { UsageError } from '../usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Bounds } from './bounds.ts'
 import type { HistoryPart } from './parts/histories.ts'
 import type { NodePart } from './parts/nodes.ts'

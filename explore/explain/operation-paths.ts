@@ -1,6 +1,7 @@
 import type { History, Operation } from '../../checks/history.ts'
 import { samePlain } from '../../checks/plain.ts'
 import { isTcp, type TraceEvent } from '../../sim/events/trace.ts'
+import { isRecord } from '../../sim/machine/records.ts'
 
 /** Follows operations through the messages of state machines. Bytes on TCP cannot be followed. */
 export class OperationPaths {
@@ -130,10 +131,6 @@ export function contains(data: unknown, value: unknown): boolean {
   if (!isRecord(value)) return somePart(data, (part) => samePlain(part, value))
   const fields = Object.entries(value)
   return somePart(data, (part) => isRecord(part) && fields.every(([name, field]) => samePlain(part[name], field)))
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !(Symbol.iterator in value)
 }
 
 export function somePart(data: unknown, matches: (part: unknown) => boolean): boolean {

@@ -11,6 +11,8 @@ export interface PlanSubject {
     readonly browser?: string | undefined
   }[]
   readonly menu: FaultMenu
+  /** Whether the machines would send UDP datagrams if they were deployed. */
+  readonly deploysDatagrams?: boolean
   /** The nodes that run Node.js programs. */
   readonly programs?: readonly NodeId[]
   readonly databases?: readonly { readonly id: NodeId; readonly isSpared: boolean }[]

@@ -1,9 +1,9 @@
-import type { FAULT_KINDS } from '../../sim/faults/faults.ts'
+import type { FaultKind } from '../../sim/faults/faults.ts'
 import type { Millis, NodeId } from '../../sim/machine/machine.ts'
 import { type Draft, sample, type Unnumbered } from './draft.ts'
 
-/** The generator for each fault kind, which adds one fault or a burst of them to a draft. */
-export const DRAW: { readonly [Kind in (typeof FAULT_KINDS)[number]]: (draft: Draft) => void } = {
+/** The generator for each general kind of fault, which adds one fault or a burst of them to a draft. */
+export const DRAW = {
   loss: (d) =>
     d.entries.push({
       kind: 'loss',
@@ -152,7 +152,12 @@ export const DRAW: { readonly [Kind in (typeof FAULT_KINDS)[number]]: (draft: Dr
       atMs: d.at(),
       byMs: d.random.pick([-3_600_000, -1000, 1000, 3_600_000]),
     }),
-}
+} satisfies { readonly [Kind in FaultKind]?: (draft: Draft) => void }
+
+export type DrawnKind = keyof typeof DRAW
+
+/** The kinds that a fault model allows unless it lists its own. The others have planners of their own. */
+export const DRAWN_KINDS = Object.keys(DRAW) as readonly DrawnKind[]
 
 function drawPartition(draft: Draft): void {
   const { random } = draft

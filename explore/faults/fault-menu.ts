@@ -1,17 +1,15 @@
-import { FAULT_KINDS, type Fault, type FaultKind, FILE_RENAMED, type Links, NOTED } from '../../sim/faults/faults.ts'
+import { type Fault, type FaultKind, FILE_RENAMED, type Links, NOTED } from '../../sim/faults/faults.ts'
 import { namedIn } from '../../sim/faults/unknown-nodes.ts'
 import { samePlain } from '../../checks/plain.ts'
 import type { PlanSubject, Unnumbered } from './draft.ts'
 import type { DownLimit } from '../../sim/faults/down-limit.ts'
+import { DRAWN_KINDS, type DrawnKind } from './draw-faults.ts'
 
 /** The fault kinds that may be generated: those in `nemesis`, or else those that the fault model allows. */
-export function offeredKinds({
-  nemesis,
-  menu,
-}: Pick<PlanSubject, 'nemesis' | 'menu'>): readonly (typeof FAULT_KINDS)[number][] {
-  const { kinds = FAULT_KINDS, without = [] } = menu
+export function offeredKinds({ nemesis, menu }: Pick<PlanSubject, 'nemesis' | 'menu'>): readonly DrawnKind[] {
+  const { kinds = DRAWN_KINDS, without = [] } = menu
   const offered: readonly FaultKind[] = nemesis ?? kinds.filter((kind) => !without.includes(kind))
-  return FAULT_KINDS.filter((kind) => offered.includes(kind))
+  return DRAWN_KINDS.filter((kind) => offered.includes(kind))
 }
 
 /** The general kinds that may be generated, and those that the fault model or `nemesis` lists beyond them. */
@@ -63,6 +61,7 @@ const LINKS: { readonly [Kind in Extract<Fault, Links>['kind']]?: true } = {
   'slow-link': true,
   bandwidth: true,
   'stream-reset': true,
+  'fragment-loss': true,
   corruption: true,
   'idle-drop': true,
 }

@@ -10,7 +10,6 @@ import { planOperations, subjectOf } from '../scenario/topology.ts'
 import { drawFaults } from '../strategies/fault-plan.ts'
 import type { StrategyName } from '../strategies/names.ts'
 import { databasesOf, programsOf, withIdleGap } from './programs.ts'
-import { withSocketRules } from './socket-rules.ts'
 
 /** Each run draws one network speed and one disk speed. Their ratio decides races, such as a reply against a sync. */
 const LATENCY_SCALES = [0.3, 1, 1, 2] as const
@@ -60,7 +59,7 @@ export function planQuietRun({ scenario, seed, settings }: PlanRequest): RunPlan
 
 /** Expands a recipe into a full plan. */
 export function planOf(scenario: Scenario, recipe: Recipe, settings: Settings): RunPlan {
-  return adjusted(scenario, withIdleGap(scenario, expanded(scenario, recipe, withSocketRules(scenario, settings))))
+  return adjusted(scenario, withIdleGap(scenario, expanded(scenario, recipe, settings)))
 }
 
 function expanded(scenario: Scenario, recipe: Recipe, settings: Settings): RunPlan {
@@ -83,7 +82,7 @@ export function recoveryStart(scenario: Scenario, settings: Settings): number {
 }
 
 export function freshRecipe(scenario: Scenario, seed: number, settings: Settings, choice: PlanChoice): Recipe {
-  const { nodes, menu, changeMembers } = subjectOf(scenario, seed, settings)
+  const { nodes, menu, changeMembers, deploysDatagrams } = subjectOf(scenario, seed, settings)
   const random = independentStream(seed, 'network')
   // An empty list of fault kinds also turns off background loss and duplication.
   const share = choice.nemesis?.length === 0 ? 0 : 1
@@ -97,6 +96,7 @@ export function freshRecipe(scenario: Scenario, seed: number, settings: Settings
     databases: databasesOf(scenario, seed, settings),
     menu,
     changeMembers,
+    deploysDatagrams,
     calmAtMs: recoveryStart(scenario, settings),
     nemesis: choice.nemesis,
   }

@@ -11,7 +11,7 @@ import type { Scenario, Settings } from '../scenario/scenario.ts'
 import { planOperations, subjectOf, topologyOf } from '../scenario/topology.ts'
 import { FAST_SYNC_MS, MAX_SAMPLE_EVENTS } from './sample-traffic.ts'
 import { type PlanRequest, recoveryStart } from './drawn-plan.ts'
-import { deploymentOf } from './world-options.ts'
+import { socketOptionsOf } from './world-options.ts'
 
 /** The other runs stay as they were drawn, since restarts abort the operations that other flaws need. */
 const SHARE_OF_RUNS = 0.25
@@ -87,12 +87,10 @@ function observeEarlySends(scenario: Scenario, settings: Settings): readonly Ear
   const sends: { readonly type: string; readonly event: number; readonly to: SimulatedNode | undefined }[] = []
   const world: World = new World({
     seed: SAMPLED_SEED,
-    protocol: topology.protocol,
     nodes: topology.nodes,
     network: { ...scenario.network, loss: 0, duplication: 0 },
     syncMs: FAST_SYNC_MS,
-    socketRules: settings.socketRules,
-    deployment: deploymentOf(scenario, topology),
+    ...socketOptionsOf(scenario, topology),
     observe: (node) => {
       // A message behind a sync leaves in a later event than its handler, and is not early.
       const ofHandler = sends.splice(0).filter(({ event }) => event === world.hash.events)

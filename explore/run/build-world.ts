@@ -1,6 +1,5 @@
 import { World, type WorldOptions } from '../../sim/world.ts'
-import { decodesMessages } from '../plan/socket-rules.ts'
-import { createWorldOptions } from '../plan/world-options.ts'
+import { createWorldOptions, decodesMessages } from '../plan/world-options.ts'
 import type { RunPlan } from '../result.ts'
 import { checkScenario } from '../scenario/checked-scenario.ts'
 import type { Scenario, Topology } from '../scenario/scenario.ts'
@@ -39,11 +38,9 @@ export function buildWorld(
     trace: mode.trace === true || plan.script?.role === 'locate' || plan.script?.cached !== undefined,
     verify: mode.verify === true,
     recordFates: mode.recordFates === true,
-    wire: mode.wire === true || decodesMessages(plan),
+    wire: mode.wire === true || decodesMessages(scenario, plan, topology),
   })
   world.faultDriver.rejectUnknownNodes(knownNames(scenario, plan.seed, plan.settings))
-  const { refusals } = world.delivery
-  refusals.checksContents = mode.checkContentsEvery !== undefined && (plan.seed - 1) % mode.checkContentsEvery === 0
   world.director = path === undefined ? topology.direct?.(world, plan.script) : new PathDirector(world, path)
   return { world, topology }
 }

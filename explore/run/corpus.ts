@@ -1,6 +1,6 @@
 import type { RunResult } from '../result.ts'
 import { hasFingerprint } from './fingerprint.ts'
-import type { TokenContent } from './token.ts'
+import type { TokenContent } from './token-content.ts'
 
 /** A saved run: one line of the corpus file that users commit. */
 export interface CorpusEntry {

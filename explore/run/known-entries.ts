@@ -2,6 +2,7 @@
 import type { Violation } from '../../checks/verdict.ts'
 import { isLaterStrategy, type LaterStrategy, type StrategyName } from '../strategies/names.ts'
 import { hasFingerprint } from './fingerprint.ts'
+import type { RenamedEntry } from '../result.ts'
 
 export type KnownEntry = string | RegExp
 
@@ -53,6 +54,14 @@ export function listMatchingEntries(
     return hasFingerprint(name, violation, accepted.fingerprint) && (isSecondary || !accepted.isSecondary)
   }
   return known.filter(matches).map(String)
+}
+
+/** `entries` have matched the failure with this fingerprint. */
+export function listRenamedEntries(entries: readonly string[], fingerprint: string): readonly RenamedEntry[] {
+  return entries.flatMap((entry) => {
+    const former = readEntry(entry)?.fingerprint ?? fingerprint
+    return former === fingerprint ? [] : [{ from: entry, to: entry.replace(former, fingerprint) }]
+  })
 }
 
 /** `api.ts:1` must not cover `api.ts:12`. */

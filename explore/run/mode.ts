@@ -8,8 +8,6 @@ export interface RunMode {
   /** Records the effects of probabilistic faults on individual messages, for shrinking. */
   readonly recordFates?: boolean
   readonly wire?: boolean
-  /** In runs whose seed is 1 modulo this number, finds the messages that cannot be encoded or fail their schema. */
-  readonly checkContentsEvery?: number
   /** Records the final state of each node. */
   readonly nodesAtEnd?: boolean
   /**

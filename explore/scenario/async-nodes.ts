@@ -1,4 +1,4 @@
-import { UsageError } from '../usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Scenario } from './scenario.ts'
 
 /** The remedy for state that async nodes share with each other, with other runs or with the host. */

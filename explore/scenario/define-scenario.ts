@@ -18,7 +18,7 @@ import type {
   ScenarioInput,
   Settings,
 } from './scenario.ts'
-import { UsageError } from '../usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 
 /** The arguments for creating a server. */
 export interface ServerSetup {

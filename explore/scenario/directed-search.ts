@@ -1,4 +1,3 @@
-import type { CheckResult, CheckText } from '../../service-checks/results/check-result.ts'
 import type { ChoiceFault } from '../../sim/faults/faults.ts'
 
 /** What a run of a script test does, apart from the faults that its plan lists. */
@@ -81,6 +80,30 @@ export function withBranches(start: DirectedSearch['start']): BranchingStart {
 
 export const SKIPPED = 'skipped'
 
+/** The result of a finite search, as plain data. The folder that implements the search declares its fields. */
+export interface SearchResult {}
+
+/** What a sweep needs to know about the result of a finite search. */
+export interface SearchOutline {
+  readonly notes: readonly string[]
+  readonly warnings: readonly string[]
+  /** Why a search without failures is no pass. */
+  readonly problems: readonly string[]
+  readonly faults: { readonly tried: number; readonly possible: number }
+  /** How often each entry of `known` occurred. */
+  readonly known: Readonly<Record<string, number>>
+  /** True if a call to an undeclared host prevents a pass. Otherwise it is a warning. */
+  readonly needsDeclaredHosts: boolean
+  /** Further fields for the summary that the user gets. */
+  readonly details: object
+}
+
+export interface ResultReader {
+  readonly outline: (result: SearchResult) => SearchOutline
+  /** Joins the results of two shards. */
+  readonly join: (one: SearchResult, other: SearchResult) => SearchResult
+}
+
 /** Connects a finite search with the process that drives it. */
 export interface SearchControl {
   /** The part of the work to do. `index` counts from 1. */
@@ -94,7 +117,7 @@ export interface SearchControl {
   /** Tells the user of a finding before the search has ended. It may be called again with the same text. */
   readonly announce: (text: string) => void
   /** Receives the result at the end. It is not called if a run has failed before there was one. */
-  readonly finish?: (result: CheckResult) => void
+  readonly finish?: (result: SearchResult) => void
 }
 
 /** Named counters of what a run exercised. They are summed over all runs. */
@@ -110,8 +133,8 @@ export interface DirectedSearch {
   readonly isFinite?: boolean
   /** True if it follows `SearchControl.routes`. */
   readonly hasRoutes?: boolean
-  /** Words the result of a finite search. */
-  readonly describe?: (result: CheckResult) => CheckText
+  /** Set if the search is finite. */
+  readonly results?: ResultReader
   /** For a check of operations: the absolute path of the file that defines it. */
   readonly definedIn?: string
   /** The real time after which a finite search is asked to stop. */

@@ -1,4 +1,5 @@
 import type { Random } from '../../sim/machine/machine.ts'
+import type { Protocol } from '../../sim/machine/protocol.ts'
 import { extended } from '../../sim/machine/records.ts'
 import { draw, mixText, seedKey } from '../../sim/random/mix.ts'
 import { atOnce } from '../../sim/machine/promise.ts'
@@ -11,13 +12,12 @@ export function planOperations(
   seed: number,
   settings: Settings,
   choose: ScenarioInput['choose'] = chooserOf(seed),
-  streamOf: typeof independentStream = independentStream,
 ): readonly PlannedOperation[] {
   const { firstOperation = 0 } = scenario
   const all: PlannedOperation[] = []
   for (let client = 0; client < settings.clients; client++) {
     const count = Math.floor((settings.operations + settings.clients - 1 - client) / settings.clients)
-    const random: Random = streamOf(seed, 'client', client)
+    const random: Random = independentStream(seed, 'client', client)
     const workload = atOnce(
       scenario.workload(client, count, random, settings, choose),
       `workload of ${scenario.name}`,
@@ -53,6 +53,11 @@ export function chooserOf(seed: number): ScenarioInput['choose'] {
   return (name, options) => options[draw(mixText(key, name), 0) % options.length]!
 }
 
+/** Programs bring their own sockets and declare no messages. A catch-all protocol is not meant for the runtime. */
+export function followsSocketRules({ real }: Scenario, protocol: Protocol): boolean {
+  return real?.socketRules !== false && Object.keys(protocol).length > 0 && !('*' in protocol)
+}
+
 /** The nodes and the effective fault model of a run. */
 export function subjectOf(
   scenario: Scenario,
@@ -62,7 +67,13 @@ export function subjectOf(
   readonly nodes: readonly NodeSpec[]
   readonly menu: FaultMenu
   readonly changeMembers: Topology['changeMembers']
+  readonly deploysDatagrams: boolean
 } {
-  const { nodes, faults, changeMembers } = topologyOf(scenario, seed, settings, [])
-  return { nodes, menu: extended(scenario.faults, faults ?? {}), changeMembers }
+  const { nodes, faults, changeMembers, protocol, deployment } = topologyOf(scenario, seed, settings, [])
+  const hasDatagrams = Object.values(protocol).some(({ transport }) => transport === 'datagram')
+  const deploysDatagrams = followsSocketRules(scenario, protocol) && deployment?.tls !== true && hasDatagrams
+  const overridden = extended(scenario.faults, faults ?? {})
+  const excluded = [...(scenario.faults.without ?? []), ...(faults?.without ?? [])]
+  const menu = faults?.without === undefined ? overridden : { ...overridden, without: excluded }
+  return { nodes, menu, changeMembers, deploysDatagrams }
 }

@@ -5,6 +5,7 @@ import { chooserOf, planOperations } from '../scenario/topology.ts'
 import { drawFaults } from '../strategies/fault-plan.ts'
 import { fewerServers, type MoveContext } from './moves.ts'
 import { toMicros } from './retime.ts'
+import { groupBy } from '../../sim/machine/group-by.ts'
 
 /**
  * Some runs resist shrinking: any removal elects a different leader, so later faults hit the wrong node. Triggered
@@ -82,11 +83,9 @@ function otherStorm(drawn: RunPlan, maxFaults: number, ground: MoveContext): Run
 
 /** Groups the faults that share a trigger or a start time. */
 function groupsOf(faults: readonly Fault[]): (readonly Fault[])[] {
-  const groups = new Map<string, Fault[]>()
-  for (const fault of faults) {
-    const key = fault.when?.occurrence === undefined ? `${fault.atMs}` : `${fault.when.occurrence} ${fault.when.note}`
-    groups.set(key, [...(groups.get(key) ?? []), fault])
-  }
+  const groups = groupBy(faults, ({ when, atMs }) =>
+    when?.occurrence === undefined ? `${atMs}` : `${when.occurrence} ${when.note}`,
+  )
   return [...groups.values()]
 }
 

@@ -1,9 +1,7 @@
-import { type FAULT_KINDS, type Moment, NOTED } from '../../sim/faults/faults.ts'
+import { type Moment, NOTED } from '../../sim/faults/faults.ts'
 import type { Millis, NodeId, Random } from '../../sim/machine/machine.ts'
 import { type Draft, sample, toMicros, type Unnumbered } from '../faults/draft.ts'
-import { DRAW } from '../faults/draw-faults.ts'
-
-type DrawnKind = (typeof FAULT_KINDS)[number]
+import { DRAW, type DrawnKind } from '../faults/draw-faults.ts'
 
 /** The context for drawing a pattern. All its faults begin and end within `span`. */
 export interface Stage {

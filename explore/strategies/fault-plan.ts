@@ -6,6 +6,8 @@ import { type PlanSubject, toMicros, type Unnumbered } from '../faults/draft.ts'
 import { offeredKinds, applyFaultModel, withoutSpared } from '../faults/fault-menu.ts'
 import { drawMembers, keepingNewMembers } from '../faults/draw-members.ts'
 import { withDatabaseFaults } from '../faults/draw-database-faults.ts'
+import { drawFailedSync } from '../faults/draw-failed-sync.ts'
+import { drawFragmentLoss } from '../faults/draw-fragment-loss.ts'
 import { drawProgramFaults } from '../faults/draw-program-faults.ts'
 import { strategyOf } from './index.ts'
 import type { StrategyName } from './names.ts'
@@ -33,7 +35,10 @@ export function drawFaults(seed: number, all: PlanSubject, strategy: StrategyNam
   const changesMembers = subject.nemesis?.includes('members') ?? strategy === 'cycles'
   const members = changesMembers ? drawMembers(independentStream(seed, 'members'), subject, others) : []
   const entries = [...keepingNewMembers(others, members, subject), ...members, ...drawProgramFaults(seed, subject)]
-  const faults = withDatabaseFaults(entries, seed, subject).map(numbered)
+  // The other strategies aim their faults, which further crashes would disturb.
+  const failedSync = strategy === 'default' ? drawFailedSync(seed, subject, others) : []
+  const drawn = [...withDatabaseFaults(entries, seed, subject), ...failedSync, ...drawFragmentLoss(seed, subject)]
+  const faults = drawn.map(numbered)
   return { faults: faults.sort((a, b) => a.atMs - b.atMs), anyOrder }
 }
 

@@ -1,7 +1,6 @@
-import { FAULT_KINDS } from '../../sim/faults/faults.ts'
 import type { Random } from '../../sim/machine/machine.ts'
 import { type Aim, Draft, type PlanSubject } from '../faults/draft.ts'
-import { DRAW } from '../faults/draw-faults.ts'
+import { DRAW, DRAWN_KINDS } from '../faults/draw-faults.ts'
 import { offeredKinds } from '../faults/fault-menu.ts'
 import type { Strategy } from './strategy.ts'
 
@@ -15,7 +14,7 @@ const AIM: Aim = { gathered: 0.6, favourites: true, intensities: [2, 4, 8, 12] }
 export function drawSwarm(random: Random, subject: PlanSubject, aim: Aim = AIM): Draft | undefined {
   const offered = offeredKinds(subject)
   const share = random.pick(KIND_SHARES)
-  const drawn = FAULT_KINDS.filter((kind) => random.chance(share) && offered.includes(kind))
+  const drawn = DRAWN_KINDS.filter((kind) => random.chance(share) && offered.includes(kind))
   if (random.chance(NO_FAULTS) && subject.nemesis === undefined) return undefined
   const kinds = drawn.length > 0 ? drawn : [random.pick(offered)]
   const draft = new Draft(random, subject, new Set(kinds), aim)

@@ -1,6 +1,7 @@
 import { counted } from '../../checks/plain.ts'
-import { FAULT_KINDS, type FaultKind } from '../../sim/faults/faults.ts'
+import type { FaultKind } from '../../sim/faults/faults.ts'
 import type { FaultMenu } from '../scenario/scenario.ts'
+import { DRAWN_KINDS } from '../faults/draw-faults.ts'
 
 /** What runs of any kind, simulated or real, show about their faults. */
 export interface FaultEvidence {
@@ -21,7 +22,7 @@ const MAX_NAMED_KINDS = 5
 
 /** Returns a sentence if faults were asked for and none took effect. */
 export function describeMissingFaults({ menu, nemesis, runs, effects }: FaultEvidence): string | undefined {
-  const { kinds = FAULT_KINDS, without = [] } = menu
+  const { kinds = DRAWN_KINDS, without = [] } = menu
   const requested: readonly string[] = nemesis ?? kinds.filter((kind) => !without.includes(kind))
   const hasEffect = effects.some((effect) => !BACKGROUND_EFFECTS.has(effect) || requested.includes(effect))
   if (requested.length === 0 || hasEffect) return undefined

@@ -1,5 +1,6 @@
 import { factKey } from '../coverage.ts'
-import { listMatchingEntries } from '../run/known-entries.ts'
+import { listMatchingEntries, listRenamedEntries } from '../run/known-entries.ts'
+import type { RenamedEntry } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { RawFailure } from './raw-failures.ts'
 
@@ -14,13 +15,15 @@ interface Counted {
 export function withoutKnown<Part extends Counted>(part: Part, scenario: Scenario): Part {
   if (scenario.scripted !== true || (scenario.known ?? []).length === 0) return part
   const known = new Map<string, number>()
-  const failures = part.failures.filter(({ violation, count }) => {
+  const renamed: RenamedEntry[] = []
+  const failures = part.failures.filter(({ violation, count, fingerprint }) => {
     const entries = listMatchingEntries(scenario, violation)
     for (const entry of entries) known.set(entry, (known.get(entry) ?? 0) + count)
+    renamed.push(...listRenamedEntries(entries, fingerprint))
     return entries.length === 0
   })
   const facts = { ...part.facts, [factKey('ended at known')]: part.failures.length - failures.length }
-  return { ...part, failures, facts, known: Object.fromEntries(known) }
+  return { ...part, failures, facts, renamed, known: Object.fromEntries(known) }
 }
 
 /** The number of runs in which each of the scenario's entries matched. Undefined if it has none. */

@@ -4,23 +4,21 @@ import { allowedKinds, offeredKinds } from '../faults/fault-menu.ts'
 import { kindOf, type ScenarioKind } from '../plan/planners.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { subjectOf } from '../scenario/topology.ts'
-import type { LaterStrategy } from '../strategies/names.ts'
-import type { SweepRequest, SweepTotals } from './sweep.ts'
+import type { LaterStrategy, StrategyName } from '../strategies/names.ts'
+import type { SweepPart, SweepRequest, SweepTotals } from './sweep.ts'
 import { STEP_FAULT_KINDS } from '../faults/step-faults.ts'
 import { hasFailovers } from '../plan/failover-plan.ts'
 import { addCounts } from './known.ts'
 import { addFailure } from './raw-failures.ts'
 import { mergeSteps } from './step-coverage.ts'
+import type { PassTotals } from '../result.ts'
 
 /**
- * A sweep that names no strategy and finds nothing runs its seeds again with other strategies. Each is a pass of its own,
- * so that seeds keep their default plans, and totals stay comparable between releases.
+ * A sweep that names no strategy and finds nothing runs its seeds again with other strategies. Each is a pass of its own.
  */
 export interface LaterPass {
   readonly strategy: LaterStrategy
   readonly title: string
-  /** Where summaries and shard files keep the totals of the pass. */
-  readonly field: 'secondPass' | 'thirdPass' | 'fourthPass'
   /** The fault model must allow one of these kinds. */
   readonly needs: readonly FaultKind[]
   /** The fraction of the sweep's seeds that the pass repeats, counted from the first. */
@@ -28,11 +26,11 @@ export interface LaterPass {
 }
 
 export const LATER_PASSES: readonly LaterPass[] = [
-  { strategy: 'messages', title: 'second pass', field: 'secondPass', needs: ['loss', 'delay'], share: 1 },
+  { strategy: 'messages', title: 'second pass', needs: ['loss', 'delay'], share: 1 },
   // This share adds about a quarter to the time of the other two passes.
-  { strategy: 'aftermath', title: 'third pass', field: 'thirdPass', needs: ['pause', 'partition'], share: 0.25 },
+  { strategy: 'aftermath', title: 'third pass', needs: ['pause', 'partition'], share: 0.25 },
   // This share adds less than a fifth to the time of the other three passes.
-  { strategy: 'failovers', title: 'fourth pass', field: 'fourthPass', needs: ['loss'], share: 0.3 },
+  { strategy: 'failovers', title: 'fourth pass', needs: ['loss'], share: 0.3 },
 ]
 
 /**
@@ -69,6 +67,12 @@ export function endsSweep(
   { listsAll = false }: Pick<SweepRequest, 'listsAll'>,
 ): boolean {
   return cutsSweepShort(failures, !listsAll) || diverged.length > 0
+}
+
+/** Whether a pass ends with this part, before its remaining seeds. */
+export function stopsPass({ failures, diverged }: SweepPart, { bail = false, verify = false }: SweepRequest): boolean {
+  // Verification lists every seed that differs.
+  return cutsSweepShort(failures, bail) || (bail && !verify && diverged.length > 0)
 }
 
 /** The passes that suit the scenario and may follow the first. */
@@ -113,25 +117,28 @@ const LATER_STRATEGIES_OF: Readonly<Record<ScenarioKind, typeof chooseForMachine
   'explored page': () => [],
 }
 
+export function passTotalsOf(strategy: StrategyName, totals: SweepTotals, wallMs: number): PassTotals {
+  const { runs, events, messages, virtualMs, traceHash, operations, faults, unknown } = totals
+  return { strategy, runs, events, messages, virtualMs, wallMs, traceHash, operations, faults, unknown }
+}
+
 /**
  * Adds a pass to the verdict of a sweep. The first pass alone supplies the evidence that operations succeed, since the
  * later ones make clients time out on purpose.
  */
-export function addLaterPass(before: SweepTotals, pass: LaterPass, totals: SweepTotals, wallMs: number): SweepTotals {
-  const { strategy, field } = pass
-  const { runs, events, messages, virtualMs, traceHash, operations, faults, unknown, diverged } = totals
+export function addLaterPass(before: SweepTotals, strategy: LaterStrategy, totals: SweepTotals): SweepTotals {
   const distinct = new Map(before.failures.map((failure) => [failure.fingerprint, failure]))
   for (const failure of totals.failures) addFailure(distinct, { ...failure, strategy })
   const failures = [...distinct.values()]
   const combined: SweepTotals = {
     ...before,
     failures,
-    diverged,
+    diverged: [...before.diverged, ...totals.diverged],
     ...(totals.known && { known: addCounts(before.known, totals.known) }),
+    ...(totals.renamed && { renamed: [...(before.renamed ?? []), ...totals.renamed] }),
     ...(totals.steps && { steps: mergeSteps(before.steps ?? [], totals.steps) }),
-    [field]: { strategy, runs, events, messages, virtualMs, wallMs, traceHash, operations, faults, unknown },
   }
   if (failures.length > 0) return { ...combined, verdict: 'violated', reason: undefined, warnings: undefined }
-  if (unknown === 0 || before.verdict !== 'ok') return combined
+  if (totals.unknown === 0 || before.verdict !== 'ok') return combined
   return { ...combined, verdict: 'unknown', reason: `with the strategy "${strategy}": ${totals.reason}` }
 }

@@ -1,6 +1,5 @@
 import { counted } from '../../checks/plain.ts'
 import { databaseLimits } from '../plan/programs.ts'
-import { describeUnfitness, findUnfitness, withSocketRules } from '../plan/socket-rules.ts'
 import type { SweepSummary } from '../result.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'
 import { MAX_KEYS, type Observation, type ObservationKind } from './observations.ts'
@@ -66,7 +65,7 @@ export function verdictWithoutViolations(
     ...missingNotes(evidence),
     ...ofKind(evidence, 'notice').map(({ key }) => key),
     ...crashLoops(evidence),
-    ...socketWarnings(scenario, settings, evidence),
+    ...ofKind(evidence, 'refused on sockets').map(describeRefused),
     ...listed(evidence, 'error without faults', (one) => `Although no fault was injected, ${describeError(one)}`),
   ]
   return warnings.length === 0 ? { verdict: 'ok' } : { verdict: 'ok', warnings }
@@ -180,19 +179,6 @@ function likelyCauses(evidence: Evidence): readonly string[] {
     ...ofKind(evidence, 'refused on sockets').map(describeRefused),
     ...listed(evidence, 'lost on sockets', describeRefused),
   ]
-}
-
-/** A scenario that has turned the socket rules off is meant only for simulation, so sockets do not concern it. */
-function socketWarnings(scenario: Scenario, settings: Settings, evidence: Evidence): readonly string[] {
-  if (scenario.real?.socketRules === false) return []
-  const areEnforced = withSocketRules(scenario, settings).socketRules === true
-  // A run that enforces the rules has lost these messages, and has still passed. Any other has delivered them.
-  const delivered = areEnforced ? [] : ofKind(evidence, 'lost on sockets')
-  const refused = [...ofKind(evidence, 'refused on sockets'), ...delivered]
-  const unfit = findUnfitness(scenario, settings)
-  if (unfit === undefined) return refused.map(describeRefused)
-  const others = refused.filter(({ key }) => key !== `${unfit.refusal?.rule} ${unfit.refusal?.type}`)
-  return [describeUnfitness(unfit), ...others.map(describeRefused)]
 }
 
 function describeRefused(refused: Observation): string {

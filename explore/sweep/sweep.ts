@@ -1,5 +1,4 @@
-import { type CheckResult, joinShards } from '../../service-checks/results/check-result.ts'
-import { failsCheck } from '../../service-checks/results/operation-results.ts'
+import { failsCheck } from '../../checks/verdict.ts'
 import { chainHashes, NO_RUNS } from './chained-hash.ts'
 import { latenciesOf, type LatencyCounts, LatencyTally } from './latencies.ts'
 import type { Shown } from '../guided/knowledge.ts'
@@ -8,14 +7,16 @@ import { type PlanChoice, planOf, planRun } from '../plan/plan-run.ts'
 import { executeRun, type RunMode } from '../run/run.ts'
 import type { DivergedSeed, RunPlan, RunResult, SweepSummary } from '../result.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'
-import { type Checkpoints, thinCheckpoints } from '../run/token.ts'
+import { type Checkpoints, thinCheckpoints } from '../run/token-content.ts'
 import { type Observation, observationsOf, ObservationTally } from './observations.ts'
 import { type EarlyGap, findEarlyGap, verdictWithoutViolations } from './sweep-verdict.ts'
-import type { Facts } from '../scenario/directed-search.ts'
+import type { Facts, ResultReader, SearchResult } from '../scenario/directed-search.ts'
 import { Coverage } from '../coverage.ts'
 import { countKnown } from './known.ts'
 import { addFailure, cutsSweepShort, listFailures, type RawFailure } from './raw-failures.ts'
 import { mergeSteps } from './step-coverage.ts'
+import { listRenamedEntries } from '../run/known-entries.ts'
+import type { RenamedEntry } from '../result.ts'
 
 /** The options of a sweep, as plain data that can be sent to a worker. */
 export interface SweepRequest extends PlanChoice {
@@ -28,9 +29,6 @@ export interface SweepRequest extends PlanChoice {
   /** Continue each run past its failures, and make the later passes even after one. */
   readonly listsAll?: boolean
 }
-
-/** @deprecated Use {@link SweepRequest}. */
-export type SweepOrder = SweepRequest
 
 export type { RawFailure }
 
@@ -58,6 +56,7 @@ export interface SweepPart {
   readonly metrics?: SweepSummary['metrics']
   readonly failures: readonly RawFailure[]
   readonly known?: SweepSummary['known']
+  readonly renamed?: SweepSummary['renamed']
   readonly unknown: number
   readonly unknownReason?: string | undefined
   readonly observations?: readonly Observation[] | undefined
@@ -73,7 +72,7 @@ export interface SweepPart {
   /** What the runs of a script test exercised. */
   readonly facts?: Facts | undefined
   /** The result of a check of operations or journeys that has ended. */
-  readonly check?: CheckResult | undefined
+  readonly check?: SearchResult | undefined
   /** What the search of a script test learns from a single run. */
   readonly lesson?: unknown
 }
@@ -88,15 +87,18 @@ export function sweepSeeds(scenario: Scenario, request: SweepRequest, firstSeed:
   return tally.part(firstSeed)
 }
 
-/** Checking the contents of its messages makes a run a few times slower, so a sweep does it for only some runs. */
-const CHECK_CONTENTS_EVERY = 100
+/** One run as a part. */
+export function partOf(result: RunResult, seed: number, plan: RunPlan): SweepPart {
+  const tally = new Tally()
+  tally.add(result, seed, plan)
+  return tally.part(seed)
+}
 
 export function modeOf({ wire, strategy, listsAll }: SweepRequest): RunMode {
   return {
     ...(listsAll === true && { listsAll }),
     wire: wire === true,
     features: strategy === 'guided',
-    checkContentsEvery: wire === true ? 1 : CHECK_CONTENTS_EVERY,
   }
 }
 
@@ -119,6 +121,7 @@ export function* plansOf(
 
 /** Accumulates runs and partial results in seed order, keeping only totals. */
 export class Tally {
+  private readonly results: ResultReader | undefined
   private runs = 0
   private events = 0
   private messages = 0
@@ -134,11 +137,12 @@ export class Tally {
   private readonly metrics = new Map<string, { readonly min: number; readonly max: number }>()
   private readonly failures = new Map<string, RawFailure>()
   private readonly known = new Map<string, number>()
+  private readonly renamed = new Map<string, RenamedEntry>()
   private readonly diverged: DivergedSeed[] = []
   private readonly shown: Shown[] = []
   private readonly observations = new ObservationTally()
   private readonly facts = new Map<string, number>()
-  private check: CheckResult | undefined
+  private check: SearchResult | undefined
   private steps: SweepPart['steps']
   private unsetOptions: SweepPart['unsetOptions']
   private exploration: SweepPart['exploration']
@@ -146,6 +150,11 @@ export class Tally {
   private unknown = 0
   private unknownReason: string | undefined
   private checkpoints: Checkpoints | undefined
+
+  /** `results` is needed to add the shards of a finite search. */
+  constructor(results?: ResultReader) {
+    this.results = results
+  }
 
   add(result: RunResult, seed: number, plan: RunPlan): void {
     const unknown = result.verdict === 'unknown'
@@ -164,6 +173,7 @@ export class Tally {
       failures: listFailures(plan.scenario, result, seed, plan.script ? recipeOf(plan) : shown?.recipe),
       known:
         result.passed && Object.fromEntries(result.passed.flatMap(({ entries }) => entries.map((one) => [one, 1]))),
+      renamed: result.passed?.flatMap(({ entries, fingerprint }) => listRenamedEntries(entries, fingerprint)),
       unknown: unknown ? 1 : 0,
       unknownReason: unknown ? result.reason : undefined,
       observations: observationsOf(result, plan, seed),
@@ -198,6 +208,7 @@ export class Tally {
     }
     for (const failure of part.failures) addFailure(this.failures, failure)
     if (part.known !== undefined) addAll(this.known, part.known)
+    for (const entry of part.renamed ?? []) this.renamed.set(entry.to, entry)
     this.unknown += part.unknown
     this.unknownReason ??= part.unknownReason
     for (const observation of part.observations ?? []) this.observations.add(observation)
@@ -209,8 +220,12 @@ export class Tally {
     addAll(this.facts, facts)
   }
 
-  addCheck(result: CheckResult): void {
-    this.check = this.check === undefined ? result : joinShards(this.check, result)
+  addCheck(result: SearchResult): void {
+    this.check = this.check === undefined ? result : this.results!.join(this.check, result)
+  }
+
+  addDivergence(diverged: DivergedSeed): void {
+    if (this.diverged.every((other) => other.seed !== diverged.seed)) this.diverged.push(diverged)
   }
 
   cutsShort({ bail }: SweepRequest): boolean {
@@ -240,6 +255,7 @@ export class Tally {
       ...(this.unknownNodes.size === 0 ? {} : { unknownNodes: sorted(this.unknownNodes) }),
       ...(this.metrics.size === 0 ? {} : { metrics: Object.fromEntries(this.metrics) }),
       ...(this.known.size === 0 ? {} : { known: sorted(this.known) }),
+      ...(this.renamed.size === 0 ? {} : { renamed: [...this.renamed.values()] }),
       ...(this.facts.size === 0 ? {} : { facts: sorted(this.facts) }),
       ...(this.check === undefined ? {} : { check: this.check }),
       ...(this.steps === undefined ? {} : { steps: this.steps, unsetOptions: this.unsetOptions }),
@@ -251,7 +267,7 @@ export class Tally {
 }
 
 /** The merged result of all parts of a sweep. */
-export interface SweepTotals extends Omit<SweepSummary, 'failures' | 'wallMs' | 'diverged'> {
+export interface SweepTotals extends Omit<SweepSummary, 'failures' | 'wallMs' | 'diverged' | 'passes'> {
   readonly failures: readonly RawFailure[]
   readonly diverged: SweepPart['diverged']
 }
@@ -261,10 +277,11 @@ export class SweepMerge {
   private readonly scenario: Scenario
   private readonly settings: Settings
   private readonly nemesis: SweepRequest['nemesis']
-  private readonly tally = new Tally()
+  private readonly tally: Tally
   private firstSeed: number | undefined
 
   constructor(scenario: Scenario, settings: Settings, nemesis?: SweepRequest['nemesis']) {
+    this.tally = new Tally(scenario.search?.results)
     this.nemesis = nemesis
     this.scenario = scenario
     this.settings = settings
@@ -281,8 +298,12 @@ export class SweepMerge {
     this.tally.addFacts(facts)
   }
 
-  addCheck(result: CheckResult): void {
+  addCheck(result: SearchResult): void {
     this.tally.addCheck(result)
+  }
+
+  addDivergence(diverged: DivergedSeed): void {
+    this.tally.addDivergence(diverged)
   }
 
   /** Returns everything added so far as one part. */

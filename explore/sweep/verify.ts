@@ -4,12 +4,20 @@ import { planRun } from '../plan/plan-run.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { SweepRequest, SweepPart } from './sweep.ts'
 import { modeOf, Tally } from './sweep.ts'
+import type { RunResult } from '../result.ts'
+import type { VerdictName } from '../../checks/verdict.ts'
 
 /** The hashes by which runs are compared, small enough to pass between workers. */
 export interface RunPrint {
   readonly seed: number
   readonly traceHash: string
   readonly contents: readonly number[]
+  readonly verdict?: VerdictName | undefined
+}
+
+/** The run must have been made with `verify`. */
+export function printOf(seed: number, { traceHash, contents, verdict }: RunResult): RunPrint {
+  return { seed, traceHash, contents: contents!, verdict }
 }
 
 /** Runs consecutive seeds with their contents hashed. */
@@ -25,7 +33,7 @@ export function printSeeds(
     const plan = planRun(scenario, seed, request.settings, request)
     const result = executeRun(scenario, plan, { ...modeOf(request), verify: true })
     tally.add(result, seed, plan)
-    prints.push({ seed, traceHash: result.traceHash, contents: result.contents! })
+    prints.push(printOf(seed, result))
   }
   return { part: tally.part(firstSeed), prints }
 }
@@ -34,7 +42,7 @@ export function printSeeds(
 export function firstDifference(one: RunPrint, other: RunPrint): number | undefined {
   const length = Math.max(one.contents.length, other.contents.length)
   for (let index = 0; index < length; index++) if (one.contents[index] !== other.contents[index]) return index + 1
-  return one.traceHash === other.traceHash ? undefined : length
+  return one.traceHash === other.traceHash && one.verdict === other.verdict ? undefined : length
 }
 
 /** Reruns a seed to describe the handler of an event, such as `n2 handling AppendEntries from n1`. */

@@ -113,6 +113,10 @@ export class DiskDraft implements Disk {
     this.change((files) => files.delete(path))
   }
 
+  durableLength(): number {
+    return Infinity
+  }
+
   sync(): void {
     this.host.synced()
   }

@@ -77,7 +77,8 @@ export class Mail {
     if (known !== undefined) return known
     const contents = this.plain.of(from, to, message, isMutated)
     const number = this.numbers.find(contents.a, contents.b)
-    const { transport } = this.protocol[message.type]!
+    // No network carries a node's messages to itself, so they keep their order and are never lost.
+    const transport = from === to ? 'local' : this.protocol[message.type]!.transport
     return this.envelopes.add(identity.a, identity.b, {
       id: this.envelopes.size,
       number: number < 0 ? this.numbers.add(contents.a, contents.b) : number,

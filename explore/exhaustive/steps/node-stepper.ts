@@ -12,6 +12,7 @@ import type { SmallSystem } from '../system.ts'
 import type { Action } from './action.ts'
 import { type CellDraft, nextIncarnation, OutputExecutor } from './carry-out.ts'
 import { Choices } from './choices.ts'
+import { SocketCheck } from './socket-check.ts'
 import { type Note, Turn } from './turn.ts'
 import { changedMessage, violationOf } from './violation.ts'
 import { WorkingCopy } from './working-copy.ts'
@@ -55,12 +56,14 @@ export class NodeStepper {
   private readonly bounds: Bounds
   private readonly parts: Parts
   private readonly needsSuccessors: boolean
+  private readonly sockets: SocketCheck | undefined
 
   constructor(system: SmallSystem, bounds: Bounds, parts: Parts, needsSuccessors: boolean) {
     this.system = system
     this.bounds = bounds
     this.parts = parts
     this.needsSuccessors = needsSuccessors
+    this.sockets = system.socketRules === false ? undefined : new SocketCheck(system)
   }
 
   /** Executes an action once for each combination of its handler's random choices. */
@@ -78,10 +81,13 @@ export class NodeStepper {
     const cell: CellDraft = { ...this.prepare(before.cell, action), state: working.copy(before.cell.state) }
     const turn = new Turn(cell, history, choices, {
       placeOf: (id) => places.get(id),
+      isDeclared: (type) => Object.hasOwn(this.system.protocol, type),
+      introduce: (peer) => this.sockets?.introduce(action.node, peer),
       diskWasRead: () => {
         if (action.kind !== 'restart') this.hasReadDisk = true
       },
     })
+    const refusedArrival = action.envelope && this.sockets?.checkArrival(action.envelope)
     const thrown = this.callHandler(cell, action, turn, working)
     const mutated = working.restoreSent()
     if (mutated !== undefined) cell.backlog = cell.backlog.map((output) => this.afterMutation(output, mutated))
@@ -95,7 +101,8 @@ export class NodeStepper {
     const keepsHistory = turn.operations === history
     const keepsDisk = cell.disk === before.cell.disk
     const keepsNode = keepsHistory && keepsDisk && keys.areEqual(node.keyWithoutDisk, before.keyWithoutDisk)
-    const violation = this.checkMessages(action, mutated) ?? (thrown && violationOfError(thrown.error, cell))
+    const refusal = refusedArrival ?? this.sockets?.checkSent(executor.sent)
+    const violation = refusal ?? this.checkMessages(action, mutated) ?? (thrown && violationOfError(thrown.error, cell))
     const transition: Transition = {
       id: this.executions++,
       node,

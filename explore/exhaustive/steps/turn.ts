@@ -11,6 +11,7 @@ import type {
   TimerName,
 } from '../../../sim/machine/machine.ts'
 import { timerKey } from '../../../sim/encoding/timer-key.ts'
+import { undeclaredError } from '../../../sim/sockets/acceptance.ts'
 import { exploredRandom } from '../../run/path/explored-random.ts'
 import type { Choices } from './choices.ts'
 import { DiskDraft, type Files } from '../state/disk.ts'
@@ -26,6 +27,8 @@ export interface Note {
 /** The parts of the model that a handler call uses. */
 export interface TurnHost {
   placeOf(id: NodeId): number | undefined
+  isDeclared(type: string): boolean
+  introduce(peer: NodeId): void
   diskWasRead(): void
 }
 
@@ -78,6 +81,7 @@ export class Turn implements ClientContext<Tagged, TimerName> {
   }
 
   send(to: NodeId, message: Tagged): void {
+    if (!this.host.isDeclared(message.type)) throw undeclaredError(message.type)
     const place = this.host.placeOf(to)
     if (place === undefined) this.note('no such node', to)
     else this.emit({ kind: 'send', to: place, message })
@@ -92,7 +96,9 @@ export class Turn implements ClientContext<Tagged, TimerName> {
     this.armed.delete(timerKey(timer))
   }
 
-  introduce(_peer: NodeId, _address?: Address): void {}
+  introduce(peer: NodeId, _address?: Address): void {
+    this.host.introduce(peer)
+  }
 
   note(event: string, detail?: PlainData): void {
     this.notes.push({ event, detail })

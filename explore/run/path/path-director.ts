@@ -40,6 +40,7 @@ export class PathDirector implements Director {
   constructor(world: World, { steps }: ModelPath) {
     this.world = world
     this.steps = steps
+    world.delivery.rules.seeOwnMessages = true
     world.rule((packet) => this.hold(packet))
   }
 
@@ -47,6 +48,8 @@ export class PathDirector implements Director {
   stepped(): void {
     const { world } = this
     const stepUs = 1000 * STEP_MS
+    // In a model check, a sync is a step only if the disk has writes that are not durable.
+    for (const node of world.nodes) node.unsyncedSinceUs = undefined
     while (!this.isOver && world.queue.nextAtUs > world.nowUs + stepUs) {
       if (this.unobserved !== undefined) world.observe?.(this.unobserved)
       const step = this.steps[this.taken]

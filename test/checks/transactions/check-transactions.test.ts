@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { checkTransactions, describeTransaction } from '../../../checks/index.ts'
+import { checkTransactions } from '../../../checks/index.ts'
+import { describeTransaction } from '../../../checks/transactions/history/transaction.ts'
 import type { Operation, Transaction, TransactionHistory } from '../../../checks/index.ts'
 import { listHistory } from '../../../bench/checks/transactions.ts'
 import { inTurn, lists, namesIn, registers, together, transaction } from './histories.ts'

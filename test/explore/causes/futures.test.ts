@@ -6,7 +6,8 @@ import type { BakedIn, RunResult } from '../../../explore/result.ts'
 import { fingerprintOf } from '../../../explore/run/fingerprint.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { planRun } from '../../../explore/plan/plan-run.ts'
-import { readToken, thinCheckpoints, writeToken } from '../../../explore/run/token.ts'
+import { readToken, writeToken } from '../../../runner/tokens/token.ts'
+import { thinCheckpoints } from '../../../explore/run/token-content.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 
 const SMALL = { ...raftKv.defaults, nodes: 3, clients: 2, operations: 30, durationMs: 2000, bug: 'R14' }

@@ -8,7 +8,8 @@ import { exploreAll } from '../../../explore/exhaustive/explore-all.ts'
 import type { ExhaustiveResult } from '../../../explore/exhaustive/result.ts'
 import { smallSystem } from '../../../explore/exhaustive/small-scenario.ts'
 import { executeRun } from '../../../explore/run/run.ts'
-import { readToken, thinCheckpoints, writeToken } from '../../../explore/run/token.ts'
+import { readToken, writeToken } from '../../../runner/tokens/token.ts'
+import { thinCheckpoints } from '../../../explore/run/token-content.ts'
 import { defineScenario } from '../../../explore/scenario/define-scenario.ts'
 import type { FaultMenu, Scenario } from '../../../explore/scenario/scenario.ts'
 import type { AnyMachine, ClientContext, PlainData } from '../../../sim/machine/machine.ts'
@@ -28,7 +29,7 @@ function replay(scenario: Scenario, { plan }: ExhaustiveResult) {
   const content = { scenario: scenario.name, seed: plan!.seed, plan: plan!, code: '', traceHash }
   const token = writeToken(scenario, { ...content, checkpoints: thinCheckpoints(checkpoints) })
   const replayed = executeRun(scenario, readToken(scenario, token).plan)
-  expect([token.slice(0, 3), replayed.traceHash]).toEqual(['v7.', traceHash])
+  expect([token.slice(0, 3), replayed.traceHash]).toEqual(['v8.', traceHash])
   return replayed.violations
 }
 

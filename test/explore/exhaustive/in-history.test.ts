@@ -15,7 +15,7 @@ function tickets(nodes: number) {
   const scenario = defineScenario({
     name: 'tickets',
     about: 'Servers issue tickets',
-    protocol: { take: { transport: 'datagram' }, ticket: { transport: 'datagram' } },
+    protocol: { take: { transport: 'datagram', open: true }, ticket: { transport: 'datagram' } },
     server: () => ({
       start: () => ({ issued: 0 }),
       onMessage: (state, ctx, from, { id }) => ctx.send(from, { type: 'ticket', id, ticket: ++state.issued }),

@@ -23,6 +23,7 @@ test('the simulator follows every counterexample to the same violation', () => {
       calmAt: 0.5,
       evidence: 0,
       faults: {},
+      real: { socketRules: false },
       workload: () => [],
       topology: () => system,
       properties: () => system.properties,

@@ -4,7 +4,8 @@ import type { RunResult } from '../../../explore/result.ts'
 import { fingerprintOf } from '../../../explore/run/fingerprint.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { planRun } from '../../../explore/plan/plan-run.ts'
-import { readToken, thinCheckpoints, writeToken } from '../../../explore/run/token.ts'
+import { readToken, writeToken } from '../../../runner/tokens/token.ts'
+import { thinCheckpoints } from '../../../explore/run/token-content.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 
 const SMALL = { ...raftKv.defaults, nodes: 3, clients: 1, operations: 5, durationMs: 500 }

@@ -1,7 +1,7 @@
 import { crc32, deflateRawSync, inflateRawSync } from 'node:zlib'
 import { expect, test } from 'vitest'
 import { planRun } from '../../../explore/plan/plan-run.ts'
-import { readToken, writeToken } from '../../../explore/run/token.ts'
+import { readToken, writeToken } from '../../../runner/tokens/token.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 
 function tokenOf(payload: string | Uint8Array): string {

@@ -5,7 +5,7 @@ import { planRun } from '../../../explore/plan/plan-run.ts'
 import { fingerprintOf } from '../../../explore/run/fingerprint.ts'
 import { type KnownEntry, readEntry, writeEntry } from '../../../explore/run/known-entries.ts'
 import { executeRun } from '../../../explore/run/run.ts'
-import { readToken } from '../../../explore/run/token.ts'
+import { readToken } from '../../../runner/tokens/token.ts'
 import { defineScenario } from '../../../explore/scenario/define-scenario.ts'
 import { entryOf, listWarnings } from '../../../reports/known.ts'
 import { simulate } from '../../../runner/vitest/simulate.ts'
@@ -77,7 +77,7 @@ test('one sweep lists the failures that others hide, and their entries make it p
 
 test('a token repeats its run whichever failures are known by then', async () => {
   const { failures } = await simulate(flawed([]), { runs: 2, maxFailures: Infinity }, 'code')
-  expect(failures.at(-1)!.token).toMatch(/^v7\./)
+  expect(failures.at(-1)!.token).toMatch(/^v8\./)
   for (const { token, violation } of failures)
     for (const scenario of [flawed([]), flawed(failures.map(entryOf))]) {
       const { plan, traceHash } = readToken(scenario, token)

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import type { Playback } from '../../../explore/playback/playback.ts'
 import { executeRun } from '../../../explore/run/run.ts'
-import { readToken, thinCheckpoints, writeToken } from '../../../explore/run/token.ts'
+import { readToken, writeToken } from '../../../runner/tokens/token.ts'
+import { thinCheckpoints } from '../../../explore/run/token-content.ts'
 import { type Decision, Session } from '../../../explore/session/session.ts'
 import { lessons } from '../../../scenarios/lessons/index.ts'
 

@@ -5,7 +5,8 @@ import { fingerprintOf } from '../../../explore/run/fingerprint.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import type { FaultMenu } from '../../../explore/scenario/scenario.ts'
 import { shrinkFailure } from '../../../explore/shrinking/shrink.ts'
-import { type Fault, FAULT_KINDS, type FaultKind } from '../../../sim/faults/faults.ts'
+import type { Fault, FaultKind } from '../../../sim/faults/faults.ts'
+import { DRAWN_KINDS } from '../../../explore/faults/draw-faults.ts'
 import { namedIn } from '../../../sim/faults/unknown-nodes.ts'
 import { echo } from '../../runner/vitest/echo.ts'
 
@@ -45,7 +46,7 @@ const kindsOf = (faults: readonly Fault[]) => [
 
 describe('a shrunk failure has only faults that a sweep could have drawn', () => {
   test('no kinds that the scenario excludes', () => {
-    expect(kindsOf(leftOf(mostlyAnswered, { without: FAULT_KINDS.filter((kind) => kind !== 'loss') }))).toEqual([
+    expect(kindsOf(leftOf(mostlyAnswered, { without: DRAWN_KINDS.filter((kind) => kind !== 'loss') }))).toEqual([
       'loss',
     ])
   })

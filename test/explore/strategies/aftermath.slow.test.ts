@@ -10,7 +10,6 @@ import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { handover as built } from './support/handover/petrel.config.ts'
 import { distriSearch } from '../../../scenarios/distrisearch.ts'
-import { distriSearchHealing } from '../../../scenarios/distrisearch-healing.ts'
 
 const handover = built as unknown as Scenario
 const PROJECT = join(ROOT, 'test/explore/strategies/support/handover')
@@ -26,7 +25,7 @@ const plan = (scenario: Scenario, seed: number) => planRun(scenario, seed, scena
 describe('the third pass, on machines without notes', () => {
   test('finds what two passes miss, with a seed and a token that fail again', async () => {
     const result = await json(SWEEP)
-    expect(result).toMatchObject({ status: 1, secondPass: { runs: 100 }, thirdPass: { runs: 25 } })
+    expect(result).toMatchObject({ status: 1, passes: [{ runs: 100 }, { runs: 100 }, { runs: 25 }] })
     const [{ seed, strategy, token }] = result.failures
     expect((await json(`run --bug stuck --no-shrink --seed ${seed} --strategy ${strategy}`)).status).toBe(1)
     expect((await json('replay', token)).status).toBe(1)
@@ -44,7 +43,8 @@ describe('the third pass, on machines without notes', () => {
     const { failures } = await simulate(handover, { bug: 'stuck', runs: 100 }, '0000000')
     expect(failures).toMatchObject([{ strategy: 'aftermath' }])
     expect(failures[0]!.shrunk!.plan.faults.length).toBeLessThanOrEqual(2)
-    expect(await simulate(handover, { runs: 100 }, '0000000')).toMatchObject({ verdict: 'ok', thirdPass: { runs: 25 } })
+    const { verdict, passes } = await simulate(handover, { runs: 100 }, '0000000')
+    expect([verdict, passes[2]]).toMatchObject(['ok', { strategy: 'aftermath', runs: 25 }])
   })
 })
 
@@ -71,7 +71,7 @@ describe('an aftermath plan', () => {
 })
 
 test("the model of DistriSearch's circuit breakers sees the trial request of a search that ends at once", () => {
-  expect(executeRun(distriSearchHealing, plan(distriSearchHealing, 86)).violations).toEqual([])
+  expect(executeRun(distriSearch, plan(distriSearch, 86)).violations).toEqual([])
 })
 
 test('repeated timeouts on slow disks are not one lasting suspicion', () => {

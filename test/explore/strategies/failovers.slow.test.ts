@@ -14,5 +14,6 @@ test.each(['truncates', 'diskless'])('finds the published flaw "%s" of Viewstamp
 })
 
 test('a default sweep of the correct protocol passes, and ends with failovers', async () => {
-  expect(await run('--runs 100')).toMatchObject({ verdict: 'ok', fourthPass: { strategy: 'failovers', runs: 30 } })
+  const { verdict, passes } = await run('--runs 100')
+  expect([verdict, passes[3]]).toMatchObject(['ok', { strategy: 'failovers', runs: 30 }])
 })

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import { drawFaults, type PlanSubject } from '../../../explore/strategies/fault-plan.ts'
 import { STRATEGY_NAMES, type StrategyName } from '../../../explore/strategies/names.ts'
-import { FAULT_KINDS, type Fault, FILE_RENAMED, NOTED } from '../../../sim/faults/faults.ts'
+import { type Fault, FILE_RENAMED, NOTED } from '../../../sim/faults/faults.ts'
+import { DRAWN_KINDS } from '../../../explore/faults/draw-faults.ts'
 import { sized } from '../../support/extended.ts'
 
 const SERVERS = ['n1', 'n2', 'n3', 'n4', 'n5']
@@ -68,7 +69,7 @@ describe('a drawn plan', () => {
 
   test('includes each fault kind for 10% to 70% of seeds', () => {
     const share = new Map(
-      FAULT_KINDS.map((kind) => [
+      DRAWN_KINDS.map((kind) => [
         kind,
         SEEDS.filter((seed) => plans.get(seed)!.some((fault) => fault.kind === kind)).length / SEEDS.length,
       ]),

@@ -70,7 +70,8 @@ describe('with --bail, the passes take turns', () => {
 
   test('and a sweep that finds nothing has the same totals', async () => {
     const result = await json('run --runs 100 --jobs 1 --bail')
-    expect(result).toMatchObject({ status: 0, runs: 100, secondPass: { runs: 100 }, thirdPass: { runs: 25 } })
+    expect(result).toMatchObject({ status: 0, runs: 100 })
+    expect(result.passes.slice(0, 3)).toMatchObject([{ runs: 100 }, { runs: 100 }, { runs: 25 }])
     expect(result).toEqual(await json('run --runs 100 --jobs 1'))
   })
 })

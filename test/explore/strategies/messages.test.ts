@@ -5,9 +5,10 @@ import { planRun } from '../../../explore/plan/plan-run.ts'
 import { sampleTraffic } from '../../../explore/plan/sample-traffic.ts'
 import type { RunPlan } from '../../../explore/result.ts'
 import { executeRun } from '../../../explore/run/run.ts'
-import { readToken, thinCheckpoints, writeToken } from '../../../explore/run/token.ts'
+import { readToken, writeToken } from '../../../runner/tokens/token.ts'
+import { thinCheckpoints } from '../../../explore/run/token-content.ts'
 import type { FaultMenu, Scenario } from '../../../explore/scenario/scenario.ts'
-import { addLaterPass, chooseLaterPasses, LATER_PASSES } from '../../../explore/sweep/later-passes.ts'
+import { addLaterPass, chooseLaterPasses } from '../../../explore/sweep/later-passes.ts'
 import { SweepMerge, sweepSeeds } from '../../../explore/sweep/sweep.ts'
 import { faultWords } from '../../../reports/text/fault-words.ts'
 import { aFault } from '../../../sim/faults/checked-faults.ts'
@@ -69,7 +70,7 @@ describe('a fault that selects messages', () => {
     expect(faultWords(fault)).toMatch(/accept messages delayed .* a minority of \{n1,n2,n3,n4,n5\}/)
   })
 
-  test('gives its token a version that earlier releases refuse', () => {
+  test('replays from its token', () => {
     const plan = plansOf(paxos)[0]!
     const { traceHash, checkpoints } = executeRun(paxos, plan)
     const content = {
@@ -79,13 +80,8 @@ describe('a fault that selects messages', () => {
       traceHash,
       checkpoints: thinCheckpoints(checkpoints),
     }
-    const tokenOf = (change: Partial<RunPlan>): string =>
-      writeToken(paxos, { ...content, plan: { ...plan, settings: paxos.defaults, ...change } })
-    expect(tokenOf({})).toMatch(/^v5\./)
-    expect(executeRun(paxos, readToken(paxos, tokenOf(plan)).plan).traceHash).toBe(traceHash)
-    expect(tokenOf({ faults: [] })).toMatch(/^v2\./)
-    expect(tokenOf({ faults: [], forks: [{ kind: 'inject', atEvent: 9, fault: plan.faults[0]! }] })).toMatch(/^v5\./)
-    expect(readToken(paxos, tokenOf({ relatedStreams: true })).plan.relatedStreams).toBe(true)
+    const token = writeToken(paxos, { ...content, plan })
+    expect(executeRun(paxos, readToken(paxos, token).plan).traceHash).toBe(traceHash)
   })
 })
 
@@ -138,9 +134,7 @@ describe('the second pass', () => {
   })
 
   test('makes the verdict unknown if a run was undecided, but not if few operations succeeded', () => {
-    expect(addLaterPass(passed, LATER_PASSES[0]!, { ...passed, verdict: 'unknown', unknown: 1 }, 0).verdict).toBe(
-      'unknown',
-    )
-    expect(addLaterPass(passed, LATER_PASSES[0]!, { ...passed, verdict: 'unknown' }, 0).verdict).toBe('ok')
+    expect(addLaterPass(passed, 'messages', { ...passed, verdict: 'unknown', unknown: 1 }).verdict).toBe('unknown')
+    expect(addLaterPass(passed, 'messages', { ...passed, verdict: 'unknown' }).verdict).toBe('ok')
   })
 })

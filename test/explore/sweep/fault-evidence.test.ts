@@ -37,7 +37,7 @@ test('a test stops early if no operation succeeds', async () => {
   const silent = smallStore({ server: () => ({ start: () => ({}), onMessage: () => {} }), faults: {} })
   const summary = await simulate(silent, { runs: 500 }, '0000000')
   expect(summary).toMatchObject({ verdict: 'unknown', runs: 20 })
-  expect(summary.secondPass).toBeUndefined()
+  expect(summary.passes).toHaveLength(1)
 })
 
 test('the header of a pass names the planted bug', async () => {

@@ -16,7 +16,8 @@ interface Variant {
   readonly clientsArePeers?: boolean
 }
 
-function warningsOf({ protocol, atStart, clientsArePeers = false }: Variant): readonly string[] {
+/** The failures of two runs without faults, of which the first decodes its messages. */
+function failuresOf({ protocol, atStart, clientsArePeers = false }: Variant): readonly string[] {
   const scenario = defineScenario({
     name: 'echo',
     about: 'Servers answer each request',
@@ -40,9 +41,9 @@ function warningsOf({ protocol, atStart, clientsArePeers = false }: Variant): re
   })
   const merge = new SweepMerge(scenario, scenario.defaults)
   merge.add(sweepSeeds(scenario, { settings: scenario.defaults, nemesis: [] }, 1, 2))
-  const { verdict, warnings = [] } = merge.totals()
-  expect(verdict).toBe('ok')
-  return warnings
+  const { failures, warnings = [] } = merge.totals()
+  expect(warnings).toEqual([])
+  return failures.map(({ violation }) => violation.summary)
 }
 
 const sends = (to: string, message: object): Variant => ({
@@ -54,7 +55,7 @@ const answerSchema = (fields: z.ZodRawShape): Variant => ({
 
 test.each<[string, Variant, RegExp]>([
   ['a request that is not open', { protocol: CLOSED }, /"ask" from the client c1.*open: true/],
-  ['an undeclared type', sends('n2', { type: 'other' }), /n1 would fail when it sends "other"/],
+  ['an undeclared type', sends('n2', { type: 'other' }), /the protocol has no message "other"/],
   ['a message to a client whose address is unknown', sends('c1', {}), /"extra" to the client c1/],
   ['an oversized datagram', sends('n2', { text: 'x'.repeat(70_000) }), /too large for a datagram/],
   ['a class instance', sends('n2', { at: new Date(0) }), /class instance cannot be encoded/],
@@ -67,14 +68,14 @@ test.each<[string, Variant, RegExp]>([
   ['a Buffer', sends('n2', { file: { bytes: Buffer.from('hi') } }), /another value or class in its field "file.bytes"/],
   ['a value that a schema transforms', answerSchema({ id: z.int().transform(String) }), /another value.*"id"/],
   ['a field that a schema strips', answerSchema({}), /without its field "id"/],
-])('a sweep warns of %s', (_, variant, warning) => {
-  expect(warningsOf(variant)).toEqual([expect.stringMatching(warning)])
+])('a sweep fails for %s', (_, variant, fix) => {
+  expect(failuresOf(variant)[0]).toMatch(fix)
 })
 
 test.each<[string, Variant]>([
   ['a correct protocol', { ...answerSchema({ id: z.int() }), ...sends('n2', {}) }],
   ['a default that a schema adds', answerSchema({ id: z.int(), more: z.int().default(1) })],
   ['clients that are peers', { protocol: CLOSED, clientsArePeers: true, ...sends('c1', {}) }],
-])('a sweep does not warn of %s', (_, variant) => {
-  expect(warningsOf(variant)).toEqual([])
+])('a sweep passes with %s', (_, variant) => {
+  expect(failuresOf(variant)).toEqual([])
 })

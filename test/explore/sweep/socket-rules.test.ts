@@ -1,19 +1,21 @@
 import { describe, expect, test } from 'vitest'
+import { z } from 'zod'
 import type { RunPlan } from '../../../explore/result.ts'
-import { readToken, thinCheckpoints, writeToken } from '../../../explore/run/token.ts'
 import { SweepMerge, sweepSeeds } from '../../../explore/sweep/sweep.ts'
 import {
   always,
   type AnyMachine,
   defineScenario,
   executeRun,
+  exploreAll,
   type Fault,
   planRun,
   type Scenario,
   type ScenarioDefinition,
+  smallSystem,
   workloadClient,
-  World,
 } from '../../../index.ts'
+import { World } from '../../../sim/world.ts'
 
 const silent: AnyMachine = { start: () => ({}), onMessage: () => {} }
 
@@ -48,26 +50,116 @@ function sweep(scenario: Scenario, firstSeed = 1, runs = 2) {
 describe('a scenario that breaks a rule without faults', () => {
   const protocol = { ask: { transport: 'datagram', open: true }, answer: { transport: 'stream' } } as const
 
-  test('keeps its verdict, with a warning', () => {
-    const { verdict, warnings } = sweep(echo(undefined, { protocol }))
-    expect(verdict).toBe('ok')
-    expect(warnings).toEqual([expect.stringMatching(/could not send "answer".*socket rules are off/)])
+  const closed = { ask: { transport: 'datagram' }, answer: { transport: 'datagram' } } as const
+  const checkEveryOrder = (scenario: Scenario) => exploreAll(smallSystem(scenario, scenario.defaults), { depth: 4 })
+  const checkWholeRuns = (scenario: Scenario) => exploreAll(smallSystem(scenario, scenario.defaults), { deviations: 0 })
+  const firstRun = (scenario: Scenario) =>
+    executeRun(scenario, planRun(scenario, 2, scenario.defaults, { nemesis: [] }))
+  const CHECKS = {
+    'a run': (scenario: Scenario) => firstRun(scenario).violations[0],
+    'the check of every order': (scenario: Scenario) => checkEveryOrder(scenario).violation,
+    'the check of whole runs': (scenario: Scenario) => checkWholeRuns(scenario).violation,
+  }
+
+  describe.each(Object.entries(CHECKS))('in %s', (_name, findViolation) => {
+    test.each([
+      [protocol, /could not send "answer" to the client c1.*Reply on the transport of the request/],
+      [closed, /would drop "ask".*open: true/],
+    ])('fails, and is told the fix', (broken, fix) => {
+      const violation = findViolation(echo(undefined, { protocol: broken }))
+      expect(violation).toMatchObject({ property: 'sockets carry every message', summary: expect.stringMatching(fix) })
+    })
+
+    test('passes once it is fixed, or if it turns the rules off', () => {
+      expect(findViolation(echo(undefined))).toBeUndefined()
+      expect(findViolation(echo(false, { protocol: closed }))).toBeUndefined()
+    })
+
+    test('passes if it introduces the sender', () => {
+      const server = (): AnyMachine => ({
+        start: (ctx) => (ctx.introduce('c1'), {}),
+        onMessage: (_state, ctx, from, { id }) => ctx.send(from, { type: 'answer', id }),
+      })
+      const deployment = { namesAreAddresses: true }
+      expect(findViolation(echo(undefined, { protocol: closed, server, deployment }))).toBeUndefined()
+    })
+
+    test('fails if it sends a type that it has not declared', () => {
+      const violation = findViolation(echo(undefined, { protocol: { ask: protocol.ask } }))
+      expect(violation?.summary).toContain('the protocol has no message "answer"')
+    })
   })
 
-  test('is warned of each rule that it breaks', () => {
-    const { warnings } = sweep(echo(undefined, { protocol: { ...protocol, ask: { transport: 'datagram' } } }))
-    expect(warnings).toEqual([expect.stringContaining('would drop "ask"'), expect.stringContaining('send "answer"')])
-  })
-
-  test('loses the messages if it turns the rules on, and is told why', () => {
-    const { verdict, reason } = sweep(echo(true, { protocol }))
-    expect(verdict).toBe('unknown')
-    expect(reason).toContain('could not send "answer" to the client c1')
-  })
-
-  test('gets no warning if it turns them off', () => {
+  test('fails a sweep, which has no warning if the rules are off', () => {
+    expect(sweep(echo(undefined, { protocol })).verdict).toBe('violated')
     const { verdict, warnings } = sweep(echo(false, { protocol }))
     expect([verdict, warnings]).toEqual(['ok', undefined])
+  })
+
+  test('fails if a schema strips a field, in a run that decodes its messages and in the check of every order', () => {
+    const answer = { transport: 'datagram', schema: z.object({ type: z.literal('answer') }) } as const
+    const scenario = echo(undefined, { protocol: { ask: protocol.ask, answer } })
+    const decoded = executeRun(scenario, planRun(scenario, 1, scenario.defaults, { nemesis: [] }))
+    expect(decoded.violations[0]?.summary).toContain('without its field "id"')
+    expect(checkEveryOrder(scenario).violation?.summary).toContain('without its field "id"')
+  })
+})
+
+test.each([
+  [1_000, []],
+  [6_000, [expect.stringContaining('b would drop "hi"')]],
+])('a message is lost if its receiver introduces the sender after %i ms, with the findings %j', (afterMs, findings) => {
+  const received: string[] = []
+  const a = (): AnyMachine => ({ ...silent, start: (ctx) => (ctx.introduce('b'), ctx.send('b', { type: 'hi' }), {}) })
+  const b = (): AnyMachine => ({
+    start: (ctx) => (ctx.setTimer('gossip', afterMs), {}),
+    onTimer: (_state, ctx) => ctx.introduce('a'),
+    onMessage: (_state, _ctx, from) => void received.push(from),
+  })
+  const nodes = Object.entries({ a, b }).map(([id, machine]) => ({ id, role: 'server', peers: [], machine }))
+  const deployment = { namesAreAddresses: true }
+  const world = new World({ seed: 1, protocol: { hi: { transport: 'datagram' } }, nodes, deployment })
+  world.run(10_000)
+  expect([received, world.findings.map(({ summary }) => summary)]).toEqual([[], findings])
+})
+
+test('a reply to a client that has exited is lost without failing', () => {
+  const protocol = { ask: { transport: 'stream', open: true }, answer: { transport: 'stream' } } as const
+  const server = (): AnyMachine => ({
+    ...silent,
+    onMessage: (_state, ctx) => ctx.setTimer('answer', 500),
+    onTimer: (_state, ctx) => ctx.send('c1', { type: 'answer' }),
+  })
+  const client = (): AnyMachine => ({
+    ...silent,
+    start: (ctx) => (ctx.send('n1', { type: 'ask' }), ctx.setTimer('leave', 100), {}),
+    onTimer: (_state, ctx) => ctx.exit('done'),
+  })
+  const nodes = [
+    { id: 'n1', role: 'server', machine: server },
+    { id: 'c1', role: 'client', machine: client },
+  ]
+  const world = new World({ seed: 1, protocol, nodes })
+  world.run(1_000)
+  expect([world.delivery.sockets.refusals.map(({ rule }) => rule), world.findings]).toEqual([['no connection'], []])
+})
+
+describe('a datagram that a node sends to itself', () => {
+  const protocol = { tick: { transport: 'datagram' } } as const
+  const machine = (): AnyMachine => ({
+    start: (ctx) => (ctx.send('n1', { type: 'tick' }), { ticks: 0 }),
+    onMessage: (state) => void state.ticks++,
+  })
+  const nodes = [{ id: 'n1', role: 'server', machine }]
+
+  test.each([undefined, false])('arrives on a network that loses everything (socketRules: %s)', (socketRules) => {
+    const world = new World({ seed: 1, protocol, nodes, network: { loss: 1 }, socketRules })
+    world.run(100)
+    expect(world.state('n1')).toEqual({ ticks: 1 })
+  })
+
+  test('is neither lost nor duplicated in the check of every order', () => {
+    expect(exploreAll({ protocol, nodes, properties: [] }, { drops: 1, duplicates: 1 }).states).toBe(2)
   })
 })
 
@@ -89,28 +181,14 @@ describe('a scenario that breaks a rule only after a restart', () => {
       kind === 'drop' ? [reason] : [],
     )
 
-  test('gets the rules by default, and the trace says why the message is lost', () => {
-    expect(drops(echo(undefined, { server }))).toEqual(['n1 has no address for c1'])
-    expect(sweep(echo(undefined, { server })).warnings).toBeUndefined()
+  test('loses the message without failing, and the trace says why', () => {
+    const scenario = echo(undefined, { server })
+    expect(drops(scenario)).toEqual(['n1 has no address for c1'])
+    expect(executeRun(scenario, planOf(scenario)).verdict).toBe('ok')
   })
 
-  test.each([
-    [true, 'v7', ['n1 has no address for c1']],
-    [false, 'v2', []],
-  ])('with socketRules: %s has a token that keeps those rules', (socketRules, version, expected) => {
-    const [recorded, changed] = [echo(socketRules, { server }), echo(!socketRules, { server })]
-    const plan = planOf(recorded)
-    const content = {
-      scenario: 'echo',
-      seed: 2,
-      plan,
-      code: '0000000',
-      traceHash: '',
-      checkpoints: thinCheckpoints([]),
-    }
-    const token = writeToken(recorded, content)
-    expect(token.slice(0, 2)).toBe(version)
-    expect(drops(changed, readToken(changed, token).plan)).toEqual(expected)
+  test('gets the message if it turns the rules off', () => {
+    expect(drops(echo(false, { server }))).toEqual([])
   })
 })
 
@@ -135,20 +213,18 @@ describe.each<[string, object, (values: { got: object; sent: object }) => boolea
       ],
     })
 
-  test('fails in any twenty consecutive seeds under the rules', () => {
-    expect([2, 1_007].map((first) => sweep(scenarioWith(true), first, 20).verdict)).toEqual(['violated', 'violated'])
+  test('fails in any twenty consecutive seeds', () => {
+    expect([2, 1_007].map((first) => sweep(scenarioWith(), first, 20).verdict)).toEqual(['violated', 'violated'])
   })
 
-  test('keeps its verdict by default, with a warning', () => {
-    const { verdict, warnings } = sweep(scenarioWith(), 1, 20)
-    expect(verdict).toBe('ok')
-    expect(warnings).toEqual([expect.stringContaining('socket rules are off')])
+  test('passes if it turns the rules off', () => {
+    expect(sweep(scenarioWith(false), 1, 20).verdict).toBe('ok')
   })
 })
 
 test('a scenario can configure a node with fewer peers than all servers', () => {
-  const scenario = echo(true, { peers: () => [] })
-  expect(sweep(scenario).reason).toContain('c1 could not send "ask" to the server n1')
+  const scenario = echo(undefined, { peers: () => [] })
+  expect(sweep(scenario).failures[0]!.violation.summary).toContain('c1 could not send "ask" to the server n1')
 })
 
 describe('an introduction at the address of another node', () => {
@@ -165,9 +241,9 @@ describe('an introduction at the address of another node', () => {
       machine: () => ({ start: id === 'a' ? introduces : silent.start, onMessage: () => void received.push(id) }),
     }))
     received.length = 0
-    const world = new World({ seed: 1, protocol: { hi: { transport: 'datagram' } }, nodes, socketRules: true })
+    const world = new World({ seed: 1, protocol: { hi: { transport: 'datagram' } }, nodes })
     world.run(100)
-    return world.delivery.refusals.found.map(({ rule }) => rule)
+    return world.delivery.sockets.refusals.map(({ rule }) => rule)
   }
 
   test('sends datagrams to that node', () => {

@@ -39,8 +39,12 @@ export function viewOf({ nodes }: State): ClusterView {
   return { nowMs: 0, nodes, node: (id) => nodes.find((node) => node.id === id) }
 }
 
-export function isOrdered({ bounds }: RandomModel, { message }: Packet): boolean {
-  return bounds.network === 'ordered' || message.type === 'stream'
+export function isOrdered({ bounds }: RandomModel, packet: Packet): boolean {
+  return bounds.network === 'ordered' || isReliable(packet)
+}
+
+function isReliable({ from, to, message }: Packet): boolean {
+  return message.type === 'stream' || from === to
 }
 
 export function initialState(model: RandomModel): State {
@@ -148,7 +152,7 @@ export class NaiveStep {
         if (isInOrder || model.bounds.network !== 'duplicating') remove()
         if (!receive()) state.packets = packets
       })
-    if (packet.message.type === 'stream') return steps
+    if (isReliable(packet)) return steps
     if (node.up && state.left.duplicates > 0)
       steps.push(() => {
         if (receive()) state.left.duplicates--
@@ -225,8 +229,7 @@ export class NaiveStep {
     Object.assign(node, { up: false, state: undefined, isArmed: false, backlog: [] })
     node.disk.values.length = node.disk.written + 1
     node.disk.isSyncing = false
-    const survives = ({ from, to, message }: Packet): boolean =>
-      message.type !== 'stream' || ![from, to].includes(node.id)
+    const survives = (packet: Packet): boolean => !isReliable(packet) || ![packet.from, packet.to].includes(node.id)
     this.state.packets = this.state.packets.filter(survives)
   }
 }

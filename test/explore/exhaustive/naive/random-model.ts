@@ -57,6 +57,8 @@ export function randomModel(random: Random): RandomModel {
   return {
     readsDisks,
     system: {
+      // Random programs send to anyone.
+      socketRules: false,
       protocol: { datagram: { transport: 'datagram' }, stream: { transport: 'stream' } },
       nodes: [
         ...servers.map((id) => ({ id, role: 'server', machine: () => server })),

@@ -36,7 +36,7 @@ function server(durability: Durability): Machine<{ value: number | null }, Messa
 export function keeper(durability: Durability): SmallSystem {
   const inputs: readonly Input[] = [{ action: 'write', value: 7 }, { action: 'read' }]
   return {
-    protocol: protocol<Message>({ ask: { transport: 'datagram' }, answer: { transport: 'datagram' } }),
+    protocol: protocol<Message>({ ask: { transport: 'datagram', open: true }, answer: { transport: 'datagram' } }),
     nodes: [
       { id: 'n1', role: 'server', machine: () => server(durability) },
       {

@@ -137,11 +137,13 @@ function paxosServer(id: NodeId, servers: readonly NodeId[]): Machine<State, Reg
 
 export function paxos(servers: number): SmallSystem {
   const datagram = { transport: 'datagram' } as const
-  return registerSystem(servers, paxosServer, {
+  const system = registerSystem(servers, paxosServer, {
     prepare: datagram,
     prepared: datagram,
     accept: datagram,
     accepted: datagram,
     decided: datagram,
   })
+  // A server that adopts a proposal answers a client that has asked another server.
+  return { ...system, deployment: { clientsArePeers: true } }
 }

@@ -50,8 +50,8 @@ export function registerClient(index: number, servers: readonly string[]): Clien
 }
 
 export const registerTypes: Protocol = {
-  put: { transport: 'datagram' },
-  get: { transport: 'datagram' },
+  put: { transport: 'datagram', open: true },
+  get: { transport: 'datagram', open: true },
   'put ok': { transport: 'datagram' },
   'get ok': { transport: 'datagram' },
 }
