@@ -1,4 +1,4 @@
-import type { SimulationSummary } from '../explore/coverage.ts'
+import type { RunCoverage } from '../explore/coverage.ts'
 import { columnsOf, type Style } from './text/style.ts'
 import { printable, wrap } from './text/text.ts'
 import { count, plural } from './text/words.ts'
@@ -6,7 +6,7 @@ import { count, plural } from './text/words.ts'
 const MAX_ROWS = 6
 
 /** What a script test exercised, without its warnings. */
-export function coverageLines(summary: SimulationSummary, style: Style): readonly string[] {
+export function coverageLines(summary: RunCoverage, style: Style): readonly string[] {
   const { tried, possible } = summary.faults
   const advice = tried < possible ? "; runs: 'all' tries the rest" : ''
   const links = new Map<string, string[]>()
@@ -15,7 +15,7 @@ export function coverageLines(summary: SimulationSummary, style: Style): readonl
   const sections = {
     // A check of operations counts its trials in a note.
     tried:
-      possible === 0 || summary.operations !== undefined
+      possible === 0 || 'operations' in summary
         ? []
         : [`${count(tried)} of ${plural(possible, 'single fault')}${advice}`],
     'no fault at': summary.untestedWrites.map(
@@ -29,7 +29,7 @@ export function coverageLines(summary: SimulationSummary, style: Style): readonl
   return [...sectionLines(sections, style), ...noteLines(summary, style)]
 }
 
-export function noteLines(summary: Pick<SimulationSummary, 'known' | 'notes'>, style: Style): readonly string[] {
+export function noteLines(summary: Pick<RunCoverage, 'known' | 'notes'>, style: Style): readonly string[] {
   const known = Object.entries(summary.known).flatMap(([entry, runs]) =>
     runs === 0 ? [] : `${entry} (${count(runs)})`,
   )

@@ -19,3 +19,9 @@ export const VANISHED = 'the violation disappeared although the code has not cha
 
 export const VANISHED_ADVICE =
   'Look for state that outlives a run, or a dependency on the host, such as its locale, environment or installed packages.'
+
+/** The warning about a script test whose runs differ only in the data of their messages. */
+export function describeOtherData(event: number): string {
+  const cause = 'A counter outside the body, or random bytes cached by a package, may prevent an exact replay'
+  return `two runs of one seed had the same events but different data, from event #${event}. ${cause}.`
+}

@@ -73,8 +73,8 @@ export function describeReach(summary: SweepSummary, style: Style): string {
 /** What a test prints when it has passed. Undefined unless its scenario has steps or known failures. */
 export function describePass(summary: SweepSummary, style: Style): string | undefined {
   const lines = [...stepCoverageLines(summary, style), ...knownLines(summary, style)]
-  const { scenario, runs, secondPass, thirdPass, fourthPass } = summary
-  const allRuns = runs + (secondPass?.runs ?? 0) + (thirdPass?.runs ?? 0) + (fourthPass?.runs ?? 0)
+  const { scenario, passes } = summary
+  const allRuns = passes.reduce((sum, { runs }) => sum + runs, 0)
   return lines.length === 0
     ? undefined
     : [safe(`${scenario} passed ${plural(allRuns, 'run')}`, style), ...lines].join('\n')

@@ -123,7 +123,7 @@ function sometimesLines({ sometimes, neverSeen, runs }: SweepSummary, style: Sty
 }
 
 function laterPassLines(summary: SweepSummary, pass: LaterPass, style: Style): readonly string[] {
-  const totals = summary[pass.field]
+  const totals = summary.passes.slice(1).find(({ strategy }) => strategy === pass.strategy)
   if (totals === undefined) return []
   const { runs, wallMs, operations, strategy } = totals
   const missingRuns = countPassRuns(pass, summary.runs) - runs
@@ -143,7 +143,7 @@ const MAX_FAILURES = 20
 function failureLines(summary: SweepSummary, style: Style, hasRecap: boolean): readonly string[] {
   const { failures } = summary
   const { runs } = failingPass(summary)
-  const unknown = LATER_PASSES.reduce((sum, { field }) => sum + (summary[field]?.unknown ?? 0), summary.unknown)
+  const unknown = summary.passes.reduce((sum, pass) => sum + pass.unknown, 0)
   const failing = failures.reduce((sum, failure) => sum + failure.count - (failure.laterCount ?? 0), 0)
   const lines: string[] = []
   if (failures.length > 0) {

@@ -1,10 +1,11 @@
 import { Decompress, inflateSync } from 'fflate'
-import { concat, type Decoded, integerOf } from '../../sim/protocols/decoder.ts'
+import { type Decoded, integerOf } from '../../sim/protocols/decoder.ts'
 import { headerOf, type HttpHeaders, type HttpMessage } from '../../sim/protocols/http.ts'
 import { plural } from '../text/words.ts'
 import { type Exchange, MAX_PAYLOAD_BYTES, type Part, payloadOf, payloadText, spanOf } from './exchange.ts'
 import { isSecretName } from '../../sim/secrets/policy.ts'
 import { FENCING_TOKEN, type Secrets } from './secrets.ts'
+import { concatBytes } from '../../sim/encoding/bytes.ts'
 
 const CONTROL_FRAMES: Readonly<Record<number, string>> = { 8: ' close', 9: ' ping', 10: ' pong' }
 /** The four bytes that a sender removes (RFC 7692), and an empty final block. */
@@ -85,7 +86,7 @@ export function decompress(body: Uint8Array, headers: HttpHeaders, maxBytes = bo
   try {
     const parts: Uint8Array[] = []
     new Decompress((part) => void parts.push(part)).push(body.subarray(0, maxBytes))
-    return concat(parts)
+    return concatBytes(parts)
   } catch {
     return undefined
   }
@@ -100,8 +101,8 @@ function frameInflater(): (body: Uint8Array) => Uint8Array {
   let dictionary: Uint8Array = new Uint8Array(0)
   return (body) => {
     try {
-      const bytes = inflateSync(concat([body, DEFLATE_TAIL]), { dictionary })
-      dictionary = concat([dictionary, bytes]).subarray(-DEFLATE_WINDOW_BYTES)
+      const bytes = inflateSync(concatBytes([body, DEFLATE_TAIL]), { dictionary })
+      dictionary = concatBytes([dictionary, bytes]).subarray(-DEFLATE_WINDOW_BYTES)
       return bytes
     } catch {
       return body

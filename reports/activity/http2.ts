@@ -1,4 +1,4 @@
-import { concat, type Decoded, integerOf } from '../../sim/protocols/decoder.ts'
+import { type Decoded, integerOf } from '../../sim/protocols/decoder.ts'
 import { grpcCallOf, grpcStatusOf } from '../../sim/protocols/grpc.ts'
 import { headerOf } from '../../sim/protocols/http.ts'
 import { ERROR_NAMES, type Frame, FrameType } from '../../sim/protocols/http2.ts'
@@ -6,6 +6,7 @@ import { type Exchange, type Part, spanOf } from './exchange.ts'
 import { bodyText, masked } from './http.ts'
 import { grpcText } from './protobuf.ts'
 import type { Secrets } from './secrets.ts'
+import { concatBytes } from '../../sim/encoding/bytes.ts'
 
 /** One exchange for each stream, and a message for each cancellation or shutdown. */
 export function http2Exchanges(frames: readonly Decoded<Frame>[], secrets: Secrets): readonly Exchange[] {
@@ -36,7 +37,7 @@ export function http2Exchanges(frames: readonly Decoded<Frame>[], secrets: Secre
 
 function partOf(frames: readonly Decoded<Frame>[], call: string | undefined, secrets: Secrets): Part {
   const headers = frames.flatMap((frame) => (headerOf(frame.headers, ':status')?.[0] === '1' ? [] : frame.headers))
-  const body = concat(frames.filter(({ type }) => type === FrameType.data).map(({ payload }) => payload))
+  const body = concatBytes(frames.filter(({ type }) => type === FrameType.data).map(({ payload }) => payload))
   const header = (name: string): string => headerOf(headers, name) ?? ''
   const isRequest = frames[0]!.from === 'client'
   const name = isRequest ? 'Request' : 'Response'

@@ -1,9 +1,9 @@
-import { concat } from '../../sim/protocols/decoder.ts'
 import { httpDecoder } from '../../sim/protocols/http.ts'
 import type { Connection } from './connections.ts'
 import { type Part, payloadOf } from './exchange.ts'
 import { decompress } from './http.ts'
 import { groupsOf } from './step.ts'
+import { concatBytes } from '../../sim/encoding/bytes.ts'
 
 /**
  * Splits a response whose body was written over time, such as an event stream, into its head and a part for each later
@@ -18,7 +18,7 @@ export function splitStreamed(connection: Connection, response: Part): readonly 
   const parts: Part[] = []
   let shownBytes = 0
   for (const write of writes) {
-    const bytes = concat(write.map((chunk) => chunk.bytes))
+    const bytes = concatBytes(write.map((chunk) => chunk.bytes))
     const message = decoder.push(from, bytes)[0] ?? decoder.partial(from)
     const body = message?.type === 'response' ? decompress(message.body, message.headers) : undefined
     if (body === undefined) return [response]

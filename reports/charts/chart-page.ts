@@ -1,7 +1,7 @@
 import type { Chart, ChartSeries } from './chart.ts'
 import { chartSvg, placeOf, signSvg } from './chart-svg.ts'
 import { htmlFile } from './html-file.ts'
-import { escapeMarkup } from './markup.ts'
+import { escapeMarkup } from '../../sim/encoding/markup.ts'
 import { count, significant } from '../text/words.ts'
 
 const STYLE = `

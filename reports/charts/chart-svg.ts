@@ -1,6 +1,6 @@
 import type { Chart, ChartPoint, ChartSeries } from './chart.ts'
 import { type ChartScale, scaleOf } from './chart-scale.ts'
-import { escapeMarkup } from './markup.ts'
+import { escapeMarkup } from '../../sim/encoding/markup.ts'
 import { significant } from '../text/words.ts'
 
 const WIDTH = 640

@@ -1,5 +1,5 @@
 import { printable } from '../text/text.ts'
-import { escapeMarkup } from './markup.ts'
+import { escapeMarkup } from '../../sim/encoding/markup.ts'
 
 export interface HtmlFileParts {
   /** Text, not markup. */

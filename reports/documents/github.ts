@@ -1,9 +1,7 @@
-import type { SweepSummary } from '../../explore/result.ts'
+import type { FindingRecord, SweepSummary } from '../../explore/result.ts'
 import { divergenceSentence, isDiverged } from '../divergence.ts'
-import type { Violation } from '../../checks/verdict.ts'
-import { failsCheck, type RecordedFinding } from '../../service-checks/results/operation-results.ts'
+import { failsCheck, type Violation } from '../../checks/verdict.ts'
 import { printable } from '../text/text.ts'
-import { type CheckRecord, placeOf } from '../../service-checks/reports/documents/check-record.ts'
 import { fenced, plainName } from './markdown.ts'
 import { failureReport } from '../failure/failure.ts'
 import { quoted } from '../text/quoted.ts'
@@ -18,7 +16,7 @@ import { readableViolation } from '../failure/readable-story.ts'
 /** GitHub shows ten annotations per level and step, and drops the rest. */
 const MAX_ANNOTATIONS = 10
 
-interface Annotation {
+export interface Annotation {
   readonly level: 'error' | 'warning'
   readonly title: string
   readonly text: string
@@ -49,30 +47,12 @@ export function githubAnnotations(
   )
 }
 
-/** The same for checks of operations. */
-export function checkAnnotations(checks: readonly CheckRecord[]): readonly string[] {
-  return commandsOf(
-    checks.flatMap((check) => [
-      ...check.findings.map((finding) => ({
-        ...findingAnnotation(check.name, finding),
-        source: placeOf(check, finding),
-      })),
-      ...check.problems.map((text): Annotation => ({
-        level: 'error',
-        title: check.name,
-        text,
-        source: { file: check.file },
-      })),
-    ]),
-  )
-}
-
-function findingAnnotation(check: string, finding: RecordedFinding): Annotation {
+export function findingAnnotation(check: string, finding: FindingRecord): Annotation {
   const { id, text, location } = finding
   return { level: failsCheck(finding) ? 'error' : 'warning', title: `${check}: ${id}`, text, source: location }
 }
 
-function commandsOf(all: readonly Annotation[]): readonly string[] {
+export function commandsOf(all: readonly Annotation[]): readonly string[] {
   return (['error', 'warning'] as const).flatMap((level) => {
     const own = all.filter((annotation) => annotation.level === level)
     if (own.length <= MAX_ANNOTATIONS) return own.map(command)

@@ -4,9 +4,7 @@ import {
   type BakedIn,
   type Failure,
   type RunResult,
-  type SecondPass,
-  type FourthPass,
-  type ThirdPass,
+  type PassTotals,
   type Shrunk,
   type SweepSummary,
 } from '../../explore/result.ts'
@@ -90,13 +88,8 @@ interface SweepFields {
   /** The number of messages sent to each unknown node name, if any. */
   readonly unknownNodes?: { readonly [node: string]: number } | undefined
   readonly unknown: number
-  /**
-   * The totals of the second pass. The totals above are those of the first pass. The verdict and the failures cover all
-   * passes.
-   */
-  readonly secondPass?: Omit<SecondPass, 'wallMs'>
-  readonly thirdPass?: Omit<ThirdPass, 'wallMs'>
-  readonly fourthPass?: Omit<FourthPass, 'wallMs'>
+  /** Each pass in order. The totals above are those of the first. The verdict and the failures cover all. */
+  readonly passes: readonly Omit<PassTotals, 'wallMs'>[]
   readonly faults: { readonly [kind: string]: number }
 }
 
@@ -134,16 +127,7 @@ export function worstVerdict(verdicts: readonly VerdictName[]): VerdictName {
 }
 
 function sweepFields(summary: SweepSummary): SweepFields {
-  const {
-    firstSeed,
-    failures,
-    secondPass,
-    thirdPass,
-    fourthPass,
-    diverged: _diverged,
-    reason: _reason,
-    ...rest
-  } = summary
+  const { firstSeed, failures, passes, diverged: _diverged, renamed: _renamed, reason: _reason, ...rest } = summary
   // A non-deterministic sweep cannot pass, but its violations still count.
   const isNoAnswer = isDiverged(summary) && summary.verdict === 'ok'
   const verdict = isNoAnswer ? 'unknown' : summary.verdict
@@ -154,17 +138,12 @@ function sweepFields(summary: SweepSummary): SweepFields {
     ...(reason === undefined ? {} : { reason }),
     firstSeed: seedText(firstSeed),
     failures: failures.map(failureEntry),
-    ...(secondPass === undefined ? {} : { secondPass: withoutWallTime(secondPass) }),
-    ...(thirdPass === undefined ? {} : { thirdPass: withoutWallTime(thirdPass) }),
-    ...(fourthPass === undefined ? {} : { fourthPass: withoutWallTime(fourthPass) }),
+    passes: passes.map(withoutWallTime),
   }
 }
 
 /** Programs that compare two documents remove only the sweep's own `wallMs`. */
-function withoutWallTime<Pass extends SecondPass | ThirdPass | FourthPass>({
-  wallMs: _wallMs,
-  ...totals
-}: Pass): Omit<Pass, 'wallMs'> {
+function withoutWallTime({ wallMs: _wallMs, ...totals }: PassTotals): Omit<PassTotals, 'wallMs'> {
   return totals
 }
 

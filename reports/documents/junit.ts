@@ -1,9 +1,7 @@
-import type { SourceLocation } from '../../service-checks/results/finding-cause.ts'
-import { failsCheck, type RecordedFinding } from '../../service-checks/results/operation-results.ts'
-import type { Failure, SweepSummary } from '../../explore/result.ts'
+import { failsCheck, type SourceLocation } from '../../checks/verdict.ts'
+import type { Failure, FindingRecord, SweepSummary } from '../../explore/result.ts'
 import { divergenceSentence, isDiverged } from '../divergence.ts'
 import { failureReport } from '../failure/failure.ts'
-import { type CheckRecord, placeOf } from '../../service-checks/reports/documents/check-record.ts'
 import { element, junitSuites, suiteElement, testcase, type Counts } from './junit-xml.ts'
 import { failingPass, storyOf } from '../failure/story.ts'
 import { PLAIN } from '../text/style.ts'
@@ -20,29 +18,12 @@ export function junitDocument(summaries: readonly SweepSummary[]): string {
   return junitSuites(summaries.map(suite))
 }
 
-/** The same for checks of operations. Each has a test case for its verdict, and one for each finding. */
-export function checksJunitDocument(checks: readonly CheckRecord[]): string {
-  return junitSuites(
-    checks.map((check) => {
-      const { name, findings, problems } = check
-      const errors = problems.length === 0 ? [] : [element('error', { message: problems.join(' '), type: 'unknown' })]
-      const counts = {
-        tests: 1 + findings.length,
-        failures: findings.filter(failsCheck).length,
-        errors: errors.length,
-        skipped: 0,
-        seconds: 0,
-      }
-      const cases = findings.map((finding) => findingCase(name, finding.id, finding, placeOf(check, finding)))
-      return {
-        ...counts,
-        xml: suiteElement(name, counts, [testcase(name, 'the check has a verdict', 0, errors), ...cases]),
-      }
-    }),
-  )
-}
-
-function findingCase(check: string, name: string, finding: RecordedFinding, place: SourceLocation | undefined): string {
+export function findingCase(
+  check: string,
+  name: string,
+  finding: FindingRecord,
+  place: SourceLocation | undefined,
+): string {
   const { id, headline, text } = finding
   const outcome = failsCheck(finding)
     ? element('failure', { message: headline, type: id }, text)

@@ -3,7 +3,6 @@ import type { Failure, RunPlan, RunResult } from '../../explore/result.ts'
 import type { Trace, TraceEvent } from '../../sim/events/trace.ts'
 import type { Fault } from '../../sim/faults/faults.ts'
 import { activityOf, readableTrace, redactorOf } from '../activity/readable.ts'
-import { explainedViolation } from '../../service-checks/reports/operations/finding-text.ts'
 import type { Story } from './story.ts'
 
 /**
@@ -13,7 +12,8 @@ import type { Story } from './story.ts'
 export function readableStory(story: Story): Story {
   const recovery = recoveryOf(story)
   const result = recovery ?? story.result
-  const violation = explainedViolation(recovery?.violations[0] ?? story.violation, activityOf(result?.trace))
+  const shown = recovery?.violations[0] ?? story.violation
+  const violation = story.findingView?.explain(shown, activityOf(result?.trace)) ?? shown
   const redact = redactorOf(result?.trace)
   const observations = violation.property === result?.violations[0]?.property ? (result.trace?.observations ?? []) : []
   const because = [...violation.because, ...observations.filter((text) => !violation.because.includes(text))]

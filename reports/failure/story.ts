@@ -1,5 +1,7 @@
 import type { BakedIn, Failure, RunPlan, RunResult, Shrunk, SweepSummary } from '../../explore/result.ts'
-import type { Violation } from '../../checks/verdict.ts'
+import type { Finding, Violation } from '../../checks/verdict.ts'
+import type { Activity } from '../activity/readable.ts'
+import type { Row } from '../activity/selection.ts'
 
 /** The data for a failure report, from a sweep or a replay. Missing fields are omitted from the report. */
 export interface Story {
@@ -33,6 +35,18 @@ export interface Story {
   readonly codeHash?: string | undefined
   /** Petrel's version. */
   readonly version?: string | undefined
+  readonly findingView?: FindingView | undefined
+}
+
+/** Shows the finding of a violation, which only its own search understands. */
+export interface FindingView {
+  /** Adds what only the trace knows to the violation, and explains it in `because`. */
+  readonly explain: (violation: Violation, activity: Activity | undefined) => Violation
+  /** Ranks the rows of the timeline by how much they explain the finding. */
+  readonly focus: (rows: readonly Row[], activity: Activity, finding: Finding) => readonly Row[]
+  readonly html: (violation: Violation) => string | undefined
+  /** The CSS of `html`. */
+  readonly style: string
 }
 
 /** The report data that a `Failure` does not contain. */
@@ -43,10 +57,14 @@ export type StoryContext = Pick<
 
 /** The size of the pass in which a sweep's first failure was found, and of those after it. */
 export function failingPass(summary: SweepSummary): Pick<SweepSummary, 'runs' | 'wallMs'> {
-  const later = [summary.secondPass, summary.thirdPass, summary.fourthPass].flatMap((pass) => pass ?? [])
-  const passes = [summary, ...later]
-  const indexes = summary.failures.map(({ strategy }) => 1 + later.findIndex((pass) => pass.strategy === strategy))
-  const failing = passes.slice(Math.min(later.length, ...indexes))
+  const { passes, failures } = summary
+  const indexes = failures.map(({ strategy }) =>
+    Math.max(
+      0,
+      passes.findIndex((pass) => pass.strategy === strategy),
+    ),
+  )
+  const failing = passes.slice(Math.min(passes.length - 1, ...indexes))
   return {
     runs: failing.reduce((sum, { runs }) => sum + runs, 0),
     wallMs: failing.reduce((sum, { wallMs }) => sum + wallMs, 0),

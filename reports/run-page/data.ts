@@ -6,7 +6,6 @@ import type { Segment } from '../../explore/playback/segment.ts'
 import { causeSentence, explanationSentence } from '../failure/cause.ts'
 import { operationsInConflict } from '../failure/conflict.ts'
 import type { Story } from '../failure/story.ts'
-import { focusOnFinding } from '../../service-checks/reports/operations/finding-rows.ts'
 import { Numbering, timelineColumns } from '../timeline/data.ts'
 import type { TimelineFile } from '../timeline/data.ts'
 import { dataWords, inputWords, outcomeWords } from '../text/data.ts'
@@ -23,6 +22,7 @@ import { bandsOf } from './bands.ts'
 import type { Band } from './bands.ts'
 import { activityOf, redactorOf } from '../activity/readable.ts'
 import { type ActivityData, activityData } from '../activity/activity-data.ts'
+import { isRecord } from '../../sim/machine/records.ts'
 
 /** The results of analysing a failure with additional runs. */
 export interface Insight {
@@ -160,13 +160,14 @@ export function runPageData(
   const { columns, parts, isWhole } = stateColumns(captured, nodes.names, texts, redactorOf(trace))
   const decoded = activityOf(trace)
   const finding = story?.violation.finding
+  const focus = story?.findingView?.focus
   const activity =
     decoded &&
     activityData(
       decoded,
       story?.violation,
       story?.plan?.faults,
-      finding && ((rows) => focusOnFinding(rows, decoded, finding)),
+      finding && focus && ((rows) => focus(rows, decoded, finding)),
     )
   const telling = tellingOf(trace, story?.violation)
   const roles = trace.events.flatMap((event) => rolesOf(event, nodes))
@@ -407,9 +408,7 @@ function stateColumns(
 }
 
 function fieldsOf(state: PlainData): { readonly [field: string]: PlainData } {
-  const isRecord =
-    typeof state === 'object' && state !== null && !(Symbol.iterator in state) && !ArrayBuffer.isView(state)
-  return isRecord ? ({ ...state } as { readonly [field: string]: PlainData }) : { state }
+  return isRecord(state) ? ({ ...state } as { readonly [field: string]: PlainData }) : { state }
 }
 
 function long(value: unknown): string {

@@ -95,7 +95,7 @@ const VITE_IMPORT = /\b__vi(?:te_ssr)?_import_\d+__\./g
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'"
 
 /** Renders a run as a self-contained HTML page, in chunks. `finding` is the HTML that explains one, if any. */
-export function* runPageDocument(run: PackedRun, finding = ''): Generator<string> {
+export function* runPageDocument(run: PackedRun, finding = '', findingStyle = ''): Generator<string> {
   const code = [
     ...LANE_FUNCTIONS,
     ...PAINTING_FUNCTIONS,
@@ -116,7 +116,7 @@ unpack(document.getElementById('data').textContent).then((run) => new Keys(new R
   const html = htmlFile({
     title: `${run.data.title}: ${run.data.summary}`,
     policy: POLICY,
-    style: RUN_PAGE_STYLE,
+    style: RUN_PAGE_STYLE + findingStyle,
     body,
   })
   const at = html.lastIndexOf(`${place}</script>`)

@@ -1,8 +1,6 @@
 import { captureEnd } from '../../explore/playback/capture-segment.ts'
 import { type ExportedRun, readableRun } from '../exports/exported-run.ts'
 import { EXPORTS } from '../exports/exports.ts'
-import { adviceHtml, causeHtml } from '../../service-checks/reports/operations/finding-html.ts'
-import { partsOf } from '../../service-checks/reports/operations/parts.ts'
 import { type Insight, type PageExport, runPageData } from './data.ts'
 import { runPageDocument } from './document.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
@@ -36,10 +34,9 @@ export function pageOf(original: ExportedRun, insight: Insight): Iterable<string
   const segment = !hasStates
     ? undefined
     : captureEnd({ scenario, plan, wire, length: run.trace.events.length }, end, MAX_CAPTURED_EVENTS)
-  const parts = run.story?.violation.finding && partsOf(run.story.violation)
-  const finding =
-    parts && `<div class="finding"><div>${causeHtml(parts)}</div><div>${adviceHtml(parts, undefined)}</div></div>`
-  return runPageDocument(runPageData(run, insight, segment, exportsOf(run)), finding)
+  const view = run.story?.findingView
+  const findingHtml = run.story && view?.html(run.story.violation)
+  return runPageDocument(runPageData(run, insight, segment, exportsOf(run)), findingHtml, view?.style)
 }
 
 function exportsOf(run: ExportedRun): readonly PageExport[] {

@@ -1,5 +1,3 @@
-import { FINDING_STYLE } from '../../service-checks/reports/operations/finding-html.ts'
-
 const ACTIVITY_STYLE = `
 #activity, #details, .activity main, .activity aside.right, .activity #strip { display: none }
 body.activity { grid-template: auto auto minmax(0, 1fr) / minmax(0, 1fr) minmax(280px, 30%) }
@@ -97,7 +95,6 @@ pre { margin: 4px 0; white-space: pre-wrap; overflow-wrap: anywhere; background:
 #summary small { font-weight: 400; color: var(--muted) } .what { max-height: 4.2em; overflow: auto } .bar label { display: flex; align-items: center; gap: 3px }
 .expected { color: var(--good) } .actual { color: var(--bad) }
 ${ACTIVITY_STYLE}
-${FINDING_STYLE}
 tr > th[scope=row] { border-top: 1px solid var(--grid) } mark { background: var(--new); color: inherit; border-radius: 2px; padding: 0 2px }
 .part > summary { font-weight: 600; margin: 4px 0 } .rest > summary { color: var(--muted) }
 #strip { grid-column: 1 / -1; position: relative; border-top: 1px solid var(--grid); touch-action: none; cursor: crosshair }

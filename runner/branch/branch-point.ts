@@ -1,4 +1,4 @@
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Millis } from '../../sim/machine/machine.ts'
 import { parseDuration } from '../terminal/arguments.ts'
 import { durationMs } from '../../sim/validation/duration.ts'

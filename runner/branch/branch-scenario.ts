@@ -6,7 +6,7 @@ import type {
   Settings,
   Topology,
 } from '../../explore/scenario/scenario.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import type { NodeMoment } from './moment.ts'
 

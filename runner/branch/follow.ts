@@ -1,10 +1,10 @@
-import { crc32 } from 'node:zlib'
 import { roleOf } from '../../reports/trace/roles.ts'
 import type { Millis, NodeId, PlainData, Tagged } from '../../sim/machine/machine.ts'
 import type { Transport } from '../../sim/machine/protocol.ts'
 import type { RecordedIncarnation } from '../../runtime/recording/read-recording.ts'
 import type { ReplayedEvent, ReplayNode } from '../../runtime/recording/replay/replay-node.ts'
 import { RecordedOutputs, type SaidMessage } from './outputs.ts'
+import { crc32 } from '../../sim/encoding/checksum.ts'
 
 /** A sent or received message. `place` is the zero-based index of the node's event. */
 export interface Passage {

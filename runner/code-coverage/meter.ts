@@ -1,7 +1,7 @@
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import ignore from 'ignore'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { CodeCoverage } from '../../reports/code-coverage.ts'
 import { type Catalogue, configOf } from '../project/catalogue.ts'
 import { shippedScenarios } from '../project/shipped-scenarios.ts'

@@ -1,7 +1,8 @@
 import type * as BullMq from 'bullmq'
 import type { Redis } from 'ioredis'
-import { UsageError } from '../../explore/usage-error.ts'
-import { checkPeerVersion } from '../project/optional-peers.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
+import { serverNameOf } from '../../runtime/net/addresses/server-name.ts'
+import { checkPeerVersion } from '../../runtime/installation/optional-peers.ts'
 import type { RedisAddress } from './redis-address.ts'
 import { UnavailableError } from '../terminal/unavailable-error.ts'
 
@@ -39,7 +40,9 @@ export async function openLink(address: RedisAddress, patienceMs: number): Promi
   const { bullmq, Client } = await loadEngine()
   /** Whether to reconnect. This also applies to the connections that BullMQ duplicates from this one. */
   let comesBack = false
+  const url = new URL(address.url)
   const redis = new Client(address.url, {
+    ...(url.protocol === 'rediss:' && { tls: serverNameOf(url) }),
     lazyConnect: true,
     connectTimeout: CONNECT_TIMEOUT_MS,
     // Required by BullMQ. Commands wait for a reconnection until the link times out.

@@ -1,4 +1,4 @@
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 
 export interface RedisAddress {
   /** The full URL. It may contain a password, so never print it. */
@@ -20,7 +20,12 @@ export function redisAddress(given: string | undefined): RedisAddress {
   if (!isRedis || parsed.hostname === '' || !/^(?:\/\d*)?$/.test(parsed.pathname))
     throw new UsageError(
       'bad-redis-url',
-      `${source} is not a valid Redis URL. Examples: ${EXAMPLE}, rediss://user:password@host:6379 or ${EXAMPLE}/1.`,
+      `${source} is not a valid Redis URL. Examples: ${EXAMPLE}, rediss://host:6379 or ${EXAMPLE}/1.`,
+    )
+  if (given !== undefined && (parsed.password !== '' || parsed.searchParams.has('password')))
+    throw new UsageError(
+      'bad-redis-url',
+      '--redis has a password, which other users can see in the process list. Put the URL in PETREL_REDIS_URL instead.',
     )
   return { url, shown: `${parsed.protocol}//${parsed.hostname}:${parsed.port || '6379'}${parsed.pathname}` }
 }

@@ -28,12 +28,14 @@ const INFINITY = '∞'
 
 const count = z.int().min(0)
 const seeds = z.object({ firstSeed: count, count: count.max(MAX_RUNS) })
+const printSchema = z.object({ seed: count, traceHash: z.string(), contents: z.array(z.number()) })
 const loose = z.looseObject({})
 
 const INPUTS: { readonly [Kind in TaskKind]: z.ZodType } = {
   sweep: seeds,
   print: seeds,
   shrink: z.object({ failure: rawFailureSchema }),
+  repeat: z.object({ seed: count, earlier: printSchema.optional() }),
   handler: z.object({ seed: count, event: count }),
   trial: loose,
 }
@@ -71,9 +73,13 @@ const RESULTS = {
   sweep: sweepPartSchema,
   print: z.object({
     part: sweepPartSchema,
-    prints: z.array(z.object({ seed: count, traceHash: z.string(), contents: z.array(z.number()) })),
+    prints: z.array(printSchema),
   }),
   shrink: shrunkSchema.nullable(),
+  repeat: z.object({
+    diverged: z.object({ seed: count, event: count, handler: z.string() }).optional(),
+    otherDataEvent: count.optional(),
+  }),
   handler: z.string(),
   trial: loose,
 } as const satisfies { readonly [Kind in TaskKind]: z.ZodType }

@@ -98,6 +98,7 @@ export function restrictedContext(ctx: LabContext): LabContext {
     remove: (path) => ctx.disk.remove(path),
     list: (prefix) => ctx.disk.list(prefix),
     sync: () => ctx.disk.sync(),
+    durableLength: (path) => ctx.disk.durableLength(path),
   }
   return {
     self: ctx.self,

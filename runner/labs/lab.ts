@@ -17,7 +17,10 @@ export interface LabStage {
   readonly points: number
   /** The number of seeds to run. */
   readonly runs: number
-  /** Builds the test. Each of its `sometimes` properties must be reached in at least a tenth of the runs. */
+  /**
+   * Builds the test. Each of its `sometimes` properties must be reached in at least a tenth of the runs. The socket rules
+   * apply only if it sets `real: { socketRules: true }`.
+   */
   readonly scenario: (submission: Submission) => Scenario
   /** Adjusts the generated plan of each run, for example to script its faults. */
   readonly plan?: (plan: RunPlan, random: Random) => RunPlan

@@ -3,7 +3,7 @@ import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import * as core from '../../api/core.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { aCount, aFunction, aText, fits, listOf, mustPass, record, wholeFrom } from '../../sim/validation/checked.ts'
 import type { PetrelConfig } from '../project/config.ts'
 import { importUserModule } from '../project/user-module.ts'
@@ -39,8 +39,11 @@ export async function loadLab(given: string, from?: string): Promise<Lab> {
 }
 
 export function scenarioOf(stage: LabStage, submission: Submission): Scenario {
+  const scenario = stage.scenario(submission)
+  // Students declare no messages, and a lab never runs on sockets.
+  const real = { socketRules: false, ...scenario.real }
   // Students may keep state in closures and module variables, which rewinding cannot restore.
-  return { ...stage.scenario(submission), name: stage.name, hiddenState: true }
+  return { ...scenario, real, name: stage.name, hiddenState: true }
 }
 
 export async function loadLabConfig({ lab, program, base }: LabConfigOptions): Promise<PetrelConfig> {

@@ -2,16 +2,16 @@ import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname, resolve, sep } from 'node:path'
 import { format } from 'node:util'
 import { compileFunction } from 'node:vm'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { CompileError } from '../../nodejs/modules/compile-error.ts'
 import { countSteps } from '../../nodejs/modules/count-steps.ts'
-import { decodeText } from '../../nodejs/modules/decode-text.ts'
 import { jiti } from '../../nodejs/modules/jiti.ts'
 import { resolveFile } from '../../nodejs/modules/resolve-file.ts'
 import { refusePromise } from '../../sim/machine/promise.ts'
-import { refuseLonger } from '../project/read-text.ts'
+import { refuseLonger } from '../../runtime/text/read-text.ts'
 import { copyMessage, type LabContext, PETREL_MODULE, REPLACED_GLOBALS, restrictedContext } from './environment.ts'
 import type { Submission, SubmittedMachine } from './lab.ts'
+import { decodeSource } from '../../nodejs/modules/decode-source.ts'
 
 const MAX_FILE_BYTES = 1024 * 1024
 /** Counting iterations instead of time makes an endless loop a reproducible failure with a line number. */
@@ -70,7 +70,7 @@ export function loadSubmission(entry: string): Submission {
 
 function compile(file: string): CompiledModule {
   refuseLonger(file, MAX_FILE_BYTES)
-  const source = decodeText(readFileSync(file))
+  const source = decodeSource(readFileSync(file), file)
   const code = jiti().transform({ source, filename: file, ts: /\.[cm]?ts$/.test(file) })
   if (code.startsWith(JITI_ERROR)) {
     const error = JSON.parse(code.slice(JITI_ERROR.length)) as { message: string; line: number; column: number }

@@ -1,8 +1,8 @@
 import { appendFileSync, existsSync, truncateSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { TrialProgress } from '../../explore/mutants/trial.ts'
-import { readText } from '../project/read-text.ts'
+import { readText } from '../../runtime/text/read-text.ts'
 
 /**
  * Saves a measurement so that it can be resumed. The first JSON line describes the measurement, and each later one

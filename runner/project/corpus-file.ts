@@ -1,10 +1,11 @@
-import { existsSync, mkdirSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, rmdirSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { z } from 'zod'
 import type { CorpusEntry } from '../../explore/run/corpus.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { findConfig } from './find-config.ts'
-import { readText } from './read-text.ts'
+import { readText } from '../../runtime/text/read-text.ts'
+import { replaceDurably } from '../../runtime/disk/durable.ts'
 
 /** The project's saved runs, with one JSON line each so that additions are easy to merge. */
 
@@ -81,12 +82,9 @@ export function addToCorpus(
 }
 
 function writeWhole(path: string, text: string): void {
-  const temporary = `${path}.${process.pid}.new`
   try {
-    writeFileSync(temporary, text)
-    renameSync(temporary, path)
+    replaceDurably(path, text)
   } catch (error) {
-    rmSync(temporary, { force: true })
     throw new UsageError('bad-corpus', `${path} can't be written: ${(error as Error).message}.`)
   }
 }

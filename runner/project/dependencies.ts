@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import type { TokenContent } from '../../explore/run/token.ts'
+import type { TokenContent } from '../../explore/run/token-content.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { digestOf } from './code-hash.ts'
+import { digestOf } from '../../runtime/installation/code-hash.ts'
 
 /** By `node_modules` folder. */
 const installed = new Map<string, readonly string[]>()

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import type { Lesson } from '../../explore/session/lesson.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { lessons } from '../../scenarios/lessons/index.ts'
 import type { Catalogue } from './catalogue.ts'
 import { isLesson, loadUserModule } from './load-user-code.ts'

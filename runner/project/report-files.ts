@@ -1,11 +1,11 @@
 /** The files that a failure leaves in the folder of reports, and the paths that its report prints. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
-import { LONGEST_TOKEN, scenarioOfToken } from '../../explore/run/token.ts'
+import { LONGEST_TOKEN, scenarioOfToken } from '../tokens/token.ts'
 import { RECIPES } from '../../service-checks/reports/operations/remedy-words.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { pagePath, reportsFolder } from './saved-page.ts'
-import { packageRoot } from './version.ts'
+import { packageRoot } from '../../runtime/installation/version.ts'
 
 /** Creates the folder if necessary, in a way that keeps it out of Git. */
 export function writeReportFile(path: string, text: string): void {

@@ -67,21 +67,6 @@ export const shippedScenarios: readonly ShippedScenario[] = [
     load: async () => (await import('../../scenarios/pipelines/coffee-shop.ts')).pipelineRecovery,
   },
   {
-    name: 'distrisearch-recovery',
-    folders: DISTRISEARCH,
-    load: async () => (await import('../../scenarios/distrisearch.ts')).distriSearchRecovery,
-  },
-  {
-    name: 'distrisearch-healing',
-    folders: DISTRISEARCH,
-    load: async () => (await import('../../scenarios/distrisearch-healing.ts')).distriSearchHealing,
-  },
-  {
-    name: 'distrisearch-ranking',
-    folders: DISTRISEARCH,
-    load: async () => (await import('../../scenarios/distrisearch-ranking.ts')).distriSearchRanking,
-  },
-  {
     name: 'distrisearch-deployed',
     folders: DISTRISEARCH,
     load: async () => (await import('../../scenarios/distrisearch-deployed.ts')).distriSearchDeployed,
@@ -118,9 +103,12 @@ export const shippedScenarios: readonly ShippedScenario[] = [
   },
 ]
 
+/** Stored tokens can name these scenarios, whose runs are now those of `distrisearch`. */
+const MERGED_INTO_DISTRISEARCH = ['distrisearch-recovery', 'distrisearch-healing', 'distrisearch-ranking']
+
 /**
- * Finds named scenarios that tokens can refer to but lists omit: those of lessons, which have fixed plans, and those of
- * `petrel maelstrom`, which need a program.
+ * Finds named scenarios that tokens can refer to but lists omit: merged ones, those of lessons, which have fixed plans,
+ * and those of `petrel maelstrom`, which need a program.
  */
 export async function unlistedScenarios(names: readonly string[]): Promise<readonly Scenario[]> {
   const { typedScenarios } = await import('./typed-scenarios.ts')
@@ -129,5 +117,7 @@ export async function unlistedScenarios(names: readonly string[]): Promise<reado
   if (typed.length === names.length) return typed
   const { lessons } = await import('../../scenarios/lessons/index.ts')
   const taught = [...lessons.values()].map(({ scenario }) => scenario).filter(({ name }) => names.includes(name))
-  return [...taught, ...typed]
+  const { distriSearch } = await import('../../scenarios/distrisearch.ts')
+  const merged = MERGED_INTO_DISTRISEARCH.filter((name) => names.includes(name))
+  return [...taught, ...typed, ...merged.map((name) => ({ ...distriSearch, name }))]
 }

@@ -4,10 +4,10 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import type { SweepSummary } from '../../explore/result.ts'
 import { readEntry } from '../../explore/run/known-entries.ts'
+import type { RenamedEntry } from '../../explore/result.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { LATER_PASSES } from '../../explore/sweep/later-passes.ts'
 import type { SweepRequest } from '../../explore/sweep/sweep.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { divergenceSentence, isDiverged } from '../../reports/divergence.ts'
 import { entryOf } from '../../reports/known.ts'
 import { warn } from '../terminal/output.ts'
@@ -30,6 +30,8 @@ export interface SweepRecord {
   readonly gone: readonly string[]
   /** The entries that it has not matched, and whose run it did not include. */
   readonly untried: readonly string[]
+  /** The entries that it has matched by a fingerprint of an earlier release. */
+  readonly renamed?: readonly RenamedEntry[] | undefined
   /** Whether it ended at a failure, so that there may be others. */
   readonly isCutShort: boolean
   /** Why it has no verdict. */
@@ -37,7 +39,7 @@ export interface SweepRecord {
 }
 
 /** Who has made a sweep, and how. */
-export interface SweepOrigin extends Pick<SweepRequest, 'strategy' | 'listsAll'> {
+export interface SweepOrigin extends Pick<SweepRequest, 'listsAll'> {
   /** The test file or the configuration. */
   readonly usedIn: string
   readonly testName?: string | undefined
@@ -71,7 +73,7 @@ function recordOf(scenario: Scenario, summary: SweepSummary, origin: SweepOrigin
   const isWhole = !isCutShort && problem === undefined && origin.isAltered !== true && summary.runs > 1
   const unseen = Object.keys(known).filter((entry) => known[entry] === 0)
   // The search of a script test chooses its own seeds.
-  const gone = unseen.filter((entry) => isWhole && (scenario.scripted === true || hasTried(summary, origin, entry)))
+  const gone = unseen.filter((entry) => isWhole && (scenario.scripted === true || hasTried(summary, entry)))
   return {
     name: scenario.name,
     definedIn: homeOf(scenario, origin.usedIn),
@@ -80,17 +82,18 @@ function recordOf(scenario: Scenario, summary: SweepSummary, origin: SweepOrigin
     seen: Object.keys(known).filter((entry) => !unseen.includes(entry)),
     gone,
     untried: unseen.filter((entry) => !gone.includes(entry)),
+    // An old fingerprint may stand for several of today's, and a partial sweep may not have met them all.
+    renamed: isWhole ? summary.renamed : undefined,
     isCutShort,
     problem,
   }
 }
 
-function hasTried(summary: SweepSummary, origin: SweepOrigin, entry: string): boolean {
+function hasTried(summary: SweepSummary, entry: string): boolean {
   const accepted = readEntry(entry)
   if (accepted === undefined) return true
   const { seed, strategy = 'default' } = accepted
-  const laterPass = LATER_PASSES.find((pass) => pass.strategy === strategy)
-  const pass = strategy === (origin.strategy ?? 'default') ? summary : laterPass && summary[laterPass.field]
+  const pass = summary.passes.find((one) => one.strategy === strategy)
   return pass !== undefined && seed >= summary.firstSeed && seed < summary.firstSeed + pass.runs
 }
 

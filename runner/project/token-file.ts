@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
-import { readText } from './read-text.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
+import { readText } from '../../runtime/text/read-text.ts'
 
 /** A replay token or a saved run. */
 export interface Recorded {

@@ -1,15 +1,18 @@
 import type { Violation } from '../../checks/verdict.ts'
 import type { RunResult } from '../../explore/result.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { readToken, scenarioOfToken, TokenError, type TokenContent } from '../../explore/run/token.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { readToken, scenarioOfToken } from '../tokens/token.ts'
+import { TokenError } from '../tokens/payload.ts'
+import type { TokenContent } from '../../explore/run/token-content.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Story } from '../../reports/failure/story.ts'
 import { codeOf, configOption, findScenario, loadCatalogue, type Catalogue } from './catalogue.ts'
 import { describeChange } from './dependencies.ts'
 import { withTypedProgram } from './typed-program.ts'
 import { type Medium, tokenForPeople } from './report-files.ts'
 import { recordedFrom } from './token-file.ts'
-import { petrelVersion } from './version.ts'
+import { petrelVersion } from '../../runtime/installation/version.ts'
+import { withFindingView } from '../../service-checks/reports/operations/finding-view.ts'
 
 /** A parsed token with everything needed to run it. */
 export interface TokenRun {
@@ -38,10 +41,10 @@ export async function openToken(given: string, configPath: string | undefined): 
     return { token, contents, catalogue, scenario, content, otherCode: change !== undefined, change }
   } catch (error) {
     if (error instanceof TokenError) throw new UsageError('not-a-token', sentence(error.message), { cause: error })
-    if (error instanceof UsageError && error.code === 'unknown-scenario' && !/^v[1257]\./.test(token))
+    if (error instanceof UsageError && error.code === 'unknown-scenario')
       throw new UsageError(
         error.code,
-        `There is no scenario "${scenarioOfToken(token)}". If the token is from simulation(), run that test with PETREL_REPLAY=<token>, ` +
+        `${error.message} If the token is from simulation() or another test, run that test with PETREL_REPLAY=<token>, ` +
           'or step through its report with `petrel replay REPORT.html --watch`. Otherwise list the scenario in petrel.config.ts or pass --config FILE.',
       )
     throw error
@@ -59,7 +62,7 @@ export function shownToken(
 /** Builds the report data for a replayed token. `shown` is the token as it should appear in commands. */
 export function storyOfToken(run: TokenRun, result: RunResult, violation: Violation, shown = shownToken(run)): Story {
   const { catalogue, scenario, content } = run
-  return {
+  return withFindingView({
     scenario: scenario.name,
     seed: content.seed,
     bug: content.plan.settings.bug,
@@ -70,7 +73,7 @@ export function storyOfToken(run: TokenRun, result: RunResult, violation: Violat
     fingerprint: content.fingerprint,
     codeHash: codeOf(catalogue, scenario),
     version: petrelVersion(),
-  }
+  })
 }
 
 function sentence(words: string): string {

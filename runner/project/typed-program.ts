@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { resolveFile } from '../../nodejs/modules/resolve-file.ts'
 
 /** Settings that record a program given on the command line, so that its tokens are self-contained. */

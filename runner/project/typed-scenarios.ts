@@ -1,5 +1,5 @@
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import {
   type MaelstromNode,
   type MaelstromSettings,

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { describeLoadFailure } from './load-failure.ts'
-import { userFiles } from './user-files.ts'
+import { userFiles } from '../../nodejs/modules/user-files.ts'
 
 export interface UserModule {
   /** Its default export. */

@@ -1,14 +1,12 @@
 import { understood } from '../../explore/causes/understand.ts'
-import { fingerprintOf } from '../../explore/run/fingerprint.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import type { Failure, RunPlan, RunResult } from '../../explore/result.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { plansOf, type RawFailure, type SweepRequest } from '../../explore/sweep/sweep.ts'
-import { readToken, thinCheckpoints, writeToken } from '../../explore/run/token.ts'
-import { codeOf, type Catalogue } from '../project/catalogue.ts'
+import { writeToken } from '../tokens/token.ts'
+import { thinCheckpoints } from '../../explore/run/token-content.ts'
 import { dependencyHash } from '../project/dependencies.ts'
 import { redactorOf } from '../../reports/activity/readable.ts'
-import type { TokenRun } from '../project/token-run.ts'
 import { unlessAborted } from '../terminal/interruption.ts'
 import type { OpenRunner, Runner } from './task.ts'
 import { outsidePromises } from '../../nodejs/host/microtasks.ts'
@@ -27,7 +25,8 @@ export interface TracedFailure {
 }
 
 export interface FailureJob {
-  readonly catalogue: Catalogue
+  /** The code hash for tokens. Hashing reads all of Petrel's code, which a sweep that passes can do without. */
+  readonly code: () => string
   readonly scenario: Scenario
   readonly request: SweepRequest
   readonly firstSeed: number
@@ -107,49 +106,32 @@ function traced(job: FailureJob, raw: RawFailure, shrunk: Failure['shrunk']): Tr
       run: (raw.recipes === undefined ? plan.seed : raw.seed) - job.firstSeed + 1,
       ...(isLaterStrategy(strategy) && { strategy }),
       // Reports mask a failure with the help of its shrunk run, so one without that is masked now.
-      violation: shrunk === undefined && after !== undefined ? redactorOf(result.trace)(violation) : violation,
+      violation: shrunk === undefined ? redactorOf(result.trace)(violation) : violation,
       fingerprint: raw.fingerprint,
       count: raw.count,
       ...(isSecondary === true && { isSecondary }),
       ...(after !== undefined && { after, laterCount }),
       settings: request.settings,
       shrunk: shrunk === undefined ? undefined : { ...shrunk, result },
-      token: tokenOf(job.catalogue, scenario, { plan, result, fingerprint, wire: request.wire }),
+      token: tokenOfCode(job.code(), scenario, { plan, result, fingerprint, wire: request.wire }),
     },
   }
 }
 
-/** Runs a plan with tracing, and wraps it as if it had been loaded from a token. */
-export function openPlan(
-  catalogue: Catalogue,
-  scenario: Scenario,
-  plan: RunPlan,
-): { readonly run: TokenRun; readonly result: RunResult } {
-  const result = executeRun(scenario, plan, { trace: true })
-  const violation = result.violations[0]
-  const fingerprint = violation && fingerprintOf(scenario.name, violation)
-  const token = tokenOf(catalogue, scenario, { plan, result, fingerprint })
-  const content = readToken(scenario, token)
-  return { run: { token, contents: undefined, catalogue, scenario, content, otherCode: false }, result }
+export interface CompletedRun {
+  readonly plan: RunPlan
+  readonly result: RunResult
+  readonly fingerprint?: string | undefined
+  readonly wire?: boolean | undefined
 }
 
-/** Creates the replay token of a completed run. */
-export function tokenOf(
-  catalogue: Catalogue,
-  scenario: Scenario,
-  run: {
-    readonly plan: RunPlan
-    readonly result: RunResult
-    readonly fingerprint?: string | undefined
-    readonly wire?: boolean | undefined
-  },
-): string {
+export function tokenOfCode(code: string, scenario: Scenario, run: CompletedRun): string {
   const { plan, result, fingerprint, wire } = run
   return writeToken(scenario, {
     scenario: scenario.name,
     seed: plan.seed,
     plan,
-    code: codeOf(catalogue, scenario),
+    code,
     traceHash: result.traceHash,
     checkpoints: thinCheckpoints(result.checkpoints),
     dependencies: dependencyHash(scenario),

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { CheckResult } from '../../service-checks/results/check-result.ts'
 import { STRATEGY_NAMES } from '../../explore/strategies/names.ts'
-import { NEMESIS_KINDS } from '../../sim/faults/faults.ts'
+import { FAULT_KINDS } from '../../sim/faults/faults.ts'
 import type { Recipe } from '../../explore/guided/recipe.ts'
 import type { SweepRequest, SweepPart } from '../../explore/sweep/sweep.ts'
 import { OBSERVATION_KINDS } from '../../explore/sweep/observations.ts'
@@ -42,7 +42,7 @@ const recipeSchema = z.looseObject({
   network: z.looseObject({ latencyMs: z.tuple([z.number(), z.number()]), loss: z.number(), duplication: z.number() }),
   syncMs: z.tuple([z.number(), z.number()]),
   faults: z
-    .array(z.looseObject({ id: z.int(), kind: z.enum([...NEMESIS_KINDS, 'choice']), atMs: z.number() }))
+    .array(z.looseObject({ id: z.int(), kind: z.enum([...FAULT_KINDS, 'choice']), atMs: z.number() }))
     .max(MAX_ITEMS),
 }) as unknown as z.ZodType<Recipe>
 
@@ -97,6 +97,10 @@ export const sweepPartSchema: z.ZodType<SweepPart> = z.looseObject({
   metrics: z.record(name, z.object({ min: z.number(), max: z.number() })).optional(),
   failures: z.array(rawFailureSchema).max(MAX_ITEMS),
   known: z.record(z.string(), count).optional(),
+  renamed: z
+    .array(z.object({ from: sentence, to: sentence }))
+    .max(MAX_ITEMS)
+    .optional(),
   unknown: count,
   unknownReason: sentence.optional(),
   observations: z
@@ -133,7 +137,7 @@ export const settingsSchema = z.looseObject({
 
 export const sweepRequestSchema = z.looseObject({
   settings: settingsSchema,
-  nemesis: z.array(z.enum(NEMESIS_KINDS)).optional(),
+  nemesis: z.array(z.enum(FAULT_KINDS)).optional(),
   strategy: z.enum(STRATEGY_NAMES).optional(),
   wire: z.boolean().optional(),
   verify: z.boolean().optional(),

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import type { SweepRequest, SweepPart } from '../../explore/sweep/sweep.ts'
-import { UsageError } from '../../explore/usage-error.ts'
-import { isNestedTooDeep, readText } from '../project/read-text.ts'
-import { withTypedResult } from './former-shards.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
+import { isNestedTooDeep, readText } from '../../runtime/text/read-text.ts'
 import { sweepRequestSchema, sweepPartSchema } from './part-schema.ts'
+import { STRATEGY_NAMES, type StrategyName } from '../../explore/strategies/names.ts'
 
 /**
  * The data that `petrel run --shard 2/16 --json` adds for `petrel merge`: the shard's position, the seed range, and
@@ -26,11 +26,14 @@ export interface ScenarioShard {
   /** 7 hex digits of the code that ran. */
   readonly code: string
   readonly order: SweepRequest
-  readonly wallMs: number
+  /** The first pass, and the later ones that the shard has begun. */
+  readonly passes: readonly ShardPass[]
+}
+
+export interface ShardPass {
+  readonly strategy: StrategyName
   readonly part: SweepPart
-  readonly secondPass?: { readonly part: SweepPart; readonly wallMs: number } | undefined
-  readonly thirdPass?: ScenarioShard['secondPass']
-  readonly fourthPass?: ScenarioShard['secondPass']
+  readonly wallMs: number
 }
 
 export interface ShardFile {
@@ -39,7 +42,7 @@ export interface ShardFile {
 }
 
 const count = z.int().min(0)
-const laterPassSchema = z.object({ part: sweepPartSchema, wallMs: z.number().min(0) }).optional()
+const passSchema = z.object({ strategy: z.enum(STRATEGY_NAMES), part: sweepPartSchema, wallMs: z.number().min(0) })
 
 const documentSchema = z.object({
   schema: z.literal(1),
@@ -56,11 +59,7 @@ const documentSchema = z.object({
             scenario: z.string(),
             code: z.string(),
             order: sweepRequestSchema,
-            wallMs: z.number().min(0),
-            part: sweepPartSchema,
-            secondPass: laterPassSchema,
-            thirdPass: laterPassSchema,
-            fourthPass: laterPassSchema,
+            passes: z.array(passSchema).min(1),
           }),
         )
         .min(1),
@@ -87,8 +86,7 @@ function readShard(path: string): ShardFile {
   if (shard === undefined) throw notAShard(path, 'was not created with --shard')
   if (shard.runs === null)
     throw notAShard(path, 'was limited only by time, so its seeds are not fixed. Shards require --runs')
-  const scenarios = shard.scenarios.map((one) => ({ ...one, part: withTypedResult(one.part) }))
-  return { path, shard: { ...shard, scenarios } }
+  return { path, shard }
 }
 
 export function parseShardFile(path: string): unknown {
@@ -106,7 +104,7 @@ export function parseShardFile(path: string): unknown {
 function notAShard(path: string, why: string): UsageError {
   return new UsageError(
     'not-a-shard',
-    `${path} ${why}. Create each shard with petrel run --runs N --shard 1/4 --json --output-file FILE.`,
+    `${path} ${why}. Create each shard with petrel run --runs N --shard 1/4 --json --output-file FILE, and with this version of Petrel.`,
   )
 }
 

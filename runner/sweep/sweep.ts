@@ -1,10 +1,10 @@
+import { performance } from 'node:perf_hooks'
 import { EPOCH_RUNS, Knowledge, type Shown } from '../../explore/guided/knowledge.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { SweepMerge, type SweepRequest, type SweepPart, type SweepTotals } from '../../explore/sweep/sweep.ts'
-import { firstDifference } from '../../explore/sweep/verify.ts'
 import type { DivergedSeed } from '../../explore/result.ts'
-import { aborted } from '../terminal/interruption.ts'
-import type { OpenRunner, Runner, TaskResults, Tasks } from './task.ts'
+import { aborted, unlessAborted } from '../terminal/interruption.ts'
+import type { OpenRunner, Runner, Tasks } from './task.ts'
 import { directedSweep, type SweepRange } from './directed.ts'
 import { finiteSweep } from './finite.ts'
 import {
@@ -13,11 +13,13 @@ import {
   countPassRuns,
   endsSweep,
   type LaterPass,
+  stopsPass,
 } from '../../explore/sweep/later-passes.ts'
-import { cutsSweepShort, followsNewFailure } from '../../explore/sweep/raw-failures.ts'
-import { isLaterStrategy } from '../../explore/strategies/names.ts'
+import { followsNewFailure } from '../../explore/sweep/raw-failures.ts'
+import { isLaterStrategy, type StrategyName } from '../../explore/strategies/names.ts'
 import { MIN_CONCLUSIVE_RUNS } from '../../explore/sweep/fault-evidence.ts'
 import { announceFailure, announceInterruption } from '../../reports/progress.ts'
+import { describeOtherData } from '../../reports/divergence.ts'
 
 export type { SweepRange }
 
@@ -28,6 +30,8 @@ export interface SweepJob {
   readonly openRunner: OpenRunner
   /** The seeds of the whole sweep, across all shards. Set this to let later passes follow a first that finds nothing. */
   readonly laterSeeds?: SweepRange | undefined
+  /** Stops once all passes together have shown this many different failures. */
+  readonly maxFailures?: number | undefined
   /** Stops early and keeps the partial results. */
   readonly signal: AbortSignal
   /** Called as parts come in. */
@@ -36,19 +40,13 @@ export interface SweepJob {
   readonly onPass?: (pass: LaterPass | undefined, range: SweepRange, elapsedMs: number) => void
   /** Called at once with each new kind of failure, each confirmed finding, and an early lack of evidence. */
   readonly onFinding?: (text: string) => void
+  readonly onWarning?: (text: string) => void
 }
 
 export interface SweepPass {
+  readonly strategy: StrategyName
   readonly merge: SweepMerge
   readonly wallMs: number
-}
-
-export interface FinishedPass extends SweepPass {
-  readonly pass: LaterPass
-}
-
-export interface SweepPasses extends SweepPass {
-  readonly later: readonly FinishedPass[]
 }
 
 /**
@@ -64,14 +62,12 @@ const MAX_RUNS_PER_TASK = 256
 const TO_END_MS = 5000
 /** Starting a worker takes about as long as this many runs. */
 const MIN_RUNS_PER_WORKER = 8
-/** From this many runs upwards, two more for a determinism check cost almost nothing. */
-const MIN_RUNS_TO_RECHECK = 100
 
 /**
  * Runs seeds in parallel and merges the results in seed order, so that the outcome does not depend on the number of
  * workers or the task size. With a time limit, the number of runs depends on real time.
  */
-export async function sweep(job: SweepJob): Promise<SweepPasses> {
+export async function sweep(job: SweepJob): Promise<readonly SweepPass[]> {
   const runner = job.openRunner(
     Math.ceil((job.scenario.search?.isFinite === true ? Infinity : job.range.runs) / MIN_RUNS_PER_WORKER),
   )
@@ -83,23 +79,24 @@ export async function sweep(job: SweepJob): Promise<SweepPasses> {
 }
 
 /** Runs the passes in rounds. Each pass continues with its next seeds, so its totals do not depend on the rounds. */
-async function runPasses(job: SweepJob, runner: Runner): Promise<SweepPasses> {
+async function runPasses(job: SweepJob, runner: Runner): Promise<readonly SweepPass[]> {
   const deadlineMs = performance.now() + (job.range.timeLimitMs ?? Infinity)
-  const first = new SweepDriver(job, runner, deadlineMs)
+  const shared: SharedByPasses = { runner, deadlineMs, fingerprints: new Set() }
+  const first = new SweepDriver(job, shared)
   const later = new Map<LaterPass, SweepDriver>()
   const { laterSeeds, scenario, request, range, signal } = job
   const mayAlternate = laterSeeds !== undefined && range.shard === undefined
-  const finish = (passes: readonly LaterPass[]): SweepPasses => ({
-    ...first.result(),
-    later: passes.flatMap((pass) => (later.has(pass) ? [{ ...later.get(pass)!.result(), pass }] : [])),
-  })
+  const finish = (passes: readonly LaterPass[]): readonly SweepPass[] => [
+    first.result(),
+    ...passes.flatMap((pass) => later.get(pass)?.result() ?? []),
+  ]
   for (let roundRuns = mayAlternate ? countFirstRoundRuns(scenario, request) : Infinity; ; roundRuns *= 2) {
     await first.drive(roundRuns)
     const passes = laterSeeds === undefined ? [] : chooseLaterPasses(scenario, request, first.merge.totals())
     for (const [index, pass] of passes.entries()) {
       const passJob = laterJobOf(job, pass)
-      if (passJob.range.runs <= 0 || signal.aborted) continue
-      const driver = later.get(pass) ?? new SweepDriver(passJob, runner, deadlineMs, pass)
+      if (passJob.range.runs <= 0 || signal.aborted || first.hasEnoughFailures()) continue
+      const driver = later.get(pass) ?? new SweepDriver(passJob, shared, pass)
       later.set(pass, driver)
       await driver.drive(countPassRuns(pass, roundRuns))
       if (endsSweep(driver.merge.part(), request)) return finish(passes.slice(0, index + 1))
@@ -119,6 +116,20 @@ function laterJobOf(job: SweepJob, pass: LaterPass): SweepJob {
   }
 }
 
+interface SharedByPasses {
+  readonly runner: Runner
+  readonly deadlineMs: number
+  /** Of the failures that all passes have found. */
+  readonly fingerprints: Set<string>
+}
+
+/** The first run of a script test, and what repeats it. */
+interface FirstRun {
+  readonly part: SweepPart
+  readonly request: SweepRequest
+  readonly input: Tasks['repeat']
+}
+
 class SweepDriver {
   private readonly job: SweepJob
   private readonly runner: Runner
@@ -128,6 +139,7 @@ class SweepDriver {
   /** Parts that arrived out of order, indexed by first seed. */
   private readonly early = new Map<number, { readonly part: SweepPart; readonly nextSeed: number }>()
   private readonly announced = new Set<string>()
+  private readonly fingerprints: Set<string>
   private readonly knowledge = new Knowledge()
   /** The coverage of this epoch's runs, in seed order. */
   private readonly shown: Shown[] = []
@@ -143,11 +155,12 @@ class SweepDriver {
   /** Aborted when the grace period after the time limit expires. */
   private readonly late = new AbortController()
 
-  constructor(job: SweepJob, runner: Runner, deadlineMs: number, pass?: LaterPass) {
+  constructor(job: SweepJob, { runner, deadlineMs, fingerprints }: SharedByPasses, pass?: LaterPass) {
     const { range, request, scenario } = job
     this.job = job
     this.runner = runner
     this.pass = pass
+    this.fingerprints = fingerprints
     this.merge = new SweepMerge(scenario, request.settings, request.nemesis)
     this.nextSeed = range.firstSeed
     this.mergedSeed = range.firstSeed
@@ -158,11 +171,15 @@ class SweepDriver {
   }
 
   result(): SweepPass {
-    return { merge: this.merge, wallMs: Math.round(this.wallMs) }
+    return { strategy: this.job.request.strategy ?? 'default', merge: this.merge, wallMs: Math.round(this.wallMs) }
+  }
+
+  hasEnoughFailures(): boolean {
+    return this.fingerprints.size >= (this.job.maxFailures ?? Infinity)
   }
 
   isStopped(): boolean {
-    return this.over() || performance.now() >= this.deadlineMs
+    return this.over() || this.hasEnoughFailures() || performance.now() >= this.deadlineMs
   }
 
   /** Continues until the pass has made this many runs, or all of its own. */
@@ -192,7 +209,7 @@ class SweepDriver {
   private async driveOn(stopped: Promise<void>): Promise<void> {
     const guided = this.job.request.strategy === 'guided'
     if (this.job.scenario.search?.isFinite === true) return await this.finish()
-    if (this.job.scenario.search !== undefined) return await Promise.race([this.direct(), stopped])
+    if (this.job.scenario.search !== undefined) return await this.direct(stopped)
     do {
       this.epochEndSeed = guided ? Math.min(this.roundEndSeed, this.nextSeed + EPOCH_RUNS) : this.roundEndSeed
       const lanes = Array.from({ length: this.runner.parallel }, () => this.lane())
@@ -223,20 +240,37 @@ class SweepDriver {
     )
   }
 
-  private direct(): Promise<void> {
-    const { job, merge } = this
+  private async direct(stopped: Promise<void>): Promise<void> {
+    const { job, merge, runner } = this
+    let first: Promise<FirstRun> | undefined
     const run = async (request: SweepRequest, firstSeed: number): Promise<SweepPart> => {
       job.onProgress(() => merge.totals())
-      const part = await this.part({ firstSeed, count: 1 }, request)
+      const isFirst = first === undefined
+      first ??= this.runFirst(request, firstSeed)
+      const part = isFirst ? (await first).part : await this.part({ firstSeed, count: 1 }, request)
       // If the sweep has already returned its result, never resolve, so that this late part cannot change it.
       return this.over() ? await new Promise(() => {}) : part
     }
     const continues = (part: SweepPart | undefined): boolean => {
-      if (part !== undefined) this.announceFailures(part)
-      if (job.request.bail === true && part?.failures.length) this.bailed.abort()
+      if (part !== undefined) this.noteFailures(part)
+      if (part !== undefined && stopsPass(part, job.request)) this.bailed.abort()
       return !this.isStopped()
     }
-    return directedSweep({ ...job, parallel: this.runner.parallel, run, continues }, merge)
+    await Promise.race([directedSweep({ ...job, parallel: runner.parallel, run, continues }, merge), stopped])
+    if (first === undefined || job.signal.aborted || this.late.signal.aborted) return
+    // The first run is repeated at the end, to detect state that later runs have leaked too.
+    const { request, input } = await first
+    const diverged = await unlessAborted(this.repeat(request, input), job.signal)
+    if (diverged !== undefined) merge.addDivergence(diverged)
+  }
+
+  /** Makes the first run of a script test in such a way that a later one can be compared with it. */
+  private async runFirst(request: SweepRequest, seed: number): Promise<FirstRun> {
+    const input = { firstSeed: seed, count: 1 }
+    if (request.verify === true) return { request, input: { seed }, part: await this.part(input, request) }
+    const task = { kind: 'print', scenario: this.job.scenario.name, order: request, input } as const
+    const { part, prints } = await this.runner.run(task)
+    return { request, input: { seed, earlier: prints[0]! }, part }
   }
 
   private goesOn(endSeed: number): boolean {
@@ -249,7 +283,8 @@ class SweepDriver {
       const firstSeed = this.nextSeed
       const count = Math.min(this.taskRuns, this.epochEndSeed - firstSeed, this.runsBeforeEarlyCheck())
       this.nextSeed += count
-      const part = await this.part({ firstSeed, count })
+      const input = { firstSeed, count }
+      const part = await (firstSeed === this.job.range.firstSeed ? this.checkedPart(input) : this.part(input))
       if (this.over()) return
       this.early.set(firstSeed, { part, nextSeed: firstSeed + count })
       this.mergeInOrder()
@@ -270,8 +305,8 @@ class SweepDriver {
       this.early.delete(this.mergedSeed)
       this.merge.add(next.part)
       this.shown.push(...(next.part.shown ?? []))
-      if (cutsSweepShort(next.part.failures, this.job.request.bail)) this.bailed.abort()
-      this.announceFailures(next.part)
+      this.noteFailures(next.part)
+      if (stopsPass(next.part, this.job.request)) this.bailed.abort()
       if (this.mergedSeed < this.earlyCheckSeed && next.nextSeed >= this.earlyCheckSeed) this.checkEarlyEvidence()
       this.mergedSeed = next.nextSeed
     }
@@ -298,31 +333,28 @@ class SweepDriver {
     if (gap.lacks === 'successes' && request.bail === true && range.shard === undefined) this.bailed.abort()
   }
 
-  private announceFailures({ failures }: SweepPart): void {
+  private noteFailures({ failures }: SweepPart): void {
     for (const failure of failures) {
+      this.fingerprints.add(failure.fingerprint)
       if (this.announced.has(failure.fingerprint) || followsNewFailure(failure)) continue
       this.announced.add(failure.fingerprint)
       this.job.onFinding?.(announceFailure(failure, this.job.request))
     }
   }
 
-  /** A large sweep repeats its first seed as a cheap determinism check. */
-  private shouldRecheck(seed: number): boolean {
-    const { range, scenario } = this.job
-    return scenario.search?.isFinite !== true && seed === range.firstSeed && range.runs >= MIN_RUNS_TO_RECHECK
+  /** Every pass checks that its first seed repeats, because a failure of other code could not be replayed. */
+  private async checkedPart(input: Tasks['sweep']): Promise<SweepPart> {
+    const diverged = await this.repeat(this.job.request, { seed: input.firstSeed })
+    const part = await this.part(input)
+    if (diverged === undefined) return part
+    return { ...part, diverged: [diverged, ...part.diverged.filter(({ seed }) => seed !== diverged.seed)] }
   }
 
-  /** Compares trace hashes first, because full verification costs as much as many runs. */
-  private async recheck(seed: number): Promise<readonly DivergedSeed[]> {
-    const shared = { scenario: this.job.scenario.name, order: this.job.request }
-    const input = { firstSeed: seed, count: 1 }
-    const traceHash = async (): Promise<string> =>
-      (await this.runner.run({ kind: 'sweep', ...shared, input })).traceHash
-    if ((await traceHash()) === (await traceHash())) return []
-    const print = (): Promise<TaskResults['print']> => this.runner.run({ kind: 'print', ...shared, input })
-    const [one, other] = [await print(), await print()]
-    const event = firstDifference(one.prints[0]!, other.prints[0]!) ?? one.prints[0]!.contents.length
-    return [{ seed, event, handler: await this.runner.run({ kind: 'handler', ...shared, input: { seed, event } }) }]
+  private async repeat(request: SweepRequest, input: Tasks['repeat']): Promise<DivergedSeed | undefined> {
+    const task = { kind: 'repeat', scenario: this.job.scenario.name, order: request, input } as const
+    const { diverged, otherDataEvent } = await this.runner.run(task)
+    if (otherDataEvent !== undefined) this.job.onWarning?.(describeOtherData(otherDataEvent))
+    return diverged
   }
 
   private async part(input: Tasks['sweep'], given = this.job.request): Promise<SweepPart> {
@@ -331,8 +363,7 @@ class SweepDriver {
     const request = corpus.length === 0 ? given : { ...given, corpus }
     const shared = { scenario: scenario.name, order: request, input }
     if (request.verify === true) return this.runner.verify({ kind: 'print', ...shared })
-    const part = await this.runner.run({ kind: 'sweep', ...shared })
-    return this.shouldRecheck(input.firstSeed) ? { ...part, diverged: await this.recheck(input.firstSeed) } : part
+    return await this.runner.run({ kind: 'sweep', ...shared })
   }
 
   private chooseTaskRuns(msPerRun: number): void {

@@ -1,21 +1,15 @@
-import type { RunPlan, Shrunk } from '../../explore/result.ts'
+import type { DivergedSeed, RunPlan, Shrunk } from '../../explore/result.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { understood } from '../../explore/causes/understand.ts'
 import { shrinkAmong, shrinkFailure } from '../../explore/shrinking/shrink.ts'
-import {
-  modeOf,
-  plansOf,
-  sweepSeeds,
-  type RawFailure,
-  type SweepRequest,
-  type SweepPart,
-} from '../../explore/sweep/sweep.ts'
+import { modeOf, plansOf, type RawFailure, type SweepRequest, type SweepPart } from '../../explore/sweep/sweep.ts'
 import type { TrialProgress } from '../../explore/mutants/trial.ts'
-import { handlerAt, printSeeds, type RunPrint } from '../../explore/sweep/verify.ts'
+import { firstDifference, handlerAt, printSeeds, type RunPrint } from '../../explore/sweep/verify.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
+import { redactorOf } from '../../reports/activity/readable.ts'
 import { firstDifferentCall } from '../../nodejs/host/calls.ts'
-import { runSlice, type TrialSlice } from './open-search.ts'
+import type { TrialSlice } from './open-search.ts'
 import { ShrinkControl } from './shrink-control.ts'
 
 /** The input of each kind of worker task, as plain data. */
@@ -31,6 +25,8 @@ export interface Tasks {
     /** The memory of a `ShrinkControl`, which only workers on this host can share. */
     readonly control?: Int32Array
   }
+  /** Runs a seed twice in one thread, or once more if it has an `earlier` run. */
+  repeat: { readonly seed: number; readonly earlier?: RunPrint }
   handler: { readonly seed: number; readonly event: number }
   trial: TrialSlice
 }
@@ -40,8 +36,16 @@ export interface TaskResults {
   print: { readonly part: SweepPart; readonly prints: readonly RunPrint[] }
   /** Undefined if the failure needs `wire`, because shrinking passes messages by reference. */
   shrink: Shrunk | undefined
+  repeat: Repetition
   handler: string
   trial: TrialProgress
+}
+
+/** How two runs of one seed have differed. It is empty if they have not. */
+export interface Repetition {
+  readonly diverged?: DivergedSeed
+  /** For a script test whose runs had the same events and verdict: the first event with other data. */
+  readonly otherDataEvent?: number
 }
 
 export type TaskKind = keyof Tasks
@@ -49,7 +53,6 @@ export type TaskKind = keyof Tasks
 export interface Task<Kind extends TaskKind = TaskKind> {
   readonly kind: Kind
   readonly scenario: string
-  /** The request. The field keeps this name for compatibility with workers of other versions. */
   readonly order: SweepRequest
   readonly input: Tasks[Kind]
 }
@@ -76,22 +79,32 @@ export interface Runner {
 /** Creates a runner with no more parallelism than the given number of tasks. */
 export type OpenRunner = (mostTasks: number) => Runner
 
-const PERFORM: {
-  readonly [Kind in TaskKind]: (scenario: Scenario, request: SweepRequest, input: Tasks[Kind]) => TaskResults[Kind]
-} = {
-  sweep: (scenario, request, { firstSeed, count }) => sweepSeeds(scenario, request, firstSeed, count),
-  print: (scenario, request, { firstSeed, count }) => printSeeds(scenario, request, firstSeed, count),
-  shrink,
-  handler: (scenario, request, { seed, event }) => sourceOfDifference(scenario, request, seed, event),
-  trial: runSlice,
+export function repeat(scenario: Scenario, request: SweepRequest, { seed, earlier }: Tasks['repeat']): Repetition {
+  const print = (): RunPrint => printSeeds(scenario, request, seed, 1).prints[0]!
+  return compareRuns(scenario, request, earlier ?? print(), print())
 }
 
-function shrink(scenario: Scenario, request: SweepRequest, input: Tasks['shrink']): Shrunk | undefined {
+export function compareRuns(scenario: Scenario, request: SweepRequest, first: RunPrint, second: RunPrint): Repetition {
+  const { seed } = first
+  const event = firstDifference(first, second)
+  if (event === undefined) return {}
+  // Packages that a test file imports, such as ws and nanoid, keep a pool of random bytes between runs.
+  const hasSameEvents = first.traceHash === second.traceHash && first.verdict === second.verdict
+  if (scenario.scripted === true && hasSameEvents) return { otherDataEvent: event }
+  return { diverged: { seed, event, handler: sourceOfDifference(scenario, request, seed, event) } }
+}
+
+export function shrink(
+  scenario: Scenario,
+  request: SweepRequest,
+  input: Tasks['shrink'],
+  onReplay?: (replays: number) => void,
+): Shrunk | undefined {
   const { failure, plan, deadlineMs = Infinity } = input
   const control = new ShrinkControl(input.control)
   const options = {
     nemesis: request.nemesis,
-    onProgress: () => control.countReplay(),
+    onProgress: onReplay ?? (() => control.countReplay()),
     shouldStop: () => control.isStopped || Date.now() >= deadlineMs,
   }
   const shrunk =
@@ -105,10 +118,7 @@ function shrink(scenario: Scenario, request: SweepRequest, input: Tasks['shrink'
 export function sourceOfDifference(scenario: Scenario, request: SweepRequest, seed: number, event: number): string {
   const handler = handlerAt(scenario, request, seed, event)
   const plan = planRun(scenario, seed, request.settings, request)
-  const call = firstDifferentCall(() => executeRun(scenario, plan, modeOf(request)))
-  return call === undefined ? handler : `${handler}; ${call}`
-}
-
-export function perform<Kind extends TaskKind>(scenario: Scenario, task: Task<Kind>): TaskResults[Kind] {
-  return PERFORM[task.kind](scenario, task.order, task.input)
+  const redact = redactorOf(executeRun(scenario, plan, { ...modeOf(request), trace: true }).trace)
+  const call = firstDifferentCall(() => executeRun(scenario, plan, modeOf(request)), redact)
+  return call === undefined ? redact(handler) : `${redact(handler)}; ${call}`
 }

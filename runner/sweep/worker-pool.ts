@@ -1,6 +1,6 @@
 import { type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads'
 import type { SweepPart } from '../../explore/sweep/sweep.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { closeStopGate, createStopGate, type StopGate } from '../../nodejs/host/stop-gate.ts'
 import type { PortableCheck } from './portable-check.ts'
 import type { OpenRunner, Runner, Task, TaskKind, TaskResults } from './task.ts'

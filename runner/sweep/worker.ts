@@ -1,9 +1,10 @@
 /** The entry point of a worker thread. Loads the scenarios once, then runs tasks one at a time. */
 import { parentPort, workerData } from 'node:worker_threads'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { type Catalogue, findScenario, loadCatalogue } from '../project/catalogue.ts'
 import { sendConsoleToStderr } from '../terminal/output.ts'
-import { perform, type Task } from './task.ts'
+import type { Task } from './task.ts'
+import { perform } from './perform.ts'
 import type { WorkerAnswer, WorkerMemory, WorkerStart } from './worker-pool.ts'
 import { limitInlining } from '../../nodejs/host/inlining.ts'
 import { outsidePromises } from '../../nodejs/host/microtasks.ts'

@@ -1,5 +1,5 @@
-import { NEMESIS_KINDS, type FaultKind } from '../../sim/faults/faults.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { FAULT_KINDS, type FaultKind } from '../../sim/faults/faults.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { durationMs } from '../../sim/validation/duration.ts'
 import { unknownName } from './suggest.ts'
 
@@ -78,7 +78,7 @@ export function parseShard(text: string): Shard {
 
 /** Parses a list of fault kinds, such as `partition,kill`. */
 export function parseNemesis(text: string): readonly FaultKind[] {
-  const kinds: readonly string[] = NEMESIS_KINDS
+  const kinds: readonly string[] = FAULT_KINDS
   const words = wordsOf(text)
   if (words.length === 1 && words[0] === 'none') return []
   if (words.length === 0)

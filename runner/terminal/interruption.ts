@@ -1,10 +1,10 @@
 import { constants } from 'node:os'
+import { wishes } from '../../runtime/host/wishes.ts'
 import { ExitCode } from './exit-code.ts'
 
 const SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM']
 /** Shells report a process that a signal ended as this plus the signal's number. */
 const SIGNAL_EXIT_BASE = 128
-const MOMENT_MS = 500
 
 /** The first signal aborts the work, so that partial results can be printed. A second one exits the process. */
 export function listenForInterruption(signals: readonly NodeJS.Signals[] = SIGNALS): AbortController {
@@ -31,22 +31,6 @@ export async function exitingOnSignals<Result>(work: () => Promise<Result>): Pro
     return await work()
   } finally {
     for (const signal of signals) process.off(signal, exit)
-  }
-}
-
-/**
- * Returns a debouncer that reports whether a signal is a new request. One Ctrl-C can arrive twice, because the terminal
- * sends it to both npm and its child, and npm forwards it.
- */
-export function wishes(): () => boolean {
-  let isSameMoment = false
-  const end = (): void => void (isSameMoment = false)
-  return () => {
-    if (isSameMoment) return false
-    isSameMoment = true
-    // If the process was busy, pending signals are delivered after timers but before `setImmediate`.
-    setTimeout(() => setImmediate(end).unref(), MOMENT_MS).unref()
-    return true
   }
 }
 

@@ -1,4 +1,5 @@
-import { nearest, UsageError } from '../../explore/usage-error.ts'
+import { nearest } from '../../sim/validation/nearest.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 
 export { nearest }
 

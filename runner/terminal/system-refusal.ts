@@ -2,6 +2,8 @@
 const ADVICE: ReadonlyMap<string, string> = new Map([
   ['ENOSPC', 'Free some disk space.'],
   ['EDQUOT', 'Free some disk space or raise the quota.'],
+  ['EIO', 'Check the disk.'],
+  ['ESTALE', 'Check the network file system.'],
   ['EACCES', 'Check the permissions.'],
   ['EPERM', 'Check the permissions.'],
   ['EROFS', 'Use a writable location.'],

@@ -1,10 +1,11 @@
 import { performance } from 'node:perf_hooks'
 import { planRun } from '../../explore/plan/plan-run.ts'
-import type { RunResult } from '../../explore/result.ts'
-import { thinCheckpoints, writeToken } from '../../explore/run/token.ts'
+import type { RunResult, SweepSummary } from '../../explore/result.ts'
+import { thinCheckpoints } from '../../explore/run/token-content.ts'
+import { writeToken } from '../tokens/token.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { Coverage } from '../../explore/coverage.ts'
-import { SweepMerge, type SweepPart, type SweepRequest } from '../../explore/sweep/sweep.ts'
+import { partOf, SweepMerge, type SweepPart, type SweepRequest, type SweepTotals } from '../../explore/sweep/sweep.ts'
 import type { StateExperiment } from '../../service-checks/journeys/check/state-check.ts'
 import type { Experiment } from '../../service-checks/search/data/trial.ts'
 import type { Story } from '../../reports/failure/story.ts'
@@ -18,10 +19,13 @@ import { TestProgress } from '../terminal/progress.ts'
 import { styleFor } from '../terminal/style-for.ts'
 import { SimulationFailure } from '../vitest/failure.ts'
 import { seedRange } from '../vitest/options.ts'
-import { partOf, Turns } from '../vitest/simulate.ts'
+import { Turns } from '../sweep/in-process.ts'
 import { withVariable } from '../terminal/shell-command.ts'
 import { CheckThreads } from './check-threads.ts'
 import { conclude, fail, type Job, passSummary } from './run-test.ts'
+import { passTotalsOf } from '../../explore/sweep/later-passes.ts'
+import type { ReportedFinding } from '../../service-checks/results/operation-results.ts'
+import type { SimulationSummary } from '../../service-checks/results/simulation-summary.ts'
 
 /** Runs a check of operations in a test, and reports all its findings together. */
 export async function sweepOperations(job: Job, codeHash: string): Promise<void> {
@@ -97,11 +101,11 @@ export async function sweepOperations(job: Job, codeHash: string): Promise<void>
   const findings = ranked.flatMap((story) => reportedFinding(failureOfStory(story)) ?? [])
   const coverage = new Coverage(merge.part(), scenario.search)
   const wallMs = performance.now() - startedMs
-  const summary = { ...totals, failures: [], wallMs, coverage: totals.coverage && { ...totals.coverage, findings } }
+  const summary = summaryOf(totals, findings, wallMs)
   saveRecord(sourceOfScenario(scenario), recordOfSweep(scenario, summary, ranked, coverage.check))
   if (coverage.check === undefined) {
     // The services or the setup have failed, so there are no routes to show.
-    return inOrder.length === 0 ? await conclude(job, summary, codeHash) : await fail(job, ...inOrder)
+    return inOrder.length === 0 ? await conclude(job, summary) : await fail(job, ...inOrder)
   }
   const { reportBody, reportText } = await import('../../service-checks/reports/findings/text.ts')
   const report = await writeReports(scenario, ranked, coverage)
@@ -114,10 +118,15 @@ export async function sweepOperations(job: Job, codeHash: string): Promise<void>
       problems: [],
       warnings: summary.verdict === 'ok' ? [] : report.warnings,
     }
-    return await conclude(job, summary, codeHash, ['', ...reportBody(withoutSummary, style, detail)])
+    return await conclude(job, summary, ['', ...reportBody(withoutSummary, style, detail)])
   }
   await passSummary(job, summary)
   throw new SimulationFailure(reportText(report, style, detail), site, findings)
+}
+
+function summaryOf(totals: SweepTotals, findings: readonly ReportedFinding[], wallMs: number): SweepSummary {
+  const coverage: SimulationSummary | undefined = totals.coverage && { ...totals.coverage, findings }
+  return { ...totals, failures: [], wallMs, passes: [passTotalsOf('default', totals, wallMs)], coverage }
 }
 
 async function writeReports(scenario: Scenario, stories: readonly Story[], coverage: Coverage): Promise<CheckReport> {

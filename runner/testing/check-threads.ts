@@ -2,7 +2,7 @@
 import { availableParallelism, totalmem } from 'node:os'
 import type { SweepPart, SweepRequest } from '../../explore/sweep/sweep.ts'
 import type { PortableCheck } from '../sweep/portable-check.ts'
-import { WorkerPool } from '../sweep/worker-pool.ts'
+import type { WorkerPool } from '../sweep/worker-pool.ts'
 import { parseCount } from '../terminal/arguments.ts'
 import { warn } from '../terminal/output.ts'
 
@@ -70,17 +70,21 @@ export class CheckThreads {
   }
 
   private start(check: PortableCheck, workers: number): void {
+    this.startWorkers(check, workers).catch((error: unknown) => {
+      if (!this.isClosed) warn(`${check.name} runs on one thread, because a worker failed: ${String(error)}`)
+    })
+  }
+
+  private async startWorkers(check: PortableCheck, workers: number): Promise<void> {
+    const { WorkerPool } = await import('../sweep/worker-pool.ts')
+    if (this.isClosed) return
     const pool = new WorkerPool({ configPath: undefined, scenarios: [], check }, workers)
     this.pool = pool
     this.scenario = check.name
     const task = { kind: 'sweep', scenario: check.name, order: {} as SweepRequest } as const
     // A task without runs is answered once its worker has loaded the check.
     const loads = Array.from({ length: workers }, () => pool.run({ ...task, input: { firstSeed: 0, count: 0 } }))
-    Promise.all(loads).then(
-      () => (this.readyWorkers = workers),
-      (error: unknown) => {
-        if (!this.isClosed) warn(`${check.name} runs on one thread, because a worker failed: ${String(error)}`)
-      },
-    )
+    await Promise.all(loads)
+    this.readyWorkers = workers
   }
 }

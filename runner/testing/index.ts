@@ -7,8 +7,7 @@ export type {
   OperationResponse,
   OperationsSetup,
 } from '../../service-checks/search/types.ts'
-export type { RouteGap, RouteResult, RouteStatus } from '../../service-checks/results/check-result.ts'
-export type { Cause as FindingCause, Remedy } from '../../service-checks/results/finding-cause.ts'
+export type { RouteResult } from '../../service-checks/results/check-result.ts'
 export type {
   OperationFinding,
   OperationsResult,
@@ -35,25 +34,10 @@ export { postgres, type PostgresDatabase, type PostgresOptions } from '../../sto
 export { rabbitmq, type QueuedMessage, type RabbitmqOptions } from '../../stores/rabbitmq/rabbitmq.ts'
 export { redis, type RedisOptions } from '../../stores/databases/redis/redis.ts'
 export type { Database, DatabaseOptions, RedisPersistence, SetUpOptions } from '../../stores/databases/types.ts'
-export type { CauseStep, ContestedData, Damage, SourceLocation } from '../../service-checks/results/finding-cause.ts'
-export type { BrokenJourney, UncheckedReason } from '../../service-checks/results/journey-results.ts'
-export type {
-  CallSummary,
-  Difference,
-  FindingTrial,
-  Omission,
-  OperationCheck,
-  Severity,
-  TrialDamage,
-  UnknownReason,
-  UnracedPair,
-  WarningReason,
-} from '../../service-checks/results/operation-results.ts'
 export type { ExternalServerOptions } from '../../stores/databases/types.ts'
-export type { GapReason } from '../../service-checks/results/check-result.ts'
-export type { SimulationSummary } from '../../explore/coverage.ts'
+export type { SimulationSummary } from '../../service-checks/results/simulation-summary.ts'
 export { SimulationFailure } from '../vitest/failure.ts'
-export type { QueryContext, RequestLabel, ServiceProvider } from '../../stores/contract/service-provider.ts'
+export type { ServiceProvider } from '../../stores/contract/service-provider.ts'
 export type {
   Duration,
   FakeService,

@@ -1,6 +1,6 @@
 import { hasVanished, metItsFaults } from '../../explore/run/corpus.ts'
 import { executeRun } from '../../explore/run/run.ts'
-import { changedDatabases, readToken, scenarioOfToken } from '../../explore/run/token.ts'
+import { changedDatabases, readToken, scenarioOfToken } from '../tokens/token.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { VANISHED, VANISHED_ADVICE } from '../../reports/divergence.ts'
@@ -11,13 +11,14 @@ import type { PortableCheck } from '../sweep/portable-check.ts'
 import { print, warn } from '../terminal/output.ts'
 import { styleFor } from '../terminal/style-for.ts'
 import { scenarioCode } from '../vitest/code.ts'
-import { type CallSite, failureMessage, SimulationFailure } from '../vitest/failure.ts'
+import { type CallSite, describeDoubt, SimulationFailure } from '../vitest/failure.ts'
 import { seedRange } from '../vitest/options.ts'
-import { type SearchOptions, simulate } from '../vitest/simulate.ts'
+import { type SearchOptions, sweepInTest } from '../vitest/simulate.ts'
 import type { CurrentTest } from './test-runner.ts'
 import type { SweepSummary } from '../../explore/result.ts'
 import { fingerprintOf } from '../../explore/run/fingerprint.ts'
-import { Coverage, type SimulationSummary } from '../../explore/coverage.ts'
+import { Coverage } from '../../explore/coverage.ts'
+import type { SimulationSummary } from '../../service-checks/results/simulation-summary.ts'
 import { listMatchingEntries } from '../../explore/run/known-entries.ts'
 import { listWarnings } from '../../reports/known.ts'
 import { describeChange } from '../project/dependencies.ts'
@@ -29,6 +30,7 @@ import { plural } from '../../reports/text/words.ts'
 import { undeclaredLines, withUndeclared } from '../../reports/undeclared.ts'
 import { bodyHookFor, failIfUnawaited } from './runner-state.ts'
 import { describePass, describeReach } from '../../reports/step-coverage.ts'
+import { followsNewFailure, MAX_SHRUNK } from '../../explore/sweep/raw-failures.ts'
 
 export interface Job {
   readonly scenario: Scenario
@@ -79,13 +81,17 @@ function regressionToken(given: string): string {
 
 async function sweep(job: Job, codeHash: string): Promise<void> {
   const { scenario, options, test } = job
-  const summary = await simulate(scenario, options, codeHash, test.signal)
-  const { runs, wallMs, failures } = summary
+  const { summary, failures } = await sweepInTest(scenario, options, codeHash, test.signal)
+  const { runs, wallMs } = summary
   saveTestRecord(scenario, summary, options, job.site, test.title ?? scenario.name)
-  if (failures.length === 0) return await conclude(job, summary, codeHash)
+  if (failures.length === 0) return await conclude(job, summary)
   await passSummary(job, summary)
-  const shrunk = failures.filter((failure) => failure.shrunk !== undefined)
-  const stories = shrunk.map((failure) => storyOf(failure, { runs, wallMs, codeHash }))
+  const leading = failures.filter(({ failure }) => !followsNewFailure(failure))
+  // Each failure of a script test gets a whole report.
+  const reported = scenario.scripted === true ? leading : leading.slice(0, MAX_SHRUNK)
+  const stories = reported.map(({ failure, plan, result }) =>
+    storyOf(failure, { plan, result, runs, wallMs, codeHash }),
+  )
   const commandWith = ({ PETREL_ALL_FAILURES }: { readonly PETREL_ALL_FAILURES: string }): string =>
     withVariable('PETREL_ALL_FAILURES', PETREL_ALL_FAILURES, test.command)
   throw await errorOf(job, stories, describeOtherFailures(summary, options, commandWith))
@@ -110,7 +116,6 @@ export async function passSummary({ options }: Job, summary: SweepSummary): Prom
 export async function conclude(
   { scenario, options, site }: Job,
   summary: SweepSummary,
-  codeHash: string,
   report?: readonly string[],
 ): Promise<void> {
   const { coverage, runs } = summary
@@ -118,7 +123,7 @@ export async function conclude(
   const style = styleFor({})
   const lines = report ?? (coverage === undefined ? [] : coverageLines(coverage, style))
   if (exercised !== undefined) await options.onSummary?.(exercised)
-  const message = failureMessage(summary, seedRange(options).single, codeHash, site)
+  const message = describeDoubt(summary, seedRange(options).single)
   if (message !== undefined)
     throw new SimulationFailure(
       withUndeclared([safe(message, style), ...lines].join('\n') + describeReach(summary, style), coverage, style),

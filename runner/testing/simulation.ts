@@ -1,7 +1,7 @@
 import { basename } from 'node:path'
 import { checkScenario, someKnown, someProperties } from '../../explore/scenario/checked-scenario.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import type { SimulationSummary } from '../../explore/coverage.ts'
+import type { SimulationSummary } from '../../service-checks/results/simulation-summary.ts'
 import { JOURNEYS_FIELDS, journeysScenario } from '../../service-checks/journeys/check/journeys-scenario.ts'
 import type { JourneysSetup } from '../../service-checks/journeys/check/types.ts'
 import { operationsScenario } from '../../service-checks/simulated/operations-scenario.ts'

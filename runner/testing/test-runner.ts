@@ -4,6 +4,7 @@ import { relative } from 'node:path'
 import { quoted } from '../../reports/text/quoted.ts'
 import { configFlags, flagsIn } from '../terminal/runner-flags.ts'
 import type { ExpectState, RunnerState, VitestTask } from './runner-state.ts'
+import { escapeRegExp } from '../../sim/encoding/regexp.ts'
 
 interface VitestWorker {
   readonly config: { testTimeout: number }
@@ -131,8 +132,7 @@ function nodeTest(file: string): CurrentTest {
 
 function filter(flag: string, title: string | undefined): readonly string[] {
   if (title === undefined) return []
-  const pattern = title
-    .replaceAll(/[\\^$.*+?()[\]{}|/]/g, '\\$&')
+  const pattern = escapeRegExp(title)
     .replaceAll(/\p{Cc}/gu, '\\W')
     .replace(/^-/, '[-]')
   return [flag, `${pattern}$`]

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { describeDatabases } from '../../explore/plan/programs.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { codeHash } from '../project/code-hash.ts'
+import { codeHash } from '../../runtime/installation/code-hash.ts'
 import { findConfig } from '../project/find-config.ts'
 import { shippedScenarios as shipped } from '../project/shipped-scenarios.ts'
-import { filesOf, userFiles } from '../project/user-files.ts'
+import { filesOf, userFiles } from '../../nodejs/modules/user-files.ts'
 
 /**
  * The code hash as `petrel replay` computes it, from the imports of `petrel.config.ts`. Without a configuration, it

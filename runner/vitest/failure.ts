@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { dirname, normalize, relative, resolve } from 'node:path'
 import { type Medium, replayArgument } from '../project/report-files.ts'
 import type { ReportedFinding } from '../../service-checks/results/operation-results.ts'
-import type { Failure, SweepSummary } from '../../explore/result.ts'
+import type { SweepSummary } from '../../explore/result.ts'
 import { describeMissingFeatures } from '../../reports/failure/missing-features.ts'
 import { failureReport } from '../../reports/failure/failure.ts'
 import { quoted } from '../../reports/text/quoted.ts'
@@ -10,10 +10,11 @@ import { failingPass, type Story, storyOf } from '../../reports/failure/story.ts
 import { seedText } from '../../reports/text/words.ts'
 import { findConfig } from '../project/find-config.ts'
 import { styleFor } from '../terminal/style-for.ts'
-import { petrelVersion } from '../project/version.ts'
+import { petrelVersion } from '../../runtime/installation/version.ts'
 import { parseStack } from '../../sim/process/stack.ts'
 import { configFlags } from '../terminal/runner-flags.ts'
 import { shellCommand } from '../terminal/shell-command.ts'
+import type { ScenarioOutcome } from '../sweep/outcome.ts'
 
 /** The error of a failed simulation test. Its stack points to the test's definition. */
 export class SimulationFailure extends Error {
@@ -51,19 +52,9 @@ export function fileOf({ file }: CallSite): string {
   return file !== undefined && existsSync(file) ? resolve(file) : resolve('package.json')
 }
 
-/** The error message for a sweep, or undefined if it passed. */
-export function failureMessage(
-  summary: SweepSummary,
-  single: boolean,
-  code: string,
-  site: CallSite,
-  reportPath?: string,
-): string | undefined {
-  const failure = summary.failures[0]
-  if (failure !== undefined) return violationMessage({ ...storyOfTest(failure, summary, code, site), reportPath }, site)
-  // Faults may leave a single run with few successful operations, but a run with none has tested nothing.
-  if (summary.verdict !== 'ok' && (!single || summary.unknown > 0 || summary.operations.ok === 0))
-    return `${summary.scenario}: the verdict is unknown: ${summary.reason}`
+/** The error message for a sweep without a failure, or undefined if it passed. */
+export function describeDoubt(summary: SweepSummary, single: boolean): string | undefined {
+  if (summary.verdict !== 'ok') return `${summary.scenario}: the verdict is unknown: ${summary.reason}`
   if (single || summary.neverSeen.length === 0) return undefined
   const names = summary.neverSeen.map((name) => `"${name}"`).join(', ')
   return (
@@ -72,19 +63,19 @@ export function failureMessage(
   )
 }
 
-/** Builds a failure report. Its command reruns the test, because a config file need not list the test's scenario. */
+/** Builds the report of a sweep's first failure. Its command reruns the test, because a config file need not list the test's scenario. */
 export function storyOfTest(
-  failure: Failure,
-  summary: SweepSummary,
+  { failures, summary }: ScenarioOutcome,
   codeHash: string,
   site: CallSite,
   medium?: Medium,
 ): Story {
+  const { failure, plan, result } = failures[0]!
   const isConfigured = findConfig(site.file === undefined ? process.cwd() : dirname(site.file)) !== undefined
   const commands = { replay: replayCommand(failure.token, site, medium), ...(!isConfigured && { next: [] }) }
   return storyOf(
     { ...failure, token: quoted(failure.token) },
-    { ...failingPass(summary), codeHash, version: petrelVersion(), ...commands },
+    { ...failingPass(summary), plan, result, codeHash, version: petrelVersion(), ...commands },
   )
 }
 
@@ -102,7 +93,7 @@ export function testCommand(variables: Readonly<Record<string, string>>, { file 
   return shellCommand(['npx', 'vitest', 'run', ...files, ...configFlags('vitest')], variables)
 }
 
-function violationMessage(story: Story, site: CallSite): string {
+export function violationMessage(story: Story, site: CallSite): string {
   const { scenario, violation } = story
   const report = failureReport(story, { colour: 0, unicode: styleFor({}).unicode })
   const headline = [describeMissingFeatures(story) ?? [], `${violation.property} does not hold: ${violation.summary}`]

@@ -3,15 +3,16 @@ import { expect, test } from 'vitest'
 import type { SweepSummary } from '../../explore/result.ts'
 import { checkScenario } from '../../explore/scenario/checked-scenario.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { checkPeerVersion } from '../project/optional-peers.ts'
+import { checkPeerVersion } from '../../runtime/installation/optional-peers.ts'
 import { scenarioCode } from './code.ts'
 import {
   callSite,
-  failureMessage,
+  describeDoubt,
   fileOf,
   SimulationFailure,
   storyOfTest,
   testCommand,
+  violationMessage,
   type CallSite,
 } from './failure.ts'
 import { addVerdictMatchers } from './matchers.ts'
@@ -25,7 +26,7 @@ import {
   type SimulationOptions,
   type SimulationTestOptions,
 } from './options.ts'
-import { simulate as run } from './simulate.ts'
+import { simulate as run, sweepInTest } from './simulate.ts'
 import { warn } from '../terminal/output.ts'
 import { safe } from '../../reports/text/text.ts'
 import { styleFor } from '../terminal/style-for.ts'
@@ -37,12 +38,14 @@ import { listWarnings } from '../../reports/known.ts'
 import { withEntries, withKnown } from '../project/accepted.ts'
 import { describeOtherFailures, saveTestRecord } from './other-failures.ts'
 import { describePass, describeReach } from '../../reports/step-coverage.ts'
+import type { ScenarioOutcome } from '../sweep/outcome.ts'
 
 export { faultPlans } from '../../explore/plan/arbitraries.ts'
 export type { FaultPlanConstraints } from '../../explore/plan/arbitraries.ts'
-export { runTo } from '../../explore/run/run-to.ts'
+export { runTo } from '../tokens/run-to.ts'
 export { SimulationFailure } from './failure.ts'
 export { replayTest } from './replay-test.ts'
+// This export also brings the types of the matchers, such as `toBeOk`, into a user's project.
 export type { Judged } from './matchers.ts'
 export type { ReplayTestOptions, SimulationOptions, SimulationTestOptions } from './options.ts'
 
@@ -116,7 +119,8 @@ async function judge(
   const code = await scenarioCode(given, site.file)
   const scenario = accepting(given, options, site)
   if (await replayIfRequested(scenario, code, site, options.expectFail === true)) return
-  const summary = await run(scenario, searchOptions(options), code, signal)
+  const outcome = await sweepInTest(scenario, searchOptions(options), code, signal)
+  const { summary } = outcome
   const { runs, single } = seedRange(options)
   const [failure] = summary.failures
   if (options.expectFail === true) {
@@ -134,16 +138,19 @@ async function judge(
     return
   }
   if (!wantsFailure(options)) saveTestRecord(scenario, summary, options, site, testName)
-  const reportPath =
-    failure &&
-    (await (await import('./report.ts')).writePage(scenario, storyOfTest(failure, summary, code, site, 'document')))
-  const message = failureMessage(summary, single, code, site, reportPath)
+  const message = failure === undefined ? describeDoubt(summary, single) : await reportFirstFailure(outcome, code, site)
   const next = wantsFailure(options)
     ? ''
     : describeOtherFailures(summary, options, (variables) => testCommand(variables, site))
   if (message !== undefined) throw new SimulationFailure(message + next + describeReach(summary, styleFor({})), site)
   const tried = describePass(summary, styleFor({}))
   if (tried !== undefined) warn(tried)
-  for (const warning of summary.reason === undefined ? listWarnings(summary) : [summary.reason])
-    warn(safe(`${scenario.name}: ${warning}`, styleFor({})))
+  for (const warning of listWarnings(summary)) warn(safe(`${scenario.name}: ${warning}`, styleFor({})))
+}
+
+/** Writes the HTML report, and returns the message of the test. */
+async function reportFirstFailure(outcome: ScenarioOutcome, code: string, site: CallSite): Promise<string> {
+  const { writePage } = await import('./report.ts')
+  const reportPath = await writePage(outcome.scenario, storyOfTest(outcome, code, site, 'document'))
+  return violationMessage({ ...storyOfTest(outcome, code, site), reportPath }, site)
 }

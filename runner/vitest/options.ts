@@ -15,6 +15,7 @@ import {
 } from '../../sim/validation/checked.ts'
 import { aKindOfFault } from '../../sim/faults/checked-faults.ts'
 import { parseCount, parseSeed } from '../terminal/arguments.ts'
+import { STRATEGY_NAMES, type StrategyName } from '../../explore/strategies/names.ts'
 
 export interface SimulationOptions {
   /** The number of seeds to run. Default: 100, or 60 with a page. `PETREL_RUNS` overrides it. */
@@ -28,10 +29,10 @@ export interface SimulationOptions {
   /** Restricts fault injection to these kinds. */
   readonly nemesis?: readonly FaultKind[]
   /**
-   * Runs the seeds once, with this strategy. Without it, a sweep of 100 runs or more makes a pass with each.
+   * Runs the seeds once, with this strategy. Without it, a sweep of 100 runs or more makes up to four passes.
    * `PETREL_STRATEGY` overrides it.
    */
-  readonly strategy?: 'default' | 'messages' | 'aftermath' | 'failovers'
+  readonly strategy?: StrategyName
   /** Failures that do not fail the test, besides those of the scenario: a fingerprint, or part of the message. */
   readonly known?: readonly (string | RegExp)[]
   /**
@@ -60,13 +61,13 @@ export interface ReplayTestOptions extends Pick<SimulationTestOptions, 'expectFa
 export interface SeedRange {
   readonly firstSeed: number
   readonly runs: number
-  /** Whether the user selected one seed. Checks that need a whole sweep are then skipped. */
+  /** Whether the user selected one seed. It need not reach the `sometimes` properties. */
   readonly single: boolean
 }
 
 type Environment = { readonly [name: string]: string | undefined }
 
-const DEFAULT_RUNS = 100
+export const DEFAULT_RUNS = 100
 const MAX_RUNS = 10_000_000
 /** A run takes from a few to a few hundred milliseconds. Shrinking takes thousands of mostly short runs. */
 export const TIMEOUT_MS = 60_000
@@ -77,7 +78,7 @@ const TIMEOUT_MS_PER_RUN = 400
 
 export const someRuns: Check = (value) => (value === 'all' ? undefined : wholeFrom(1)(value))
 
-const aStrategy = oneOf(['default', 'messages', 'aftermath', 'failovers'])
+const aStrategy = oneOf(STRATEGY_NAMES)
 
 const simulationFields: Fields = {
   strategy: aStrategy,

@@ -6,9 +6,9 @@ import { plural } from '../../reports/text/words.ts'
 import { saveSweepRecord } from '../project/sweep-records.ts'
 import { styleFor } from '../terminal/style-for.ts'
 import { type CallSite, fileOf } from './failure.ts'
-import { chosenStrategy, maxFailuresOf, type SimulationOptions } from './options.ts'
+import { maxFailuresOf, type SimulationOptions } from './options.ts'
 
-type Options = Pick<SimulationOptions, 'maxFailures' | 'strategy'>
+type Options = Pick<SimulationOptions, 'maxFailures'>
 
 export function saveTestRecord(
   scenario: Scenario,
@@ -18,7 +18,7 @@ export function saveTestRecord(
   testName: string,
 ): void {
   const listsAll = summary.failures.length < maxFailuresOf(options)
-  saveSweepRecord(scenario, summary, { usedIn: fileOf(site), testName, strategy: chosenStrategy(options), listsAll })
+  saveSweepRecord(scenario, summary, { usedIn: fileOf(site), testName, listsAll })
 }
 
 /** The last lines of a test's failure. `commandWith` gives the command that runs the test with a variable. */

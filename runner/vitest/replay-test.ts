@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path'
 import { test } from 'vitest'
 import { executeRun } from '../../explore/run/run.ts'
-import { changedDatabases, readToken, scenarioOfToken } from '../../explore/run/token.ts'
+import { changedDatabases, readToken, scenarioOfToken } from '../tokens/token.ts'
 import { failureReport } from '../../reports/failure/failure.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { describeChange } from '../project/dependencies.ts'

@@ -65,7 +65,7 @@ describe.skipIf(!hasBrowser)('the HTML report', () => {
     writeFileSync(path, [...failurePage(scenario, story)].join(''))
     const page = await open(path)
     await expect.poll(() => onScreen(page, '.line[aria-selected=true]')).toContain('T1 ->')
-    expect(await onScreen(page, '#comparison > *')).toMatch(/Expected\nrow 3 of 4.*\nActual\nrow 3 of 3/)
+    expect(await onScreen(page, '#comparison > *')).toMatch(/Expected\nrow 2 of 6.*\nActual\nrow 2 of 3/)
     await page.click('#because .link:last-of-type')
     expect(await onScreen(page, '#card pre')).toMatch(/from: visits[^]*rows: \[/)
     expect(await onScreen(page, '.value pre')).toBe('')

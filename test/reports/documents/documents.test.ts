@@ -19,6 +19,7 @@ describe('the JSON document', () => {
     expect(read(runDocument([failing]))).toEqual({
       schema: 1,
       command: 'run',
+      passes: [{ ...failing.passes[0], wallMs: undefined }],
       scenario: 'raft-kv',
       verdict: 'violated',
       firstSeed: '0x1',

@@ -10,7 +10,7 @@ test.each([
   ['Q08', /differ in title: n1 has[^]*periodic events folded[^]*Merge #/],
   [
     'P05',
-    /Expected: row 3 of 4.*\n +Actual: +row 3 of 3[^]*best_customers.0 emitted its result.*before batch 0 of visits.0/,
+    /Expected: row 2 of 6.*\n +Actual: +row 2 of 3[^]*best_customers.0 emitted its result.*before batch 0 of visits.0/,
   ],
   ['P07', /quantities_named.0 on w1 still waits for the end marker[^]*END from menu_items[^]*w1 crashes/],
 ] as const)('the report of %s shows the cause instead of heartbeats', async (bug, cause) => {

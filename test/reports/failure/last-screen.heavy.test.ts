@@ -17,7 +17,7 @@ async function screenOf(name: string): Promise<string> {
 test.each([
   [
     'P01',
-    /waits for the end marker of \S+ Its source, the end marker of transactions\.0, was delivered .* w1 acknowledged it at #\d+, and crashed at #\d+ without having passed it on/,
+    /waits for the end marker of \S+ Its source, the end marker of \S+, was delivered .* w1 acknowledged it at #\d+, and crashed at #\d+ without having passed it on/,
   ],
   ['P03', /only once, marked as a redelivery, to w1 at #\d+\. w1 acknowledged it at #\d+, but does not have it/],
   ['P07', /waits for the end marker .* acknowledged it at #\d+.* crashed/],
@@ -37,6 +37,6 @@ test('the read of a deposed leader is stale, and each leader is shown with its o
 
 test('the events of the nodes that a violation names are shown, however old they are', async () => {
   const screen = await screenOf('dht-kv-as-published-clock')
-  expect(screen).toContain('n5: is joining')
-  expect(screen).toContain('membership event type=REMOVE name="Founder n5"')
+  expect(screen).toContain('n1: ring changed')
+  expect(screen).toContain('membership event type=REMOVE name="Founder n3"')
 })

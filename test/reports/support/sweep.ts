@@ -6,10 +6,7 @@ import { staleFailure } from './stale-read.ts'
 
 const EFFECTS: readonly string[] = Object.values(FAULT_EFFECTS).flat()
 
-export const passing: SweepSummary = {
-  scenario: 'raft-kv',
-  verdict: 'ok',
-  firstSeed: 1,
+const totals = {
   runs: 1000,
   events: 12_345_678,
   messages: 9_876_543,
@@ -18,9 +15,17 @@ export const passing: SweepSummary = {
   traceHash: '00c0ffee00c0ffee',
   operations: { ok: 281_334, fail: 4100, info: 12_566, medianOk: 287 },
   faults: Object.fromEntries(EFFECTS.map((kind, index) => [kind, kind === 'bandwidth' ? 0 : index * index * 1733 + 1])),
+  unknown: 0,
+}
+
+export const passing: SweepSummary = {
+  ...totals,
+  scenario: 'raft-kv',
+  verdict: 'ok',
+  firstSeed: 1,
+  passes: [{ ...totals, strategy: 'default' }],
   sometimes: { 'leader changed': 412, 'log conflict overwritten': 88 },
   neverSeen: [],
-  unknown: 0,
   failures: [],
 }
 
@@ -37,6 +42,7 @@ export const undecided: SweepSummary = {
   verdict: 'unknown',
   reason: 'the budget of 5,000,000 steps was spent',
   unknown: 3,
+  passes: [{ ...totals, strategy: 'default', unknown: 3 }],
 }
 
 /** Sweep summaries with arbitrary text in their string fields. */
@@ -58,6 +64,7 @@ export const hostileSweeps: fc.Arbitrary<SweepSummary> = fc
     messages: count,
     virtualMs: count,
     wallMs,
+    passes: [{ ...totals, strategy: 'default', runs: count, wallMs }],
     sometimes,
     neverSeen,
     scenario: found[0]?.scenario ?? 'raft-kv',

@@ -4,7 +4,7 @@ import { faultWords } from '../../../reports/text/fault-words.ts'
 import { roleOf, roleWords } from '../../../reports/trace/roles.ts'
 import { safe, wrap } from '../../../reports/text/text.ts'
 import { count, duration, moment, percent, plural, seedText, shortCount } from '../../../reports/text/words.ts'
-import { FAULT_KINDS } from '../../../sim/faults/faults.ts'
+import { DRAWN_KINDS } from '../../../explore/faults/draw-faults.ts'
 import type { Fault, FaultKind } from '../../../sim/faults/faults.ts'
 
 const lasting = { atMs: 0, forMs: 300 }
@@ -38,6 +38,7 @@ const DESCRIPTIONS: {
   'slow-link': [{ ...lasting, factor: 10 }, 'latency 10 times as long for 300 ms'],
   bandwidth: [{ ...lasting, bytesPerSecond: 4500 }, 'bandwidth of 4.5 kB/s for 300 ms'],
   'stream-reset': [{ atMs: 0, from: ['n1'], to: ['n2'] }, 'connections reset n1 -> n2'],
+  'fragment-loss': [{ ...lasting, aboveBytes: 1_200 }, 'datagrams over 1200 bytes dropped for 300 ms'],
   corruption: [{ ...lasting, probability: 0.01 }, 'a bit flipped in 1 % of messages for 300 ms'],
   kill: [
     { atMs: 0, node: 'n3', restartAfterMs: 50, upgrade: true },
@@ -133,7 +134,7 @@ describe('fault descriptions', () => {
   })
 
   test('exist for every fault kind', () => {
-    expect(FAULT_KINDS.filter((kind) => !(kind in DESCRIPTIONS))).toEqual([])
+    expect(DRAWN_KINDS.filter((kind) => !(kind in DESCRIPTIONS))).toEqual([])
   })
 
   test('mention when a paused process handles messages before timers on resuming', () => {

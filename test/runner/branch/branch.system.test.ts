@@ -78,7 +78,9 @@ describe('branching a recording of five Raft servers with one restart', () => {
 
   test('includes the recorded writes in the history, which is not linearizable without them', () => {
     const from = branch({ at: 'end' })
-    const { history } = executeRun(from.scenario, planRun(from.scenario, 3, from.settings))
+    // A single run may overwrite every key before it reads one.
+    const runs = [1, 2, 3, 4, 5].map((seed) => executeRun(from.scenario, planRun(from.scenario, seed, from.settings)))
+    const history = runs.flatMap((run) => run.history)
     const before = history.filter(({ id }) => id < 0)
     expect(before.map(({ input }) => (input as { readonly key: string }).key)).toEqual(
       expect.arrayContaining(['x', 'y', 'z']),
@@ -87,7 +89,7 @@ describe('branching a recording of five Raft servers with one restart', () => {
     expect(found.length).toBeGreaterThan(0)
 
     const forgetful: Scenario = { ...raftKv, goingOn: { ...raftKv.goingOn!, history: () => [] } }
-    expect(sweep(branch({ scenario: forgetful }), 3).failures.map(({ violation }) => violation.property)).toEqual(
+    expect(sweep(branch({ scenario: forgetful }), 5).failures.map(({ violation }) => violation.property)).toEqual(
       expect.arrayContaining([expect.stringMatching(/^linearizable/)]),
     )
   })

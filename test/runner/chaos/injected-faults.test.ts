@@ -2,13 +2,13 @@ import { describe, expect, test } from 'vitest'
 import { InjectedDiskFaults } from '../../../runner/chaos/servers/injected-disk-faults.ts'
 import { InjectedLinkFaults } from '../../../runner/chaos/servers/injected-link-faults.ts'
 import type { Fault } from '../../../sim/faults/faults.ts'
-import { randomStream } from '../../../sim/random/random.ts'
+import { independentStream } from '../../../sim/random/random.ts'
 
 const FAIR = { latencyMs: [2, 2], loss: 0, duplication: 0 } as const
 const lasting = { id: 1, atMs: 0, forMs: 100 }
 
 function linksUnder(...faults: Fault[]): InjectedLinkFaults {
-  const links = new InjectedLinkFaults('n1', FAIR, randomStream(1, 'test'), () => 0)
+  const links = new InjectedLinkFaults('n1', FAIR, independentStream(1, 'test'), () => 0)
   links.setActiveFaults(faults.map((fault) => ({ fault, leftMs: 100 })))
   return links
 }
@@ -56,7 +56,7 @@ describe('injected link faults', () => {
     const links = new InjectedLinkFaults(
       'n1',
       { ...FAIR, zones, bytesPerSecond: 1000 },
-      randomStream(1, 'test'),
+      independentStream(1, 'test'),
       () => 0,
     )
     expect([links.datagram('n2'), links.datagram('n3'), links.bytesPerSecond('n2')]).toEqual([[40], [2], 1000])
@@ -66,7 +66,7 @@ describe('injected link faults', () => {
 })
 
 test('injected disk faults affect only the targeted node', () => {
-  const disk = new InjectedDiskFaults('n1', [1, 1], randomStream(1, 'test'))
+  const disk = new InjectedDiskFaults('n1', [1, 1], independentStream(1, 'test'))
   disk.setActiveFaults([
     { fault: { ...lasting, kind: 'disk-full', node: 'n1' }, leftMs: 100 },
     { fault: { ...lasting, kind: 'slow-sync', node: 'n1', byMs: 40 }, leftMs: 100 },

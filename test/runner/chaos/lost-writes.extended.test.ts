@@ -68,7 +68,7 @@ function operationsOf(client: number, { settings, calmAtMs }: RunPlan): readonly
 
 /** Imports from dist/, because only built code can start the server processes. */
 async function run(bug?: string): Promise<ChaosRun> {
-  const built = (name: string): string => pathToFileURL(join(ROOT, 'dist/runtime/chaos', name)).href
+  const built = (name: string): string => pathToFileURL(join(ROOT, 'dist/runner/chaos', name)).href
   const { runOnce } = (await import(built('run.js'))) as typeof Run
   const { SpareProcesses } = (await import(built('servers/spare-processes.js'))) as typeof Spares
   const processes = new SpareProcesses({ scenario: raftKv.name })

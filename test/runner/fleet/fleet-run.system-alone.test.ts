@@ -40,8 +40,10 @@ function work(
 ): Worker {
   const worker = new bullmq.Worker(
     queueName(id),
-    (job) => {
-      const { firstSeed, count } = readWork(job.data).task.input as { firstSeed: number; count: number }
+    async (job) => {
+      const { task } = readWork(job.data)
+      if (task.kind === 'repeat') return writeResult('repeat', {})
+      const { firstSeed, count } = task.input as { firstSeed: number; count: number }
       return answer(sweepSeeds(raftKv, request, firstSeed, count), job.id!)
     },
     { connection: redis, prefix: 'petrel' },
@@ -55,8 +57,8 @@ function sweepOver(fleet: FleetRun): Promise<SweepPart> {
   const signal = new AbortController().signal
   const range = { firstSeed: 1, runs: RUNS }
   const { openRunner } = fleet
-  return sweep({ scenario: raftKv, request, range, openRunner, signal, onProgress: () => undefined }).then(
-    ({ merge }) => merge.part(),
+  return sweep({ scenario: raftKv, request, range, openRunner, signal, onProgress: () => undefined }).then(([pass]) =>
+    pass!.merge.part(),
   )
 }
 

@@ -145,7 +145,7 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
     const options = ['--bug', 'stuck', '--runs', '100', '--no-shrink', '--json']
     worker(folder)
     const result = await documentOf(start(folder, ['fleet', 'run', ...options, '--redis', REDIS_URL]))
-    expect(result).toMatchObject({ thirdPass: { runs: 25 }, failures: [{ strategy: 'aftermath' }] })
+    expect(result).toMatchObject({ passes: [{}, {}, { runs: 25 }], failures: [{ strategy: 'aftermath' }] })
     expect(result).toEqual(await documentOf(start(folder, ['run', ...options, '--jobs', '1'])))
   })
 

@@ -2,7 +2,8 @@ import { getEventListeners } from 'node:events'
 import { expect, test } from 'vitest'
 import { EPOCH_RUNS } from '../../../explore/guided/knowledge.ts'
 import { sweep } from '../../../runner/sweep/sweep.ts'
-import { perform, type Runner } from '../../../runner/sweep/task.ts'
+import type { Runner } from '../../../runner/sweep/task.ts'
+import { perform } from '../../../runner/sweep/perform.ts'
 import { echo } from '../vitest/echo.ts'
 
 test('a guided sweep of several epochs leaves no listener on the signal that later sweeps share', async () => {
@@ -15,7 +16,7 @@ test('a guided sweep of several epochs leaves no listener on the signal that lat
     close: async () => {},
   }
   const { signal } = new AbortController()
-  const { merge } = await sweep({
+  const [pass] = await sweep({
     scenario,
     request: { settings: scenario.defaults, strategy: 'guided' },
     range: { firstSeed: 1, runs: 3 * EPOCH_RUNS },
@@ -23,6 +24,6 @@ test('a guided sweep of several epochs leaves no listener on the signal that lat
     signal,
     onProgress: () => {},
   })
-  expect(merge.totals().runs).toBe(3 * EPOCH_RUNS)
+  expect(pass!.merge.totals().runs).toBe(3 * EPOCH_RUNS)
   expect(getEventListeners(signal, 'abort')).toHaveLength(0)
 })

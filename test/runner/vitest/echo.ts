@@ -10,7 +10,7 @@ export type EchoMessage =
   | { readonly type: 'said'; readonly id: number; readonly restarted: boolean }
 
 const messages = protocol<EchoMessage>({
-  say: { transport: 'datagram', identity: ({ id }) => id },
+  say: { transport: 'datagram', open: true, identity: ({ id }) => id },
   said: { transport: 'datagram', identity: ({ id }) => id },
 })
 

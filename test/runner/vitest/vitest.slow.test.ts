@@ -3,12 +3,19 @@ import { check } from '../../../checks/linearizability/linearizable.ts'
 import { casRegister } from '../../../checks/models/cas-register.ts'
 import { executeRun, runInTurns } from '../../../explore/run/run.ts'
 import { planRun } from '../../../explore/plan/plan-run.ts'
-import { readToken } from '../../../explore/run/token.ts'
+import { readToken } from '../../../runner/tokens/token.ts'
 import { runTo, simulate, simulationTest } from '../../../runner/vitest/index.ts'
-import { callSite, failureMessage, SimulationFailure } from '../../../runner/vitest/failure.ts'
-import { simulate as run } from '../../../runner/vitest/simulate.ts'
+import {
+  callSite,
+  describeDoubt,
+  SimulationFailure,
+  storyOfTest,
+  violationMessage,
+} from '../../../runner/vitest/failure.ts'
+import { simulate as run, sweepInTest } from '../../../runner/vitest/simulate.ts'
 import { echo, neverHappens } from './echo.ts'
 import { inHistory } from '../../../checks/property.ts'
+import { STRATEGY_NAMES } from '../../../explore/strategies/names.ts'
 
 simulationTest('a scenario without violations passes', echo(), { runs: 20 })
 simulationTest('a planted bug is found', echo(), { bug: 'restarts', expectFail: true })
@@ -38,6 +45,10 @@ describe('simulate', () => {
     const replayed = executeRun(scenario, readToken(scenario, failure!.token).plan)
     expect(replayed.traceHash).toBe(failure!.shrunk!.result.traceHash)
     expect(replayed.violations[0]!.property).toBe('no server was restarted')
+  })
+
+  test.each(STRATEGY_NAMES)('takes the strategy %s, as the command does', async (strategy) => {
+    expect(await simulate(echo(), { runs: 2, strategy })).toMatchObject({ passes: [{ strategy, runs: 2 }] })
   })
 
   test('honours PETREL_SEED and PETREL_RUNS', async () => {
@@ -107,8 +118,9 @@ describe('simulate', () => {
 
 describe('the message of a failed simulation test', () => {
   test('contains the contradiction, the fault, the replay command and the seed to rerun', async () => {
-    const summary = await simulate(echo(), { bug: 'restarts' })
-    const message = failureMessage(summary, false, 'abc1234', site)!
+    const outcome = await sweepInTest(echo(), { bug: 'restarts' }, 'abc1234')
+    const { summary } = outcome
+    const message = violationMessage(storyOfTest(outcome, 'abc1234', site), site)
     expect(message).toContain('echo: no server was restarted does not hold: a restarted server answered')
     expect(message).toMatch(/kill of n\d/)
     expect(message).toContain(`PETREL_REPLAY=${summary.failures[0]!.token} npx vitest run`)
@@ -117,7 +129,7 @@ describe('the message of a failed simulation test', () => {
       Math.max(
         ...message
           .split('\n')
-          .filter((line) => !line.includes('PETREL_REPLAY=v2.'))
+          .filter((line) => !line.includes('PETREL_REPLAY=v8.'))
           .map((line) => line.length),
       ),
     ).toBeLessThanOrEqual(110)
@@ -125,13 +137,13 @@ describe('the message of a failed simulation test', () => {
 
   test('reports unreached coverage properties unless a single seed was requested', async () => {
     const summary = await simulate(echo({ properties: [neverHappens] }), { runs: 2 })
-    expect(failureMessage(summary, false, 'abc1234', site)).toContain('not reached in 2 runs: "pigs fly"')
-    expect(failureMessage(summary, true, 'abc1234', site)).toBeUndefined()
+    expect(describeDoubt(summary, false)).toContain('not reached in 2 runs: "pigs fly"')
+    expect(describeDoubt(summary, true)).toBeUndefined()
   })
 
   test('reports an unknown verdict when too few operations succeeded', async () => {
     const summary = await simulate(echo({ evidence: 1, network: { loss: 0.5 } }), { runs: 2 })
-    expect(failureMessage(summary, false, 'abc1234', site)).toContain('echo: the verdict is unknown: no evidence')
+    expect(describeDoubt(summary, false)).toContain('echo: the verdict is unknown: no evidence')
   })
 
   test("has a stack trace that points to the user's file", () => {
@@ -179,7 +191,7 @@ describe('a breakpoint', () => {
     expect([events[49]!.number, events.at(-1)!.atUs]).toEqual([50, events[49]!.atUs])
     expect(world.state('n1')).toEqual({ restarted: false })
     world.step()
-    expect(world.hash.events).toBeGreaterThanOrEqual(50)
+    expect(world.trace!.events.length).toBeGreaterThanOrEqual(50)
     const { failures } = await simulate(scenario, { bug: 'restarts' })
     const { atEvent } = failures[0]!.shrunk!.result.violations[0]!
     expect(runTo(scenario, failures[0]!.token, atEvent!).trace!.events.at(-1)!.number).toBe(atEvent)

@@ -8,7 +8,7 @@ import { BrokerPeer } from '../../../../runner/chaos/servers/broker-peer.ts'
 import { InjectedLinkFaults } from '../../../../runner/chaos/servers/injected-link-faults.ts'
 import { hostMachine } from '../../../../runtime/host/host-machine.ts'
 import type { AnyMachine } from '../../../../sim/machine/machine.ts'
-import { randomStream } from '../../../../sim/random/random.ts'
+import { independentStream } from '../../../../sim/random/random.ts'
 import { hasRabbitMq, RABBITMQ_URL } from '../../../conformance/broker/rabbitmq.ts'
 import { temporaryFolder } from '../../../support/temp-folder.ts'
 
@@ -46,7 +46,7 @@ function echo(received: string[]): AnyMachine {
 describe.runIf(hasRabbitMq)('a user-provided RabbitMQ', () => {
   test('serves nodes through faulty links, and the queues of the run are deleted afterwards', async () => {
     const { broker } = borrow()
-    const luck = randomStream(1, 'luck')
+    const luck = independentStream(1, 'luck')
     const links = new InjectedLinkFaults('w1', NETWORK, luck)
     const peer = new BrokerPeer(broker.node, { self: 'w1', links, network: NETWORK, luck }, broker.declared)
     const received: string[] = []

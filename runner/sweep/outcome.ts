@@ -1,0 +1,62 @@
+/** Turns the passes of a sweep into its verdict and its tokens, wherever its runs were made. */
+import type { DivergedSeed, SweepSummary } from '../../explore/result.ts'
+import { hasVanished } from '../../explore/run/corpus.ts'
+import type { Scenario } from '../../explore/scenario/scenario.ts'
+import type { LaterStrategy } from '../../explore/strategies/names.ts'
+import { addLaterPass, passTotalsOf } from '../../explore/sweep/later-passes.ts'
+import type { SweepPart, SweepRequest, SweepTotals } from '../../explore/sweep/sweep.ts'
+import { VANISHED } from '../../reports/divergence.ts'
+import { describeFailures, type FailureJob, type TracedFailure } from './failures.ts'
+import type { SweepPass } from './sweep.ts'
+
+/** The result of one scenario's sweep, as needed for its report. */
+export interface ScenarioOutcome {
+  readonly scenario: Scenario
+  readonly request: SweepRequest
+  readonly passes: readonly SweepPass[]
+  /** The runs of the first pass. */
+  readonly part: SweepPart
+  readonly summary: SweepSummary
+  readonly failures: readonly TracedFailure[]
+  /** Set if the command has made a single run that passed, so that it can be replayed too. */
+  readonly token?: string | undefined
+}
+
+/** Shrinks the failures of a sweep and creates their tokens. */
+export async function concludeSweep(
+  job: Omit<FailureJob, 'firstSeed'>,
+  passes: readonly SweepPass[],
+): Promise<ScenarioOutcome> {
+  const { scenario, request } = job
+  const totalsByPass = passes.map(({ strategy, merge, wallMs }) => ({ strategy, wallMs, totals: merge.totals() }))
+  const [first, ...later] = totalsByPass
+  let totals = first!.totals
+  for (const pass of later) totals = addLaterPass(totals, pass.strategy as LaterStrategy, pass.totals)
+  const { diverged: differing, ...rest } = job.signal.aborted ? asInterrupted(totals) : totals
+  // Shrinking relies on runs that repeat.
+  const shrink = job.shrink && differing.length === 0
+  const failures = await describeFailures({ ...job, shrink, firstSeed: totals.firstSeed }, totals.failures)
+  const diverged = differing.length > 0 || job.otherCode === true ? differing : listVanished(failures)
+  const summary: SweepSummary = {
+    ...rest,
+    wallMs: first!.wallMs,
+    passes: totalsByPass.map((pass) => passTotalsOf(pass.strategy, pass.totals, pass.wallMs)),
+    failures: failures.map(({ failure }) => failure),
+    ...((request.verify === true || diverged.length > 0) && { diverged }),
+  }
+  return { scenario, request, passes, part: passes[0]!.merge.part(), summary, failures }
+}
+
+function asInterrupted(totals: SweepTotals): SweepTotals {
+  return totals.verdict === 'ok' ? { ...totals, verdict: 'unknown', reason: 'the sweep was interrupted' } : totals
+}
+
+function listVanished(failures: readonly TracedFailure[]): readonly DivergedSeed[] {
+  return failures
+    .filter(({ failure, result }) => hasVanished(failure, result))
+    .map(({ failure: { seed, violation }, result }) => ({
+      seed,
+      event: violation.atEvent ?? result.events,
+      handler: VANISHED,
+    }))
+}

@@ -1,0 +1,21 @@
+/** Carries out the tasks that a worker gets. */
+import type { Scenario } from '../../explore/scenario/scenario.ts'
+import { type SweepRequest, sweepSeeds } from '../../explore/sweep/sweep.ts'
+import { printSeeds } from '../../explore/sweep/verify.ts'
+import { runSlice } from './open-search.ts'
+import { repeat, shrink, sourceOfDifference, type Task, type TaskKind, type TaskResults, type Tasks } from './task.ts'
+
+const PERFORM: {
+  readonly [Kind in TaskKind]: (scenario: Scenario, request: SweepRequest, input: Tasks[Kind]) => TaskResults[Kind]
+} = {
+  sweep: (scenario, request, { firstSeed, count }) => sweepSeeds(scenario, request, firstSeed, count),
+  print: (scenario, request, { firstSeed, count }) => printSeeds(scenario, request, firstSeed, count),
+  shrink,
+  repeat,
+  handler: (scenario, request, { seed, event }) => sourceOfDifference(scenario, request, seed, event),
+  trial: runSlice,
+}
+
+export function perform<Kind extends TaskKind>(scenario: Scenario, task: Task<Kind>): TaskResults[Kind] {
+  return PERFORM[task.kind](scenario, task.order, task.input)
+}
