@@ -1,6 +1,6 @@
 /** The `petrel` command line. Each command loads its implementation only when it runs, to keep start-up fast. */
 import { Command, CommanderError } from 'commander'
-import { UsageError } from './explore/usage-error.ts'
+import { UsageError } from './sim/validation/usage-error.ts'
 import { addRun } from './commands/run/run-options.ts'
 import { addMerge } from './commands/run/merge-options.ts'
 import { addFleet } from './commands/run/fleet-options.ts'
@@ -30,7 +30,7 @@ import { enableCompileCache } from './runner/terminal/compile-cache.ts'
 import { ExitCode } from './runner/terminal/exit-code.ts'
 import { systemRefusal } from './runner/terminal/system-refusal.ts'
 import { UnavailableError } from './runner/terminal/unavailable-error.ts'
-import { petrelVersion } from './runner/project/version.ts'
+import { petrelVersion } from './runtime/installation/version.ts'
 import { checkCommand } from './commands/options/all-options.ts'
 import { end, examples } from './commands/shared-options.ts'
 
@@ -161,6 +161,7 @@ function addCommands(program: Command): void {
 }
 
 function exitCodeFor(error: unknown): number {
+  if (error instanceof UsageError && error.code === 'not-deterministic') return ExitCode.diverged
   if (error instanceof UsageError) return error.code === 'unavailable' ? ExitCode.unavailable : ExitCode.usage
   return error instanceof UnavailableError || systemRefusal(error) !== undefined
     ? ExitCode.unavailable

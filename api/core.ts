@@ -13,12 +13,11 @@ export type {
   BrokerClientState,
   BrokerClientTimer,
   BrokerEvent,
-  ConsumerOptions,
   Delivery,
 } from '../nodes/broker/client/client.ts'
 export { brokerProtocol } from '../nodes/broker/protocol.ts'
-export type { BrokerMessage, Published } from '../nodes/broker/messages.ts'
-export type { Binding, BrokerTopology, Exchange, Queue } from '../nodes/broker/topology.ts'
+export type { BrokerMessage } from '../nodes/broker/messages.ts'
+export type { BrokerTopology, Queue } from '../nodes/broker/topology.ts'
 export { monitorWithBug as monitor } from '../nodes/monitor/bugs/index.ts'
 export type { MonitorConfigurationWithBug as MonitorConfiguration } from '../nodes/monitor/bugs/index.ts'
 export { healthPart, healthProtocol } from '../nodes/monitor/health/health.ts'
@@ -36,11 +35,9 @@ export { pipelineProtocol } from '../nodes/pipeline/gateway/protocol.ts'
 export { pipelineClient } from '../nodes/pipeline/client/client.ts'
 export { batchesOf } from '../nodes/pipeline/client/uploads.ts'
 export { pipelineProperties } from '../nodes/pipeline/checks/properties.ts'
-export type { Pipeline, RefusedRows, Stage } from '../nodes/pipeline/declaration/pipeline.ts'
+export type { Pipeline, Stage } from '../nodes/pipeline/declaration/pipeline.ts'
 export type { WorkerOptionsWithBug as PipelineWorkerOptions } from '../nodes/pipeline/bugs/index.ts'
-export type { WorkerState as PipelineWorkerState } from '../nodes/pipeline/worker/state.ts'
 export type { GatewayOptionsWithBug as PipelineGatewayOptions } from '../nodes/pipeline/bugs/index.ts'
-export type { GatewayState as PipelineGatewayState } from '../nodes/pipeline/gateway/state.ts'
 export type {
   ClientOptions as PipelineClientOptions,
   ClientState as PipelineClientState,
@@ -53,47 +50,23 @@ export { maelstromScenario } from '../nodejs/maelstrom/maelstrom-scenario.ts'
 export type { MaelstromOptions } from '../nodejs/maelstrom/maelstrom-scenario.ts'
 
 // Lessons for petrel learn.
-export type { Ask, Change, Choice, Lesson, LessonStep, Tell } from '../explore/session/lesson.ts'
+export type { Lesson, LessonStep } from '../explore/session/lesson.ts'
 export { raftCluster } from '../scenarios/lessons/clusters/raft-cluster.ts'
-export { raftEventWords } from '../scenarios/lessons/clusters/raft-words.ts'
 export type { RaftCluster } from '../scenarios/lessons/clusters/raft-cluster.ts'
 export { monitorCluster } from '../scenarios/lessons/clusters/monitor-cluster.ts'
 export type { MonitorCluster } from '../scenarios/lessons/clusters/monitor-cluster.ts'
-export { stateMachineSafety } from '../nodes/raft/properties/invariants.ts'
-export { commitCluster } from '../scenarios/lessons/clusters/commit-cluster.ts'
-export type { CommitCluster } from '../scenarios/lessons/clusters/commit-cluster.ts'
-export { heartbeatCluster } from '../scenarios/lessons/clusters/heartbeat-cluster.ts'
-export type { HeartbeatCluster } from '../scenarios/lessons/clusters/heartbeat-cluster.ts'
-export { breakerCluster } from '../scenarios/lessons/clusters/breaker-cluster.ts'
-export type { BreakerCluster } from '../scenarios/lessons/clusters/breaker-cluster.ts'
-export { exclusionCluster } from '../scenarios/lessons/clusters/exclusion-cluster.ts'
-export type { ExclusionCluster } from '../scenarios/lessons/clusters/exclusion-cluster.ts'
-export { snapshotCluster } from '../scenarios/lessons/clusters/snapshot-cluster.ts'
-export type { SnapshotCluster } from '../scenarios/lessons/clusters/snapshot-cluster.ts'
-export { dhtAfterwards, dhtCluster } from '../scenarios/lessons/clusters/dht-cluster.ts'
+export { dhtCluster } from '../scenarios/lessons/clusters/dht-cluster.ts'
 export type { DhtCluster, DhtGlance } from '../scenarios/lessons/clusters/dht-cluster.ts'
 
 // Running a scenario from a seed, a plan or a replay token.
 export { planRun } from '../explore/plan/plan-run.ts'
-export { executeRun, worldOf } from '../explore/run/run.ts'
+export { executeRun } from '../explore/run/run.ts'
 export type { RunMode } from '../explore/run/run.ts'
-export { runTo } from '../explore/run/run-to.ts'
+export { runTo } from '../runner/tokens/run-to.ts'
 export { exploreAll } from '../explore/exhaustive/explore-all.ts'
-export type { ExhaustiveResult, SearchProgress } from '../explore/exhaustive/result.ts'
+export type { ExhaustiveResult } from '../explore/exhaustive/result.ts'
 export { smallSystem } from '../explore/exhaustive/small-scenario.ts'
 export type { SmallSystem } from '../explore/exhaustive/system.ts'
-export type { Bounds, NetworkKind, SearchLimit } from '../explore/exhaustive/bounds.ts'
-export { SweepMerge, sweepSeeds } from '../explore/sweep/sweep.ts'
-export type { RawFailure, SweepOrder, SweepPart, SweepRequest, SweepTotals } from '../explore/sweep/sweep.ts'
-export { readToken, TokenError } from '../explore/run/token.ts'
-export type { TokenContent } from '../explore/run/token.ts'
-export type {
-  Failure,
-  FourthPass,
-  RunPlan,
-  RunResult,
-  Shrunk,
-  SecondPass,
-  SweepSummary,
-  ThirdPass,
-} from '../explore/result.ts'
+export type { Bounds } from '../explore/exhaustive/bounds.ts'
+export { TokenError } from '../runner/tokens/payload.ts'
+export type { Failure, RunPlan, RunResult, SweepSummary } from '../explore/result.ts'

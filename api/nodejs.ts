@@ -17,12 +17,11 @@ export type {
   AsyncScenarioOptions,
   Page,
   PageRole,
-  ExploreOptions,
+  ExploreOptions as PageExploreOptions,
   AsyncService,
   Draw,
   NodeNote,
   NodeSocket,
   NodeStorage,
   Role,
-  RoleObjects,
 } from '../async-nodes/types.ts'

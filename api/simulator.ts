@@ -25,33 +25,18 @@ export { workloadClient } from '../nodes/workload-client.ts'
 export type { ClientOperation, Reply, WorkloadClientOptions } from '../nodes/workload-client.ts'
 
 // The simulator, for tests that control it directly.
-export { World } from '../sim/world.ts'
-export type { Finding, Packet, RuleVerdict, WorldOptions } from '../sim/world.ts'
-export type { SimulatedNode, WorldNode } from '../sim/node/node.ts'
+export { World } from './world.ts'
+export type { WorldOptions } from './world.ts'
+export type { Finding, Packet, RuleVerdict } from '../sim/world.ts'
 export type { NetworkOptions } from '../sim/network/network.ts'
-export type { HalfOpenConnection } from '../sim/events/trace.ts'
 export type { DiskProfile } from '../sim/machine/kernel.ts'
-export type { Deployment, SimulatedLimits } from '../sim/sockets/deployment.ts'
+export type { Deployment } from '../sim/sockets/deployment.ts'
 export type { Zones } from '../sim/network/zones.ts'
 export type { RestartPolicy } from '../sim/node/node.ts'
-export { independentStream, randomStream } from '../sim/random/random.ts'
-export { FAULT_KINDS, NOTED } from '../sim/faults/faults.ts'
-export type {
-  ClockFault,
-  Delay,
-  DiskFault,
-  DiskOnRestart,
-  Fault,
-  FaultKind,
-  LinkFault,
-  Links,
-  MessageSelector,
-  MessageFault,
-  MessageName,
-  Moment,
-  ProcessFault,
-} from '../sim/faults/faults.ts'
-export type { Trace, TraceEvent, TraceKind, TraceNote } from '../sim/events/trace.ts'
+export { independentStream } from '../sim/random/random.ts'
+export { NOTED } from '../sim/faults/faults.ts'
+export type { Fault, FaultKind, MessageSelector, Moment } from '../sim/faults/faults.ts'
+export type { Trace, TraceEvent } from '../sim/events/trace.ts'
 
 // Scenarios and properties.
 export { defineScenario } from '../explore/scenario/define-scenario.ts'
@@ -62,20 +47,12 @@ export type {
   ServerSetup,
 } from '../explore/scenario/define-scenario.ts'
 export type {
-  Control,
-  FaultBounds,
   FaultMenu,
   GoingOn,
-  Network,
   NodeBefore,
-  NodePast,
   NodeSpec,
-  PastOperation,
-  PastOutput,
-  PastSaying,
   PlannedOperation,
   PlantedBug,
-  RunningPast,
   Scenario,
   ScenarioInput,
   Settings,
@@ -85,7 +62,6 @@ export { casRegister, check, dictionary, kv, linearizable } from '../checks/inde
 export { afterwards, always, behind, eventually, inHistory, ofPart, sometimes } from '../checks/index.ts'
 export type {
   AlwaysProperty,
-  AnyGate,
   Breach,
   Call,
   CasRegisterInput,
@@ -102,7 +78,6 @@ export type {
   Operation,
   Outcome,
   Property,
-  RegisterView,
   SometimesProperty,
   Verdict,
   VerdictName,
@@ -111,4 +86,4 @@ export type {
 export { defineConfig } from '../runner/project/config.ts'
 export type { PetrelConfig } from '../runner/project/config.ts'
 
-export { UsageError } from '../explore/usage-error.ts'
+export { UsageError } from '../sim/validation/usage-error.ts'

@@ -1,7 +1,8 @@
 // Compares three Yjs replicas with raft-kv, in runs per CPU second, and shows the heap as the runs add up.
 // Usage, in a built clone: node [--expose-gc] bench/async-nodes.mjs [RUNS] [SCENARIO…]
 import { fileURLToPath } from 'node:url'
-import { outsidePromises, sweepSeeds } from '../dist/index.js'
+import { sweepSeeds } from '../dist/explore/sweep/sweep.js'
+import { outsidePromises } from '../dist/index.js'
 import { findScenario, loadCatalogue } from '../dist/runner/project/catalogue.js'
 
 /** The scenarios take turns, so that a change in the speed of the host affects both. */

@@ -1,12 +1,12 @@
 import { type Benchmark, benchmarks } from './index.ts'
-import { UsageError } from '../explore/usage-error.ts'
+import { UsageError } from '../sim/validation/usage-error.ts'
 import { benchDocument, type Figure } from '../reports/documents/json.ts'
 import { significant } from '../reports/text/words.ts'
 import { ExitCode } from '../runner/terminal/exit-code.ts'
 import { checkOutputFile, writeReport } from '../runner/terminal/output-file.ts'
 import { print, printJson } from '../runner/terminal/output.ts'
 import { unknownName } from '../runner/terminal/suggest.ts'
-import { petrelVersion } from '../runner/project/version.ts'
+import { petrelVersion } from '../runtime/installation/version.ts'
 
 export interface BenchOptions {
   readonly only?: string

@@ -29,7 +29,7 @@ const NOT_MERGED = [
 ]
 /** What a process may load on its own. Modules share a chunk only if the same entry points load them. */
 const ENTRY_POINTS =
-  /^(?:cli|api\/(?:simulator|nodejs)|nodejs\/host\/(?:calls|microtasks|stop-gate)|runner\/project\/user-files|checks\/index|runtime\/index|(?:systems|commands)\/[\w-]+\/(?:system|node))\.js$/
+  /^(?:cli|api\/(?:simulator|nodejs)|nodejs\/host\/(?:calls|microtasks|stop-gate)|nodejs\/modules\/user-files|checks\/index|runner\/runtime\/index|(?:systems|commands)\/[\w-]+\/(?:system|node))\.js$/
 /** Further entry points, which divide only the modules that `import 'petrel'` does not load. A pattern counts as one. */
 const SERVICE_ENTRY_POINTS = [
   /^runner\/testing\/index\.js$/,

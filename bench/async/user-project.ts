@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { packageRoot } from '../../runner/project/version.ts'
+import { packageRoot } from '../../runtime/installation/version.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 
 /** The size of a default `simulationTest`, and the smallest with which `petrel run` makes all passes. */

@@ -5,7 +5,7 @@ import { readHistory } from '../../checks/formats/read-history.ts'
 import { casRegister } from '../../checks/models/cas-register.ts'
 import { kv } from '../../checks/models/kv.ts'
 import type { Model } from '../../checks/model.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Figure } from '../../reports/documents/json.ts'
 import { timedCheck } from './timed-check.ts'
 

@@ -13,7 +13,7 @@ import type { SetInput } from '../../checks/models/set.ts'
 import type { Figure } from '../../reports/documents/json.ts'
 import { samePlain } from '../../checks/plain.ts'
 import type { Random } from '../../sim/machine/machine.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import { timedCheck } from './timed-check.ts'
 
 /** Generates the inputs and correct outputs for one model. */
@@ -131,7 +131,7 @@ function historyOf<State, Input>(
   { name, model, ask, answer, keyOf }: Workload<State, Input>,
   { clients, operations }: Size,
 ): History<Input, unknown> {
-  const random = randomStream(1, 'specialists', name)
+  const random = independentStream(1, 'specialists', name)
   const freeAtMs = new Float64Array(clients)
   const planned = Array.from({ length: operations }, (_, id) => {
     const client = id % clients

@@ -38,8 +38,7 @@ export async function startDht(count: number, tokens: number, folder: string): P
       port,
       '--metrics',
       metrics[place]!,
-      '--seeds',
-      seed,
+      ...(place === 0 ? ['--new-cluster'] : ['--seeds', seed]),
       '--tokens',
       tokens,
       '--data',
@@ -88,7 +87,9 @@ function isSettled({ log }: Node): boolean {
 
 async function membersAt(url: string): Promise<Members> {
   try {
-    return (await (await fetch(`${url}/ring`)).json()) as Members
+    const response = await fetch(`${url}/ring`)
+    // The first node answers 503 while it looks for an existing ring.
+    return response.ok ? ((await response.json()) as Members) : { members: [] }
   } catch {
     // The node is still starting.
     return { members: [] }

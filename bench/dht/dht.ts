@@ -8,7 +8,7 @@ import {
 import { drawPosition, ownersAt, type Ring, ringOf } from '../../nodes/ring/ring.ts'
 import { sha1OfText } from '../../nodes/ring/sha1.ts'
 import type { Figure, Plotted } from '../../reports/documents/json.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import { gossipRounds } from './dht-gossip.ts'
 
 const KEYS = 20_000
@@ -18,7 +18,7 @@ const REPEATS = 20
 
 /** How evenly keys spread over ten nodes, and how many move when an eleventh joins, by tokens per node. */
 export function dhtBalance(): readonly Figure[] {
-  const random = randomStream(1, 'balance')
+  const random = independentStream(1, 'balance')
   const positions = Array.from({ length: KEYS }, (_, key) => sha1OfText(`key_${key}`))
   const owner = (id: string, tokens: number): { readonly id: string; readonly tokens: readonly string[] } => ({
     id,

@@ -1,5 +1,5 @@
 import type { IndexedFile } from '../../nodes/full-text/full-text-index.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 
 const WORDS_PER_FILE = 300
 const VOCABULARY = 200_000
@@ -7,7 +7,7 @@ const SYLLABLES = ['ca', 'sa', 'ñu', 'ré', 'to', 'mi', 'ble', 'in', 'for', 'me
 
 /** A deterministic synthetic file whose word frequencies follow Zipf's law, as in real text. */
 export function madeFile(number: number): IndexedFile {
-  const random = randomStream(1, 'file', number)
+  const random = independentStream(1, 'file', number)
   const words = Array.from({ length: WORDS_PER_FILE }, () => madeWord(Math.floor(VOCABULARY ** random.float())))
   return {
     id: `node:${number}`,

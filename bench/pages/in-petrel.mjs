@@ -1,7 +1,8 @@
 /** Runs the list as a user's sweep does, with the default faults and checks. */
 import { within } from '@testing-library/dom'
 import { userEvent } from '@testing-library/user-event'
-import { defineAsyncScenario, outsidePromises, role, sweepSeeds } from '../../dist/index.js'
+import { sweepSeeds } from '../../dist/explore/sweep/sweep.js'
+import { defineAsyncScenario, outsidePromises, role } from '../../dist/index.js'
 import { ACTIONS_PER_RUN, createServer, PAGE } from './list.mjs'
 
 const server = role({

@@ -6,7 +6,7 @@ import { Keeper } from '../../commands/learn/keeper.ts'
 import { Viewer } from '../../commands/learn/viewer.ts'
 import { documentOf, toldRun } from '../../commands/report/document.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
-import { openPlan } from '../../runner/sweep/failures.ts'
+import { openPlan } from '../../runner/sweep/project-tokens.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
 import { executeRun } from '../../explore/run/run.ts'
 

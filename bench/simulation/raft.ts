@@ -1,10 +1,9 @@
 import { executeRun, worldOf } from '../../explore/run/run.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import type { RunPlan } from '../../explore/result.ts'
-import { chooserOf, planOperations } from '../../explore/scenario/topology.ts'
+import { planOperations } from '../../explore/scenario/topology.ts'
 import type { Figure } from '../../reports/documents/json.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
-import { randomStream } from '../../sim/random/random.ts'
 import { bareRaft } from './bare-raft.ts'
 import { against, median, rate } from '../measure.ts'
 
@@ -36,13 +35,10 @@ export function raft5(): readonly Figure[] {
   ]
 }
 
-/**
- * Closed-loop clients on a slightly lossy network. Reads are cheaper than writes, so the operations come from a random
- * stream that is the same in every release.
- */
+/** Closed-loop clients on a slightly lossy network. */
 function raftPlan(): RunPlan {
   const settings = { ...raftKv.defaults, operations: OPERATIONS, durationMs: 3_600_000 }
-  const operations = planOperations(raftKv, 1, settings, chooserOf(1), randomStream)
+  const operations = planOperations(raftKv, 1, settings)
   return {
     ...planRun(raftKv, 1, settings),
     faults: [],

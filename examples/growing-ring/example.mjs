@@ -40,7 +40,7 @@ async function main() {
 }
 
 async function founds(port) {
-  const first = started(port)
+  const first = started(port, [], ['--new-cluster'])
   await until('the first node answers', async () => (await first.look('/events')).length === 1)
   const [event] = await first.look('/events')
   same([event.type, event.uri, event.tokens.length], ['ADD', first.url, 2])
@@ -154,8 +154,9 @@ async function outlives(first) {
   for (const key of ALL_KEYS) same(await statusAndValue(first, key), [200, valueOf(key)])
 }
 
-function started(port, more) {
+function started(port, more, once) {
   const node = new RingNode(folder, port, more)
+  node.start(once)
   nodes.push(node)
   return node
 }

@@ -12,12 +12,12 @@ export class RingNode {
     this.port = port
     this.url = `http://127.0.0.1:${port}`
     this.words = ['node', 'dht-kv', '--port', port, '--replicas', 1, '--data', join(folder, String(port)), ...more]
-    this.start()
   }
 
-  start() {
+  /** `once` has the options of this start alone. */
+  start(once = []) {
     this.log = ''
-    this.process = spawn(process.execPath, [PETREL, ...this.words.map(String)], {
+    this.process = spawn(process.execPath, [PETREL, ...this.words.map(String), ...once], {
       // The IPC channel makes the node exit whenever this process does.
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     })

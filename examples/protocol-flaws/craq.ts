@@ -80,6 +80,8 @@ export const craq = defineScenario({
   name: 'craq',
   about: 'Chain replication in which every node serves reads',
   protocol: messageTypes('stream', ['forward', 'write', 'ack', 'version-query', 'committed']),
+  // Another node than the one that a client has asked can answer it.
+  real: { clientsArePeers: true },
   defaults: { clients: 3 },
   server,
   client,

@@ -159,6 +159,8 @@ export const raftCommit = defineScenario({
   name: 'raft-commit',
   about: 'A replicated log with an elected leader',
   protocol: messageTypes('datagram', ['forward', 'request-vote', 'vote', 'append', 'appended']),
+  // The leader also answers the clients of its followers.
+  real: { clientsArePeers: true },
   defaults: { clients: 3 },
   server,
   client,

@@ -2,8 +2,8 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { gallery, paxos } from '../support/gallery.ts'
 import { sweepSeeds } from '../../explore/sweep/sweep.ts'
-import { failureMessage } from '../../runner/vitest/failure.ts'
-import { simulate } from '../../runner/vitest/simulate.ts'
+import { storyOfTest, violationMessage } from '../../runner/vitest/failure.ts'
+import { simulate, sweepInTest } from '../../runner/vitest/simulate.ts'
 import { petrelInProcess } from '../cli/support/in-process.ts'
 import { ROOT } from '../support/compiler.ts'
 import { sized } from '../support/extended.ts'
@@ -11,7 +11,7 @@ import { temporaryFolder } from '../support/temp-folder.ts'
 
 const GALLERY = join(ROOT, 'examples', 'protocol-flaws')
 /** Sweeps often miss the flaw of `raft-commit`, so it has a seed that is known to fail. */
-const RAFT_SEED = 500_162
+const RAFT_SEED = 710
 /** A sweep whose first pass misses the flaw. */
 const FLAWED = 'run paxos --bug flaw --runs 300 --no-shrink --jobs 1'
 
@@ -36,18 +36,20 @@ describe.each(gallery)('$name', { timeout: 120_000 }, (scenario) => {
 
   test('passes both passes with the fix', async () => {
     const runs = sized(100, 1000)
-    expect(await simulate(scenario, { runs }, '0000000')).toMatchObject({ verdict: 'ok', runs, secondPass: { runs } })
+    const { verdict, passes } = await simulate(scenario, { runs }, '0000000')
+    expect(verdict).toBe('ok')
+    expect(passes.slice(0, 2)).toMatchObject([{ runs }, { runs }])
   })
 })
 
 describe('the second pass', { timeout: 120_000 }, () => {
   test('finds what the first misses, keeps its totals, and names a seed and a token that fail again', async () => {
     const [both, first] = [await json(FLAWED), await json(`${FLAWED} --strategy default`)]
-    const { secondPass, failures } = both
+    const { passes, failures } = both
     expect(first.status).toBe(0)
-    expect(first).not.toHaveProperty('secondPass')
-    expect(both).toEqual({ ...first, status: 1, verdict: 'violated', failures, secondPass })
-    expect(secondPass.runs).toBe(300)
+    expect(first.passes).toEqual([passes[0]])
+    expect(both).toEqual({ ...first, status: 1, verdict: 'violated', failures, passes })
+    expect(passes[1]).toMatchObject({ strategy: 'messages', runs: 300 })
     const [{ seed, strategy, token }] = failures
     expect((await json(`run paxos --bug flaw --no-shrink --seed ${seed} --strategy ${strategy}`)).status).toBe(1)
     expect((await json('replay', token)).status).toBe(1)
@@ -67,10 +69,11 @@ describe('the second pass', { timeout: 120_000 }, () => {
 
   test('runs in vitest, whose message has the variables that repeat the failure', async () => {
     const options = { bug: 'flaw', runs: 300 }
-    const summary = await simulate(paxos, options, '0000000')
-    const message = failureMessage(summary, false, '0000000', { frames: '', file: undefined })!
+    const outcome = await sweepInTest(paxos, options, '0000000')
+    const site = { frames: '', file: undefined }
+    const message = violationMessage(storyOfTest(outcome, '0000000', site), site)
     for (const [, name, value] of message.matchAll(/(PETREL_\w+)=(\w+)/g)) vi.stubEnv(name!, value!)
-    const { token } = summary.failures[0]!
+    const { token } = outcome.summary.failures[0]!
     expect(await simulate(paxos, options, '0000000')).toMatchObject({ runs: 1, failures: [{ token }] })
   })
 })

@@ -72,7 +72,7 @@ describe('the replicated counter', { timeout: 120_000 }, () => {
     expect(output).toMatch(/power loss of n\d/)
     expect(output).toContain('❯ shop.test.ts:4:1')
 
-    const token = /v7\.replicated-counter\.[0-9a-f]+\.[\w-]+/.exec(output)![0]
+    const token = /v8\.replicated-counter\.[0-9a-f]+\.[\w-]+/.exec(output)![0]
     const replay = run(folder, PETREL, ['replay', token])
     expect(replay.output).toContain('no acknowledged add is lost')
     expect(replay.output).not.toContain('the code has changed')

@@ -84,13 +84,11 @@ test('a solution that claims leadership without an election fails', () => {
   expect(message).toContain('without hearing from a majority')
 })
 
-test.each(['utf8', 'utf16le'] as const)(
-  'a submission in %s with a byte order mark and CRLF line endings passes',
-  (encoding) => {
-    const source = `\uFEFF${editedSolution('kv', {}).replaceAll('\n', '\r\n')}`
-    expect(grade(Buffer.from(source, encoding)).status).toBe('passed')
-  },
-)
+test('a submission with a byte order mark and CRLF line endings passes, unless it is in UTF-16', () => {
+  const source = `\uFEFF${editedSolution('kv', {}).replaceAll('\n', '\r\n')}`
+  expect(grade(Buffer.from(source)).status).toBe('passed')
+  expect(() => grade(Buffer.from(source, 'utf16le'))).toThrow('save it as UTF-8')
+})
 
 test('a syntax error is reported with its line, and an oversized file with the size limit', () => {
   expect(() => grade('\nconst = 1')).toThrow(/kv\.ts:2:7: Unexpected token/)

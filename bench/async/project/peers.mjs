@@ -24,10 +24,10 @@ async function placeOrders(send, url) {
 /** Each entry returns a function that makes one run. */
 const PEERS = {
   async petrel() {
-    const { outsidePromises, sweepSeeds } = await import('petrel')
+    const { executeRun, outsidePromises, planRun } = await import('petrel')
     const scenario = (await import('./systems.mjs')).SYSTEMS.orders(true)
     await scenario.prepare()
-    return (seed) => outsidePromises(() => sweepSeeds(scenario, { settings: scenario.defaults }, seed, 1))
+    return (seed) => outsidePromises(() => executeRun(scenario, planRun(scenario, seed, scenario.defaults)))
   },
 
   loopback: () => async () => {
