@@ -1,7 +1,7 @@
 /** Validates the definition of a scenario of async nodes, and resolves its files. */
 import { existsSync } from 'node:fs'
 import { faultMenu, someKnown, someProperties } from '../explore/scenario/checked-scenario.ts'
-import { UsageError } from '../explore/usage-error.ts'
+import { UsageError } from '../sim/validation/usage-error.ts'
 import { aPartOfANetwork } from '../sim/checked-options.ts'
 import type { AnyMachine } from '../sim/machine/machine.ts'
 import {

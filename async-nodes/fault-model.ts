@@ -1,5 +1,5 @@
 import type { FaultMenu } from '../explore/scenario/scenario.ts'
-import { UsageError } from '../explore/usage-error.ts'
+import { UsageError } from '../sim/validation/usage-error.ts'
 import type { FaultKind } from '../sim/faults/faults.ts'
 import { type Definition, listServers } from './definition.ts'
 import { isTab } from './role-check.ts'

@@ -1,5 +1,5 @@
 import type { PlannedOperation, Settings } from '../explore/scenario/scenario.ts'
-import { UsageError } from '../explore/usage-error.ts'
+import { UsageError } from '../sim/validation/usage-error.ts'
 import type { NodeId } from '../sim/machine/machine.ts'
 import { type Definition, hasActions, type ResolvedRole } from './definition.ts'
 

@@ -1,5 +1,5 @@
 /** `role()` is apart from the resolved definition, so that the public declarations need no types of Node.js. */
-import { UsageError } from '../explore/usage-error.ts'
+import { UsageError } from '../sim/validation/usage-error.ts'
 import { mustPass } from '../sim/validation/checked.ts'
 import { aRole, DEFINED_AT, isTab, usePage } from './role-check.ts'
 import type { Page, PageRole, Role } from './types.ts'

@@ -124,7 +124,6 @@ function createActingScenario(definition: Definition, common: Pick<Scenario, 'na
       },
       canObserve: isOutsidePromises,
       listLoadedFiles: () => getBaseline().loadedFiles,
-      longOutageMs: () => getSurvey().outagesMs[0],
       assign: (settings) => layout.assign(settings),
       hasServedPage: definition.roles.some(({ address }) => address !== undefined),
       listRemovable: (settings) => layout.listRemovable(settings),

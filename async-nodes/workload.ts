@@ -1,5 +1,5 @@
 import type { PlannedOperation, Scenario } from '../explore/scenario/scenario.ts'
-import { UsageError } from '../explore/usage-error.ts'
+import { UsageError } from '../sim/validation/usage-error.ts'
 import { ARRIVAL, type Layout, type PlannedAction } from './layout.ts'
 
 /** The share of the run in which actions start. A later action often repairs a failure, so most end with the faults. */

@@ -6,12 +6,12 @@ import type { parse } from 'dotenv'
 import type { DiskProfile } from '../sim/machine/kernel.ts'
 import { userFrame } from '../sim/process/user-frame.ts'
 import { aFlag, aText, listOf, mustPass, record } from '../sim/validation/checked.ts'
-import { UsageError } from '../explore/usage-error.ts'
+import { UsageError } from '../sim/validation/usage-error.ts'
 import type { ProgramSpec } from './host/program-spec.ts'
 import { ProjectFiles } from './host/project-files.ts'
-import { decodeText } from './modules/decode-text.ts'
 import { HOME, isInside, Place } from './helpers/place.ts'
 import { isInPackage, resolveFile } from './modules/resolve-file.ts'
+import { decodeInput } from '../sim/encoding/text.ts'
 
 /** A `URL`, declared structurally for projects without DOM or Node.js types. */
 export interface FileUrl {
@@ -186,7 +186,7 @@ function missing(option: string, what: string): UsageError {
 /** Uses dotenv's parser, because `util.parseEnv` differs between versions of Node. */
 export function readEnvFile(path: string): Record<string, string> {
   const dotenv = createRequire(import.meta.url)('dotenv') as { parse: typeof parse }
-  return dotenv.parse(decodeText(readFileSync(path)))
+  return dotenv.parse(decodeInput(readFileSync(path), path))
 }
 
 export function pathOf(file: string | FileUrl | undefined, call: Error): string {

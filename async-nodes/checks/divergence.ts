@@ -4,6 +4,7 @@ import type { Json } from '../data.ts'
 import { NEWCOMER } from '../layout.ts'
 import { type ActionRecord, describeAction } from '../run/actions.ts'
 import type { Finding } from './finding.ts'
+import { isRecord } from '../../sim/machine/records.ts'
 
 export interface Reading {
   readonly node: NodeId
@@ -97,10 +98,6 @@ function findDifference(left: Json | undefined, right: Json | undefined, path: r
   const key = keys.find((one) => JSON.stringify(leftFields.get(one)) !== JSON.stringify(rightFields.get(one)))!
   if (key.startsWith('$')) return { path, left, right }
   return findDifference(leftFields.get(key), rightFields.get(key), [...path, key])
-}
-
-function isRecord(value: Json | undefined): value is Readonly<Record<string, Json>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 /** Both sides, from shortly before the first character in which they differ. */

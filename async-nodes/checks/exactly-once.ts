@@ -1,4 +1,4 @@
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { containsUnique } from '../../sim/events/trace.ts'
 import { encodeIfPlain } from '../data.ts'
 import { type ActionRecord, describeAction } from '../run/actions.ts'

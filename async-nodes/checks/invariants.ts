@@ -1,5 +1,5 @@
 import { inspect } from 'node:util'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { positionOf } from '../../sim/process/stack.ts'
 import { type Thrown, userFrames } from '../../nodejs/host/thrown.ts'

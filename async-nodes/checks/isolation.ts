@@ -1,6 +1,6 @@
 /** Refuses a scenario whose nodes share state, or whose runs cannot be repeated. */
 import { ISOLATION_ADVICE } from '../../explore/scenario/async-nodes.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { World } from '../../sim/world.ts'
 import { firstDifferentCall } from '../../nodejs/host/calls.ts'
 import type { RunInput } from '../run/nodes.ts'
@@ -49,9 +49,9 @@ export function refuseDifferentRerun(input: RunInput, first: World): void {
   }
   const second = rerun()
   if (second.hash.contents!.every((hash, index) => hash === first.hash.contents![index])) return
-  const call = firstDifferentCall(rerun)
+  const call = firstDifferentCall(rerun, (text) => first.secrets.mask(text))
   const detail = call === undefined ? ' Also make sure that read does not change the object.' : ''
-  const where = call === undefined ? '' : `; ${first.secrets.mask(call)}`
+  const where = call === undefined ? '' : `; ${call}`
   throw new UsageError(
     'not-deterministic',
     `${input.definition.name} is not deterministic: two runs of one seed differed${where}. ${ISOLATION_ADVICE}${detail}`,

@@ -1,5 +1,5 @@
 import { thrownBy, withPlace } from '../../explore/run/asked.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { decodeData } from '../data.ts'
 import { type Inspection, listReplicas, type RunState } from '../run/process.ts'

@@ -83,7 +83,6 @@ export function createExplorerScenario(definition: Definition, common: Pick<Scen
         plan: (seed) => planSeed(getTour(), visits, conditions, seed),
       },
       listLoadedFiles: getLoadedFiles,
-      longOutageMs: () => undefined,
       assign: () => () => role.name,
       listRemovable: () => [],
     },

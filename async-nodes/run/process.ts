@@ -1,5 +1,5 @@
 import type { PlannedOperation } from '../../explore/scenario/scenario.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { AnyMachine, Millis, NodeId } from '../../sim/machine/machine.ts'
 import type { CallSite } from '../../sim/process/call-site.ts'
 import { bugBehind, isConnectionFailure, messageOf, shortMessageOf } from '../../nodejs/client-errors.ts'

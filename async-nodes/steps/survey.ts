@@ -5,6 +5,7 @@ import type { Step } from '../../sim/traffic/step.ts'
 import type { TrafficObserver } from '../../sim/traffic/traffic.ts'
 import type { World } from '../../sim/world.ts'
 import { describeKind, type NamedKind } from './kind-names.ts'
+import { groupBy } from '../../sim/machine/group-by.ts'
 
 type Action = StepKind['actions'][number]
 
@@ -57,7 +58,7 @@ export class StepSurvey implements TrafficObserver {
     const aims = this.sightings.map(({ step }) => aimOf(step))
     const fewNames = dropIfVaried(aims, 'name', MAX_NAMES_PER_SITE)
     const kinds = dropIfVaried(fewNames, 'site', MAX_SITES_PER_NAME)
-    const groups = groupBy(kinds.keys(), (index) => keyOf(kinds[index]!))
+    const groups = groupsOf(kinds.keys(), (index) => keyOf(kinds[index]!))
     const activeMs = this.action?.atMs ?? faultPhaseMs
     const named = groups.map((indices) => {
       const sightings = indices.map((index) => this.sightings[index]!)
@@ -109,7 +110,7 @@ function dropIfVaried(
   const without = ({ [field]: _dropped, ...rest }: StepKind['aim']): StepKind['aim'] => rest as StepKind['aim']
   // The names of requests have lost their ids, and those of actions are the user's own.
   const candidates = aims.filter(({ type }) => field === 'site' || type === 'message' || type === 'datagram')
-  const groups = groupBy(candidates, (aim) => keyOf(without(aim)))
+  const groups = groupsOf(candidates, (aim) => keyOf(without(aim)))
   const varied = new Set(groups.filter((group) => new Set(group.map((aim) => aim[field])).size > maxValues).flat())
   return aims.map((aim) => (varied.has(aim) ? without(aim) : aim))
 }
@@ -121,7 +122,7 @@ function summarise(aim: StepKind['aim'], all: readonly Sighting[], activeMs: Mil
   const timesMs = sightings.map(({ atMs }) => atMs)
   const recurs = all.length > MAX_STEPS_AT_START * new Set(all.map((one) => one.step.node)).size
   const isOfOwnAction = aim.type !== 'connect' && sightings.every(({ ownAction }) => ownAction !== undefined)
-  const actions = groupBy(
+  const actions = groupsOf(
     sightings.flatMap(({ action, ownAction }) => (isOfOwnAction ? ownAction : recurs ? action : undefined) ?? []),
     ({ role, action }) => JSON.stringify([role, action]),
   ).map(([first]) => ({ role: first!.role, action: first!.action }))
@@ -133,7 +134,7 @@ function summarise(aim: StepKind['aim'], all: readonly Sighting[], activeMs: Mil
   )
   const isFromClient = step.conversation === undefined || step.conversation.client.node === step.node
   const lagMs = Math.ceil(lagsMs.reduce((max, ms) => Math.max(max, ms), 0))
-  const pairs = groupBy(all, (one) => JSON.stringify([one.step.node.id, one.step.peer?.id]))
+  const pairs = groupsOf(all, (one) => JSON.stringify([one.step.node.id, one.step.peer?.id]))
   const isOfStart = pairs.length === all.length && !isOfOwnAction
   const fanOut = measureFanOut(sightings)
   const label = describeKind(aim, step.site)
@@ -142,16 +143,10 @@ function summarise(aim: StepKind['aim'], all: readonly Sighting[], activeMs: Mil
 
 /** The most peers to which one node has sent at one instant. */
 function measureFanOut(sightings: readonly Sighting[]): number {
-  const turns = groupBy(sightings, ({ step, atMs }) => JSON.stringify([step.node.id, atMs]))
+  const turns = groupsOf(sightings, ({ step, atMs }) => JSON.stringify([step.node.id, atMs]))
   return turns.reduce((most, turn) => Math.max(most, new Set(turn.map(({ step }) => step.peer)).size), 0)
 }
 
-function groupBy<Item>(items: Iterable<Item>, toKey: (item: Item) => string): readonly (readonly Item[])[] {
-  const groups = new Map<string, Item[]>()
-  for (const item of items) {
-    const key = toKey(item)
-    if (!groups.has(key)) groups.set(key, [])
-    groups.get(key)!.push(item)
-  }
-  return [...groups.values()]
+function groupsOf<Item>(items: Iterable<Item>, toKey: (item: Item) => string): readonly (readonly Item[])[] {
+  return [...groupBy(items, toKey).values()]
 }

@@ -109,8 +109,7 @@ export class Later {
     if (this.program.hasEnded) return
     const job: Job = { name, work, done, state: work.next(), error: null, steps: 0 }
     rememberSource(job)
-    if (this.program.ctx.kernel.choices.isLegacy) this.runLegacy(job)
-    else if (job.state.done === true) process.nextTick(() => this.submit(job))
+    if (job.state.done === true) process.nextTick(() => this.submit(job))
     else this.submit(job)
   }
 
@@ -164,21 +163,6 @@ export class Later {
       this.refilledAtMs = Math.max(now, this.refilledAtMs) + ms / BUDGET_SHARE_OF_TIME
       return ms
     })
-  }
-
-  /** Runs a call as version 2 replay tokens expect: it takes effect at once and calls back after a fixed time. */
-  private runLegacy(job: Job): void {
-    const catchUp = (): void => {
-      for (; job.state.done !== true && job.state.value.wait === undefined; job.steps++) advance(job)
-    }
-    const finish = (): void => {
-      catchUp()
-      if (job.state.done === true) job.done(job.error, job.state.value)
-      else perform(job, finish)
-    }
-    catchUp()
-    if (job.steps === 0 && job.state.done !== true) finish()
-    else this.timers.after(THREAD_MS, finish)
   }
 }
 

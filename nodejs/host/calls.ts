@@ -16,17 +16,22 @@ let calls: Call[] | undefined
 /** The maximum number of characters shown for a call. */
 const MAX_TEXT = 100
 
-/** Executes a run twice and describes the first call that differs. Returns undefined if none does. */
-export function firstDifferentCall(run: () => unknown): string | undefined {
+/**
+ * Executes a run twice and describes the first call that differs. Returns undefined if none does.
+ *
+ * @param mask hides the secrets of a call. It comes before the excerpt, which could cut one in two.
+ */
+export function firstDifferentCall(run: () => unknown, mask: (text: string) => string): string | undefined {
   const [first, second] = [callsOf(run), callsOf(run)]
   const index = first.findIndex(({ node, what }, at) => node !== second[at]?.node || what !== second[at].what)
   const call = first[index]
   if (call === undefined) return undefined
   const then = second[index]
   const where = call.place === undefined ? '' : ` at ${call.place}`
+  const [what, thenWhat] = [mask(call.what), mask(then?.what ?? '')]
   const other =
-    then === undefined ? 'nothing' : then.node === call.node ? excerpt(call.what, then.what) : `a call of ${then.node}`
-  return `the first call that differed is that of ${call.node}${where}: ${excerpt(then?.what ?? '', call.what)}, then ${other}`
+    then === undefined ? 'nothing' : then.node === call.node ? excerpt(what, thenWhat) : `a call of ${then.node}`
+  return `the first call that differed is that of ${call.node}${where}: ${excerpt(thenWhat, what)}, then ${other}`
 }
 
 function callsOf(run: () => unknown): readonly Call[] {

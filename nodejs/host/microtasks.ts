@@ -1,6 +1,6 @@
 import process from 'node:process'
 import timers from 'node:timers'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { withoutDom } from './dom-environment.ts'
 
 // Fake timers replace both the global function and the module's.

@@ -2,8 +2,8 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join, posix, relative, sep } from 'node:path'
 import type { Ignore } from 'ignore'
-import { decodeText } from '../modules/decode-text.ts'
 import { HOME, isInside, type Place } from '../helpers/place.ts'
+import { decodeSource } from '../modules/decode-source.ts'
 
 type Kind = 'file' | 'folder'
 
@@ -37,7 +37,7 @@ export class ProjectFiles {
   }
 
   /** `file` is the main module. Packages and the `requested` paths are always visible. */
-  static of(file: string, place: Place, showsProject: boolean, requested: readonly string[] = []): ProjectFiles {
+  static of(file: string, place: Place, showsProject: boolean, requested: readonly string[]): ProjectFiles {
     const key = JSON.stringify([file, place.root, showsProject, requested])
     if (!instances.has(key)) instances.set(key, new ProjectFiles(file, place, showsProject, requested))
     return instances.get(key)!
@@ -118,7 +118,7 @@ function rulesIn(folder: string): Ignore | undefined {
     const path = join(folder, '.gitignore')
     const create = createRequire(import.meta.url)('ignore') as (options: object) => Ignore
     const options = { ignorecase: false, allowRelativePaths: true }
-    ignoreRules.set(folder, existsSync(path) ? create(options).add(decodeText(readFileSync(path))) : undefined)
+    ignoreRules.set(folder, existsSync(path) ? create(options).add(decodeSource(readFileSync(path), path)) : undefined)
   }
   return ignoreRules.get(folder)
 }

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { compileFunction } from 'node:vm'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { withFuel } from './go-fuel.ts'
 
 export const GO_BUILD_COMMAND = 'GOOS=js GOARCH=wasm go build -o node.wasm'

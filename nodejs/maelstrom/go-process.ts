@@ -1,7 +1,7 @@
 import type fs from 'node:fs'
 import { posix } from 'node:path'
 import { StringDecoder } from 'node:string_decoder'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Program } from '../host/program.ts'
 import type { GoBuild, GoGlobals, GoInstance, GoRuntime } from './go-build.ts'
 

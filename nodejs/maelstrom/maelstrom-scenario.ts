@@ -1,5 +1,5 @@
 import type { FaultMenu, Scenario, Settings } from '../../explore/scenario/scenario.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { type MaelstromParameters, maelstromWith, type WorkloadName } from '../../scenarios/maelstrom/maelstrom.ts'
 import { workloads } from '../../scenarios/maelstrom/workloads/index.ts'
 import { aText, type Check, fits, mustPass, record } from '../../sim/validation/checked.ts'

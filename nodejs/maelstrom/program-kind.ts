@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import { extname } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { GO_BUILD_COMMAND, type GoBuild, loadGoBuild } from './go-build.ts'
 
 export interface ProgramKind {

@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { cachedDataVersionTag } from 'node:v8'
 import { Script, type ScriptOptions } from 'node:vm'
-import { crc32 } from 'node:zlib'
 import { folderOf, hash } from './compile-cache.ts'
+import { crc32 } from '../../sim/encoding/checksum.ts'
 
 /** Shorter scripts are not cached, because compiling them is faster than reading a cache entry. */
 const MIN_LENGTH = 600

@@ -5,7 +5,6 @@ import { compileFunction, Script } from 'node:vm'
 import { cached } from './compile-cache.ts'
 import { CompileError, fromEngine } from './compile-error.ts'
 import { countSteps } from './count-steps.ts'
-import { decodeText } from './decode-text.ts'
 import { awaitImport, LINKER, transformEsm } from './esm-transform.ts'
 import { withMimeTables } from './mime-tables.ts'
 import { withRememberedHashes } from './password-hashes.ts'
@@ -21,6 +20,7 @@ import { cachedScript } from './code-cache.ts'
 import { Recent } from './recent.ts'
 import { coverageOptOut } from './coverage.ts'
 import { asOwnWork } from '../helpers/own-work.ts'
+import { decodeSource } from './decode-source.ts'
 
 /** A module's code, ready to run in any realm. */
 export interface Compiled {
@@ -102,7 +102,7 @@ function translationOf(file: string, place: Place): Translation {
 }
 
 function translateFile(file: string, place: Place, mustBeEsm: boolean, given?: string): Translation {
-  const text = (given ?? decodeText(readFileSync(file))).replace(/^#!.*/, '')
+  const text = (given ?? decodeSource(readFileSync(file), file)).replace(/^#!.*/, '')
   const source = withPrismaEngine(place.seen(file), withRememberedHashes(file, withMimeTables(file, text)))
   const isEsm = mustBeEsm || isEsModule(file, source)
   const options = tsconfigOf(file)?.options ?? {}

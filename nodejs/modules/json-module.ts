@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { Script } from 'node:vm'
 import { Recent } from './recent.ts'
+import { decodeSource } from './decode-source.ts'
 
 const scripts = new Map<string, Script>()
 const written = new Recent<Script>()
@@ -8,7 +9,7 @@ const written = new Recent<Script>()
 /** Compiles a JSON file to a function that returns a new copy of its value, in the realm that evaluates the script. */
 export function compileJson(path: string, seenPath: string, source?: string): Script {
   if (source !== undefined) return written.get(source, () => build(source, seenPath))
-  if (!scripts.has(path)) scripts.set(path, build(readFileSync(path, 'utf8').replace(/^\uFEFF/, ''), seenPath))
+  if (!scripts.has(path)) scripts.set(path, build(decodeSource(readFileSync(path), path), seenPath))
   return scripts.get(path)!
 }
 

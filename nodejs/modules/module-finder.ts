@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto'
 import { unescape } from 'node:querystring'
 import { isBuiltin } from 'node:module'
 import { posix, sep } from 'node:path'
-import { decodeText } from './decode-text.ts'
 import { posixPathOf } from './file-urls.ts'
 import { HOME, type Place } from '../helpers/place.ts'
 import { candidatesFor, isInPackage } from './resolve-file.ts'
 import { resolveModule, tryResolveModule } from './resolve.ts'
 import { builtinOfSubpathImport } from './subpath-imports.ts'
 import { dependsOnPlatform, resolveForBrowser } from './resolve-for-browser.ts'
+import { decodeSource } from './decode-source.ts'
 
 /** Where a program's modules differ from the host's files. */
 export interface ModuleSources {
@@ -66,7 +66,7 @@ export class ModuleFinder {
   /** Undefined if the host's file applies. */
   sourceOf(path: string): string | undefined {
     const bytes = this.sources.written(this.sources.place.seen(path))
-    return bytes ? decodeText(Buffer.from(bytes)) : this.inline.get(path)
+    return bytes ? decodeSource(bytes, path) : this.inline.get(path)
   }
 
   /** Adds a module that has no file. */
@@ -134,7 +134,7 @@ export class ModuleFinder {
     const folder = PATH.test(specifier) ? posix.dirname(from) : `${HOME}/node_modules`
     const path = posix.resolve(folder, specifier.startsWith('file:') ? posixPathOf(specifier) : specifier)
     const manifest = this.sources.written(`${path}/package.json`)
-    const { main } = (manifest ? JSON.parse(decodeText(Buffer.from(manifest))) : {}) as { main?: string }
+    const { main } = (manifest ? JSON.parse(decodeSource(manifest, `${path}/package.json`)) : {}) as { main?: string }
     if (main !== undefined) yield* candidatesFor(posix.resolve(path, main), '/')
     yield* candidatesFor(path, '/')
   }

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { dirname, join, relative, resolve } from 'node:path'
-import { decodeText } from './decode-text.ts'
 import { isInside, Place } from '../helpers/place.ts'
 import { resolveFile } from './resolve-file.ts'
 import { tsconfigOf } from './tsconfig.ts'
+import { decodeSource } from './decode-source.ts'
 
 /** By importing folder, specifier and kind of import. Every restart asks again. */
 const builtins = new Map<string, string | undefined>()
@@ -43,7 +43,9 @@ export function resolveSubpathImport(from: string, specifier: string, isImport: 
 
 function mappedTargets(manifest: string, specifier: string, conditions: readonly string[]): readonly string[] {
   if (!existsSync(manifest)) return []
-  const { imports = {} } = JSON.parse(decodeText(readFileSync(manifest))) as { imports?: Record<string, unknown> }
+  const { imports = {} } = JSON.parse(decodeSource(readFileSync(manifest), manifest)) as {
+    imports?: Record<string, unknown>
+  }
   const patterns = Object.keys(imports).sort((a, b) => b.indexOf('*') - a.indexOf('*') || b.length - a.length)
   const key = specifier in imports ? specifier : patterns.find((one) => matchOf(one, specifier) !== undefined)
   if (key === undefined) return []

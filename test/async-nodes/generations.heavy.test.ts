@@ -81,7 +81,10 @@ describe('a pass', () => {
   test('names the steps of a recovery that met no fault', async () => {
     const faults = [{ kind: 'kill', node: 'registry', atMs: 1000, restartAfterMs: 30 }]
     const { steps, verdict } = await runWith(createRegistry(), { faults, calmAtMs: 15_000 })
-    const text = describePass({ scenario: 'registry', runs: 1, verdict, steps }, PLAIN)
+    const text = describePass(
+      { scenario: 'registry', runs: 1, passes: [{ strategy: 'default', runs: 1 }], verdict, steps },
+      PLAIN,
+    )
     expect(text).toContain('0 of 2 kinds of recovery step met a fault')
     expect(text).toMatch(/recovery +no fault at instance to registry: POST \/register/)
   })

@@ -38,7 +38,7 @@ describe.each([false, true])('with node.import: %s', (isImported) => {
   test('a busy wait fails with its line, and is not shrunk', async () => {
     const [failure] = (await trap((_node, { spin }) => spin(), { isImported })).failures
     expect(failure.violation.summary).toMatch(/a loop goes on for ever.*library\.mjs:16:/)
-    expect(failure.shrunk.replays).toBe(0)
+    expect(failure.shrunk).toBeUndefined()
   })
 })
 

@@ -149,7 +149,7 @@ test('after an error that needs no fault is accepted, the sweep passes, and stil
   expect(known[0]).toMatch(/^\w{8} \(seed \w+\) no machine throws: TypeError/)
   const passing = await simulate(notes({ isLossy: false, known }), { runs: 100, seed: 500 }, 'code')
   expect(passing.reason).toBeUndefined()
-  expect(passing).toMatchObject({ verdict: 'ok', secondPass: { runs: 100 }, thirdPass: { runs: 25 } })
+  expect(passing).toMatchObject({ verdict: 'ok', passes: [{ runs: 100 }, { runs: 100 }, { runs: 25 }] })
   expect(passing.steps.map(({ name }) => name).join()).toContain('POST /')
   const failing = await simulate(notes({ isLossy: true, known }), { runs: 100 }, 'code')
   expect(failing.failures.map(({ violation }) => violation.property)).toEqual(['stored'])

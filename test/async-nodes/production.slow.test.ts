@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { readToken } from '../../explore/run/token.ts'
+import { readToken } from '../../runner/tokens/token.ts'
 import * as petrel from '../../index.ts'
 import { sized } from '../support/extended.ts'
 import { define, sleep, sweep } from './support.ts'

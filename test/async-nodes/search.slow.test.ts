@@ -50,7 +50,7 @@ test('a repeated order shrinks to one action and one lost response within 20 rep
 
 test('the correct system passes all three passes', async () => {
   const summary = await sweep(todoScenario(petrel), sized(100, 1000))
-  expect(summary).toMatchObject({ verdict: 'ok', secondPass: { unknown: 0 }, thirdPass: { unknown: 0 } })
+  expect(summary).toMatchObject({ verdict: 'ok', passes: [{ unknown: 0 }, { unknown: 0 }, { unknown: 0 }] })
 })
 
 test('the first screen has the action, the values, the fault, and the messages with their lines', async () => {

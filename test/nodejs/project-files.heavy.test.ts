@@ -66,9 +66,9 @@ test.each([
   expect(findings[0]!.summary).toContain(option)
 })
 
-test.each(['utf8', 'utf16le'] as const)('envFile in %s is loaded before preloaded modules', async (encoding) => {
+test('envFile is loaded before preloaded modules', async () => {
   const folder = withProgram(`console.log(process.env.A, process.env.B, fs.existsSync('.env'))`)
-  writeFileSync(join(folder, 'more.env'), '\uFEFFB="später" # comment\r\nC=3\r\n', encoding)
+  writeFileSync(join(folder, 'more.env'), '\uFEFFB="später" # comment\r\nC=3\r\n')
   writeFileSync(join(folder, 'first.js'), 'console.log(process.env.C)')
   const options = { envFile: ['.env', 'more.env'], env: { A: 'option' }, preload: ['./first.js'] }
   expect(output(await runIn(folder, ['n1'], { options }))).toEqual(['3', 'option später true'])

@@ -3,7 +3,8 @@ import { describe, expect, test } from 'vitest'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { fingerprintOf } from '../../explore/run/fingerprint.ts'
 import { executeRun } from '../../explore/run/run.ts'
-import { readToken, thinCheckpoints, writeToken } from '../../explore/run/token.ts'
+import { readToken, writeToken } from '../../runner/tokens/token.ts'
+import { thinCheckpoints } from '../../explore/run/token-content.ts'
 import { defineScenario } from '../../explore/scenario/define-scenario.ts'
 import type { FaultMenu, Scenario } from '../../explore/scenario/scenario.ts'
 import { shrinkFailure } from '../../explore/shrinking/shrink.ts'
@@ -70,12 +71,9 @@ describe('without faults', () => {
     expect(await valuesOf(round, { options: { env: { UV_THREADPOOL_SIZE: '1' } } })).toEqual(['0'])
   })
 
-  test.each(['fixed', 'legacy'] as const)(
-    '%s scheduling completes concurrent writes in call order',
-    async (scheduling) => {
-      expect(await valuesOf(twoWrites, { scheduling })).toEqual(['2'])
-    },
-  )
+  test('fixed scheduling completes concurrent writes in call order', async () => {
+    expect(await valuesOf(twoWrites, { scheduling: 'fixed' })).toEqual(['2'])
+  })
 
   test('a write that is not awaited is lost at exit', async () => {
     const source = `process.on('exit', () => console.log(fs.statSync('a', { throwIfNoEntry: false })?.size ?? 0))
@@ -116,7 +114,6 @@ describe('without faults', () => {
       }
       const token = writeToken(scenario, content)
       expect(executeRun(scenario, readToken(scenario, token).plan).traceHash).toBe(traceHash)
-      expect(readToken(scenario, token.replace(/^v3/, 'v2')).plan.scheduling).toBe('legacy')
     })
   })
 

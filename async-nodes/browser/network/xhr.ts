@@ -7,7 +7,7 @@ import { readBody, whenRead } from './bodies.ts'
 import { withBody } from './fetch.ts'
 import { type Cancel, type FinalHead, isForbiddenHeader, listValues, REQUEST_DEFAULTS } from './messages.ts'
 import type { TabNetwork } from './network.ts'
-import { charsetOf, decodeBytes } from './text-decoding.ts'
+import { decodeDocument } from '../../../sim/encoding/text.ts'
 
 const States = { UNSENT: 0, OPENED: 1, HEADERS_RECEIVED: 2, LOADING: 3, DONE: 4 } as const
 const PROGRESS_EVENTS = ['loadstart', 'progress', 'abort', 'error', 'load', 'timeout', 'loadend']
@@ -121,7 +121,7 @@ class BaseRequest extends XMLHttpRequestEventTarget {
     if (!this.#isText)
       throw this.#invalidState("The value is only accessible if the object's 'responseType' is '' or 'text'.")
     const types = [this.#mimeType, this.getResponseHeader('content-type')]
-    return decodeBytes(Buffer.concat(this.#parts), types.map(charsetOf))
+    return decodeDocument(Buffer.concat(this.#parts), ...types.map(charsetOf))
   }
 
   get responseXML(): null {
@@ -322,4 +322,8 @@ function progress(target: EventTarget, type: string, loaded: number, total: numb
 function correctCharset(headers: Headers): void {
   const type = headers.get('content-type')
   if (type !== null) headers.set('content-type', type.replace(/(?<=;\s*charset="?)[\w-]+/i, 'UTF-8'))
+}
+
+function charsetOf(contentType: string | null | undefined): string | undefined {
+  return /;\s*charset="?([\w-]+)/i.exec(contentType ?? '')?.[1]
 }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { addDefaultAction, targetsOwnTab } from './default-actions.ts'
 import type { Navigation } from './documents.ts'
 import { type DomObject, put } from './dom.ts'

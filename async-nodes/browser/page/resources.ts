@@ -2,6 +2,7 @@
 import { MIMEType } from 'node:util'
 import { type Cancel, type FinalHead, listValues, REQUEST_DEFAULTS, type TabRequest } from '../network/messages.ts'
 import type { TabNetwork } from '../network/network.ts'
+import { decodeDocument } from '../../../sim/encoding/text.ts'
 
 export interface Resource {
   readonly head: FinalHead
@@ -74,11 +75,5 @@ export function typeOf({ head }: Resource): MIMEType | undefined {
 }
 
 export function textOf(resource: Resource): string {
-  const charset = typeOf(resource)?.params.get('charset') ?? 'utf-8'
-  try {
-    return new TextDecoder(charset).decode(resource.body)
-  } catch {
-    // Browsers ignore a charset that they do not know.
-    return new TextDecoder().decode(resource.body)
-  }
+  return decodeDocument(resource.body, typeOf(resource)?.params.get('charset') ?? undefined)
 }

@@ -8,7 +8,6 @@ import { asOwnWork } from '../../../nodejs/helpers/own-work.ts'
 import { isInside } from '../../../nodejs/helpers/place.ts'
 import type { ProgramSpec } from '../../../nodejs/host/program-spec.ts'
 import { countSteps } from '../../../nodejs/modules/count-steps.ts'
-import { decodeText } from '../../../nodejs/modules/decode-text.ts'
 import { linkedSourceMap, registerSourceMap } from '../../../nodejs/modules/source-maps.ts'
 import type { StoredResponse } from '../network/cache.ts'
 import { buildPage, findPeer } from './build.ts'
@@ -16,6 +15,7 @@ import type { BuildOptions, Bundle } from './bundle.ts'
 import type { DomObject, Jsdom } from './dom.ts'
 import { countDomSteps } from './dom-steps.ts'
 import { loadLocationPrototype } from './navigation.ts'
+import { decodeDocument } from '../../../sim/encoding/text.ts'
 
 /** A script of the HTML file that is not a module. */
 export interface ClassicScript {
@@ -38,7 +38,7 @@ const CONTENT_TYPES: Readonly<Record<string, string>> = {
 
 /** Whether Vite must build this entry. The output of another bundler has only classic scripts. */
 export function needsBuild(entry: string): boolean {
-  return extname(entry).toLowerCase() !== '.html' || MODULE_SCRIPT.test(decodeText(readFileSync(entry)))
+  return extname(entry).toLowerCase() !== '.html' || MODULE_SCRIPT.test(decodeDocument(readFileSync(entry)))
 }
 
 export class Site {
@@ -76,7 +76,7 @@ export class Site {
     this.modules = bundle && compileBundle(`${entry}.js`, bundle)
 
     const dom = new this.jsdom.JSDOM(
-      bundle === undefined ? decodeText(readFileSync(entry)) : (bundle.html ?? EMPTY_PAGE),
+      bundle === undefined ? decodeDocument(readFileSync(entry)) : (bundle.html ?? EMPTY_PAGE),
     )
     const { document } = dom.window
     const elements = [...(document.querySelectorAll('script') as DomObject[])]
@@ -117,7 +117,7 @@ export class Site {
   private compileFile(pathname: string): Script | undefined {
     const file = this.scriptPathOf(pathname)
     if (file === undefined) return undefined
-    const text = decodeText(readFileSync(file))
+    const text = decodeDocument(readFileSync(file))
     const map = linkedSourceMap(file, text)
     const mapComment = map === undefined ? '' : registerSourceMap(file, map)
     return new Script(countSteps(text) + mapComment, { filename: pathToFileURL(file).href })

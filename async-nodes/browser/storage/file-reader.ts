@@ -1,7 +1,7 @@
 import { nodeGlobals } from '../../../nodejs/host/dom-environment.ts'
 import { adopt } from '../../../nodejs/host/realm/adopt.ts'
 import { defineHandlers, ProgressEvent } from '../events.ts'
-import { decodeBytes } from '../network/text-decoding.ts'
+import { decodeDocument } from '../../../sim/encoding/text.ts'
 
 const States = { EMPTY: 0, LOADING: 1, DONE: 2 } as const
 const EVENTS = ['loadstart', 'progress', 'load', 'abort', 'error', 'loadend']
@@ -30,7 +30,7 @@ export class FileReader extends nodeGlobals.EventTarget {
 
   readAsText(blob: Blob, encoding?: string): void {
     // Unlike the standard, Chromium ignores a charset in the blob's type.
-    this.#start(blob, (bytes) => decodeBytes(bytes, [encoding]))
+    this.#start(blob, (bytes) => decodeDocument(bytes, encoding))
   }
 
   readAsDataURL(blob: Blob): void {

@@ -73,8 +73,7 @@ export function subtleOf(later: Later, random: RandomBytes, newPrivateKey: NewPr
     const method = methods[name] ?? refused(`crypto.subtle.${name}`, 'Petrel does not simulate it yet.')
     subtle[name] = async (...items: never[]): Promise<unknown> => {
       const result = method(...items)
-      const { isLegacy, spec } = later.program
-      const settlesAtOnce = isLegacy || (spec.isTab === true && !isSlowInChromium(name, items[0]))
+      const settlesAtOnce = later.program.spec.isTab === true && !isSlowInChromium(name, items[0])
       if (!settlesAtOnce) await new Promise<void>((resolve) => later.complete(`crypto.subtle.${name}`, resolve))
       return adopt(result)
     }

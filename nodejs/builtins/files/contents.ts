@@ -46,7 +46,7 @@ export function onContents(files: FileSystem, descriptors: Descriptors, calls: R
   const writing = (usualFlag: string) => (target: Target, data: Data, given?: unknown, chunkBytes?: unknown) => {
     const options = optionsOf(given)
     const bytes = dataOf(data, options.encoding)
-    const maxBytes = chunkBytes === CHUNK_BYTES && !files.isLegacy ? CHUNK_BYTES : Infinity
+    const maxBytes = chunkBytes === CHUNK_BYTES ? CHUNK_BYTES : Infinity
     return using(target, usualFlag, options, function* (descriptor) {
       let written = 0
       do {

@@ -81,12 +81,12 @@ export class Descriptors {
 
   /** Returns true if the file was opened for synchronous I/O, so that the write is not complete before a sync. */
   write(open: OpenFile, bytes: Uint8Array, position: number | null): boolean {
-    const { disk, program, isLegacy } = this.files
+    const { disk, program } = this.files
     const { file, path, flags } = open
     if ((flags & (O_RDWR | O_WRONLY)) === 0) throw new Failure('EBADF')
     const { stdout, stderr } = program.process as unknown as NodeJS.Process
     if (path === '/dev/stdout' || path === '/dev/stderr') (path === '/dev/stdout' ? stdout : stderr).write(bytes)
-    if (file === undefined || (bytes.length === 0 && !isLegacy)) return false
+    if (file === undefined || bytes.length === 0) return false
     const appends = (flags & O_APPEND) !== 0
     const at = appends ? file.length : (position ?? open.at)
     if (at + bytes.length > MAX_FILE_BYTES) throw new Failure('EFBIG')
@@ -94,7 +94,7 @@ export class Descriptors {
     else disk.write(path, at, bytes, file)
     this.files.touch(file)
     if (position === null) open.at = at + bytes.length
-    return (flags & (O_SYNC | O_DSYNC)) !== 0 && !isLegacy
+    return (flags & (O_SYNC | O_DSYNC)) !== 0
   }
 
   truncate({ file, path, flags }: OpenFile, length: number): void {
@@ -108,18 +108,17 @@ export class Descriptors {
 
   /** The step that makes a file durable. Its value is an error code, or undefined on success. */
   syncStep(descriptor: number): Step {
-    const { program, disk, isLegacy } = this.files
+    const { program, disk } = this.files
     const targetOf = ({ kind, path, file }: OpenFile): [string, object | undefined] => {
       if (kind !== 'folder') return [path, file]
       const folder = path.replace(/\/?$/, '/')
-      return isLegacy ? ['', undefined] : [file === undefined ? folder : disk.pathOf(file, folder), file]
+      return [file === undefined ? folder : disk.pathOf(file, folder), file]
     }
     return {
       syscall: 'fsync',
       block: () => {
         const open = this.find(descriptor)
         if (open === undefined) return 'EBADF'
-        if (isLegacy) return disk.sync()
         return open.kind === 'device' || program.ctx.kernel.syncFileBlocking(...targetOf(open)) ? undefined : 'EIO'
       },
       wait: (resume) => {

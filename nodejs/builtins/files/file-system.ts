@@ -4,7 +4,7 @@ import type { SimulatedDisk } from '../../../sim/node/disk.ts'
 import type { File } from '../../../sim/node/file.ts'
 import { finish, mixText } from '../../../sim/random/mix.ts'
 import type { Program } from '../../host/program.ts'
-import { ProjectFiles } from '../../host/project-files.ts'
+import type { ProjectFiles } from '../../host/project-files.ts'
 import { HOME } from '../../helpers/place.ts'
 import { Failure } from './failure.ts'
 
@@ -42,7 +42,6 @@ export function inodeOf(path: string): number {
  */
 export class FileSystem {
   readonly program: Program
-  readonly isLegacy: boolean
   private readonly project: ProjectFiles
   private readonly rootOnHost: string
   private readonly deprecations = new Set<string>()
@@ -50,8 +49,7 @@ export class FileSystem {
   constructor(program: Program) {
     this.program = program
     this.rootOnHost = program.place.root.replaceAll('\\', '/')
-    this.project = program.isLegacy ? ProjectFiles.of(program.spec.file, program.place, false) : program.spec.project
-    this.isLegacy = program.ctx.kernel.choices.isLegacy
+    this.project = program.spec.project
   }
 
   get disk(): SimulatedDisk {
@@ -172,7 +170,6 @@ export class FileSystem {
     if (FOLDERS.has(path) || this.isOnDisk(path) || this.isOnDisk(`${path}/`)) return
     const kind = this.initialKind(path)
     if (kind === undefined) return
-    if (this.isLegacy) throw new Failure('EROFS')
     const file = kind === 'file' ? this.disk.seed(path, this.given(path)) : this.disk.seed(`${path}/`, NOTHING)
     file.attributes = { inode: inodeOf(path), madeMs: 0 }
   }
@@ -198,8 +195,7 @@ export class FileSystem {
   make(path: string, mode: number, suffix = ''): FileAttributes {
     const { disk, program } = this
     this.prepareChange(path)
-    if (this.isLegacy) disk.append(path + suffix, NOTHING)
-    else disk.link(path + suffix)
+    disk.link(path + suffix)
     const file = disk.fileAt(path + suffix)!
     const { wallClock } = program.ctx
     this.stamp(file, { mode: mode & ~program.umask, madeMs: wallClock, accessedMs: wallClock, modifiedMs: wallClock })
@@ -247,8 +243,7 @@ export class FileSystem {
       if (to.startsWith(`${from}/`)) throw new Failure('EINVAL')
       if (replaced !== undefined && replaced !== 'folder') throw new Failure('ENOTDIR')
       if (replaced === 'folder' && this.namesIn(to).length > 0) throw new Failure('ENOTEMPTY')
-      if (this.isLegacy) for (const name of disk.list(`${from}/`)) disk.rename(name, to + name.slice(from.length))
-      else if (this.isOnDisk(`${from}/`)) disk.rename(`${from}/`, `${to}/`)
+      if (this.isOnDisk(`${from}/`)) disk.rename(`${from}/`, `${to}/`)
       else throw new Failure('EBUSY')
     }
     this.renamed(from, moved)

@@ -124,7 +124,7 @@ export function cpOf(files: FileSystem, calls: Calls) {
     yield* calls.mkdir(posix.dirname(to), { recursive: true })
     if (source.isSymbolicLink()) yield* copyLink(from, to, before?.isSymbolicLink() === true, options)
     else if (before === undefined || options.force !== false) {
-      if (before !== undefined && !files.isLegacy) yield* calls.unlink(to)
+      if (before !== undefined) yield* calls.unlink(to)
       yield* calls.copyFile(from, to, options.mode)
       if (options.preserveTimestamps === true) yield* calls.utimes(to, source.atime, source.mtime)
     } else if (options.errorOnExist === true)

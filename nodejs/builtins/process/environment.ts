@@ -1,4 +1,4 @@
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Region } from '../../host/current.ts'
 import { codedError } from '../../host/errors.ts'
 import { isSupportedLocale } from '../../host/realm/locale.ts'

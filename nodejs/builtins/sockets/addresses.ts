@@ -53,7 +53,7 @@ export class Addresses {
   httpsPortOf(host: string): number {
     const node = this.find(host)
     const listens = (port: number): boolean => node !== undefined && this.program.ctx.kernel.isListening(node, port)
-    return this.program.isLegacy || (listens(80) && !listens(443)) ? 80 : 443
+    return listens(80) && !listens(443) ? 80 : 443
   }
 
   isLocal(address: string): boolean {

@@ -65,9 +65,7 @@ export function resolveAndConnect(connecting: Connecting): void {
   }
   const host = options.host || 'localhost'
   if (isIP(host) !== 0) {
-    const begin = (): void => attempt(connecting, [{ address: host, family: isIP(host) }], [])
-    if (network.program.isLegacy) begin()
-    else process.nextTick(begin)
+    process.nextTick(() => attempt(connecting, [{ address: host, family: isIP(host) }], []))
     return
   }
   const family = typeof options.family === 'string' ? Number(options.family.at(-1)) : options.family

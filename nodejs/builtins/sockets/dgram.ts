@@ -58,10 +58,8 @@ class UdpHandle extends Handle {
 
   lookup(host: string | undefined, done: Parameters<Lookup>[2]): void {
     const { type, lookup = this.network.lookup } = this.#options
-    const resolve = (): void => (type === 'udp6' ? lookup(host || '::1', 6, done) : lookup(host || LOOPBACK, 4, done))
-    // For old replay tokens the lookup is synchronous, so defer it until the program can listen for `listening`.
-    if (this.network.program.isLegacy) process.nextTick(resolve)
-    else resolve()
+    if (type === 'udp6') lookup(host || '::1', 6, done)
+    else lookup(host || LOOPBACK, 4, done)
   }
 
   bind(address: string, given: unknown): number {

@@ -22,7 +22,7 @@ function* query(addresses: Addresses, { program }: Later, hostname: string, sysc
   const isLookup = syscall === 'getaddrinfo'
   if (isIP(hostname) !== 0) return hostname
   yield {}
-  if (hostname === 'localhost' || hostname === self || kernel.choices.isLegacy) return addresses.lookUp(hostname)
+  if (hostname === 'localhost' || hostname === self) return addresses.lookUp(hostname)
   let state = kernel.nameServer()
   for (let retries = 0; state === 'unreachable' && retries < MAX_RETRIES; retries++) {
     // Wait without occupying a pool thread, because libuv does not let hanging lookups starve file system calls.

@@ -48,8 +48,7 @@ export class Handle {
   close(done?: () => void): void {
     this.isClosed = true
     this.#count()
-    const { program, timers } = this.#network
-    if (done !== undefined || !program.isLegacy) timers.afterClosing(() => this.callBack(() => done?.()))
+    this.#network.timers.afterClosing(() => this.callBack(() => done?.()))
   }
 
   callBack(callback: () => void): void {

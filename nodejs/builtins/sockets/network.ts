@@ -1,4 +1,3 @@
-import { isIP } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { Program } from '../../host/program.ts'
 import type { ProgramTimers } from '../../host/timers.ts'
@@ -38,24 +37,12 @@ export interface Network {
   readonly lookup: Lookup
 }
 
-const LEGACY_LOOKUP_MS = 0.05
-
 export function networkOf(
   program: Program,
   timers: ProgramTimers,
   addresses: Addresses,
   dns: () => { lookup: Lookup },
 ): Network {
-  const legacyLookup: Lookup = (host, _options, done) => {
-    let address: string
-    try {
-      address = addresses.lookUp(host)
-    } catch (error) {
-      timers.after(LEGACY_LOOKUP_MS, done, [error])
-      return
-    }
-    done(null, address, isIP(address))
-  }
   return {
     program,
     timers,
@@ -66,7 +53,7 @@ export function networkOf(
     handles: new Map(),
     defaults: { autoSelectFamily: true, attemptTimeoutMs: 250 },
     // Looked up on each call, because packages replace `dns.lookup`.
-    lookup: program.isLegacy ? legacyLookup : (...items) => dns().lookup(...items),
+    lookup: (...items) => dns().lookup(...items),
   }
 }
 

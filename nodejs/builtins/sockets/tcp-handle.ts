@@ -103,8 +103,7 @@ export class TcpHandle extends Handle {
     const code = this.isClosed ? 'EBADF' : this.#error
     if (code !== undefined) return done(socketError(code, 'write'))
     this.bytesWritten += bytes.length
-    const isEmpty = bytes.length === 0 && !this.network.program.isLegacy
-    if (isEmpty || this.#kernel.write(this.#number, new Uint8Array(bytes))) return done()
+    if (bytes.length === 0 || this.#kernel.write(this.#number, new Uint8Array(bytes))) return done()
     this.#written = AsyncResource.bind(done)
     return this.#update()
   }

@@ -62,7 +62,7 @@ test('a known failure passes', () => {
 test('a token replays the steps and the fault, and passes once the page is fixed', () => {
   const { stdout } = petrel(folder, ['run', 'lossy', '--bail', '--jobs', '1'])
   expect(stdout).toContain('tab fills the form and presses button "Add"')
-  const [token] = /v7\.lossy\.\S+/.exec(stdout)
+  const [token] = /v8\.lossy\.\S+/.exec(stdout)
   const report = expect.stringContaining('a failed write keeps the typed text')
   expect(petrel(folder, ['replay', token])).toMatchObject({ status: 1, stdout: report })
   expect(petrel(folder, ['corpus', 'add', token]).status).toBe(0)

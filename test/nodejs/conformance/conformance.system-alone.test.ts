@@ -5,7 +5,8 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { isDeepStrictEqual } from 'node:util'
 import { expect, test } from 'vitest'
-import { nodeProgram, outsidePromises, World } from '../../../index.ts'
+import { nodeProgram, outsidePromises } from '../../../index.ts'
+import { World } from '../../../sim/world.ts'
 import { spawn } from '../../support/child-process.ts'
 
 /**

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { defineAsyncScenario, outsidePromises, planRun, role, worldOf } from '../../../../index.ts'
+import { defineAsyncScenario, outsidePromises, planRun, role } from '../../../../index.ts'
+import { worldOf } from '../../../../explore/run/run.ts'
 import { RACES, run } from './races.page.mjs'
 
 const FAULTS = {
