@@ -3,7 +3,7 @@ import type { Millis } from '../../sim/machine/machine.ts'
 import type { Protocol } from '../../sim/machine/protocol.ts'
 import { dhtProtocol } from '../dht/messages/protocol.ts'
 import { defaultDhtOptions, type DhtOptions } from '../dht/state/dht.ts'
-import { membershipRules, type RingNodeInput } from './ring.ts'
+import type { RingNodeInput } from './ring.ts'
 
 /** The parsed parameters file, in milliseconds and bytes. It must be the same on all nodes of a ring. */
 export interface DhtParameters {
@@ -20,8 +20,8 @@ export interface DhtParameters {
   readonly MAX_BYTES: number
   /** The minimum time to keep a tombstone. */
   readonly COLLECT_AFTER: Millis
-  /** Absent only in older recordings, which must replay without it. */
-  readonly MAX_COLLECTED_KEYS?: number
+  /** How many collected tombstones a node remembers, to reject late writes. */
+  readonly MAX_COLLECTED_KEYS: number
 }
 
 export const DHT_PARAMETERS: DhtParameters = {
@@ -49,7 +49,6 @@ export function dhtKvOptions(input: RingNodeInput<DhtParameters>): DhtOptions {
     seeds,
     tokens,
     insistsOn,
-    ...membershipRules(input.revision),
     replicas: parameters.REPLICAS,
     writeQuorum: parameters.WRITE_QUORUM,
     readQuorum: parameters.READ_QUORUM,
@@ -60,8 +59,6 @@ export function dhtKvOptions(input: RingNodeInput<DhtParameters>): DhtOptions {
     maxBytes: parameters.MAX_BYTES,
     maxItemBytes: SIBLINGS_FACTOR * parameters.MAX_BYTES,
     collectAfterMs: parameters.COLLECT_AFTER,
-    maxCollectedKeys: parameters.MAX_COLLECTED_KEYS ?? 0,
-    // Only recordings of earlier releases lack that parameter, and they must replay with the rules of their time.
-    confirmsReads: parameters.MAX_COLLECTED_KEYS !== undefined,
+    maxCollectedKeys: parameters.MAX_COLLECTED_KEYS,
   }
 }

@@ -5,7 +5,7 @@ import { CONTROL_DEFAULTS } from '../distrisearch/control/control-node.ts'
 import { GATEWAY_DEFAULTS, type GatewayConfiguration } from '../distrisearch/gateway/gateway.ts'
 import { distriSearchProtocol } from '../distrisearch/messages/protocol.ts'
 import { SEARCH_DEFAULTS, type SearchNodeConfiguration } from '../distrisearch/node.ts'
-import { membershipRules, type RingNodeInput } from './ring.ts'
+import type { RingNodeInput } from './ring.ts'
 
 /** The parsed parameters file, in milliseconds. It must be the same on all nodes of a ring. */
 export interface SearchParameters {
@@ -62,14 +62,13 @@ export interface SearchNodeInput extends RingNodeInput<SearchParameters> {
 }
 
 export function searchNodeOptions(input: SearchNodeInput): SearchNodeConfiguration {
-  const { self, seeds, tokens, parameters, insistsOn = 'all', voters = [self], computer, role, revision } = input
+  const { self, seeds, tokens, parameters, insistsOn = 'all', voters = [self], computer, role } = input
   return {
     ...SEARCH_DEFAULTS,
     storage: {
       seeds,
       tokens,
       insistsOn,
-      ...membershipRules(revision),
       replicas: parameters.REPLICAS,
       writeQuorum: parameters.WRITE_QUORUM,
       readQuorum: parameters.READ_QUORUM,
@@ -80,25 +79,18 @@ export function searchNodeOptions(input: SearchNodeInput): SearchNodeConfigurati
       repairEveryMs: REPAIR_EVERY_MS,
       choresEveryMs: CHORES_EVERY_MS,
       collectAfterMs: parameters.COLLECT_AFTER,
-      ...(revision === undefined ? { maxCollectedKeys: 0, confirmsReads: false } : {}),
     },
     control: {
       ...CONTROL_DEFAULTS,
       voters,
-      followsMembers: (revision ?? 0) >= 3,
       heartbeatMs: parameters.HEARTBEAT_TIMEOUT,
       electionTimeoutMs: parameters.ELECTION_INTERVAL,
       serverTimeoutMs: parameters.ELECTION_INTERVAL[0],
     },
     replaceAfterMs: parameters.REPLACE_AFTER ?? Infinity,
-    keepsDownTimes: (revision ?? 0) >= 5,
-    toleratesMinority: (revision ?? 0) >= 5,
-    ranksGlobally: (revision ?? 0) >= 4,
     lookAgainMs: SEARCH_RETRY_MS,
-    ...(revision === undefined ? {} : { catchesUp: true, phiThreshold: 8 }),
     computer,
     name: input.name,
-    hidesRingNames: (revision ?? 0) >= 5,
     isWorker: role === 'worker',
   }
 }
@@ -106,12 +98,6 @@ export function searchNodeOptions(input: SearchNodeInput): SearchNodeConfigurati
 export function searchGatewayOptions({
   seeds,
   parameters,
-  revision,
-}: Pick<SearchNodeInput, 'seeds' | 'parameters' | 'revision'>): GatewayConfiguration {
-  return {
-    ...GATEWAY_DEFAULTS,
-    seeds,
-    requestTimeoutMs: 2 * parameters.REQUEST_TIMEOUT,
-    sendsWritesOnce: (revision ?? 0) >= 5,
-  }
+}: Pick<SearchNodeInput, 'seeds' | 'parameters'>): GatewayConfiguration {
+  return { ...GATEWAY_DEFAULTS, seeds, requestTimeoutMs: 2 * parameters.REQUEST_TIMEOUT }
 }

@@ -1,6 +1,6 @@
 /** The definition of `raft-kv`, from which its processes and its scenarios are built. */
 import type { Millis, NodeId } from '../../sim/machine/machine.ts'
-import type { Protocol } from '../../sim/machine/protocol.ts'
+import type { Protocol, Transport } from '../../sim/machine/protocol.ts'
 import { type Dictionary, dictionary } from '../dictionary/dictionary.ts'
 import { dictionaryAnswerSchema, dictionaryCommandSchema } from '../dictionary/schemas.ts'
 import { raftProtocol } from '../raft/messages/protocol.ts'
@@ -32,28 +32,26 @@ export const RAFT_PARAMETERS: RaftParameters = {
   ELECTION_INTERVAL: [400, 800],
 }
 
-export const RAFT_REVISION = 2
-
 export interface RaftKvInput {
   /** The cluster's initial servers. */
   readonly servers: readonly NodeId[]
   /** The servers with a configured address, which are this server's peers. Default: `servers`. */
   readonly known?: readonly NodeId[]
   readonly parameters: RaftParameters
-  /** Absent in recordings up to release 0.8, which must replay with the rules of their time. */
-  readonly revision?: typeof RAFT_REVISION
 }
 
 export type RaftKvOptions = RaftServerConfiguration<Dictionary> & RaftOptions
 
+type Carrier = Exclude<Transport, 'local'>
+
 const schemas = raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema)
 
-/** Servers exchange datagrams. Deployed clients use streams. */
-export function raftKvProtocol(clientTransport: 'datagram' | 'stream' = 'stream'): Protocol {
-  return raftProtocol(clientTransport, schemas, dictionary)
+/** Deployed servers and clients use streams. Scenarios also try datagrams, which Raft has to tolerate losing. */
+export function raftKvProtocol(clientTransport: Carrier = 'stream', serverTransport: Carrier = 'stream'): Protocol {
+  return raftProtocol(clientTransport, schemas, dictionary, serverTransport)
 }
 
-export function raftKvOptions({ servers, known = servers, parameters, revision }: RaftKvInput): RaftKvOptions {
+export function raftKvOptions({ servers, known = servers, parameters }: RaftKvInput): RaftKvOptions {
   return {
     ...defaultRaftOptions,
     servers,
@@ -63,7 +61,6 @@ export function raftKvOptions({ servers, known = servers, parameters, revision }
     electionTimeoutMs: parameters.ELECTION_INTERVAL,
     sessionTtlMs: SESSION_TTL_MS,
     unopenedSessions: true,
-    introducesFromSnapshot: revision !== undefined,
   }
 }
 

@@ -1,6 +1,5 @@
 /** What the deployed rings of `dht-kv` and DistriSearch have in common. */
 import type { NodeId } from '../../sim/machine/machine.ts'
-import type { DhtOptions } from '../dht/state/dht.ts'
 
 const MIB = 1024 * 1024
 
@@ -10,25 +9,12 @@ export const RING_LIMITS = { frameBytes: 96 * MIB, outboxBytes: 384 * MIB, frame
 /** Virtual nodes per node, as in the published design. */
 export const DEFAULT_TOKENS = 2
 
-/** The revision of the protocol features that nodes run with. A recording names the one of its release. */
-export const RING_REVISION = 5
-export type RingRevision = 2 | 3 | 4 | 5
-
 /** What one node of a ring is started with. */
 export interface RingNodeInput<Parameters> {
   readonly seeds: readonly NodeId[]
   readonly tokens: number
   readonly parameters: Parameters
   readonly insistsOn?: 'all' | 'replicas' | 'nothing'
-  readonly revision?: RingRevision
-}
-
-/** Recordings before revision 5 must replay with the rules for membership that they were made with. */
-export function membershipRules(
-  revision: RingRevision | undefined,
-): Pick<DhtOptions, 'introducesRemoved' | 'keepsQuorumOnLeave'> {
-  const isCurrent = (revision ?? 0) >= 5
-  return { introducesRemoved: isCurrent, keepsQuorumOnLeave: isCurrent }
 }
 
 /** A node starts out knowing only its seeds and voters. Its machine introduces the others, by their names. */

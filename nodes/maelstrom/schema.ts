@@ -1,4 +1,5 @@
 import type { Body } from './messages.ts'
+import { isRecord } from '../../sim/machine/records.ts'
 
 export interface FieldType {
   readonly description: string
@@ -22,12 +23,8 @@ export function arrayOf(item: FieldType): FieldType {
 export function objectOf(item: FieldType): FieldType {
   return {
     description: `an object in which each value is ${item.description}`,
-    accepts: (value) => isObject(value) && Object.values(value).every(item.accepts),
+    accepts: (value) => isRecord(value) && Object.values(value).every(item.accepts),
   }
-}
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 /** Says why Maelstrom would reject a response, or returns undefined. */
@@ -42,7 +39,7 @@ export function schemaError(requestType: string, body: Body, fields: ResponseFie
       return `Maelstrom does not allow the field "${name}" in ${body.type}`
   // Integers above 2^53 are represented as objects.
   const { msg_id: id = 0 } = body
-  return Number.isInteger(id) || isObject(id) ? undefined : 'the field "msg_id" must be an integer'
+  return Number.isInteger(id) || isRecord(id) ? undefined : 'the field "msg_id" must be an integer'
 }
 
 /** Like `schemaError`, for `init` and `topology`, which must succeed. Maelstrom allows any fields in `init_ok`. */

@@ -74,7 +74,7 @@ export function encodeRecord(record: AnyPlainData): EncodedRecord {
 
 export function appendEncoded(journal: Journal, disk: Disk, record: EncodedRecord): void {
   // An earlier sync may still be pending, so a crash could keep this record and lose earlier ones.
-  const durableLength = disk.durableLength?.(journal.path) ?? journal.syncedLength
+  const durableLength = disk.durableLength(journal.path)
   const bytes = withHeader(record, journal.length, Math.min(journal.syncedLength, durableLength))
   // The disk copies the bytes, so the shared buffer can be reused.
   disk.append(journal.path, bytes)
@@ -117,7 +117,7 @@ function grown(image: Uint8Array, atLeast: number): Uint8Array {
 }
 
 /**
- * Reads a journal at startup and syncs the recovered records. Returns undefined if the file does not exist. Throws
+ * Reads a journal at startup and makes the recovered records durable. Returns undefined if the file does not exist. Throws
  * {@link JournalDamaged} if synced data is missing, and DecodeError if an intact record cannot be decoded.
  * `isWhole` checks whether an intact record starts at an offset.
  */
@@ -141,7 +141,8 @@ export function recoverJournal(disk: Disk, path: string, isWhole = isWholeRecord
     if (wasSyncedBeyond(bytes, view, end)) throw new JournalDamaged(path, end)
     disk.truncate(path, end)
   }
-  // A killed process can leave unsynced records in the page cache. Sync them before relying on them.
+  // The last records may be only in the page cache. After a failed sync, Linux does not write them unless they change.
+  if (end > durableLength) disk.write(path, durableLength, bytes.subarray(durableLength, end))
   disk.sync()
   return { journal: { path, length: end, syncedLength: end }, records, offsets, durableLength, cutBytes }
 }

@@ -33,7 +33,7 @@ export function joinClocks(one: Clock, other: Clock): Clock {
   return joined
 }
 
-/** Adds an event, which must be its actor's next event or already included. */
+/** Adds an event, and with it all earlier events of its actor. */
 export function withDot(clock: Clock, { actor, count }: Dot): Clock {
   return countOf(clock, actor) >= count ? clock : new Map(clock).set(actor, count)
 }

@@ -33,10 +33,17 @@ export const NOTHING: Siblings<never> = { clock: new Map(), versions: [] }
  *
  * @param context The clock from the client's last read. Versions that it does not cover remain as siblings.
  * @param actor The writer. Its name must be unique, and it must never reuse a counter.
+ * @param spentCount Counters up to this one may have been used for versions that were deleted and then forgotten.
  */
-export function write<Kept>(known: Siblings<Kept>, context: Clock, actor: string, value: Kept | null): Siblings<Kept> {
+export function write<Kept>(
+  known: Siblings<Kept>,
+  context: Clock,
+  actor: string,
+  value: Kept | null,
+  spentCount = 0,
+): Siblings<Kept> {
   const joined = joinClocks(known.clock, context)
-  const dot = { actor, count: countOf(joined, actor) + 1 }
+  const dot = { actor, count: Math.max(countOf(joined, actor), spentCount) + 1 }
   const kept = known.versions.filter(({ dot: old }) => !knows(context, old))
   return { clock: withDot(joined, dot), versions: inOrder([...kept, { dot, value }]) }
 }

@@ -10,6 +10,7 @@ import type {
   Purge,
   QueueFigures,
 } from '../../nodes/broker/messages.ts'
+import { serverNameOf } from '../net/addresses/server-name.ts'
 import { AmqpConsumers } from './amqp-consumers.ts'
 import { AmqpPublisher } from './amqp-publisher.ts'
 import { queueParameters, type RabbitMqOptions, refusalCode, plainParameters } from './amqp-topology.ts'
@@ -52,8 +53,10 @@ export class AmqpConnection {
     this.number = connection
     this.say = say
     const fail = (error: unknown): void => this.fail(error)
+    const address = new URL(url)
+    const tls = address.protocol === 'amqps:' ? { tls: serverNameOf(address) } : {}
     const connect = (): Connection => {
-      const made = new Connection({ url, heartbeat: Math.max(1, Math.round(heartbeatMs / 1000)) })
+      const made = new Connection({ url, ...tls, heartbeat: Math.max(1, Math.round(heartbeatMs / 1000)) })
       made.on('error', fail)
       return made
     }

@@ -1,4 +1,4 @@
-import { checkPeerVersion } from '../../runner/project/optional-peers.ts'
+import { checkPeerVersion } from '../installation/optional-peers.ts'
 import type { PeerService } from '../host/services.ts'
 import type { RabbitMqOptions } from './amqp-topology.ts'
 

@@ -1,6 +1,5 @@
 import {
   closeSync,
-  existsSync,
   fdatasync,
   fstatSync,
   ftruncateSync,
@@ -19,6 +18,7 @@ import type { DiskOperation } from './disk-queue.ts'
 import { syncFolder, syncWayTo } from './durable.ts'
 import { FilePlaces } from './file-places.ts'
 import { makeFolder } from './make-folder.ts'
+import { pathExists } from './io-error.ts'
 
 const EMPTY = new Uint8Array(0)
 /** The most that Node can read at once. A larger file could not be recovered after a restart. */
@@ -53,7 +53,7 @@ export class DiskFolder {
   constructor(folder: string) {
     this.folder = resolve(folder)
     this.places = new FilePlaces(this.folder)
-    if (existsSync(this.folder)) this.takeInFound()
+    if (pathExists(this.folder)) this.takeInFound()
     else makeFolder(this.folder)
   }
 

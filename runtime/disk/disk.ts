@@ -4,6 +4,7 @@ import { pathsAfter, readThrough, withOwnBytes, type DiskOperation } from './dis
 import { HeldFolder } from './held-folder.ts'
 import type { DiskFaults } from './disk-faults.ts'
 import { type FileNameRules, nameUnder } from './file-places.ts'
+import { concatBytes } from '../../sim/encoding/bytes.ts'
 
 type Queued =
   | DiskOperation
@@ -264,7 +265,7 @@ export class FileDisk implements Disk {
       group.push(queued)
       this.queue[index] = { kind: 'done' }
     }
-    if (group.length > 0) this.perform({ ...group[0]!, bytes: joined(group) })
+    if (group.length > 0) this.perform({ ...group[0]!, bytes: concatBytes(group.map(({ bytes }) => bytes)) })
   }
 
   // ── Syncs ────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -305,15 +306,4 @@ export class FileDisk implements Disk {
     this.failed = true
     this.options.onFailure(error)
   }
-}
-
-function joined(writes: readonly Write[]): Uint8Array {
-  if (writes.length === 1) return writes[0]!.bytes
-  const bytes = new Uint8Array(writes.reduce((sum, write) => sum + write.bytes.length, 0))
-  let offset = 0
-  for (const write of writes) {
-    bytes.set(write.bytes, offset)
-    offset += write.bytes.length
-  }
-  return bytes
 }

@@ -1,4 +1,4 @@
-import { closeSync, fsync, fsyncSync, openSync, writeFileSync, renameSync } from 'node:fs'
+import { closeSync, fsync, fsyncSync, openSync, writeFileSync, renameSync, rmSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { makeFolder } from './make-folder.ts'
@@ -58,7 +58,12 @@ function foldersAbove(path: string): readonly string[] {
 /** Replaces a file atomically and durably: a reader finds either the old or the new content. */
 export function replaceDurably(path: string, content: string): void {
   const temporary = `${path}.${process.pid}.new`
-  writeDurably(temporary, content)
-  renameSync(temporary, path)
+  try {
+    writeDurably(temporary, content)
+    renameSync(temporary, path)
+  } catch (error) {
+    rmSync(temporary, { force: true })
+    throw error
+  }
   syncWayToNow(path)
 }

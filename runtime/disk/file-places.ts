@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join, posix, relative, sep } from 'node:path'
 import { writeDurably } from './durable.ts'
+import { pathExists } from './io-error.ts'
 
 /**
  * How a disk reads the names of its files. With `flat`, each name is a file of its own, as in simulation. With
@@ -41,7 +42,7 @@ export class FilePlaces {
   constructor(folder: string) {
     this.folder = folder
     this.escapedFolder = join(folder, ESCAPED_FOLDER)
-    if (existsSync(this.escapedFolder)) this.loadNames()
+    if (pathExists(this.escapedFolder)) this.loadNames()
   }
 
   /** The place of a file. Nothing is there if the file does not exist, but the place may be a folder or below a file. */
@@ -70,13 +71,13 @@ export class FilePlaces {
     const names = new Set<string>()
     const folder = prefix.slice(0, Math.max(0, prefix.lastIndexOf('/')))
     if (folder === '' || isPlain(folder)) this.addPlainNames(join(this.folder, folder), prefix, names)
-    for (const name of this.escaped) if (name.startsWith(prefix) && existsSync(this.escapedPlace(name))) names.add(name)
+    for (const name of this.escaped) if (name.startsWith(prefix) && pathExists(this.escapedPlace(name))) names.add(name)
     return names
   }
 
   /** The names whose files are gone. Once that is durable, pass them to `release`. */
   takeUnused(): readonly string[] {
-    const unused = [...this.unchecked].filter((name) => !existsSync(this.escapedPlace(name)))
+    const unused = [...this.unchecked].filter((name) => !pathExists(this.escapedPlace(name)))
     this.unchecked.clear()
     return unused
   }
@@ -85,7 +86,7 @@ export class FilePlaces {
     for (const name of names) {
       const place = this.escapedPlace(name)
       // A file that was created and removed again during the sync must wait for the next one.
-      if (this.unchecked.has(name) || existsSync(place)) continue
+      if (this.unchecked.has(name) || pathExists(place)) continue
       rmSync(place + NAME_SUFFIX, { force: true })
       this.escaped.delete(name)
     }
@@ -108,7 +109,7 @@ export class FilePlaces {
       if (!entry.endsWith(NAME_SUFFIX)) continue
       const nameFile = join(this.escapedFolder, entry)
       const text = readFileSync(nameFile, 'utf8')
-      const hasFile = existsSync(nameFile.slice(0, -NAME_SUFFIX.length))
+      const hasFile = pathExists(nameFile.slice(0, -NAME_SUFFIX.length))
       const isWhole = entry === hashOf(text) + NAME_SUFFIX
       const name = isWhole ? (JSON.parse(text) as string) : undefined
       const hasMoved = name !== undefined && isPlain(name) && entryAt(join(this.folder, name)) === 'file'

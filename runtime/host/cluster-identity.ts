@@ -1,10 +1,10 @@
-import { existsSync } from 'node:fs'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Log } from '../log/log.ts'
 import type { ClusterGate, ClusterLabel } from '../net/cluster-label.ts'
 import { drawLabel, labelFileOf, readLabel, writeLabel } from './data/cluster-files.ts'
 import { hasDisk } from './data/disk-image.ts'
+import { pathExists } from '../disk/io-error.ts'
 
 export interface ClusterOptions {
   /** The file with the expected cluster id. If it is missing, it is written once the members have agreed on an id. */
@@ -127,7 +127,7 @@ export class ClusterIdentity implements ClusterGate {
   private publish(): void {
     const { idFile } = this.options
     try {
-      if (idFile !== undefined && !existsSync(idFile)) writeLabel(idFile, this.label)
+      if (idFile !== undefined && !pathExists(idFile)) writeLabel(idFile, this.label)
     } catch (error) {
       this.host.log.warn(
         { warning: 'cluster-id' },

@@ -1,15 +1,13 @@
 import { randomInt } from 'node:crypto'
-import { existsSync } from 'node:fs'
 import type { Address, AnyMachine, HistoryRecorder, NodeId, PlainData, Tagged } from '../../sim/machine/machine.ts'
 import type { Protocol } from '../../sim/machine/protocol.ts'
 import { AddressBook } from '../net/addresses/address-book.ts'
-import { Dialects } from '../net/dialects.ts'
 import { Links, type Listening } from '../net/links.ts'
 import { MessageTypes } from '../net/message-types.ts'
 import type { StreamTransport } from '../net/streams/stream-transport.ts'
 import { type DataLock, lockDataDirectory } from './data/data-lock.ts'
 import type { DiskFaults } from '../disk/disk-faults.ts'
-import { diskFolderOf, settleFileNames, writeDisk } from './data/disk-image.ts'
+import { diskFolderOf, protectDataDirectory, settleFileNames, writeDisk } from './data/disk-image.ts'
 import { Drops } from '../log/drops.ts'
 import { Host, type HostEnd } from './incarnation/host.ts'
 import type { InputTap } from './incarnation/input-tap.ts'
@@ -18,7 +16,9 @@ import type { LinkFaults } from '../net/link-faults.ts'
 import { silentLog, type Log } from '../log/log.ts'
 import type { PeerServices } from './services.ts'
 import { type MutualTlsOptions, mutualTls } from '../tls/node-transport.ts'
-import { plaintextWarning } from '../net/addresses/loopback.ts'
+import { formatAddress } from '../net/addresses/address-text.ts'
+import { isLoopback } from '../net/addresses/loopback.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { makePrivateFolder } from '../disk/make-folder.ts'
 import { ClusterIdentity, type ClusterOptions, labelAtStart } from './cluster-identity.ts'
 import { labelFileOf, readLabel, writeLabel } from './data/cluster-files.ts'
@@ -60,6 +60,8 @@ export interface HostOptions {
   readonly streams?: StreamTransport
   /** Encrypts all traffic between nodes and rejects peers that do not have the cluster key. */
   readonly tls?: MutualTlsOptions
+  /** Allows listening beyond loopback without TLS. Anyone who reaches the node can then read and change its data. */
+  readonly insecure?: boolean | undefined
   /** Answers the UDP datagram `PING` with `OK`, for outside health checks. With `tls` a node has no UDP socket. */
   readonly answersPing?: boolean
   /** Gives the cluster an id, and refuses data and peers of other clusters. */
@@ -76,7 +78,7 @@ export interface HostedMachine {
   readonly listening: Listening
   /** Resolves when the node has stopped for any reason and released its resources. Never rejects. */
   readonly ended: Promise<HostEnd>
-  /** Stops gracefully: flushes output, syncs the disk, closes connections and releases the lock. */
+  /** Stops gracefully: lets requests finish, flushes output, syncs the disk, closes connections and releases the lock. */
   stop(): Promise<HostEnd>
   /** Stops as if killed. Output that waits for a sync is lost. */
   kill(): Promise<HostEnd>
@@ -84,7 +86,10 @@ export interface HostedMachine {
   state(): unknown
   /** Adds a peer, like `ctx.introduce`. Without an address, `placeOf` derives one. */
   introduce(peer: NodeId, address?: Address): void
-  /** Delivers a message from an in-process peer. Returns false if the node has stopped. */
+  /**
+   * Delivers a message from an in-process peer. One that the protocol refuses is dropped, as a peer's is. Returns false
+   * if the node has stopped.
+   */
   deliver(from: NodeId, message: Tagged): boolean
   /** Breaks the stream to a peer, if it is up. */
   resetStream(peer: NodeId): boolean
@@ -118,14 +123,17 @@ export interface TrafficFigures {
 
 /** The maximum number of distinct notes counted. Further ones count as `other`. */
 const MAX_NOTES = 256
+/** The share of `stopMs` for finishing requests. The rest is for the machine's output and its last sync. */
+const DRAINING_SHARE = 0.4
 const AGREE_EVERY_MS = 250
 const LOOPBACK: Address = { host: '127.0.0.1', port: 0 }
 
 /**
- * Runs a machine with real sockets, timers and files. Rejects, leaving nothing open, if the data directory is in use or
- * an address cannot be bound.
+ * Runs a machine with real sockets, timers and files. Rejects, leaving nothing open, if the data directory is in use, an
+ * address cannot be bound, or the node would listen beyond loopback without TLS.
  */
 export async function hostMachine(options: HostOptions): Promise<HostedMachine> {
+  refuseExposure(options)
   const node = await newNode(await withTls(options))
   try {
     await node.open()
@@ -134,6 +142,23 @@ export async function hostMachine(options: HostOptions): Promise<HostedMachine> 
     await node.kill()
     throw error
   }
+}
+
+function listenAddressesOf({ listen, peers = {}, self }: HostOptions): readonly Address[] {
+  return listen ?? [peers[self] ?? LOOPBACK]
+}
+
+/** Throws if other hosts could reach the node without proving who they are. */
+export function refuseExposure(options: HostOptions): void {
+  const { self, tls, streams, insecure } = options
+  const exposed = listenAddressesOf(options).filter((address) => !isLoopback(address))
+  if (exposed.length === 0 || tls !== undefined || streams?.peerAt !== undefined || insecure === true) return
+  throw new UsageError(
+    'no-tls',
+    `${self} would listen at ${exposed.map(formatAddress).join(', ')} without TLS, where anyone could read and change its data. ` +
+      'Set the cluster up with --tls, or give a standalone node --key. On a network that you trust, pass --insecure. ' +
+      'The options of hostMachine are tls and insecure.',
+  )
 }
 
 async function withTls(options: HostOptions): Promise<HostOptions> {
@@ -147,8 +172,7 @@ async function withTls(options: HostOptions): Promise<HostOptions> {
 }
 
 async function newNode(options: HostOptions): Promise<HostedNode> {
-  // An existing directory may have other uses, so only the disk inside it is restricted.
-  if (!existsSync(options.dataDirectory)) makePrivateFolder(options.dataDirectory)
+  protectDataDirectory(options.dataDirectory)
   let node: HostedNode | undefined
   const lock = await lockDataDirectory(options.dataDirectory, {
     onWait: (sentence) => options.log?.info({ node: options.self }, sentence),
@@ -226,28 +250,19 @@ class HostedNode implements HostedMachine {
   }
 
   async open(): Promise<void> {
-    const { listen, peers = {}, self } = this.options
-    const own = peers[self]
-    this.listening = await this.links.open(listen ?? (own === undefined ? [LOOPBACK] : [own]))
+    const { self } = this.options
+    this.listening = await this.links.open(listenAddressesOf(this.options))
     this.isOpen = true
     for (const [id, service] of this.services) await service.start((message) => this.deliver(id, message))
     this.log.info(
       { node: self, seed: this.seed, cluster: this.identity?.label, listening: this.listening.streams },
       'started',
     )
-    this.warnIfExposed()
     this.host.start()
     const { identity } = this
     if (identity === undefined || identity.label.status === 'final' || !this.isRunning) return
     this.agreeing = setInterval(() => identity.agree(), AGREE_EVERY_MS)
     identity.agree()
-  }
-
-  private warnIfExposed(): void {
-    const warning = this.links.streams.isAuthenticated ? undefined : plaintextWarning(this.listening.streams)
-    if (warning === undefined) return
-    if (this.options.log === undefined) process.emitWarning(warning, { code: 'PETREL_NO_TLS' })
-    else this.log.warn({ warning: 'no-tls' }, warning)
   }
 
   async stop(): Promise<HostEnd> {
@@ -257,10 +272,16 @@ class HostedNode implements HostedMachine {
       () => this.host.end({ how: 'killed', reason: 'it did not stop in time' }),
       this.limits.stopMs,
     )
-    await Promise.race([this.host.finish(), this.ended])
+    await Promise.race([this.drain().then(() => this.host.finish()), this.ended])
     clearTimeout(deadline)
     this.host.end({ how: 'stopped', reason: 'it was asked to stop' })
     return this.ended
+  }
+
+  /** Gives the services part of the time for stopping, to finish the requests that the machine already has. */
+  private async drain(): Promise<void> {
+    const timeoutMs = this.limits.stopMs * DRAINING_SHARE
+    await Promise.all(this.services.map(([, service]) => service.drain?.(timeoutMs)))
   }
 
   async kill(): Promise<HostEnd> {
@@ -333,6 +354,10 @@ class HostedNode implements HostedMachine {
         flush: () => this.links.datagrams.flush(),
         introduce: (peer, address) => this.introduce(peer, address),
         outboxLength: (peer) => this.links.streams.outboxLength(peer),
+        refused: (from, reason) => {
+          this.drops.count('not a valid message', from, reason)
+          if (Object.hasOwn(services, from)) services[from]!.onRefused?.(reason)
+        },
         noted: (event, detail) => {
           this.countNote(event)
           onNote?.(event, detail)
@@ -387,7 +412,6 @@ class HostedNode implements HostedMachine {
         book: this.book,
         cluster: this.identity ?? this.options.clientOf,
         types,
-        dialects: new Dialects(types.hash, this.limits.outsiders),
         limits: this.limits,
         drops: this.drops,
         faults: linkFaults,

@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client'
-import type { NodeId, PlainData, Tagged } from '../../sim/machine/machine.ts'
+import type { Millis, NodeId, PlainData, Tagged } from '../../sim/machine/machine.ts'
 import type { Protocol } from '../../sim/machine/protocol.ts'
 
 /**
@@ -18,12 +18,16 @@ export interface PeerService {
   /** Why the node cannot serve clients right now. Makes `/readyz` respond with 503. */
   readonly whyNotReady?: () => string | undefined | Promise<string | undefined>
   readonly receive: (message: Tagged) => void
+  /** Called during `deliver` if the protocol refuses the message, which then never reaches the machine. */
+  readonly onRefused?: (reason: string) => void
   /** Called whenever the machine calls `ctx.note`. */
   readonly onNote?: (event: string, detail: PlainData) => void
   /** Registers the service's own metrics, if metrics are enabled. */
   readonly addMetrics?: (registry: Registry) => Promise<void>
   /** Why the node cannot do its work right now. Makes `/healthz` respond with 503. */
   readonly problem?: () => string | undefined
+  /** Called at a graceful stop, while the machine still runs. Resolves once pending work is done, or after the timeout. */
+  readonly drain?: (timeoutMs: Millis) => Promise<void>
   /** Stops the service and resolves once its resources are released. */
   readonly stop: () => Promise<void>
 }

@@ -1,4 +1,4 @@
-import { wishes } from '../../runner/terminal/interruption.ts'
+import { wishes } from './wishes.ts'
 import type { HostEnd } from './incarnation/host.ts'
 import type { HostedMachine } from './host-machine.ts'
 

@@ -4,6 +4,7 @@ import { listenError } from '../net/addresses/listen-error.ts'
 import type { HostedMachine } from './host-machine.ts'
 import { metricsOf } from './metrics.ts'
 import type { PeerServices } from './services.ts'
+import { namesThisHost, OTHER_HOST } from '../net/addresses/host-header.ts'
 
 const MAX_CONNECTIONS = 64
 const REQUEST_MS = 5_000
@@ -16,17 +17,21 @@ export interface StatusServer {
 
 /**
  * Serves `GET /healthz` (200 while the node runs, then 503), `GET /readyz` (200 while it can serve clients) and
- * `GET /metrics` (Prometheus format, including the node's services).
+ * `GET /metrics` (Prometheus format, including the node's services). `names` are further names for the Host header.
  */
 export async function serveStatus(
   node: HostedMachine,
   address: Address,
   services?: PeerServices,
+  names: readonly string[] = [],
 ): Promise<StatusServer> {
   const registry = await metricsOf(node, services)
-  const answer = async ({ method, url }: IncomingMessage, response: ServerResponse): Promise<void> => {
+  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    const { method, url } = request
     const path = url?.split('?')[0]
-    if (method !== 'GET' && method !== 'HEAD')
+    if (!namesThisHost(request, [address.host, ...names]))
+      end(response, 403, 'text/plain', `Forbidden: ${OTHER_HOST}.\n`)
+    else if (method !== 'GET' && method !== 'HEAD')
       end(response, 405, 'text/plain', 'Method not allowed. Use GET or HEAD.\n')
     else if (path === '/healthz') {
       const { isRunning, self, figures } = node

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { HttpPage } from './routes.ts'
-import { escapeMarkup } from '../../reports/charts/markup.ts'
+import { escapeMarkup } from '../../sim/encoding/markup.ts'
 
 export interface PageParts {
   /** Text, not markup. */

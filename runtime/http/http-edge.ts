@@ -19,6 +19,10 @@ import {
   Routes,
   type ServedRoute,
 } from './routes.ts'
+import { formatAddress } from '../net/addresses/address-text.ts'
+import { namesThisHost, OTHER_HOST } from '../net/addresses/host-header.ts'
+import { isLoopback } from '../net/addresses/loopback.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 
 export interface HttpLimits {
   readonly bodyBytes: number
@@ -56,8 +60,10 @@ export interface HttpEdgeOptions {
    * The machine should drop the request if it has not started, and still reply.
    */
   readonly withdraw?: (id: number) => Tagged
-  /** The allowed values of the Host header. Default: any. */
-  readonly names?: readonly string[]
+  /** The names that the Host header may have, besides loopback and this host's own name and addresses. */
+  readonly names?: readonly string[] | undefined
+  /** Allows `listen` to be beyond loopback without `admit`, so that anyone who reaches it may send any request. */
+  readonly insecure?: boolean | undefined
   /** Authenticates and authorizes a request before its body is read. By default, all requests are allowed. */
   readonly admit?: (request: IncomingMessage, route: AnyRoute, response: ServerResponse) => Promise<Caller | HttpAnswer>
   /** Static pages by path. */
@@ -77,14 +83,15 @@ interface Waiting {
  * An HTTP server that acts as one peer of a machine. Each request becomes a message with an id, and the reply with that
  * id becomes the response. In simulation, a client machine sends the same messages.
  *
- * The server itself responds with 400 (malformed), 403 (cross-site request), 404, 405, 408, 409 (meant for another
- * cluster), 413, 431, 503 (overloaded or stopping) and 504 (no reply in time). Error bodies are `{"error": "message"}`.
- * Every 503 has a `Retry-After` header.
+ * The server itself responds with 400 (malformed, or refused by the protocol), 403 (cross-site request, or another
+ * Host), 404, 405, 408, 409 (meant for another cluster), 413, 431, 503 (overloaded or stopping, without effect) and 504
+ * (no reply from the machine). Error bodies are `{"error": "message"}`. Every 503 has a `Retry-After` header.
  */
 export class HttpEdge implements PeerService {
   private readonly options: HttpEdgeOptions
   private readonly limits: HttpLimits
   private readonly routes: Routes
+  private readonly names: readonly string[]
   private readonly waiting = new Map<number, Waiting>()
   private readonly server: Server
   private deliver: ((message: Tagged) => boolean) | undefined
@@ -94,9 +101,21 @@ export class HttpEdge implements PeerService {
   private readonly bodies: BodyBytes
   private connections = 0
   private host: ServiceHost | undefined
+  private isDraining = false
+  private onDrained: (() => void) | undefined
+  /** Why the protocol has refused the message that is being delivered. */
+  private refusal: string | undefined
 
   constructor(options: HttpEdgeOptions) {
+    const { listen, admit, insecure = false, names = [] } = options
+    if (listen !== undefined && !isLoopback(listen) && admit === undefined && !insecure) {
+      throw new UsageError(
+        'no-credential',
+        `An HttpEdge at ${formatAddress(listen)} would serve anyone who reaches it. Give it admit, to check a credential, or insecure: true.`,
+      )
+    }
     this.options = options
+    this.names = listen === undefined ? names : [listen.host, ...names]
     this.limits = { ...defaultHttpLimits, ...options.limits }
     this.bodies = { held: 0, most: this.limits.allBodiesBytes }
     this.routes = new Routes(options.routes)
@@ -161,8 +180,26 @@ export class HttpEdge implements PeerService {
     if (answered !== undefined) this.settle(answered.id, answered.answer)
   }
 
+  onRefused(reason: string): void {
+    this.refusal = reason
+  }
+
+  /** Refuses further requests, and waits for the machine to answer those that it has. */
+  drain(timeoutMs: Millis): Promise<void> {
+    this.isDraining = true
+    if (this.waiting.size === 0) return Promise.resolve()
+    return new Promise((resolve) => {
+      const late = setTimeout(resolve, timeoutMs)
+      this.onDrained = () => {
+        clearTimeout(late)
+        resolve()
+      }
+    })
+  }
+
   async stop(): Promise<void> {
-    for (const id of this.waiting.keys()) this.settle(id, unavailable('the node is shutting down'))
+    // Only the machine can know that a request which it has received had no effect.
+    for (const id of this.waiting.keys()) this.settle(id, problem(504, 'the node stopped before it had answered'))
     await new Promise<void>((resolve) => {
       const late = setTimeout(() => {
         this.server.closeAllConnections()
@@ -194,7 +231,7 @@ export class HttpEdge implements PeerService {
   /** Handles a request. Returns an immediate response, or undefined if the machine or the route will respond. */
   private async ask(request: IncomingMessage, response: ServerResponse): Promise<HttpAnswer | undefined> {
     const { method = 'GET', url = '/' } = request
-    if (!this.isAskedByName(request)) return problem(403, 'the Host header does not match this node; use its address')
+    if (!namesThisHost(request, this.names)) return problem(403, OTHER_HOST)
     if (isCrossSite(request)) return problem(403, 'cross-site requests are not allowed')
     const [path = '/', search = ''] = url.split(/\?(.*)/s)
     const page = this.options.pages?.[path]
@@ -227,10 +264,17 @@ export class HttpEdge implements PeerService {
     const question: HttpQuestion = { id, parameters, query, body: body.body }
     const message = route.ask(question)
     if (!('type' in message)) return message
-    this.wait(id, response)
-    if (!this.deliver(message)) this.settle(id, unavailable('the node is shutting down'))
-    else if (this.options.withdraw !== undefined) this.withdrawOnHangUp(id, response)
+    if (this.isDraining) return unavailable('the node is shutting down')
+    this.handOver(id, message, response)
     return undefined
+  }
+
+  private handOver(id: number, message: Tagged, response: ServerResponse): void {
+    this.wait(id, response)
+    this.refusal = undefined
+    if (!this.deliver!(message)) this.settle(id, unavailable('the node is shutting down'))
+    else if (this.refusal !== undefined) this.settle(id, problem(400, this.refusal))
+    else if (this.options.withdraw !== undefined) this.withdrawOnHangUp(id, response)
   }
 
   private withdrawOnHangUp(id: number, response: ServerResponse): void {
@@ -242,11 +286,6 @@ export class HttpEdge implements PeerService {
   private withdraw(id: number): void {
     const message = this.options.withdraw?.(id)
     if (message !== undefined) this.deliver?.(message)
-  }
-
-  /** Checks the Host header, to prevent DNS rebinding attacks. */
-  private isAskedByName({ headers: { host = '' } }: IncomingMessage): boolean {
-    return this.options.names?.includes(host.replace(/:\d+$/, '')) ?? true
   }
 
   private wait(id: number, response: ServerResponse): void {
@@ -268,6 +307,7 @@ export class HttpEdge implements PeerService {
   private forget(id: number): void {
     clearTimeout(this.waiting.get(id)?.timeout)
     this.waiting.delete(id)
+    if (this.waiting.size === 0) this.onDrained?.()
   }
 }
 

@@ -12,7 +12,7 @@ export interface ClusterLabel {
 /** Decides which nodes the links may exchange messages with. */
 export interface ClusterGate {
   readonly label: ClusterLabel
-  /** Clients and nodes of earlier releases have no label. */
+  /** A client has no label. */
   readonly admits: (from: NodeId, label: ClusterLabel | undefined) => boolean
 }
 
@@ -20,8 +20,7 @@ export const LABEL_BYTES = 17
 export const OTHER_CLUSTER = 'another cluster'
 
 /**
- * The status (1 byte) and the id (16). A label takes the place of the first message of a datagram or stream, so an
- * earlier release drops it as invalid and reads on.
+ * The status (1 byte) and the id (16). A label takes the place of the first message of a datagram or stream.
  */
 export function encodeLabel({ id, status }: ClusterLabel): Uint8Array {
   return Buffer.from(`0${LABEL_STATUSES.indexOf(status)}${id}`, 'hex')

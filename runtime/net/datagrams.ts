@@ -2,7 +2,7 @@ import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { lookup } from 'node:dns'
 import { isIP, isIPv6 } from 'node:net'
 import type { Address, NodeId } from '../../sim/machine/machine.ts'
-import { LENGTH_BYTES, maxDatagramPayloadBytes } from '../../sim/sockets/sizes.ts'
+import { LENGTH_BYTES, maxDatagramPayloadBytes, UNFRAGMENTED_BYTES } from '../../sim/sockets/sizes.ts'
 import { formatAddress, numericHost } from './addresses/address-text.ts'
 import { writeUint32 } from './frames.ts'
 import { headerOf, seal, unseal } from './header.ts'
@@ -11,8 +11,8 @@ import { listenError } from './addresses/listen-error.ts'
 import type { Outgoing } from './outgoing.ts'
 import { decodeLabel, encodeLabel, LABEL_BYTES, OTHER_CLUSTER } from './cluster-label.ts'
 
-/** Messages to one node in the same event loop turn share a datagram up to this size, which fits an Ethernet frame. */
-const PACK_BYTES = 1_400
+/** Messages to one node in the same event loop turn share a datagram that needs no IP fragments. */
+const PACK_BYTES = UNFRAGMENTED_BYTES
 const LOOPBACK_PACK_BYTES = 32_768
 /** A large buffer absorbs bursts. The operating system may cap it. */
 const SOCKET_BUFFER_BYTES = 4 * 1024 * 1024
@@ -95,7 +95,7 @@ export class Datagrams {
   flush(): void {
     clearImmediate(this.flushing)
     this.flushing = undefined
-    for (const [to, pack] of this.packs) this.post(to, pack)
+    for (const pack of this.packs.values()) this.post(pack)
     this.packs.clear()
   }
 
@@ -155,7 +155,7 @@ export class Datagrams {
       pack.bytes += bytes.length
       return
     }
-    if (pack !== undefined) this.post(to, pack)
+    if (pack !== undefined) this.post(pack)
     this.packs.set(to, { address, parts: [bytes], bytes: this.header.length + bytes.length })
   }
 
@@ -164,15 +164,15 @@ export class Datagrams {
     return Math.min(maxBytes, this.context.limits.datagramBytes)
   }
 
-  private post(to: NodeId, { address, parts, bytes }: Pack): void {
-    const { book, dialects, drops } = this.context
+  private post({ address, parts, bytes }: Pack): void {
+    const { book, drops } = this.context
     const datagram = new Uint8Array(bytes)
     let offset = this.header.length
     for (const part of parts) {
       datagram.set(part, offset)
       offset += part.length
     }
-    seal(datagram, this.header, dialects.hashFor(to))
+    seal(datagram, this.header)
     for (const host of book.numericOf(address.host)) {
       const isSix = isIPv6(host)
       const fitting = this.sockets.find((one) => one.isSix === isSix)
@@ -218,7 +218,6 @@ export class Datagrams {
       context.drops.count(OTHER_CLUSTER, place(), from)
       return
     }
-    context.dialects.heard(from, header.protocolHash)
     if (context.listener.isBusy()) context.drops.count('too busy', place())
     else this.unpack(bytes, start, from, { host, port })
   }

@@ -1,3 +1,5 @@
+import { concatBytes } from '../../sim/encoding/bytes.ts'
+
 /**
  * Frames on a stream: the length of what follows (4 bytes, big-endian), the kind (1 byte), and the content.
  */
@@ -105,12 +107,12 @@ export class FrameReader {
   /** The declared length of the incomplete frame, once its first four bytes have arrived. */
   private announced(): number | undefined {
     if (this.kept < 4) return undefined
-    if (this.pieces[0]!.length < 4) this.pieces = [concat(this.pieces, this.kept)]
+    if (this.pieces[0]!.length < 4) this.pieces = [concatBytes(this.pieces)]
     return uint32(this.pieces[0]!, 0)
   }
 
   private join(): Uint8Array {
-    const bytes = this.pieces.length === 1 ? this.pieces[0]! : concat(this.pieces, this.kept)
+    const bytes = concatBytes(this.pieces)
     this.clear()
     return bytes
   }
@@ -126,14 +128,4 @@ export function writeUint32(bytes: Uint8Array, at: number, value: number): void 
 
 export function uint32(bytes: Uint8Array, at: number): number {
   return ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>> 0
-}
-
-function concat(pieces: readonly Uint8Array[], length: number): Uint8Array {
-  const bytes = new Uint8Array(length)
-  let offset = 0
-  for (const chunk of pieces) {
-    bytes.set(chunk, offset)
-    offset += chunk.length
-  }
-  return bytes
 }

@@ -1,33 +1,33 @@
-import { crc32 } from 'node:zlib'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { describeBadName, FIXED_HEADER_BYTES } from '../../sim/sockets/sizes.ts'
+import { crc32 } from '../../sim/encoding/checksum.ts'
 
 /**
- * The header of every datagram and stream handshake, big-endian: `PT`, the wire version (1 byte), the protocol hash
- * (4), a checksum of all that follows it (4), the sender's start time in milliseconds since the epoch (6), the length
- * of the sender's name (1), and the name in UTF-8.
+ * The header of every datagram and stream handshake, big-endian: `PT`, the wire version (1 byte), a checksum of all that
+ * follows it (4), the sender's start time in milliseconds since the epoch (6), the length of the sender's name (1), and
+ * the name in UTF-8.
  */
 export interface Header {
   readonly from: NodeId
-  /** The sender's protocol hash, or the receiver's hash echoed back. */
-  readonly protocolHash: number
   readonly incarnation: number
-  /** Whether a cluster label follows. This is the top bit of the incarnation, which earlier releases only compare. */
+  /** Whether a cluster label follows. This is the top bit of the incarnation. */
   readonly hasLabel: boolean
   /** The byte offset of the payload. */
   readonly end: number
 }
 
-export const WIRE_VERSION = 1
+/** Version 1 is that of releases up to 0.9, whose Raft servers and rings cannot work together with later ones. */
+export const WIRE_VERSION = 2
+export const OTHER_RELEASE =
+  'the sender runs an incompatible release of Petrel. Run the same release on all nodes and clients'
 
 const MAGIC_HIGH = 0x50
 const MAGIC_LOW = 0x54
-const PROTOCOL_AT = 3
-const CHECKSUM_AT = 7
-const CHECKED_FROM = 11
+const CHECKSUM_AT = 3
+const CHECKED_FROM = 7
 const HAS_LABEL = 0x8000
 
-/** Builds an incarnation's header template. `seal` fills in the protocol hash and checksum. */
+/** Builds an incarnation's header template. `seal` fills in the checksum. */
 export function headerOf(self: NodeId, incarnation: number, hasLabel = false): Uint8Array {
   const problem = describeBadName(self)
   if (problem !== undefined) throw new RangeError(problem)
@@ -44,27 +44,26 @@ export function headerOf(self: NodeId, incarnation: number, hasLabel = false): U
   return bytes
 }
 
-/** Writes the header, protocol hash and checksum into the space reserved before the payload. */
-export function seal(bytes: Uint8Array, header: Uint8Array, protocolHash: number): void {
+/** Writes the header and checksum into the space reserved before the payload. */
+export function seal(bytes: Uint8Array, header: Uint8Array): void {
   bytes.set(header)
   const view = new DataView(bytes.buffer, bytes.byteOffset)
-  view.setUint32(PROTOCOL_AT, protocolHash)
-  view.setUint32(CHECKSUM_AT, crc32(bytes.subarray(CHECKED_FROM)))
+  view.setUint32(CHECKSUM_AT, crc32(bytes, CHECKED_FROM))
 }
 
 /** Parses and verifies a header, or returns a fixed error reason. Never throws. */
 export function unseal(bytes: Uint8Array): Header | string {
   if (bytes.length < FIXED_HEADER_BYTES || bytes[0] !== MAGIC_HIGH || bytes[1] !== MAGIC_LOW) return 'not of this wire'
-  if (bytes[2] !== WIRE_VERSION) return 'another version'
+  if (bytes[2] !== WIRE_VERSION) return OTHER_RELEASE
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  if (view.getUint32(CHECKSUM_AT) !== crc32(bytes.subarray(CHECKED_FROM))) return 'checksum does not fit'
+  if (view.getUint32(CHECKSUM_AT) !== crc32(bytes, CHECKED_FROM)) return 'checksum does not fit'
   const end = FIXED_HEADER_BYTES + bytes[FIXED_HEADER_BYTES - 1]!
   if (end === FIXED_HEADER_BYTES || end > bytes.length) return 'no sender'
   const from = nameAt(bytes, end)
   if (from === undefined) return 'no sender'
   const high = view.getUint16(CHECKED_FROM)
   const incarnation = (high & ~HAS_LABEL) * 2 ** 32 + view.getUint32(CHECKED_FROM + 2)
-  return { from, protocolHash: view.getUint32(PROTOCOL_AT), incarnation, hasLabel: high >= HAS_LABEL, end }
+  return { from, incarnation, hasLabel: high >= HAS_LABEL, end }
 }
 
 const decoder = new TextDecoder('utf-8', { fatal: true })

@@ -22,7 +22,7 @@ export class KnownCluster implements ClusterGate {
     return this.admitsId(from, theirs?.status === 'new' ? undefined : theirs?.id)
   }
 
-  /** A node without an id is admitted: it runs an earlier release, or has yet to learn the id from its peers. */
+  /** A node without an id is admitted: it has yet to learn the id from its peers. */
   admitsId(from: NodeId, id: string | null | undefined): boolean {
     if (id === undefined || id === this.label.id) {
       this.foreign.delete(from)

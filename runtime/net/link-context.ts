@@ -3,7 +3,6 @@ import type { Drops } from '../log/drops.ts'
 import type { HostLimits } from './limits.ts'
 import type { LinkFaults } from './link-faults.ts'
 import type { AddressBook } from './addresses/address-book.ts'
-import type { Dialects } from './dialects.ts'
 import type { MessageTypes } from './message-types.ts'
 import type { ClusterGate } from './cluster-label.ts'
 
@@ -25,7 +24,6 @@ export interface LinkContext {
   readonly reserved: ReadonlySet<NodeId>
   readonly book: AddressBook
   readonly types: MessageTypes
-  readonly dialects: Dialects
   readonly cluster?: ClusterGate | undefined
   readonly limits: HostLimits
   readonly drops: Drops

@@ -1,8 +1,8 @@
-import { crc32 } from 'node:zlib'
 import type { Tagged } from '../../sim/machine/machine.ts'
 import type { Protocol, Schema, Transport } from '../../sim/machine/protocol.ts'
-import { applySchema, decodeMessage } from '../../sim/encoding/wire.ts'
+import { applySchema, type Decoded, decodeMessage } from '../../sim/encoding/wire.ts'
 import { breaksStream, type Carrier, findRejection, type Rejection } from '../../sim/sockets/acceptance.ts'
+import type { Outgoing } from './outgoing.ts'
 
 export interface WireType {
   readonly transport: Transport
@@ -23,20 +23,13 @@ const REJECTIONS: Readonly<Record<Exclude<Rejection, 'invalid'>, string>> = {
 
 /** Decides which message types a node accepts, over which transport and from which senders. */
 export class MessageTypes {
-  /** A hash of all type names and their transports. */
-  readonly hash: number
   private readonly types: ReadonlyMap<string, WireType>
 
-  /** The protocol hash omits `ofServices`, because nodes of the first release accept only their own hash. */
   constructor(protocol: Protocol, ofServices: Protocol = {}) {
     const entries = Object.entries({ ...protocol, ...ofServices }).map(
       ([name, { transport, schema, open }]) => [name, { transport, schema, isOpen: open === true }] as const,
     )
     this.types = new Map(entries)
-    const words = Object.entries(protocol)
-      .map(([name, { transport }]) => `${name} ${transport}`)
-      .sort()
-    this.hash = crc32(words.join('\n'))
   }
 
   /** Returns undefined for an unknown type. */
@@ -58,6 +51,16 @@ export class MessageTypes {
     }
     const parsed = applySchema(message, type!.schema)
     return parsed.ok ? parsed : { ...parsed, breaksStream: breaksStream('invalid', type) }
+  }
+
+  /**
+   * Like `admit`, for a message from a service or from the node itself. Both are peers, and use no transport. Throws a
+   * TypeError if the message is not plain data.
+   */
+  admitLocal({ message, bytes, offset }: Outgoing): Decoded {
+    const type = this.types.get(message.type)
+    if (type === undefined) return { ok: false, reason: `not a ${message.type}: ${REJECTIONS['unknown type']}` }
+    return decodeMessage(bytes.subarray(offset), () => type.schema)
   }
 }
 

@@ -1,8 +1,7 @@
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
-import { readText } from '../../runner/project/read-text.ts'
-import { count, plural } from '../../reports/text/words.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
+import { readText } from '../text/read-text.ts'
 import { parseSegmentName } from './segments/layout.ts'
 
 /**
@@ -41,7 +40,7 @@ export function refuseCutShort(directory: string): void {
     for (const [segment, bytes] of Object.entries(readContents(file))) {
       const left = existsSync(join(folder, segment)) ? statSync(join(folder, segment)).size : undefined
       if (left === bytes) continue
-      const now = left === undefined ? 'is missing' : `was ${plural(bytes, 'byte')} long but is now ${count(left)}`
+      const now = left === undefined ? 'is missing' : `was ${count(bytes)} bytes long but is now ${count(left)}`
       throw new UsageError(
         'recording-cut-short',
         `${join(folder, segment)} ${now}, according to ${CONTENTS}. An incomplete recording cannot be replayed; copy the whole folder again.`,
@@ -67,4 +66,8 @@ function segmentsIn(directory: string): readonly string[] {
   return readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .filter((path) => parseSegmentName(path.slice(path.lastIndexOf('/') + 1)) !== undefined)
     .sort()
+}
+
+function count(bytes: number): string {
+  return bytes.toLocaleString('en-US')
 }

@@ -13,8 +13,8 @@ import type {
   Output,
 } from '../host/incarnation/input-tap.ts'
 import { appendWhole } from '../disk/append-whole.ts'
-import { makeFolder } from '../disk/make-folder.ts'
-import { petrelVersion } from '../../runner/project/version.ts'
+import { protectFolder, protectNamedFolder } from '../disk/protect-folder.ts'
+import { petrelVersion } from '../installation/version.ts'
 import { EventWriter } from './segments/event-writer.ts'
 import { recordedCodeHash } from './code.ts'
 import { folderOf, FORMAT_VERSION, MAGIC, RecordKind, segmentName, type SegmentHead } from './segments/layout.ts'
@@ -87,7 +87,8 @@ class FlightRecorder implements InputTap {
     this.name = `${incarnation.startedAt}-${incarnation.seed.toString(16)}`
     this.events.wallClock = incarnation.startedAt
     this.attempt(() => {
-      makeFolder(this.folder)
+      protectRecording(this.directory)
+      protectFolder(this.folder)
       this.openSegment()
     })
   }
@@ -150,7 +151,7 @@ class FlightRecorder implements InputTap {
 
   private openSegment(): void {
     const path = join(this.folder, segmentName(this.name, this.segment))
-    this.fd = openSync(path, 'wx')
+    this.fd = openSync(path, 'wx', 0o600)
     this.written = 0
     try {
       this.beginSegment()
@@ -233,4 +234,9 @@ class FlightRecorder implements InputTap {
     if (this.fd !== undefined) closeSync(this.fd)
     this.fd = undefined
   }
+}
+
+/** Creates the folder of a recording, which holds every value that its nodes have stored. */
+export function protectRecording(directory: string): void {
+  protectNamedFolder(directory, ['*.rec'])
 }

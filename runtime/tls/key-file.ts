@@ -1,6 +1,8 @@
 import { randomBytes, randomUUID } from 'node:crypto'
-import { linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { basename, dirname } from 'node:path'
+import { syncWayToNow } from '../disk/durable.ts'
+import { protectNamedFolder } from '../disk/protect-folder.ts'
 
 const KEY_BYTES = 32
 
@@ -23,11 +25,12 @@ export function readKey(file: string): Uint8Array | undefined {
 export function keyIn(file: string): Uint8Array {
   const known = readKey(file)
   if (known !== undefined) return known
-  mkdirSync(dirname(file), { recursive: true })
+  protectNamedFolder(dirname(file), [`/${basename(file)}`])
   const aside = `${file}.${randomUUID()}`
   try {
     writeFileSync(aside, `${randomBytes(KEY_BYTES).toString('base64url')}\n`, { mode: 0o600, flag: 'wx', flush: true })
     linkSync(aside, file)
+    syncWayToNow(file)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
   } finally {

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
@@ -22,6 +23,8 @@ export interface CertificateOptions {
   readonly url: string
   /** The cluster key file, which is created if it is missing. */
   readonly keyFile: string
+  /** Further names and addresses by which clients reach the node. */
+  readonly otherNames?: readonly string[]
   /** A custom certificate to present to clients instead of the cluster's. */
   readonly forClients?: CertificateFiles | undefined
 }
@@ -33,10 +36,10 @@ export interface NodeCertificates {
 }
 
 export async function nodeCertificates(options: CertificateOptions): Promise<NodeCertificates> {
-  const { url, keyFile, forClients } = options
+  const { url, keyFile, otherNames = [], forClients } = options
   const authority = await authorityOf(keyIn(keyFile))
   const ca = authority.certificate
-  const own = { ...(await certify(authority, url, hostsOf(url))), ca }
+  const own = { ...(await certify(authority, url, hostsOf(url, otherNames))), ca }
   return {
     toMembers: createSecureContext(own),
     toClients: forClients === undefined ? own : { ...readCertificate(forClients), ca },
@@ -50,9 +53,15 @@ export function readCertificate({ cert, key }: CertificateFiles): Pick<SecureCon
   return read
 }
 
+/** The host names and addresses that a custom certificate is for. */
+export function namesIn({ cert }: CertificateFiles): readonly string[] {
+  const { subjectAltName = '' } = new X509Certificate(readFileSync(cert))
+  return Array.from(subjectAltName.matchAll(/(?:^|, )(?:DNS|IP Address):([^,]+)/g), ([, name]) => name!)
+}
+
 /** Returns the names by which local and remote clients may address the node. */
-function hostsOf(url: string): readonly string[] {
+function hostsOf(url: string, otherNames: readonly string[]): readonly string[] {
   const own = hostname()
-  const names = [addressOfUrl(url)?.host ?? 'localhost', 'localhost', '127.0.0.1', '::1', MEMBER]
+  const names = [addressOfUrl(url)?.host ?? 'localhost', 'localhost', '127.0.0.1', '::1', MEMBER, ...otherNames]
   return [...new Set(/^[A-Za-z0-9.-]+$/.test(own) ? [...names, own] : names)]
 }

@@ -109,11 +109,12 @@ export function nodeTransport(options: NodeTransportOptions): NodeTransport {
     issueCertificate,
     connected: 'secureConnect',
     peerAt: (socket) => peers.get(socket),
-    connect: (address, localAddress) => {
+    connect: (address, localAddress, lookUp) => {
       // Fails unless the other end has a certificate of the cluster.
       const socket = connect({
         ...address,
         ...(localAddress !== undefined && { localAddress }),
+        lookup: lookUp,
         secureContext: certificates!.toMembers,
         servername: MEMBER,
       })

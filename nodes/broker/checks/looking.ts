@@ -1,5 +1,6 @@
 import type { NodeView } from '../../../checks/property.ts'
 import type { BrokerState } from '../state/state.ts'
+import type { ProducerState } from '../trial/producer.ts'
 import type { WorkerState } from '../trial/worker.ts'
 
 export const BROKER_ROLE = 'broker'
@@ -12,4 +13,8 @@ export function brokerState(node: NodeView): BrokerState | undefined {
 
 export function workerState(node: NodeView): WorkerState | undefined {
   return node.role === WORKER_ROLE ? (node.state as WorkerState | undefined) : undefined
+}
+
+export function producerState(node: NodeView): ProducerState | undefined {
+  return node.role === 'client' ? (node.state as ProducerState | undefined) : undefined
 }

@@ -22,12 +22,14 @@ export interface TrialTimings {
   readonly backoffMs: readonly [first: Millis, longest: Millis]
 }
 
-interface ProducerState {
+export interface ProducerState {
   readonly broker: BrokerClientState
   /** The index of the current or next operation. */
   at: number
   /** The current operation's unconfirmed message ids. */
   readonly open: Set<string>
+  /** What the broker has said of each message since this start, also if the operation has timed out. */
+  readonly replies: Map<string, 'confirmed' | 'returned'>
   /** The workload time at which this incarnation's clock started. */
   readonly offsetMs: Millis
 }
@@ -67,10 +69,12 @@ export function producer(
   }
   const onBrokerEvent = (state: ProducerState, ctx: ProducerContext, event: BrokerEvent | undefined): void => {
     if (event?.event !== 'confirmed' && event?.event !== 'unroutable') return
+    const reply = event.event === 'confirmed' ? 'confirmed' : 'returned'
+    for (const id of event.messageIds) state.replies.set(id, reply)
     let wasOpen = false
     for (const id of event.messageIds) if (state.open.delete(id)) wasOpen = true
     if (!wasOpen || state.open.size > 0) return
-    ctx.history.ok(operations[state.at]!.id, event.event === 'confirmed' ? 'confirmed' : 'returned')
+    ctx.history.ok(operations[state.at]!.id, reply)
     advance(state, ctx)
   }
 
@@ -79,7 +83,7 @@ export function producer(
       const first = operations.findIndex(({ id }) => !ctx.history.begun(id))
       const at = first < 0 ? operations.length : first
       const offsetMs = at === 0 ? 0 : (operations[at]?.atMs ?? 0)
-      const state = { broker: client.start(ctx), at, open: new Set<string>(), offsetMs }
+      const state: ProducerState = { broker: client.start(ctx), at, open: new Set(), replies: new Map(), offsetMs }
       awaitNext(state, ctx)
       return state
     },

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto'
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { MOST_CONFIGURATION_BYTES, readText } from '../../../runner/project/read-text.ts'
+import { MOST_CONFIGURATION_BYTES, readText } from '../../text/read-text.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { replaceDurably } from '../../disk/durable.ts'
 import type { ClusterLabel } from '../../net/cluster-label.ts'
+import { pathExists } from '../../disk/io-error.ts'
 
 /** The path of the file that records which cluster a data directory belongs to. */
 export function labelFileOf(dataDirectory: string): string {
@@ -22,7 +22,7 @@ export function writeLabel(file: string, { id, status }: ClusterLabel): void {
 }
 
 export function readLabel(file: string): ClusterLabel | undefined {
-  if (!existsSync(file)) return undefined
+  if (!pathExists(file)) return undefined
   const text = readText(file, MOST_CONFIGURATION_BYTES).trim().toLowerCase()
   const [, id, status = 'final'] = /^([\da-f]{32})(?: (new|proposed))?$/.exec(text) ?? []
   if (id !== undefined) return { id, status: status as ClusterLabel['status'] }

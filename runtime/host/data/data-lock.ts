@@ -6,7 +6,7 @@ import { makeFolder } from '../../disk/make-folder.ts'
 import { makeLock, readLock, type LockFound } from './lock-file.ts'
 import { holderIn, lifeOf, thisProcess } from './lock-holder.ts'
 
-/** Thrown if another process holds the data directory, or if its owner cannot be determined. */
+/** Thrown if another process holds the data directory. */
 export class DataDirectoryInUse extends Error {
   override readonly name = 'DataDirectoryInUse'
   readonly dataDirectory: string
@@ -20,8 +20,8 @@ export class DataDirectoryInUse extends Error {
 /** An exclusive lock on a data directory. */
 export interface DataLock {
   /**
-   * Throws {@link DataDirectoryInUse} if another process has taken over. Call it before each write and each message
-   * that depends on the data. It usually only reads the clocks.
+   * Throws {@link DataDirectoryInUse} if another process has taken over, or the I/O error if the lock cannot be read.
+   * Call it before each write and each message that depends on the data. It usually only reads the clocks.
    */
   readonly mustHold: () => void
   /** Releases the lock. */
@@ -96,24 +96,25 @@ async function isKnownDead(
   { inBackground = false, onWait }: LockOptions,
 ): Promise<boolean> {
   const holder = holderIn(found.words)
-  const inUse = (who: string, more = ''): Error =>
+  const inUse = (who: string): Error =>
     new DataDirectoryInUse(
       dataDirectory,
-      `${dataDirectory} is in use by ${who}: stop it first, or use another directory${more}`,
+      `${dataDirectory} is in use by ${who}: stop it first, or use another directory`,
     )
-  if (holder === undefined) throw inUse('an unknown process', `; if nothing runs there, remove ${path}`)
-  const life = lifeOf(holder)
-  if (life === 'alive') throw inUse(`process ${holder.pid}`)
+  // A power loss can leave a lock without its content, which then has no heartbeat either.
+  const life = holder === undefined ? 'unknown' : lifeOf(holder)
+  if (life === 'alive') throw inUse(`process ${holder!.pid}`)
   if (life === 'dead') return true
   onWait?.(
-    `${dataDirectory} was in use in another container or on another host: waiting to see whether that process is alive`,
+    `${dataDirectory} was in use in another container, on another host or before a reboot: waiting to see whether that process is alive`,
   )
   for (let polls = 0; polls < SILENT_POLLS; polls++) {
     await passes(POLL_MS, undefined, { ref: !inBackground })
     const now = readLock(path)
     // The lock was released or replaced in the meantime.
     if (now?.words !== found.words) return false
-    if (now.sign !== found.sign) throw inUse(`process ${holder.pid} of another container or host`)
+    if (now.sign === found.sign) continue
+    throw inUse(holder === undefined ? 'an unknown process' : `process ${holder.pid} of another container or host`)
   }
   return false
 }
@@ -151,11 +152,15 @@ class HeldLock implements DataLock {
   }
 
   readonly unlock = (): void => {
-    if (this.isOurs()) rmSync(this.file, { force: true })
+    try {
+      if (this.isOurs()) rmSync(this.file, { force: true })
+    } catch {
+      // The next process takes over a lock whose holder has ended.
+    }
     this.end()
   }
 
-  /** Rereads the lock file. */
+  /** Rereads the lock file. Throws if that fails, because an I/O error says nothing about the owner. */
   isOurs(): boolean {
     if (this.isOver) return false
     const [nowMs, wallMs] = [performance.now(), Date.now()]
@@ -175,17 +180,17 @@ class HeldLock implements DataLock {
       return found?.words === this.words
     } catch (error) {
       const hasNoFilesLeft = ['EMFILE', 'ENFILE'].includes((error as NodeJS.ErrnoException).code ?? '')
-      return hasNoFilesLeft && statSync(this.file, { bigint: true, throwIfNoEntry: false })?.ino === this.inode
+      if (!hasNoFilesLeft) throw error
+      return statSync(this.file, { bigint: true, throwIfNoEntry: false })?.ino === this.inode
     }
   }
 
   private heartbeat(): void {
-    if (!this.isOurs()) return
     const now = new Date()
     try {
-      utimesSync(this.file, now, now)
+      if (this.isOurs()) utimesSync(this.file, now, now)
     } catch {
-      // If missed heartbeats lead to a takeover, the next check detects it.
+      // The next heartbeat tries again. If missed ones lead to a takeover, the next check detects it.
     }
   }
 

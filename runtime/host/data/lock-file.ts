@@ -54,7 +54,8 @@ export async function makeLock(
 function createAtomically(path: string, content: string): boolean {
   const own = `${path}.${randomBytes(8).toString('hex')}`
   try {
-    writeFileSync(own, content, { flag: 'wx' })
+    // Without the sync, a power loss could keep the name and lose the content.
+    writeFileSync(own, content, { flag: 'wx', flush: true })
     linkSync(own, path)
     return true
   } catch (error) {

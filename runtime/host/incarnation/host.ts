@@ -9,7 +9,6 @@ import type {
   Tagged,
   TimerName,
 } from '../../../sim/machine/machine.ts'
-import { decodePlain, encodePlain } from '../../../sim/encoding/encoding.ts'
 import { mix, mixText } from '../../../sim/encoding/hash.ts'
 import { refusePromise } from '../../../sim/machine/promise.ts'
 import { nodeStream } from '../../../sim/random/random.ts'
@@ -46,6 +45,8 @@ export interface HostCallbacks {
   flush(): void
   introduce(peer: NodeId, address: Address | undefined): void
   outboxLength(peer: NodeId): number
+  /** Reports a message from a service, or from the node itself, that the protocol does not accept. */
+  refused(from: NodeId, reason: string): void
   noted(event: string, detail: PlainData): void
   ended(end: HostEnd): void
 }
@@ -141,10 +142,20 @@ export class Host implements ContextHost, LinkListener {
     this.take({ kind: 'peer', peer, status })
   }
 
-  /** Delivers a message from an in-process peer. */
+  /** Delivers a message from an in-process peer. Returns false if the node had stopped, and so has not taken it. */
   deliver(from: NodeId, message: Tagged): boolean {
-    this.take({ kind: 'message', from, message, bytes: undefined })
-    return this.takesInput
+    if (!this.takesInput) return false
+    const input = this.admitLocally(from, new Outgoing(message))
+    if (input !== undefined) this.take(input)
+    return true
+  }
+
+  /** Treats a message from within the process like one from a peer: the machine gets a decoded copy that fits its schema. */
+  private admitLocally(from: NodeId, outgoing: Outgoing): Input | undefined {
+    const admitted = this.callbacks.types.admitLocal(outgoing)
+    if (admitted.ok) return { kind: 'message', from, message: admitted.message, bytes: undefined, encoded: outgoing }
+    this.callbacks.refused(from, admitted.reason)
+    return undefined
   }
 
   get isRunning(): boolean {
@@ -247,7 +258,7 @@ export class Host implements ContextHost, LinkListener {
         break
       case 'message':
         refusePromise(
-          machine.onMessage(this.state, context, input.from, this.messageOf(input)),
+          machine.onMessage(this.state, context, input.from, input.message),
           'onMessage',
           this.callbacks.self,
         )
@@ -261,12 +272,6 @@ export class Host implements ContextHost, LinkListener {
       case 'synced':
         break
     }
-  }
-
-  /** While recording, re-encodes a local message so that its fields are sorted, as they will be in a replay. */
-  private messageOf({ message, bytes }: Extract<Input, { readonly kind: 'message' }>): Tagged {
-    if (this.tap === undefined || bytes !== undefined) return message
-    return decodePlain(encodePlain(message as unknown as PlainData)) as unknown as Tagged
   }
 
   private keepDisk(): void {
@@ -341,15 +346,19 @@ export class Host implements ContextHost, LinkListener {
     this.tap?.said(output, outgoing)
     const transport = types.find(message.type)?.transport
     if (transport === undefined) throw undeclaredError(message.type)
-    if (to === self) this.disk.emit(() => this.deliverToSelf(transport, outgoing))
+    if (to === self) this.emitSending(outgoing, () => this.deliverToSelf(transport, outgoing))
     else if (transport === 'local') {
       throw new Error(`${message.type} is for ${self} alone and was sent to ${to}: local messages touch no wire`)
-    } else this.disk.emit(() => this.sendToOther(to, transport, outgoing))
+    } else this.emitSending(outgoing, () => this.callbacks.send(to, transport, outgoing))
   }
 
-  private sendToOther(to: NodeId, transport: 'datagram' | 'stream', outgoing: Outgoing): void {
+  private emitSending(outgoing: Outgoing, send: () => void): void {
+    this.disk.emit(() => this.failIfUnsent(outgoing, send))
+  }
+
+  private failIfUnsent(outgoing: Outgoing, send: () => void): void {
     try {
-      this.callbacks.send(to, transport, outgoing)
+      send()
     } catch (error) {
       this.callbacks.flush()
       const isUnencodable = error instanceof TypeError && !outgoing.isEncodable
@@ -365,11 +374,12 @@ export class Host implements ContextHost, LinkListener {
   /** Delivers a message that the node sent to itself. The first stream message is preceded by an `up` event. */
   private deliverToSelf(transport: string, outgoing: Outgoing): void {
     const from = this.callbacks.self
+    const input = this.admitLocally(from, outgoing)
+    if (input === undefined) return
     if (transport === 'stream' && !this.hearsItself) {
       this.hearsItself = true
       this.takeLater({ kind: 'peer', peer: from, status: 'up' })
     }
-    const { message } = outgoing
-    this.takeLater({ kind: 'message', from, message, bytes: undefined, encoded: this.tap && outgoing })
+    this.takeLater(input)
   }
 }

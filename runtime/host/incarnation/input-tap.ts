@@ -47,7 +47,7 @@ export type Input =
       readonly message: Tagged
       /** Undefined for messages from the node itself or an in-process service. */
       readonly bytes: Uint8Array | undefined
-      /** For a message from the node itself, its encoding at the time of sending, if available. */
+      /** For such a message, its encoding before the schema was applied. */
       readonly encoded?: EncodedMessage | undefined
     }
   | { readonly kind: 'timer'; readonly timer: TimerName }

@@ -1,16 +1,20 @@
 import { lookup } from 'node:dns'
-import { isIP } from 'node:net'
+import { isIP, type LookupFunction } from 'node:net'
 import type { Address, Millis, NodeId } from '../../../sim/machine/machine.ts'
 import { type Carrier, isFromPlace } from '../../../sim/sockets/acceptance.ts'
 import { Acquaintances } from '../../../sim/sockets/acquaintances.ts'
 
 /** A host name is resolved again on its next use after this time. */
 const LOOKUP_EVERY_MS: Millis = 10_000
+/** How long a starting node waits for its first lookups. A working name server answers well within this time. */
+const FIRST_LOOKUPS_MS: Millis = 250
 
 interface Host {
   /** The resolved IP addresses. Empty until the first lookup completes. */
   addresses: readonly string[]
   lookedUpMs: number
+  /** The lookup in flight. Node runs only two at once, so a name server that hangs must not get one for each attempt. */
+  pending?: Promise<Error | null> | undefined
 }
 
 /** Maps node ids to addresses, and resolves the host names in them. */
@@ -30,10 +34,28 @@ export class AddressBook {
     for (const [id, address] of Object.entries(peers)) this.introduce(id, address)
   }
 
-  /** Resolves when the names of all peers have been looked up once. */
+  /** Looks up the names of all peers. Waits only briefly, because the name of a dead peer can take long to fail. */
   async ready(): Promise<void> {
     const names = [...this.hosts.keys()].filter((name) => isIP(name) === 0)
-    await Promise.all(names.map((name) => new Promise<void>((resolve) => this.lookUp(name, resolve))))
+    if (names.length === 0) return
+    const lookups = Promise.all(names.map((name) => this.lookUp(name)))
+    await new Promise<unknown>((resolve) => {
+      const late = setTimeout(resolve, FIRST_LOOKUPS_MS)
+      void lookups.then(resolve).finally(() => clearTimeout(late))
+    })
+  }
+
+  /** Resolves a peer's name for a connection. It answers from the cache, which it refreshes for the next attempt. */
+  readonly lookUpForDial: LookupFunction = (name, { all }, answer) => {
+    const host = this.hosts.get(name)!
+    const refreshing = this.lookUp(name)
+    const known = host.addresses.length > 0 ? Promise.resolve(null) : refreshing
+    const respond = (error: Error | null): void => {
+      const found = host.addresses.map((address) => ({ address, family: isIP(address) }))
+      if (error !== null || all === true) answer(error, found)
+      else answer(null, found[0]!.address, found[0]!.family)
+    }
+    void known.then(respond)
   }
 
   /** Adds a peer, if an address is given or can be derived from its id. */
@@ -59,7 +81,7 @@ export class AddressBook {
   numericOf(host: string): readonly string[] {
     const known = this.hosts.get(host)
     if (known === undefined) return isIP(host) === 0 ? [] : [host]
-    if (isIP(host) === 0 && performance.now() - known.lookedUpMs > LOOKUP_EVERY_MS) this.lookUp(host)
+    if (isIP(host) === 0 && performance.now() - known.lookedUpMs > LOOKUP_EVERY_MS) void this.lookUp(host)
     return known.addresses
   }
 
@@ -75,12 +97,16 @@ export class AddressBook {
     this.known.learn(id, source)
   }
 
-  private lookUp(name: string, done?: () => void): void {
+  private lookUp(name: string): Promise<Error | null> {
     const host = this.hosts.get(name)!
-    host.lookedUpMs = performance.now()
-    lookup(name, { all: true }, (error, found) => {
-      if (error === null) host.addresses = found.map(({ address }) => address)
-      done?.()
-    })
+    host.pending ??= new Promise((resolve) =>
+      lookup(name, { all: true }, (error, found) => {
+        if (error === null) host.addresses = found.map(({ address }) => address)
+        host.lookedUpMs = performance.now()
+        host.pending = undefined
+        resolve(error)
+      }),
+    )
+    return host.pending
   }
 }

@@ -80,9 +80,9 @@ export class Connection {
     return this.from
   }
 
-  /** The number of messages that the peer has not received yet. A peer of release 0.8 or earlier does not say. */
+  /** The number of messages that the peer has not received yet. */
   get unreceived(): number {
-    return this.receipts.outstanding ?? this.unsent
+    return this.receipts.outstanding
   }
 
   /** Completes the handshake. */

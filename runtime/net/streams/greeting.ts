@@ -9,7 +9,6 @@ const DIALS_BYTES = 6
 /** The handshake that each end sends first: a header and the sender's count of connection attempts. */
 export interface Greeting {
   readonly from: NodeId
-  readonly protocolHash: number
   readonly incarnation: number
   readonly hasLabel: boolean
   /** Distinguishes an abandoned connection attempt from a newer one. */
@@ -25,15 +24,15 @@ export class Greetings {
   }
 
   /** Builds a hello or welcome frame. */
-  frame(kind: number, to: NodeId, dials: number, withLabel = true): Uint8Array {
-    const { self, incarnation, dialects, cluster } = this.context
+  frame(kind: number, dials: number, withLabel = true): Uint8Array {
+    const { self, incarnation, cluster } = this.context
     const label = withLabel ? cluster?.label : undefined
     const header = headerOf(self, incarnation, label !== undefined)
     const content = new Uint8Array(header.length + DIALS_BYTES)
     const view = new DataView(content.buffer)
     view.setUint16(header.length, Math.floor(dials / 2 ** 32))
     view.setUint32(header.length + 2, dials >>> 0)
-    seal(content, header, dialects.hashFor(to))
+    seal(content, header)
     const frame = frameOf(kind, content)
     return label === undefined ? frame : Buffer.concat([frame, frameOf(FrameKind.message, encodeLabel(label))])
   }
@@ -45,7 +44,7 @@ export class Greetings {
     if (content.length !== header.end + DIALS_BYTES) return 'cut short'
     const view = new DataView(content.buffer, content.byteOffset, content.byteLength)
     const dials = view.getUint16(header.end) * 2 ** 32 + view.getUint32(header.end + 2)
-    const { from, incarnation, protocolHash, hasLabel } = header
-    return { from, incarnation, protocolHash, hasLabel, dials }
+    const { from, incarnation, hasLabel } = header
+    return { from, incarnation, hasLabel, dials }
   }
 }

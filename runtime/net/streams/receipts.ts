@@ -7,8 +7,7 @@ const RECEIPT_DELAY_MS: Millis = 1
 
 /**
  * Tells each end of a connection how many of its messages the other has received, for `ctx.outboxLength`. A receipt is
- * a keep-alive that holds this count modulo 2^32. Each end opens with one. Releases up to 0.8 ignore the count, and
- * send none.
+ * a keep-alive that holds this count modulo 2^32. Each end opens with one.
  */
 export class Receipts {
   private readonly onDue: () => void
@@ -16,8 +15,6 @@ export class Receipts {
   private confirmedCount = 0
   private receivedCount = 0
   private reportedCount = 0
-  /** Undefined until the peer's first frame has shown it. */
-  private peerSendsReceipts: boolean | undefined
   private waiting: NodeJS.Timeout | undefined
 
   /** `onDue` is called when a receipt has waited in vain for a message. */
@@ -25,13 +22,13 @@ export class Receipts {
     this.onDue = onDue
   }
 
-  /** The number of messages without a receipt. Undefined if the peer sends no receipts. */
-  get outstanding(): number | undefined {
-    return this.peerSendsReceipts === false ? undefined : (this.sentCount - this.confirmedCount) >>> 0
+  /** The number of messages without a receipt. */
+  get outstanding(): number {
+    return (this.sentCount - this.confirmedCount) >>> 0
   }
 
   get isOwed(): boolean {
-    return this.peerSendsReceipts === true && this.reportedCount !== this.receivedCount
+    return this.reportedCount !== this.receivedCount
   }
 
   sent(): void {
@@ -40,15 +37,12 @@ export class Receipts {
 
   received(): void {
     this.receivedCount++
-    this.peerSendsReceipts ??= false
-    if (this.isOwed) this.waiting ??= setTimeout(() => this.endWait(), RECEIPT_DELAY_MS)
+    this.waiting ??= setTimeout(() => this.endWait(), RECEIPT_DELAY_MS)
   }
 
   /** Call with the content of each keep-alive. */
   heard(content: Uint8Array): void {
-    const isReceipt = content.length === COUNT_BYTES
-    this.peerSendsReceipts ??= isReceipt
-    if (isReceipt) this.confirmedCount = uint32(content, 0)
+    if (content.length === COUNT_BYTES) this.confirmedCount = uint32(content, 0)
   }
 
   /** Returns the frame that confirms all messages so far. The caller must send it. */

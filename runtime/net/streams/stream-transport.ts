@@ -1,11 +1,11 @@
-import { connect, createServer, type Server, type Socket } from 'node:net'
+import { connect, createServer, type LookupFunction, type Server, type Socket } from 'node:net'
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
 import { listenError } from '../addresses/listen-error.ts'
 
 /** Creates the sockets for streams, such as TCP or TLS. */
 export interface StreamTransport {
-  /** `localAddress` is the IP address to connect from, if it matters. */
-  readonly connect: (address: Address, localAddress?: string) => Socket
+  /** `localAddress` is the IP address to connect from, if it matters. `lookup` resolves a host name. */
+  readonly connect: (address: Address, localAddress?: string, lookup?: LookupFunction) => Socket
   /** The socket event that signals an established connection. Default: `connect`. */
   readonly connected?: 'secureConnect'
   /**
@@ -25,7 +25,7 @@ export interface StreamListener {
 
 /** Plain TCP. */
 export const tcp: StreamTransport = {
-  connect: ({ host, port }, localAddress) => connect({ host, port, localAddress, noDelay: true }),
+  connect: ({ host, port }, localAddress, lookup) => connect({ host, port, localAddress, lookup, noDelay: true }),
   listen: (address, onSocket) => {
     const server = createServer({ noDelay: true }, onSocket)
     return new Promise((resolve, reject) => {

@@ -176,7 +176,7 @@ export class Streams implements ConnectionListener {
       return
     }
     peer.unansweredSinceMs = undefined
-    const socket = this.transport.connect(address, this.localAddressFor(address))
+    const socket = this.transport.connect(address, this.localAddressFor(address), this.context.book.lookUpForDial)
     const connection = new Connection(socket, limits, this.partial, this)
     this.connections.set(connection, peer)
     peer.dialling = connection
@@ -184,7 +184,7 @@ export class Streams implements ConnectionListener {
     socket.once(this.transport.connected ?? 'connect', () => {
       if (peer.dialling !== connection) return
       peer.hasGreeted = true
-      connection.control(this.greetings.frame(FrameKind.hello, peer.id, ++this.dials))
+      connection.control(this.greetings.frame(FrameKind.hello, ++this.dials))
       connection.flush()
     })
   }
@@ -331,11 +331,10 @@ export class Streams implements ConnectionListener {
     if (this.isForeign(connection, from)) {
       // Send our cluster label anyway, so that the other end also detects and logs the mismatch.
       if (hasLabel && cluster?.label.status !== 'new')
-        connection.control(this.greetings.frame(FrameKind.welcome, from, this.dials))
+        connection.control(this.greetings.frame(FrameKind.welcome, this.dials))
       connection.end()
       return
     }
-    this.context.dialects.heard(from, greeting.protocolHash)
     const peer = this.peers.get(from)
     const isStale =
       peer?.connection !== undefined &&
@@ -348,7 +347,7 @@ export class Streams implements ConnectionListener {
       return
     }
     connection.remoteDials = greeting.dials
-    connection.control(this.greetings.frame(FrameKind.welcome, from, this.dials, hasLabel))
+    connection.control(this.greetings.frame(FrameKind.welcome, this.dials, hasLabel))
     this.establish(peer ?? this.add(from), connection, greeting.incarnation)
   }
 

@@ -67,7 +67,7 @@ export class ReplayNode implements ReplayContextHost {
     const { seed, self } = head
     this.self = self
     this.luck = mixText(mix(seed | 0, Math.floor(seed / 2 ** 32)), self)
-    this.random = new CountedRandom(nodeStream(seed, self, this.luck, head.relatedStreams))
+    this.random = new CountedRandom(nodeStream(seed, self, this.luck))
     this.random.advance(image.draws)
     for (const { timer, leftMs, draws } of image.timers) {
       const deadlineUs = leftMs === undefined ? undefined : head.nowUs + Math.round(leftMs * 1000)
@@ -165,7 +165,7 @@ export class ReplayNode implements ReplayContextHost {
   private givenBy(input: RecordedInput): { readonly given: PlainData; readonly refusal?: string } {
     switch (input.kind) {
       case 'message':
-        return this.messageOf(input.bytes, input.isWired)
+        return this.messageOf(input.bytes)
       case 'timer':
         return { given: input.timer as PlainData }
       case 'peer':
@@ -177,8 +177,8 @@ export class ReplayNode implements ReplayContextHost {
   }
 
   /** Decodes a recorded message, which another version of the protocol may reject. */
-  private messageOf(bytes: Uint8Array, isWired: boolean): { readonly given: PlainData; readonly refusal?: string } {
-    const decoded = decodeMessage(bytes, (type) => (isWired ? this.protocol[type]?.schema : undefined))
+  private messageOf(bytes: Uint8Array): { readonly given: PlainData; readonly refusal?: string } {
+    const decoded = decodeMessage(bytes, (type) => this.protocol[type]?.schema)
     if (decoded.ok) return { given: decoded.message as unknown as PlainData }
     return { given: decodePlain(bytes), refusal: `its protocol rejects the message: ${decoded.reason}` }
   }

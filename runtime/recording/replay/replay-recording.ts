@@ -1,4 +1,4 @@
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { NodeId, PlainData } from '../../../sim/machine/machine.ts'
 import { recordedCodeHash } from '../code.ts'
 import { fieldsOf } from './other-fields.ts'

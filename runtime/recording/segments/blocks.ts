@@ -1,4 +1,4 @@
-import { checksum } from './checksum.ts'
+import { crc32 } from '../../../sim/encoding/checksum.ts'
 
 /**
  * A segment stores records in blocks, each written in one call. A block has a 12-byte header: the records' length,
@@ -10,8 +10,8 @@ export const HEADER_BYTES = 12
 /** Writes the header of a block whose records lie in `bytes` from `HEADER_BYTES` to `end`. */
 export function seal(bytes: Buffer, end: number): void {
   bytes.writeUInt32BE(end - HEADER_BYTES, 0)
-  bytes.writeUInt32BE(checksum(bytes, HEADER_BYTES, end), 4)
-  bytes.writeUInt32BE(checksum(bytes, 0, 8), 8)
+  bytes.writeUInt32BE(crc32(bytes, HEADER_BYTES, end), 4)
+  bytes.writeUInt32BE(crc32(bytes, 0, 8), 8)
 }
 
 export interface Blocks {
@@ -32,14 +32,13 @@ export function blocksOf(bytes: Buffer, from: number): Blocks {
     if (tornBytes < HEADER_BYTES) return { blocks, tornBytes, damagedAt: undefined }
     const start = offset + HEADER_BYTES
     const end = start + bytes.readUInt32BE(offset)
-    if (checksum(bytes, offset, offset + 8) !== bytes.readUInt32BE(offset + 8)) {
+    if (crc32(bytes, offset, offset + 8) !== bytes.readUInt32BE(offset + 8)) {
       // After a power loss, a file can end in allocated but unwritten zeros.
       const isZeroFilled = isZero(bytes.subarray(offset))
       return { blocks, tornBytes: isZeroFilled ? tornBytes : 0, damagedAt: isZeroFilled ? undefined : offset }
     }
     if (end > bytes.length) return { blocks, tornBytes, damagedAt: undefined }
-    if (checksum(bytes, start, end) !== bytes.readUInt32BE(offset + 4))
-      return { blocks, tornBytes: 0, damagedAt: offset }
+    if (crc32(bytes, start, end) !== bytes.readUInt32BE(offset + 4)) return { blocks, tornBytes: 0, damagedAt: offset }
     blocks.push(bytes.subarray(start, end))
     offset = end
   }

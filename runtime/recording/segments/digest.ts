@@ -1,9 +1,9 @@
-import { crc32 } from 'node:zlib'
 import { encodeForNow } from '../../../sim/encoding/encoding.ts'
 import { hashPlain, mix, mixText } from '../../../sim/encoding/hash.ts'
 import type { NodeId, PlainData } from '../../../sim/machine/machine.ts'
 import { timerKey } from '../../../sim/encoding/timer-key.ts'
 import type { EncodedMessage, Output } from '../../host/incarnation/input-tap.ts'
+import { crc32 } from '../../../sim/encoding/checksum.ts'
 
 /** Recordings store an output's kind as an index into this list, so only append to it. */
 export const OUTPUT_KINDS = [
@@ -101,7 +101,7 @@ export function digestOfBytes(bytes: Uint8Array | undefined): number {
 function digestFrom(bytes: Uint8Array, offset: number): number {
   const { length } = bytes
   let hash = mix(11, length - offset)
-  if (length - offset > FEW_BYTES) return mix(hash, crc32(bytes.subarray(offset))) >>> 0
+  if (length - offset > FEW_BYTES) return mix(hash, crc32(bytes, offset)) >>> 0
   let index = offset
   for (; index + 4 <= length; index += 4)
     hash = mix(hash, bytes[index]! | (bytes[index + 1]! << 8) | (bytes[index + 2]! << 16) | (bytes[index + 3]! << 24))

@@ -15,8 +15,8 @@ export const MAGIC = 'PTREC'
 export const FORMAT_VERSION = 5
 /** Up to this version, the events' wall clock is in whole milliseconds, and not in microseconds. */
 export const MILLISECONDS_VERSION = 4
-/** The oldest version that can be read. Its nodes used correlated random streams. */
-export const RELATED_STREAMS_VERSION = 3
+/** The oldest version that can be read. */
+export const OLDEST_VERSION = 3
 export const PREAMBLE_BYTES = MAGIC.length + 1
 
 export const RecordKind = { head: 1, image: 2, input: 3, outcome: 4, end: 5 } as const
@@ -38,8 +38,6 @@ export interface SegmentHead {
   /** The base for the first event's time deltas: monotonic microseconds, and the wall clock. */
   readonly nowUs: number
   readonly wallClock: Millis
-  /** Not stored, but derived from the format version. */
-  readonly relatedStreams?: true
 }
 
 /** A snapshot of a node between two events. It uses V8 serialization to preserve shared references. */

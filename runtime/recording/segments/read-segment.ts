@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { deserialize } from 'node:v8'
 import { decodePlain } from '../../../sim/encoding/encoding.ts'
-import { UsageError } from '../../../explore/usage-error.ts'
-import { refuseLonger } from '../../../runner/project/read-text.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
+import { refuseLonger } from '../../text/read-text.ts'
 import { blocksOf } from './blocks.ts'
 import { ByteReader } from './bytes.ts'
 import { eventsOf } from './event-reader.ts'
@@ -11,7 +11,7 @@ import {
   MAGIC,
   PREAMBLE_BYTES,
   RecordKind,
-  RELATED_STREAMS_VERSION,
+  OLDEST_VERSION,
   type RecordedEvent,
   type SegmentHead,
   type SegmentImage,
@@ -44,10 +44,10 @@ export function readSegment(path: string): Segment | undefined {
   }
   if (bytes.toString('latin1', 0, MAGIC.length) !== MAGIC) throw damaged(path, 'it has no recording header')
   const version = bytes[MAGIC.length]!
-  if (version < RELATED_STREAMS_VERSION || version > FORMAT_VERSION) {
+  if (version < OLDEST_VERSION || version > FORMAT_VERSION) {
     throw new UsageError(
       'recording-version',
-      `${path} has format version ${version}, but this release reads versions ${RELATED_STREAMS_VERSION} to ${FORMAT_VERSION}. Replay it with the release of Petrel that recorded it.`,
+      `${path} has format version ${version}, but this release reads versions ${OLDEST_VERSION} to ${FORMAT_VERSION}. Replay it with the release of Petrel that recorded it.`,
     )
   }
   const { blocks, tornBytes, damagedAt } = blocksOf(bytes, PREAMBLE_BYTES)
@@ -59,7 +59,7 @@ export function readSegment(path: string): Segment | undefined {
   const part = readPart(path, () => eventsOf(head, rest, version))
   return {
     path,
-    head: version === RELATED_STREAMS_VERSION ? { ...head, relatedStreams: true } : head,
+    head,
     // Deserialized on each access, because a replay mutates it.
     get image() {
       return image()

@@ -91,12 +91,15 @@ describe('a data directory', () => {
     expect(readdirSync(folder)).toEqual(['lock'])
   })
 
-  test('is not taken over if its lock is unreadable, and the error explains what to do', async () => {
-    const folder = temporaryFolder()
-    writeFileSync(join(folder, 'lock'), 'mine')
-    await expect(lockDataDirectory(folder)).rejects.toThrow(
-      /in use by an unknown process.*if nothing runs there, remove .*lock$/,
-    )
+  test('is taken over if a power loss has emptied its lock, but not while such a lock has a heartbeat', async () => {
+    const [lost, held] = [temporaryFolder(), temporaryFolder()]
+    for (const folder of [lost, held]) writeFileSync(lockFileOf(folder), '')
+    const heartbeat = setInterval(() => utimesSync(lockFileOf(held), new Date(), new Date()), 200)
+    onTestFinished(() => clearInterval(heartbeat))
+    await expect(lockDataDirectory(held)).rejects.toThrow('in use by an unknown process')
+    const lock = await lockDataDirectory(lost)
+    expect(readFileSync(lockFileOf(lost), 'utf8')).toContain(`"pid":${process.pid}`)
+    lock.unlock()
   })
 
   test.skipIf(process.platform !== 'linux')(

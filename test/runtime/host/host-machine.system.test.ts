@@ -165,9 +165,9 @@ describe('a hosted machine', () => {
     await expect(hosted('b', {}, { listen: [taken], dataDirectory })).rejects.toThrow(
       `127.0.0.1:${taken.port} is already in use; stop the other process, or choose another port`,
     )
-    await expect(hosted('b', {}, { listen: [{ host: '203.0.113.1', port: 0 }], dataDirectory })).rejects.toThrow(
-      'is not an address of this host',
-    )
+    await expect(
+      hosted('b', {}, { listen: [{ host: '203.0.113.1', port: 0 }], insecure: true, dataDirectory }),
+    ).rejects.toThrow('is not an address of this host')
     await hosted('b', {}, { dataDirectory })
   })
 })

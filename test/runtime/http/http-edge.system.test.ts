@@ -240,7 +240,7 @@ describe('one port for streams and HTTP', () => {
     const waiting = fetch(`${url}/keys/nothing`)
     await until(() => node.figures.events > 1)
     await node.stop()
-    expect((await waiting).status).toBe(503)
+    expect((await waiting).status).toBe(504)
     const next = createServer()
     await new Promise<void>((resolve, reject) => {
       next.once('error', reject)

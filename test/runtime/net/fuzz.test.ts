@@ -6,14 +6,14 @@ import type { RaftMessage } from '../../../nodes/raft/messages/messages.ts'
 import { raftProtocol } from '../../../nodes/raft/messages/protocol.ts'
 import { raftSchemas } from '../../../nodes/raft/messages/schemas.ts'
 import { FrameKind, FrameReader, frameOf } from '../../../runtime/net/frames.ts'
-import { headerOf, seal, unseal } from '../../../runtime/net/header.ts'
+import { headerOf, OTHER_RELEASE, seal, unseal } from '../../../runtime/net/header.ts'
 import { MessageTypes } from '../../../runtime/net/message-types.ts'
 import { encodePlain } from '../../../sim/encoding/encoding.ts'
 import type { PlainData } from '../../../sim/machine/machine.ts'
 
 const SEED = { seed: 20_261_121, numRuns: 2_000 }
 const schemas = raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema)
-const types = new MessageTypes(raftProtocol('stream', schemas, dictionary))
+const types = new MessageTypes(raftProtocol('stream', schemas, dictionary, 'datagram'))
 
 const entry = {
   term: 3,
@@ -69,7 +69,7 @@ describe('arbitrary network input', () => {
         const decoded = types.admit(bytes, 'datagram', true)
         if (decoded.ok) {
           valid++
-          const schema = schemas[decoded.message.type as RaftMessage['type']]
+          const schema = schemas[decoded.message.type as keyof typeof schemas]
           expect(schema.safeParse(decoded.message).success).toBe(true)
         } else expect(decoded.reason).not.toBe('')
       }),
@@ -81,24 +81,21 @@ describe('arbitrary network input', () => {
   test("yields the sender's header or one of the known rejection reasons", () => {
     const header = headerOf('n1', 1_700_000_000_123)
     const whole = new Uint8Array(header.length + 40).fill(7)
-    seal(whole, header, types.hash)
-    const { hash: protocolHash } = types
+    seal(whole, header)
     const incarnation = 1_700_000_000_123
-    expect(unseal(whole)).toEqual({ from: 'n1', protocolHash, incarnation, hasLabel: false, end: header.length })
+    expect(unseal(whole)).toEqual({ from: 'n1', incarnation, hasLabel: false, end: header.length })
     const reasons = new Set<string>()
     fc.assert(
       fc.property(fc.nat(whole.length), fc.nat(whole.length * 8 - 1), (keep, flip) => {
         const bytes = whole.slice()
         bytes[flip >> 3]! ^= 1 << (flip & 7)
         const read = unseal(flip % 3 === 0 ? bytes : bytes.subarray(0, keep))
-        // The checksum does not cover the protocol hash, since versions with different hashes interoperate.
-        const isOther = typeof read !== 'string' && read.protocolHash !== protocolHash
-        expect(typeof read === 'string' || isOther).toBe(true)
+        expect(read).toBeTypeOf('string')
         if (typeof read === 'string') reasons.add(read)
       }),
       SEED,
     )
-    const known = ['not of this wire', 'another version', 'checksum does not fit', 'no sender']
+    const known = ['not of this wire', OTHER_RELEASE, 'checksum does not fit', 'no sender']
     expect(known).toEqual(expect.arrayContaining([...reasons]))
     expect(reasons.size).toBeGreaterThan(2)
   })

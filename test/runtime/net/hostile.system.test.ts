@@ -4,13 +4,10 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import type { Log } from '../../../runtime/log/log.ts'
 import type { HostOptions } from '../../../runtime/host/host-machine.ts'
 import { FrameKind, frameOf } from '../../../runtime/net/frames.ts'
-import { headerOf, seal } from '../../../runtime/net/header.ts'
-import { MessageTypes } from '../../../runtime/net/message-types.ts'
+import { headerOf, OTHER_RELEASE, seal } from '../../../runtime/net/header.ts'
 import { encodePlain } from '../../../sim/encoding/encoding.ts'
 import type { Address, PlainData } from '../../../sim/machine/machine.ts'
-import { heard, hosted, until, words, type Word } from '../host/support/hosted.ts'
-
-const hash = new MessageTypes(words).hash
+import { heard, hosted, until, type Word } from '../host/support/hosted.ts'
 
 /** Encodes any message as a well-formed datagram from `self`. */
 function datagram(self: string, message: PlainData): Uint8Array {
@@ -19,14 +16,14 @@ function datagram(self: string, message: PlainData): Uint8Array {
   const bytes = new Uint8Array(header.length + 4 + body.length)
   new DataView(bytes.buffer).setUint32(header.length, body.length)
   bytes.set(body, header.length + 4)
-  seal(bytes, header, hash)
+  seal(bytes, header)
   return bytes
 }
 
 function hello(self: string): Uint8Array {
   const header = headerOf(self, 1)
   const content = new Uint8Array(header.length + 6)
-  seal(content, header, hash)
+  seal(content, header)
   return frameOf(FrameKind.hello, content)
 }
 
@@ -68,7 +65,7 @@ describe('a node receiving bad input', () => {
     const wrong: readonly (readonly [string, Uint8Array])[] = [
       ['not of this wire', new Uint8Array(0)],
       ['not of this wire', new TextEncoder().encode('GET / HTTP/1.1\r\nhost: here\r\n\r\n')],
-      ['another version', datagram('c1', good).fill(9, 2, 3)],
+      [OTHER_RELEASE, datagram('c1', good).fill(9, 2, 3)],
       ['checksum does not fit', datagram('c1', good).fill(0, -1)],
       ['cut short', resealed(datagram('c1', good).slice(0, -1))],
       ['not the sender it claims to be', datagram('n1', good)],
@@ -178,7 +175,7 @@ describe('a node receiving bad input', () => {
 
 /** Recomputes the checksum of a modified datagram. */
 function resealed(bytes: Uint8Array): Uint8Array {
-  const header = bytes.slice(0, 20)
-  seal(bytes, header, hash)
+  const header = bytes.slice(0, 16)
+  seal(bytes, header)
   return bytes
 }

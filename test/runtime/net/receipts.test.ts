@@ -18,14 +18,3 @@ test('a receipt that no reply has carried is sent by itself', () => {
   vi.runAllTimers()
   expect(sender.outstanding).toBe(1)
 })
-
-test.each([
-  ['a message', (receipts: Receipts) => receipts.received()],
-  ['an empty keep-alive', (receipts: Receipts) => receipts.heard(new Uint8Array(0))],
-])('a peer that opens with %s is of an earlier release, and neither sends nor gets receipts', (_name, open) => {
-  const receipts = new Receipts(() => {})
-  receipts.sent()
-  open(receipts)
-  receipts.received()
-  expect([receipts.outstanding, receipts.isOwed]).toEqual([undefined, false])
-})

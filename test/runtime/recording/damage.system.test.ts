@@ -1,7 +1,8 @@
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { entriesOf } from '../../../runtime/disk/protect-folder.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { refuseCutShort, writeContents } from '../../../runtime/recording/contents.ts'
 import { sharedFolder, temporaryFolder } from '../../support/temp-folder.ts'
 import { recordedWalk, replayWalk } from './support/recorded.ts'
@@ -23,9 +24,7 @@ function copyOf(recording: string): string {
 
 function segmentsOf(recording: string, self: string): readonly string[] {
   const folder = join(recording, self)
-  return readdirSync(folder)
-    .sort()
-    .map((name) => join(folder, name))
+  return [...entriesOf(folder)].sort().map((name) => join(folder, name))
 }
 
 function refusal(work: () => unknown): string {

@@ -5,7 +5,6 @@ import { get } from 'node:https'
 import { hosted, heard, until, pair } from '../host/support/hosted.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { createClusterKey, keyIn } from '../../../runtime/tls/key-file.ts'
-import { plaintextWarning } from '../../../runtime/net/addresses/loopback.ts'
 import { layoutOf, type Layout } from '../../../systems/cluster/layout.ts'
 import { setUp } from '../../../systems/cluster/setup/set-up.ts'
 import { reservePorts } from '../../support/ports.ts'
@@ -85,11 +84,6 @@ test('dht-kv serves only HTTP clients that have a certificate', async () => {
   expect(await statusWith(own)).toBe(200)
   await expect(statusWith({ ca: own.ca })).rejects.toThrow(/certificate|hang up|ECONNRESET/)
   await expect(statusWith({ ...foreign, ca: own.ca })).rejects.toThrow(/certificate|hang up|ECONNRESET/)
-})
-
-test('the warning about missing TLS is given only for non-loopback addresses', () => {
-  expect(plaintextWarning(['127.0.0.2', '::1', 'localhost'].map((host) => ({ host, port: 1 })))).toBeUndefined()
-  expect(plaintextWarning([{ host: '0.0.0.0', port: 1 }])).toContain('0.0.0.0:1 without TLS')
 })
 
 test.runIf(process.platform === 'linux')(

@@ -1,12 +1,12 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { Utf8Reader } from '../../../runtime/text/utf8.ts'
+import { ChunkDecoder } from '../../../runtime/text/chunk-decoder.ts'
 
-function decoded(bytes: Buffer, cuts: readonly number[]): string {
+function decoded(bytes: Buffer, cuts: readonly number[], encoding = 'utf-8'): string {
   const places = [4, ...cuts.map((cut) => 4 + (cut % Math.max(1, bytes.length)))].sort((one, other) => one - other)
-  const reader = new Utf8Reader('Windows-1252')
+  const reader = new ChunkDecoder(encoding)
   const text = [0, ...places].map((from, index) => reader.push(bytes.subarray(from, places[index])))
-  return Buffer.concat([...text, reader.end()]).toString()
+  return [...text, reader.end()].join('')
 }
 
 test('decoding does not depend on chunk boundaries', () => {
@@ -16,8 +16,7 @@ test('decoding does not depend on chunk boundaries', () => {
     fc.property(cuts, (places) => {
       expect(decoded(Buffer.from(text), places)).toBe(text)
       expect(decoded(Buffer.from(`\ufeff${text}`), places)).toBe(text)
-      expect(decoded(Buffer.from(`\ufeff${text}`, 'utf16le'), places)).toBe(`${text}`)
-      expect(decoded(Buffer.from('name\nCafé ÿ\x80é', 'latin1'), places)).toBe('name\nCafé ÿ€é')
+      expect(decoded(Buffer.from(`\ufeff${text}`, 'utf16le'), places, 'utf-16le')).toBe(`${text}`)
     }),
     { seed: 1, numRuns: 200 },
   )
