@@ -56,6 +56,7 @@ import { isAnswerFor, isRepeat, sessionClockMs } from './clients/sessions.ts'
 import { restore } from './storage/snapshot.ts'
 import { answerStatus } from './status.ts'
 import { emptyState, type Leadership, type RaftContext, type RaftState, type RaftTimer } from './state/state.ts'
+import { requestRefusal } from './messages/refusal.ts'
 import type { StateMachine } from './messages/state-machine.ts'
 import { onUnsafeChange } from './state/safety.ts'
 
@@ -219,6 +220,7 @@ function onMessage(raft: Raft, from: NodeId, message: RaftMessage): void {
     case 'StatusReply':
     case 'Ask':
     case 'Answered':
+    case 'Withdraw':
       break
     case 'Durable':
       onDurable(raft, message)
@@ -275,7 +277,7 @@ function onServerMessage(
 function onClientRequest(raft: Raft, client: NodeId, message: ClientRequest): void {
   const { state, ctx } = raft
   const request = { client, session: message.session, serial: message.serial }
-  const refusal = raft.stateMachine.refusal(message.command)
+  const refusal = requestRefusal(raft.stateMachine, message)
   if (refusal !== undefined) refusePermanently(ctx, request, refusal)
   else if (raft.stateMachine.readOnly(message.command)) onRead(raft, request, message.command)
   else if (state.leadership !== null) propose(raft, state.leadership, client, message)

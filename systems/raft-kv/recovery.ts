@@ -137,6 +137,7 @@ function applyWholeLog(self: NodeId, folder: string): RaftState<Dictionary> {
     rename: ignore,
     remove: ignore,
     sync: ignore,
+    durableLength: () => Infinity,
   }
   const exit = (reason: string): never => {
     throw new NotDone(`the data of ${self} cannot be read: ${reason}`)

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -8,9 +8,10 @@ import type { PeerService, ServiceHost } from '../../runtime/host/services.ts'
 import type { NodeId, Tagged } from '../../sim/machine/machine.ts'
 import { protocol, type Protocol } from '../../sim/machine/protocol.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 const SHARE_EVERY_MS = 1_000
-/** How long to wait for other servers' marks (see `RollbackGuard`). Servers of earlier releases never send any. */
+/** How long to wait for other servers' marks (see `RollbackGuard`). */
 const AWAIT_MARKS_MS = 1_000
 /** Messages withheld until the disk has been checked for a rollback, since they would refill the log or use a vote. */
 const HELD_BACK: ReadonlySet<string> = new Set(['AppendEntries', 'InstallSnapshot', 'RequestVote', 'RequestVoteReply'])
@@ -26,8 +27,10 @@ function marksFileOf(dataDirectory: string): string {
 /** For each server, the highest committed index that it is known to have acknowledged. */
 export function readMarks(dataDirectory: string): Map<NodeId, number> {
   const file = marksFileOf(dataDirectory)
+  if (!pathExists(file)) return new Map()
+  const text = readFileSync(file, 'utf8')
   try {
-    return new Map(existsSync(file) ? marksSchema.parse(JSON.parse(readFileSync(file, 'utf8'))) : [])
+    return new Map(marksSchema.parse(JSON.parse(text)))
   } catch {
     throw new UsageError('bad-data', `${file} is damaged. Copy it from another server of the cluster, or delete it.`)
   }
@@ -39,7 +42,7 @@ export function readMarks(dataDirectory: string): Map<NodeId, number> {
  * all servers store and exchange them so that they outlive leader changes and restarts.
  */
 export class RollbackGuard implements PeerService {
-  readonly protocol: Protocol = protocol<Marks>({ Marks: { transport: 'datagram', schema: messageSchema } })
+  readonly protocol: Protocol = protocol<Marks>({ Marks: { transport: 'stream', schema: messageSchema } })
   private readonly self: NodeId
   private readonly file: string
   private readonly marks: Map<NodeId, number>

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { dictionaryPage } from './page/document.ts'
-import type { Withdraw } from '../../nodes/raft/clients/session-pool.ts'
+import type { Withdraw } from '../../nodes/raft/messages/asking.ts'
 import type { HttpQuestion } from '../../runtime/http/routes.ts'
 import type { SystemWeb } from '../cluster/system/system.ts'
 

@@ -28,10 +28,6 @@ export function raftServerWithBug<Data extends object>({
   ...configuration
 }: RaftServerConfiguration<Data> & BugOption): ReturnType<typeof raftServer> {
   if (bug === undefined) return raftServer(configuration)
-  const options = findBug(raftBugs, bug)?.options
   // A server with a bug does not stop itself, so that the bug has the symptoms that it would have in other systems.
-  return raftServer(
-    { ...configuration, ...options },
-    { onUnsafeChange: () => {}, ...findBug([...raftBugs, ...raftControls], bug)?.rules },
-  )
+  return raftServer(configuration, { onUnsafeChange: () => {}, ...findBug([...raftBugs, ...raftControls], bug)?.rules })
 }

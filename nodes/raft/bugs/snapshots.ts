@@ -48,7 +48,6 @@ export const snapshotBugs: readonly RaftBug[] = [
     about: 'A server that learns of a new member from a snapshot does not register its address',
     violates: 'clients are served in the calm',
     rarity: 'rare',
-    rules: {},
-    options: { introducesFromSnapshot: false },
+    rules: { introducesFromSnapshot: false },
   },
 ]

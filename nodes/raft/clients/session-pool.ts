@@ -1,6 +1,6 @@
 import type { Context, Machine, Millis, NodeId } from '../../../sim/machine/machine.ts'
 import { ForwardingContext } from '../../forwarding-context.ts'
-import type { Ask } from '../messages/asking.ts'
+import type { Ask, Withdraw } from '../messages/asking.ts'
 import type { RaftMessage } from '../messages/messages.ts'
 import { type AgentState, type AgentTimer, MAX_WAITING, raftAgent, type RaftAgentConfiguration } from './agent.ts'
 import { DEFAULT_TIME_TO_RETRY_MS } from './client.ts'
@@ -8,12 +8,6 @@ import { DEFAULT_TIME_TO_RETRY_MS } from './client.ts'
 export interface SessionPoolConfiguration extends RaftAgentConfiguration {
   /** The maximum number of commands in flight. */
   readonly maxSessions?: number
-}
-
-/** Drops the sender's request with this id if it is still waiting. It comes from the pool's own process. */
-export interface Withdraw {
-  readonly type: 'Withdraw'
-  readonly id: number
 }
 
 interface WaitingRequest {
@@ -53,7 +47,7 @@ const MAX_WAITING_SHARE = 0.9
  */
 export function raftSessionPool(
   configuration: SessionPoolConfiguration,
-): Machine<SessionPoolState, RaftMessage | Withdraw, PoolTimer> {
+): Machine<SessionPoolState, RaftMessage, PoolTimer> {
   const { maxSessions = MAX_SESSIONS, maxWaiting = MAX_WAITING, ...agentConfiguration } = configuration
   const { timeToRetryMs = DEFAULT_TIME_TO_RETRY_MS } = configuration
   const maxWaitMs = MAX_WAITING_SHARE * timeToRetryMs

@@ -53,7 +53,7 @@ export function onPreVote(raft: Raft, from: NodeId, message: PreVote): void {
   const term = granted ? message.term : state.term
   let reply: PreVoteReply = { type: 'PreVoteReply', term, granted }
   if (addresses !== undefined) reply = extended(reply, { addresses })
-  // Older releases drop messages with a `leader` field. Members depend on the reply, so only non-members get it.
+  // A member hears from the leader itself, so only other servers are told who leads.
   if (!servers.includes(from) && hasLiveLeader(raft)) reply = extended(reply, { leader: state.leaderId! })
   ctx.send(from, reply)
 }

@@ -11,6 +11,12 @@ export interface Ask {
   readonly command: Command | ClusterChange | null
 }
 
+/** Drops the sender's `Ask` with this id, if it is still waiting for a session. */
+export interface Withdraw {
+  readonly type: 'Withdraw'
+  readonly id: number
+}
+
 /**
  * The result of an `Ask`. `ok`: executed. `failed`: definitely not executed. `unknown`: may have been executed, or may
  * be later. `status`: each server's status, or null if it did not reply in time.

@@ -1,4 +1,4 @@
-import type { Answered, Ask, Status, StatusReply } from './asking.ts'
+import type { Answered, Ask, Status, StatusReply, Withdraw } from './asking.ts'
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
 import type { Addresses } from './addresses.ts'
 import type { ClusterChange } from './cluster-change.ts'
@@ -228,3 +228,4 @@ export type RaftMessage =
   | StatusReply
   | Ask
   | Answered
+  | Withdraw

@@ -10,14 +10,15 @@ interface Request {
 }
 
 /**
- * The Raft protocol. Servers use datagrams by default, since Raft retransmits; clients use `clientTransport`. Message
- * identities omit timing fields, so the faults applied to one message do not depend on other messages.
+ * The Raft protocol. Clients use `clientTransport`, and by default so do the servers among themselves. Deploy it on
+ * streams: entries and snapshots exceed an IP packet, and some networks drop fragments. Message identities omit timing
+ * fields, so the faults applied to one message do not depend on other messages.
  */
 export function raftProtocol(
   clientTransport: Exclude<Transport, 'local'>,
   schemas: RaftSchemas,
   stateMachine: StateMachine,
-  transport: Transport = 'datagram',
+  transport: Transport = clientTransport,
 ): Protocol<RaftMessage> {
   return protocol<RaftMessage>({
     RequestVote: {
@@ -117,13 +118,15 @@ export function raftProtocol(
 function laterTypes(
   transport: Transport,
   schemas: RaftSchemas,
-): Pick<Protocol<RaftMessage>, 'Status' | 'StatusReply' | 'Ask' | 'Answered' | 'NextSlice'> {
+): Pick<Protocol<RaftMessage>, 'Status' | 'StatusReply' | 'Ask' | 'Answered' | 'NextSlice' | 'Withdraw'> {
   return {
     Status: { transport, open: true, schema: schemas.Status, identity: serialOf },
     StatusReply: { transport, schema: schemas.StatusReply, identity: serialOf },
     Ask: { transport, schema: schemas.Ask, identity: ({ id }) => id },
     Answered: { transport, schema: schemas.Answered, identity: ({ id }) => id },
     NextSlice: { transport: 'local', schema: schemas.NextSlice },
+    // Sockets refuse a local type, so only a service of the node itself can send it.
+    Withdraw: { transport: 'local' },
   }
 }
 

@@ -2,10 +2,11 @@ import { z } from 'zod'
 import type { Schema } from '../../../sim/machine/protocol.ts'
 import { CLUSTER_ACTIONS } from './cluster-change.ts'
 import type { RaftMessage } from './messages.ts'
+import { MAX_SESSION_LENGTH } from './refusal.ts'
 
 /** Schemas for messages from the network. Their size limits stop a peer from exhausting a server's memory. */
 export type RaftSchemas = {
-  readonly [Type in RaftMessage['type']]: Schema<Extract<RaftMessage, { readonly type: Type }>>
+  readonly [Type in Exclude<RaftMessage['type'], 'Withdraw'>]: Schema<Extract<RaftMessage, { readonly type: Type }>>
 }
 
 const MAX_SERVERS = 64
@@ -15,33 +16,62 @@ const count = z.int().nonnegative()
 const index = count
 const term = count
 const nodeId = z.string().max(64)
-const session = z.string().max(128)
+const session = z.string().max(MAX_SESSION_LENGTH)
 const address = z.strictObject({ host: z.string().min(1).max(255), port: z.int().min(1).max(65_535) })
 /** Lists every server ever added, so `MAX_SERVERS` does not apply. */
 const addresses = z.record(nodeId, address.nullable()).optional()
 
-const REFUSED: Schema<never> = {
-  safeParse: () => ({ success: false, error: { message: 'nobody says this to another process' } }),
-}
+const scalar = z.union([z.string(), z.number(), z.boolean(), z.null(), z.undefined(), z.instanceof(Uint8Array)])
+
+const serverStatus = z.strictObject({
+  role: z.enum(['follower', 'pre-candidate', 'candidate', 'leader']),
+  term,
+  leader: nodeId.nullable(),
+  lastIndex: index,
+  commitIndex: index,
+  lastApplied: index,
+  snapshotIndex: index,
+  servers: z.array(nodeId).max(MAX_SERVERS),
+  addresses,
+})
 
 const adminSchemas = {
   Status: z.strictObject({ type: z.literal('Status'), serial: count }),
-  StatusReply: z.strictObject({
-    type: z.literal('StatusReply'),
-    serial: count,
-    role: z.enum(['follower', 'pre-candidate', 'candidate', 'leader']),
-    term,
-    leader: nodeId.nullable(),
-    lastIndex: index,
-    commitIndex: index,
-    lastApplied: index,
-    snapshotIndex: index,
-    servers: z.array(nodeId).max(MAX_SERVERS),
-    addresses,
+  StatusReply: serverStatus.extend({ type: z.literal('StatusReply'), serial: count }),
+  // Any command passes, so that the agent can answer an invalid one with the state machine's reason.
+  Ask: z.strictObject({
+    type: z.literal('Ask'),
+    id: count,
+    command: z.record(z.string(), z.union([scalar, address])).nullable(),
   }),
-  // These two are only sent within a process.
-  Ask: REFUSED,
-  Answered: REFUSED,
+}
+
+function replySchema(answer: z.ZodType): z.ZodType {
+  const reply = { type: z.literal('ClientReply'), session, serial: count }
+  return z.discriminatedUnion('status', [
+    z.strictObject({ ...reply, status: z.literal('ok'), answer }),
+    z.strictObject({ ...reply, status: z.literal('session opened'), opened: session }),
+    z.strictObject({ ...reply, status: z.literal('session expired') }),
+    z.strictObject({
+      ...reply,
+      status: z.literal('not leader'),
+      leader: nodeId.nullable(),
+      address: address.optional(),
+    }),
+    z.strictObject({ ...reply, status: z.literal('busy') }),
+    z.strictObject({ ...reply, status: z.literal('refused'), reason: z.string().max(1_024) }),
+  ])
+}
+
+function outcomeSchema(answer: z.ZodType): z.ZodType {
+  return z.discriminatedUnion('outcome', [
+    z.strictObject({ outcome: z.literal('ok'), answer: answer.nullable() }),
+    z.strictObject({ outcome: z.enum(['failed', 'unknown']), reason: z.string() }),
+    z.strictObject({
+      outcome: z.literal('status'),
+      servers: z.array(z.strictObject({ server: nodeId, status: serverStatus.nullable() })),
+    }),
+  ])
 }
 
 /**
@@ -51,7 +81,6 @@ const adminSchemas = {
 export function raftSchemas(command: z.ZodType, answer: z.ZodType): RaftSchemas {
   const request = { session, serial: count }
   const servers = z.array(nodeId).max(MAX_SERVERS)
-  const reply = { type: z.literal('ClientReply'), ...request }
   const entry = z.strictObject({
     term,
     session,
@@ -128,22 +157,11 @@ export function raftSchemas(command: z.ZodType, answer: z.ZodType): RaftSchemas 
       ...request,
       change: z.strictObject({ action: z.enum(CLUSTER_ACTIONS), server: nodeId, address: address.optional() }),
     }),
-    ClientReply: z.discriminatedUnion('status', [
-      z.strictObject({ ...reply, status: z.literal('ok'), answer }),
-      z.strictObject({ ...reply, status: z.literal('session opened'), opened: session }),
-      z.strictObject({ ...reply, status: z.literal('session expired') }),
-      z.strictObject({
-        ...reply,
-        status: z.literal('not leader'),
-        leader: nodeId.nullable(),
-        address: address.optional(),
-      }),
-      z.strictObject({ ...reply, status: z.literal('busy') }),
-      z.strictObject({ ...reply, status: z.literal('refused'), reason: z.string().max(1_024) }),
-    ]),
+    ClientReply: replySchema(answer),
     Durable: z.strictObject({ type: z.literal('Durable'), term, index }),
     ...adminSchemas,
-    NextSlice: REFUSED,
+    NextSlice: z.strictObject({ type: z.literal('NextSlice'), lastIndex: index }),
+    Answered: z.strictObject({ type: z.literal('Answered'), id: count, result: outcomeSchema(answer) }),
   }
   return schemas as unknown as RaftSchemas
 }

@@ -10,6 +10,7 @@ import { serveReads } from './reads.ts'
 import { extendTimeoutForSnapshot, becomeFollower, recordLeaderContact } from '../state/roles.ts'
 import { contentsOf, restore, type SnapshotContents } from '../storage/snapshot.ts'
 import type { IncomingSnapshot, RaftState } from '../state/state.ts'
+import { concatBytes } from '../../../sim/encoding/bytes.ts'
 
 /** Handles InstallSnapshot. The step numbers are those of the receiver implementation in figure 13 (section 7). */
 export function onInstallSnapshot(raft: Raft, from: NodeId, message: InstallSnapshot): void {
@@ -59,7 +60,7 @@ function incomingFor({ state, ctx }: Raft, message: InstallSnapshot): IncomingSn
 function install(raft: Raft, { lastIndex, lastTerm }: InstallSnapshot, incoming: IncomingSnapshot): void {
   const { state, ctx } = raft
   state.incoming = null
-  const bytes = concatChunks(incoming)
+  const bytes = concatBytes(incoming.pieces)
   const contents = readContents(bytes)
   if (contents === undefined) {
     ctx.note('snapshot damaged', { lastIndex })
@@ -75,7 +76,7 @@ function install(raft: Raft, { lastIndex, lastTerm }: InstallSnapshot, incoming:
   const before = state.configuration
   restore(raft, snapshot, contents)
   // The snapshot may cover the entries that added a server, or gave it a new address.
-  if (raft.options.introducesFromSnapshot === true) introduceAdded(ctx, state.configuration, before)
+  if (raft.rules.introducesFromSnapshot) introduceAdded(ctx, state.configuration, before)
   state.term = raft.rules.termAfterInstall(state.term, lastTerm)
   // This server will never apply the covered entries, so it cannot reply to clients waiting for them.
   for (const index of state.waiting.keys()) if (index <= lastIndex) state.waiting.delete(index)
@@ -88,16 +89,6 @@ function install(raft: Raft, { lastIndex, lastTerm }: InstallSnapshot, incoming:
 /** Whether the entries after a snapshot can be kept: the log must have its last entry, with the same term. */
 export function goesOnBehind(log: Log, lastIndex: number, lastTerm: number): boolean {
   return holds(log, lastIndex, lastTerm)
-}
-
-function concatChunks({ pieces, receivedBytes }: IncomingSnapshot): Uint8Array {
-  const bytes = new Uint8Array(receivedBytes)
-  let offset = 0
-  for (const chunk of pieces) {
-    bytes.set(chunk, offset)
-    offset += chunk.length
-  }
-  return bytes
 }
 
 /** Decodes a snapshot. Returns undefined if it is corrupt. */

@@ -17,6 +17,8 @@ export interface BugHooks {
   readonly restoredData: (own: object, found: object) => object
   /** The server's term after it installs a snapshot. */
   readonly termAfterInstall: (term: number, snapshotTerm: number) => number
+  /** Whether a server registers the addresses in a snapshot that it installs. */
+  readonly introducesFromSnapshot: boolean
 }
 
 export const withoutBugs: BugHooks = {
@@ -25,4 +27,5 @@ export const withoutBugs: BugHooks = {
   sessionsInSnapshot: (sessions) => sessions,
   restoredData: (_own, found) => found,
   termAfterInstall: (term) => term,
+  introducesFromSnapshot: true,
 }

@@ -50,8 +50,6 @@ export interface RaftOptions {
   readonly followerReads: boolean
   /** The cluster size below which servers cannot be removed. */
   readonly minServers: number
-  /** Register the addresses in an installed snapshot. Default: true. Older recordings need false. */
-  readonly introducesFromSnapshot?: boolean
 }
 
 export const defaultRaftOptions: RaftOptions = {
@@ -95,7 +93,6 @@ export function optionsOf(given: Partial<RaftOptions>): RaftOptions {
     unopenedSessions: given.unopenedSessions ?? defaults.unopenedSessions,
     followerReads: given.followerReads ?? defaults.followerReads,
     minServers: given.minServers ?? defaults.minServers,
-    introducesFromSnapshot: given.introducesFromSnapshot ?? true,
   }
 }
 

@@ -103,6 +103,8 @@ function person(commands: readonly (typeof set | typeof get | null)[]): AnyMachi
 test('raftAgent writes, reads and polls server status in a simulated cluster with one server down', () => {
   const world = new World({
     seed: 3,
+    // The person stands for a page in the agent's own process, which uses no socket.
+    socketRules: false,
     protocol: raftProtocol('stream', raftSchemas(dictionaryCommandSchema, dictionaryAnswerSchema), dictionary),
     nodes: [
       ...SERVERS.map((id) => ({
