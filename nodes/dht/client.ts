@@ -1,4 +1,5 @@
 import type { ClientContext, ClientMachine, Millis, NodeId, PlainData } from '../../sim/machine/machine.ts'
+import { keyResponse } from './messages/key-response.ts'
 import type { Member } from './messages/member.ts'
 import type { DhtMessage } from './messages/messages.ts'
 import type { Answer, Context, DhtRequest, ShownEvent } from './messages/requests.ts'
@@ -49,6 +50,8 @@ interface ClientState {
   readonly shiftMs: Millis
   current: DhtOperation | null
   attempts: number
+  /** How many of the attempts were answered with a status that means that they had no effect. */
+  refusals: number
   /** During an `add`, the member to add, once it has been found in the membership events. */
   added: Member | null
   server: NodeId
@@ -61,7 +64,7 @@ type Ctx = ClientContext<DhtMessage, ClientTimer>
 /** Each attempt has its own request id: operation id × ATTEMPTS + attempt number. */
 const ATTEMPTS = 64
 
-/** A client that runs its operations sequentially on random nodes, and tries another node after a 503 or a timeout. */
+/** A client that runs its operations sequentially on random nodes, and tries another node after a 503, a 504 or a timeout. */
 export function dhtClient(client: DhtClientConfiguration): ClientMachine<ClientState, DhtMessage, ClientTimer> {
   return {
     start: (ctx) => start(client, ctx),
@@ -92,7 +95,16 @@ function start(client: DhtClientConfiguration, ctx: Ctx): ClientState {
   while (next > 0 && !ctx.history.begun(operations[next - 1]!.id)) next--
   // A restart resets the clock. Start the remaining operations now, keeping their planned spacing.
   const shiftMs = next > 0 && next < operations.length ? -operations[next]!.atMs : 0
-  const state: ClientState = { next, shiftMs, current: null, attempts: 0, added: null, server: '', read: new Map() }
+  const state: ClientState = {
+    next,
+    shiftMs,
+    current: null,
+    attempts: 0,
+    refusals: 0,
+    added: null,
+    server: '',
+    read: new Map(),
+  }
   awaitNext(client, state, ctx)
   return state
 }
@@ -127,6 +139,7 @@ function begin(client: DhtClientConfiguration, state: ClientState, ctx: Ctx): vo
   if (operation === undefined) return
   state.current = operation
   state.attempts = 0
+  state.refusals = 0
   state.added = null
   ctx.history.invoke(operation.id, inputOf(state, operation.input) as PlainData)
   ctx.setTimer('give up', client.timeToRetryMs)
@@ -171,7 +184,7 @@ function requestOf({ read, added }: ClientState, planned: Wish): DhtRequest {
     case 'leave':
       return { type: 'SHUTDOWN' }
     case 'remove':
-      return { type: 'REMOVE', nodeId: planned.node }
+      return { type: 'REMOVE', nodeId: planned.node, force: true }
     case 'add':
       return added === null ? { type: 'EVENTS' } : { type: 'ADD', member: added }
   }
@@ -183,7 +196,9 @@ function contextOf(read: ClientState['read'], { key, isBlind }: Wish & { isBlind
 
 function onAnswer(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, answer: Answer): void {
   const { id, input } = state.current!
-  if (answer.status === 503) {
+  const { status, body } = keyResponse(answer)
+  if (status !== 200 && status !== 504) state.refusals++
+  if (status === 503 || status === 504) {
     ctx.setTimer('retry', client.pauseMs ?? PAUSE_MS)
     return
   }
@@ -191,18 +206,16 @@ function onAnswer(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, 
     onEvents(client, state, ctx, state.current!, answer.events)
     return
   }
-  if (input.action === 'get' && (answer.status === 200 || answer.status === 404)) {
-    const values = [...new Set(answer.values ?? [])]
-    state.read.set(input.key, { values, context: answer.context ?? [] })
-    ctx.history.ok(id, { values, isComplete: answer.isComplete === true })
-  } else if (answer.status === 200) {
-    ctx.history.ok(id, { attempts: state.attempts + (answer.repeats ?? 0) })
-  } else if (answer.status === 413 && state.attempts + (answer.repeats ?? 0) > 1) {
+  const attempts = state.attempts - state.refusals
+  if (input.action === 'get' && (status === 200 || status === 404)) {
+    const { values = [], context = [] } = body
+    state.read.set(input.key, { values, context })
+    ctx.history.ok(id, { values })
+  } else if (status === 200) ctx.history.ok(id, { attempts })
+  else if (status === 413 && attempts > 0) {
     // The key had no room for this attempt, but an earlier one may have been stored.
-    ctx.history.info(id, answer.message)
-  } else {
-    ctx.history.fail(id, answer.message)
-  }
+    ctx.history.info(id, body.error)
+  } else ctx.history.fail(id, body.error)
   finish(client, state, ctx)
 }
 
@@ -226,9 +239,10 @@ function onEvents(
   sendRequest(client, state, ctx, operation)
 }
 
-/** Ends an operation that timed out. A read fails, but any other operation may still take effect. */
+/** Ends an operation that timed out. A read fails, and so does an operation whose every attempt was refused. */
 function giveUp(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, { id, input }: DhtOperation): void {
-  if (input.action === 'get') ctx.history.fail(id, 'no answer in time')
+  const hadNoEffect = input.action === 'get' || state.refusals === state.attempts
+  if (hadNoEffect) ctx.history.fail(id, 'no answer in time')
   else ctx.history.info(id, 'no answer in time')
   finish(client, state, ctx)
 }

@@ -8,15 +8,8 @@ import { findStrays } from './state/contents.ts'
 import { collect } from './replicas/collect.ts'
 import { defaultDhtOptions, type Dht, type DhtOptions, type DhtSetup, type Rules } from './state/dht.ts'
 import { noticePeer } from './membership/doubt.ts'
-import {
-  askerOf,
-  mayForward,
-  onForward,
-  onForwarded,
-  onForwardTimer,
-  onKeyRequest,
-  onSevered,
-} from './requests/forward.ts'
+import { askerOf, mayForward, mayRepeat, onForward, onForwardTimer, onKeyRequest, onSevered } from './requests/route.ts'
+import { onForwarded } from './requests/forward.ts'
 import { gossip, onGossipAck, onGossipSyn } from './membership/gossip.ts'
 import { handOver, mayDrop, onHandedOver } from './replicas/handover.ts'
 import { byLogicalClock, historyOf } from './state/history.ts'
@@ -26,6 +19,8 @@ import { ghostsOf, introduceOthers, selfMember, setStanding } from './membership
 import type { ClientRequest, DhtMessage } from './messages/messages.ts'
 import { beginAnew, onOperationTimer } from './requests/operations.ts'
 import { compact, createJournal, recordStart, recover, type Recovered } from './state/persistence.ts'
+import { knowsEveryWrite, onClockFound } from './requests/prepare-write.ts'
+import { removalRefusal } from './requests/removal.ts'
 import { beginRead, onFound } from './requests/read.ts'
 import { onContents } from './replicas/replica.ts'
 import { unavailable } from './messages/requests.ts'
@@ -49,6 +44,10 @@ const correctRules: Rules = {
   ringsToAsk,
   isSameView: (said, own) => said === own,
   mayForward,
+  mayRepeat,
+  knowsEveryWrite,
+  confirmsReads: true,
+  introducesRemoved: true,
   ownersToMoveTo: ownersAt,
   actor: drawActor,
   leave: beginLeave,
@@ -129,7 +128,7 @@ function start(setup: DhtSetup, ctx: DhtContext): DhtState {
     return state
   }
   for (const [position, clock] of recovered?.dropped ?? [])
-    rememberCollected(state, position, clock, setup.options.maxCollectedKeys)
+    rememberCollected(state.collected, position, clock, setup.options.maxCollectedKeys)
   putInForce(dht)
   recordStart(state, ctx.disk, recovered?.undone ?? [])
   introduceOthers(dht)
@@ -157,6 +156,7 @@ function newState({ options, rules }: DhtSetup, ctx: DhtContext, recovered: Reco
     quorums: quorumsOf(options),
     hasAgreed: false,
     actor: rules.actor(identity, ctx),
+    collectedCount: 0,
     journal: recovered?.journal ?? createJournal(ctx.disk, identity),
     compactedLength: 0,
     history: historyOf(recovered?.events ?? [], rules.eventOrder, rules.ringOf),
@@ -173,7 +173,6 @@ function newState({ options, rules }: DhtSetup, ctx: DhtContext, recovered: Reco
     records: new Map(),
     heartbeats: newHeartbeats(),
     severed: new Set(),
-    wordless: new Set(),
     strangers: new Set(),
     gossipedMs: 0,
     // Start at a random id, so that replies to an earlier incarnation do not match new requests.
@@ -183,6 +182,7 @@ function newState({ options, rules }: DhtSetup, ctx: DhtContext, recovered: Reco
     handovers: new Map(),
     takers: new Map(),
     deletions: new Map(),
+    collected: new Map(),
     tally: emptyTally(),
   }
 }
@@ -255,6 +255,9 @@ function onMessage(dht: Dht, from: NodeId, message: DhtMessage): void {
     case 'Found':
       onFound(dht, message)
       break
+    case 'ClockFound':
+      onClockFound(dht, message)
+      break
     case 'Offer':
       onOffer(dht, message)
       break
@@ -283,14 +286,15 @@ function onRequest(dht: Dht, from: NodeId, { id, request }: ClientRequest): void
   if (request.type === 'GET' || request.type === 'PUT' || request.type === 'DELETE') {
     onKeyRequest(dht, asker, request, 0)
   } else if (request.type === 'GET LIVE') {
-    // Older releases do not know this request, so it is never forwarded.
+    // Any member can ask the replicas, so this read does not depend on a coordinator that may be down.
     if (state.standing === 'member' && state.inForce.length > 0) beginRead(dht, asker, request.key, request.type)
     else onKeyRequest(dht, asker, { type: 'GET', key: request.key }, 0)
   } else if (request.type === 'COPIES') {
     if (state.inForce.length > 0) beginRead(dht, asker, request.key, request.type)
     else answerTo(ctx, asker, unavailable('this node is not part of a ring, or not yet'))
   } else {
-    answerTo(ctx, asker, administer(dht, request))
+    const refusal = request.type === 'REMOVE' ? removalRefusal(dht, request) : undefined
+    answerTo(ctx, asker, refusal ?? administer(dht, request))
   }
 }
 

@@ -1,3 +1,4 @@
+import { MAY_TAKE_EFFECT } from '../../nodes/dht/messages/requests.ts'
 import { clusterFetch, type Fetch } from '../../runtime/tls/node-fetch.ts'
 import { fetchUntil } from '../cluster/deadline.ts'
 import { checkedFetch } from '../cluster/other-cluster.ts'
@@ -43,9 +44,11 @@ async function send(fetchFrom: Fetch, urls: readonly string[], request: KeyReque
       return request.type === 'GET' ? showValue(reply) : { outcome: 'yes', text: 'ok', document: {} }
     const reason = reply === undefined ? `${url} did not answer` : reasonIn(reply)
     if (reply?.status === 404) return { outcome: 'no', text: reason, document: { reason } }
-    const mayTakeEffect = request.type !== 'GET' && (reply === undefined || reply.status >= 500)
+    const mayTakeEffect =
+      request.type !== 'GET' && (reply === undefined || (reply.status >= 500 && reply.status !== 503))
     if (!mayTakeEffect) return notDone(reason)
-    return { outcome: 'unknown', text: `${reason}; the write may still take effect`, document: { reason } }
+    const text = reason.endsWith(MAY_TAKE_EFFECT) ? reason : `${reason}; ${MAY_TAKE_EFFECT}`
+    return { outcome: 'unknown', text, document: { reason } }
   }
   return notDone(`no member of the ring is responding at ${urls.join(', ')}`)
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { keyResponse } from '../../nodes/dht/messages/key-response.ts'
 import type { Member } from '../../nodes/dht/messages/member.ts'
 import type { ClientAnswer, ClientRequest } from '../../nodes/dht/messages/messages.ts'
 import { type Answer, type DhtRequest, parseRequest } from '../../nodes/dht/messages/requests.ts'
@@ -85,13 +86,13 @@ const changeSchema = z.discriminatedUnion('type', [
     uri: z.string(),
     tokens: z.array(z.strictObject({ value: z.string() })),
   }),
-  z.looseObject({ type: z.literal('REMOVE'), nodeId: z.string() }),
+  z.looseObject({ type: z.literal('REMOVE'), nodeId: z.string(), force: z.boolean().optional() }),
 ])
 
 function changeOf(body: unknown): DhtRequest | HttpAnswer {
   const parsed = changeSchema.safeParse(body)
   if (!parsed.success) return refused(parsed.error)
-  if (parsed.data.type === 'REMOVE') return { type: 'REMOVE', nodeId: parsed.data.nodeId }
+  if (parsed.data.type === 'REMOVE') return { type: 'REMOVE', nodeId: parsed.data.nodeId, force: parsed.data.force }
   const { nodeId, name, uri, tokens } = parsed.data
   try {
     const member: Member = { id: nodeId, name, uri: parseNodeUrl(uri), tokens: tokens.map(({ value }) => value) }
@@ -124,15 +125,12 @@ function itemsRequest({ after, limit, cut }: Readonly<Record<string, string>>): 
   }
 }
 
-/** Converts a DHT answer to an HTTP response. Among concurrent values, every node picks the same one as `value`. */
+/** Converts a DHT answer to an HTTP response. */
 export function httpAnswer(answer: Answer): HttpAnswer {
-  const { status, message, values, events, items, next, members, context, isComplete } = answer
-  if (status !== 200) return { status, body: { error: message } }
+  const { status, events, items, next, members } = answer
   if (events !== undefined) return { status, body: events }
   if (members !== undefined) return { status, body: { members, held: answer.held } }
   if (answer.copies !== undefined) return { status, body: { position: answer.position, copies: answer.copies } }
   if (items !== undefined) return { status, body: { items, next: next ?? null } }
-  if (values === undefined) return { status, body: {} }
-  const [value] = [...values].sort()
-  return { status, body: { value, values, context, isComplete } }
+  return keyResponse(answer)
 }

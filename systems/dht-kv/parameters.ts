@@ -29,7 +29,7 @@ export const dhtParametersSchema: z.ZodType<DhtParameters, unknown> = z
     REQUEST_TIMEOUT: durationSchema,
     MAX_BYTES: sizeSchema,
     COLLECT_AFTER: durationSchema,
-    MAX_COLLECTED_KEYS: z.int().min(0).max(10_000_000).default(DHT_PARAMETERS.MAX_COLLECTED_KEYS!),
+    MAX_COLLECTED_KEYS: z.int().min(0).max(10_000_000).default(DHT_PARAMETERS.MAX_COLLECTED_KEYS),
   })
   .refine(({ REPLICAS, WRITE_QUORUM }) => WRITE_QUORUM <= REPLICAS, {
     path: ['WRITE_QUORUM'],

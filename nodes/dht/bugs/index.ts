@@ -13,8 +13,7 @@ const unconfirmedReads: DhtBug = {
   about: 'A read trusts fallbacks that handed the value over after the primaries had answered',
   violates: 'an answer holds every acknowledged write',
   rarity: 'rare',
-  rules: {},
-  options: { confirmsReads: false },
+  rules: { confirmsReads: false },
 }
 
 const forgottenMembers: DhtBug = {
@@ -23,8 +22,23 @@ const forgottenMembers: DhtBug = {
   violates: 'a removed node that returns brings its keys back',
   rarity: 'common',
   clientRarity: 'rare',
-  rules: {},
-  options: { introducesRemoved: false },
+  rules: { introducesRemoved: false },
+}
+
+const repeatedWrites: DhtBug = {
+  id: 'repeats-writes',
+  about: 'A forwarded write goes to a second coordinator if the first is slow, and both store it',
+  violates: 'an answer holds nothing that was replaced; an answer holds every acknowledged write',
+  rarity: 'common',
+  rules: { mayRepeat: () => true },
+}
+
+const localContexts: DhtBug = {
+  id: 'one-replica-context',
+  about: 'A write without a context replaces only the values that one replica has',
+  violates: 'an answer holds nothing that was replaced',
+  rarity: 'common',
+  rules: { knowsEveryWrite: () => true },
 }
 
 /** The planted DHT bugs, sorted by id. */
@@ -33,6 +47,8 @@ export const dhtBugs: readonly DhtBug[] = [
   ...publishedHoles,
   unconfirmedReads,
   forgottenMembers,
+  repeatedWrites,
+  localContexts,
 ].sort((one, other) => (one.id < other.id ? -1 : 1))
 
 /** Resolves `bug` to the arguments of `dhtNode` and `setupOf`. */

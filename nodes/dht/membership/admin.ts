@@ -60,12 +60,12 @@ function shutdown(dht: Dht): Answer {
   if (history.members.size < 2) {
     return unavailable('this is the last member, and nobody could take over what it holds: stop its process instead')
   }
-  if (dht.options.keepsQuorumOnLeave === true && !hasQuorumWithoutSelf(dht)) {
+  if (!hasQuorumWithoutSelf(dht)) {
     return unavailable(
       'too few of the other members respond to form a quorum: first add a node, or remove the dead ones',
     )
   }
-  if (dht.options.keepsQuorumOnLeave === true && hasStalledJoin(dht)) {
+  if (hasStalledJoin(dht)) {
     return unavailable('a new member cannot take over while another is down: first start or remove that one')
   }
   dht.rules.leave(dht)

@@ -19,13 +19,13 @@ export function quorumsAtStart(
   isInRing: boolean,
 ): Pick<DhtState, 'quorums' | 'hasAgreed'> | string {
   if (!isInRing) return { quorums: quorumsOf(options), hasAgreed: false }
-  if (recorded === undefined) return { quorums: legacyQuorums(options), hasAgreed: false }
+  if (recorded === undefined) return { quorums: assumedQuorums(options), hasAgreed: false }
   if (fits(options, recorded)) return { quorums: recorded, hasAgreed: true }
   return refusal(options, recorded, 'its ring')
 }
 
-/** The quorums of the first release, which did not gossip them. They were strict unless configured otherwise. */
-function legacyQuorums(options: DhtOptions): Quorums {
+/** The quorums of a member whose journal has none, until it has gossiped. They are strict unless configured otherwise. */
+function assumedQuorums(options: DhtOptions): Quorums {
   const quorums = quorumsOf(options)
   return options.insistsOn === 'all' ? quorums : { ...quorums, ownWrites: quorums.writeQuorum }
 }
@@ -43,23 +43,17 @@ function refusal(options: DhtOptions, theirs: Quorums, whose: string): string {
 
 /** Determines and records the quorums when the node founds or joins a ring. */
 export function settleQuorums(dht: Dht): void {
-  const { state, ctx, options } = dht
-  const isFirst = state.history.events.length === 0
-  if (isFirst || state.hasAgreed) state.hasAgreed = true
-  else state.quorums = legacyQuorums(options)
+  const { state, ctx } = dht
+  const isFounder = state.history.events.length === 0
+  if (isFounder) state.hasAgreed = true
   recordIdentity(state, ctx.disk)
 }
 
-/**
- * Adds the quorums to a gossip message, unless the receiver is too old to accept them. Events without quorums mark their
- * sender as that old, and it is then never told the quorums. So a node outside a ring sends both or neither.
- */
+/** Adds the quorums to a gossip message. A node that does not know them yet sends no events, so rings cannot merge through it. */
 export function withQuorums(
-  { quorums, hasAgreed, standing, wordless }: DhtState,
-  to: NodeId,
+  { quorums, hasAgreed, standing }: DhtState,
   message: GossipSyn | GossipAck,
 ): GossipSyn | GossipAck {
-  if (wordless.has(to)) return message
   const isInRing = standing !== 'idle' && standing !== 'joining'
   if (!isInRing && !showsEvents(message)) return message
   if (isInRing || hasAgreed) return extended(message, { quorums })
@@ -72,15 +66,9 @@ function showsEvents(message: GossipSyn | GossipAck): boolean {
 }
 
 /** Reconciles quorum settings with a gossip partner. Returns false if they are incompatible. */
-export function mayLearnFrom(dht: Dht, from: NodeId, summary: GossipSummary): boolean {
+export function mayLearnFrom(dht: Dht, from: NodeId, theirs: Quorums | undefined): boolean {
   const { state, ctx } = dht
-  const { quorums: theirs } = summary
-  if (theirs === undefined) {
-    // Only nodes of the first release belong to a ring but send no quorums.
-    if (summary.events.length > 0) state.wordless.add(from)
-    return true
-  }
-  state.wordless.delete(from)
+  if (theirs === undefined) return true
   if (areSame(theirs, state.quorums)) {
     if (!state.hasAgreed) agree(dht, theirs)
     return true
@@ -98,11 +86,6 @@ export function mayLearnFrom(dht: Dht, from: NodeId, summary: GossipSummary): bo
   return false
 }
 
-interface GossipSummary {
-  readonly quorums?: Quorums | undefined
-  readonly events: readonly unknown[]
-}
-
 function agree(dht: Dht, quorums: Quorums): void {
   const { state, ctx } = dht
   state.quorums = quorums
@@ -113,7 +96,7 @@ function agree(dht: Dht, quorums: Quorums): void {
   makeDurable(dht)
 }
 
-/** Whether the other node joined first. If members from the first release disagree, the older one's settings win. */
+/** Whether the other node joined first. If members without recorded quorums disagree, the older one's settings win. */
 function joinedEarlier({ history, identity }: DhtState, other: NodeId): boolean {
   const id = memberAt(history.members, other)?.id
   const first = history.events.find(({ member }) => member.id === id || member.id === identity.id)

@@ -17,7 +17,7 @@ export function gossip(dht: Dht): void {
   for (const { id } of othersOf(state)) expectToHear(state.heartbeats, id, ctx.now)
   const partner = pickPartner(dht)
   if (partner !== undefined) sendSyn(dht, partner)
-  if (dht.options.alwaysGossipsWithMember !== true) return
+  // A seed may have left the ring, and a round with it alone would slow down the heartbeats.
   const members = othersOf(state).map(({ uri }) => uri)
   if (members.length > 0 && !members.includes(partner!)) sendSyn(dht, ctx.random.named('gossip').pick(members))
 }
@@ -47,7 +47,7 @@ function pickPartner(dht: Dht): NodeId | undefined {
 
 /** Starts a gossip exchange by sending digests of this node's events and records. */
 export function sendSyn({ state, ctx }: Dht, to: NodeId): void {
-  ctx.send(to, withQuorums(state, to, synOf(state)))
+  ctx.send(to, withQuorums(state, synOf(state)))
 }
 
 function synOf(state: DhtState): GossipSyn {
@@ -57,8 +57,8 @@ function synOf(state: DhtState): GossipSyn {
 /** Replies with what the sender lacks, and with this node's digests so that the sender can do the same. */
 export function onGossipSyn(dht: Dht, from: NodeId, syn: GossipSyn): void {
   const { state, ctx } = dht
-  const ack = mayLearnFrom(dht, from, syn) ? ackFor(state, syn, true) : EMPTY_ACK
-  ctx.send(from, withQuorums(state, from, ack))
+  const ack = mayLearnFrom(dht, from, syn.quorums) ? ackFor(state, syn, true) : EMPTY_ACK
+  ctx.send(from, withQuorums(state, ack))
 }
 
 const EMPTY_ACK: GossipAck = { type: 'GossipAck', events: [], records: [], known: null }
@@ -75,14 +75,13 @@ function ackFor(state: DhtState, known: Pick<GossipSyn, 'events' | 'records'>, i
 /** Merges received gossip. Returns whether it contained new membership events. */
 export function onGossipAck(dht: Dht, from: NodeId, ack: GossipAck): boolean {
   const { state, ctx } = dht
-  const events = [...ack.events, ...(ack.known?.events ?? [])]
-  if (!mayLearnFrom(dht, from, { quorums: ack.quorums, events })) return false
+  if (!mayLearnFrom(dht, from, ack.quorums)) return false
   const changed = learn(dht, ack.events)
   receiveRecords(dht, ack.records)
   if (ack.known !== null) {
     const reply = ackFor(state, ack.known, lacksSomething(state.history, ack.known.events))
     if (reply.events.length > 0 || reply.records.length > 0 || reply.known !== null) {
-      ctx.send(from, withQuorums(state, from, reply))
+      ctx.send(from, withQuorums(state, reply))
     }
   }
   return changed
@@ -102,5 +101,5 @@ function receiveRecords({ state, ctx }: Dht, records: readonly PeerRecord[]): vo
 /** Sends all events and records immediately, without waiting for a gossip round. */
 export function push({ state, ctx }: Dht, to: Iterable<NodeId>): void {
   const ack = ackFor(state, { events: [], records: [] }, true)
-  for (const uri of new Set(to)) if (uri !== ctx.self) ctx.send(uri, withQuorums(state, uri, ack))
+  for (const uri of new Set(to)) if (uri !== ctx.self) ctx.send(uri, withQuorums(state, ack))
 }

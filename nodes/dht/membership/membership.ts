@@ -92,9 +92,8 @@ function standingIn({ history, identity, standing }: DhtState): Standing {
 }
 
 /** Registers the addresses of all members in the journal. A removed one may return to hand over its data. */
-export function introduceOthers({ state, ctx, options }: Dht): void {
-  const members =
-    options.introducesRemoved === false ? othersOf(state) : state.history.events.map(({ member }) => member)
+export function introduceOthers({ state, ctx, rules }: Dht): void {
+  const members = rules.introducesRemoved ? state.history.events.map(({ member }) => member) : othersOf(state)
   for (const member of members) introduce(ctx, member)
 }
 

@@ -1,6 +1,7 @@
 import type { GossipDigest, GossipRecord } from '../../gossip/records.ts'
 import type { MerklePart } from '../../merkle/merkle.ts'
 import type { Position } from '../../ring/ring.ts'
+import type { Clock } from '../../versions/clock.ts'
 import type { Siblings } from '../../versions/siblings.ts'
 import type { Member } from './member.ts'
 import type { Quorums } from './quorums.ts'
@@ -51,7 +52,7 @@ export type ItemDigest = readonly [position: Position, digest: string]
 
 /** Fields on all gossip messages that keep incompatible rings from merging. */
 interface OfRing {
-  /** Absent if the sender has no ring yet, or either node runs the first release. */
+  /** Absent if the sender has no ring yet. */
   readonly quorums?: Quorums
 }
 
@@ -117,6 +118,20 @@ export interface Found {
   readonly view: string
   readonly by: string
   readonly siblings: Siblings
+}
+
+/** Requests a key's clock without its values, before a write. */
+export interface ReadClock extends Said {
+  readonly type: 'ReadClock'
+  readonly key: string
+}
+
+export interface ClockFound {
+  readonly type: 'ClockFound'
+  readonly id: number
+  readonly view: string
+  readonly by: string
+  readonly clock: Clock
 }
 
 /** After a ring change, requests a page of digests for the keys that the sender now replicates. */
@@ -217,6 +232,8 @@ export type PeerMessage =
   | Stored
   | Read
   | Found
+  | ReadClock
+  | ClockFound
   | Fetch
   | Offer
   | Pull

@@ -66,6 +66,18 @@ export function dhtProtocol(contents: Transport = 'stream', gossip: Transport = 
       identity: requestIdentity,
       sizeBytes: ({ siblings }) => HEADER + itemBytes({ key: '', siblings }),
     },
+    ReadClock: {
+      transport: contents,
+      schema: schemas.ReadClock,
+      identity: requestIdentity,
+      sizeBytes: ({ key }) => HEADER + key.length,
+    },
+    ClockFound: {
+      transport: contents,
+      schema: schemas.ClockFound,
+      identity: requestIdentity,
+      sizeBytes: ({ clock }) => HEADER + VERSION * clock.size,
+    },
     Fetch: {
       transport: contents,
       schema: schemas.Fetch,

@@ -8,9 +8,21 @@ export type Context = readonly (readonly [actor: string, count: number])[]
 /** A client's read or write. */
 export type KeyRequest =
   | { readonly type: 'GET'; readonly key: string }
-  /** Replaces the versions covered by `context` or, without one, all versions that the coordinator has. */
-  | { readonly type: 'PUT'; readonly key: string; readonly value: Value; readonly context?: Context }
+  /** Replaces the versions covered by `context` or, without one, every write that was acknowledged before it began. */
+  | {
+      readonly type: 'PUT'
+      readonly key: string
+      readonly value: Value
+      readonly context?: Context
+      /** Every write of this key has the same value, so it need not find the earlier ones. */
+      readonly isImmutable?: true
+    }
   | { readonly type: 'DELETE'; readonly key: string; readonly context?: Context }
+
+export type WriteRequest = Exclude<KeyRequest, { type: 'GET' }>
+
+/** A write whose context is decided. */
+export type PreparedWrite = WriteRequest & { readonly context: Context }
 
 /** An administrative request to one node. */
 export type AdminRequest =
@@ -20,15 +32,15 @@ export type AdminRequest =
   /** Makes the receiver hand over its data and leave. */
   | { readonly type: 'SHUTDOWN' }
   | { readonly type: 'ADD'; readonly member: Member }
-  /** Evicts a dead member. */
-  | { readonly type: 'REMOVE'; readonly nodeId: string }
+  /** Evicts a dead member. Without `force`, that is refused if only dead members may hold some acknowledged write. */
+  | { readonly type: 'REMOVE'; readonly nodeId: string; readonly force?: boolean | undefined }
   /** Lists the receiver's items after a position. `cut` truncates keys and values to that many characters. */
   | { readonly type: 'ITEMS'; readonly after?: string; readonly limit?: number; readonly cut?: number }
   | { readonly type: 'RING' }
   /** Shows a key's position and its values on each replica and fallback. */
   | { readonly type: 'COPIES'; readonly key: string }
 
-/** Like GET, but settles for the copies that answer if the other replicas are suspected. See `isComplete`. */
+/** A GET that accepts stale data: it settles for the copies that answer. See `isComplete`. */
 export interface LiveRead {
   readonly type: 'GET LIVE'
   readonly key: string
@@ -36,8 +48,8 @@ export interface LiveRead {
 
 export type DhtRequest = KeyRequest | LiveRead | AdminRequest
 
-/** HTTP status codes. A 404 is definite, and a 503 can be retried. */
-export type Status = 200 | 400 | 404 | 413 | 503
+/** HTTP status codes. A 404 is definite. A 503 had no effect, unless the answer has `mayTakeEffect`. */
+export type Status = 200 | 400 | 404 | 409 | 413 | 503
 
 /** A membership event as returned by EVENTS, which lists them in logical-clock order. */
 export interface ShownEvent {
@@ -86,12 +98,12 @@ export interface Answer {
   readonly bytes?: readonly Uint8Array[]
   readonly context?: Context
   /**
-   * Whether the result reflects every write acknowledged before the read began. Always true for a 404. Otherwise false
-   * if too few replicas replied to guarantee it.
+   * Whether the result reflects every write acknowledged before the read began. It can be false only for a value
+   * in the answer to GET LIVE.
    */
   readonly isComplete?: boolean
-  /** How many times the request was retried on another coordinator. Each of them may have executed a write. */
-  readonly repeats?: number
+  /** Set if a write has failed after it may have been stored. HTTP clients get 504 instead of 503. */
+  readonly mayTakeEffect?: true
   readonly events?: readonly ShownEvent[]
   readonly items?: readonly ShownItem[]
   /** The `after` value for the next page, if there is one. */
@@ -108,18 +120,28 @@ export function unavailable(message: string): Answer {
   return { status: 503, message }
 }
 
+export const MAY_TAKE_EFFECT = 'the write may still take effect'
+
+export function unknownOutcome(reason: string): Answer {
+  return { status: 503, message: `${reason}; ${MAY_TAKE_EFFECT}`, mayTakeEffect: true }
+}
+
 const TYPES = ['GET', 'PUT', 'DELETE'] as const
 
 /** Parses a JSON request body, or returns an error response. */
-export function parseRequest(body: unknown, maxBytes: number): { readonly request: KeyRequest } | Answer {
+export function parseRequest(body: unknown, maxBytes: number): { readonly request: KeyRequest | LiveRead } | Answer {
   if (typeof body !== 'object' || body === null || Array.isArray(body)) return bad('the body must be a JSON object')
-  const { type, key, value, context } = body as Record<string, unknown>
+  const { type, key, value, context, acceptsStale = false } = body as Record<string, unknown>
   if (!TYPES.some((known) => known === type)) return bad(`"type" must be one of ${TYPES.join(', ')}`)
   if (typeof key !== 'string') return bad('"key" must be a string')
   if (type === 'PUT' && typeof value !== 'string') return bad('a PUT needs a "value", which must be a string')
   if (context !== undefined && !isContext(context)) return bad('"context" must be a context returned by a GET')
+  if (typeof acceptsStale !== 'boolean') return bad('"acceptsStale" must be true or false')
   const request = { type, key, ...(type === 'PUT' ? { value } : {}), ...(context === undefined ? {} : { context }) }
-  return sizeRefusal(request as KeyRequest, maxBytes) ?? { request: request as KeyRequest }
+  const refusal = sizeRefusal(request as KeyRequest, maxBytes)
+  if (refusal !== undefined) return refusal
+  if (type === 'GET') return { request: { type: acceptsStale ? 'GET LIVE' : 'GET', key } }
+  return { request: request as KeyRequest }
 }
 
 /** Returns a 413 response if the key or value exceeds `maxBytes`. */

@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { Schema } from '../../../sim/machine/protocol.ts'
 import { MOST_TOKENS } from './member.ts'
 import type { DhtMessage } from './messages.ts'
-import { MAX_CONTEXT_ENTRIES, MAX_COUNT } from './requests.ts'
+import { MAX_COUNT } from './requests.ts'
 
 /**
  * Schemas for messages from the network, so that a malformed message cannot corrupt a node's state. Key and value sizes
@@ -65,8 +65,9 @@ const record = z.strictObject({
 const bytes = z.instanceof(Uint8Array)
 const value = z.union([z.string(), bytes])
 const dot = z.strictObject({ actor, count: counted })
+const clock = z.map(actor, counted)
 const siblings = z.strictObject({
-  clock: z.map(actor, counted),
+  clock,
   versions: list(z.strictObject({ dot, value: value.nullable() })),
 })
 const item = z.strictObject({ key: z.string(), siblings })
@@ -75,10 +76,11 @@ const merklePart = z.union([
   z.strictObject({ prefix: z.string().regex(/^[0-9a-f]{0,40}$/), entries: list(z.tuple([position, digest])) }),
 ])
 
-const context = z.array(z.tuple([actor, z.int().min(1).max(MAX_COUNT)])).max(MAX_CONTEXT_ENTRIES)
+/** The context that a node gives to a write is a whole clock. The client API has lower limits. */
+const context = list(z.tuple([actor, counted]))
 const keyRequests = [
   message('GET', { key: z.string() }),
-  message('PUT', { key: z.string(), value, context: context.optional() }),
+  message('PUT', { key: z.string(), value, context: context.optional(), isImmutable: z.literal(true).optional() }),
   message('DELETE', { key: z.string(), context: context.optional() }),
 ] as const
 /** The ADD request, exported for the HTTP API. */
@@ -89,7 +91,7 @@ const request = z.discriminatedUnion('type', [
   message('JOIN', {}),
   message('SHUTDOWN', {}),
   addSchema,
-  message('REMOVE', { nodeId }),
+  message('REMOVE', { nodeId, force: z.boolean().optional() }),
   message('ITEMS', { after: from.optional(), limit: count.optional(), cut: count.optional() }),
   message('RING', {}),
   message('COPIES', { key: z.string() }),
@@ -104,13 +106,13 @@ const shownEvent = z.strictObject({
   tokens: z.array(z.strictObject({ value: position })),
 })
 const answer = z.strictObject({
-  status: z.union([z.literal(200), z.literal(400), z.literal(404), z.literal(413), z.literal(503)]),
+  status: z.union([z.literal(200), z.literal(400), z.literal(404), z.literal(409), z.literal(413), z.literal(503)]),
   message: z.string().optional(),
   values: list(z.string()).optional(),
   bytes: list(bytes).optional(),
-  context: list(z.tuple([actor, counted])).optional(),
+  context: context.optional(),
   isComplete: z.boolean().optional(),
-  repeats: count.optional(),
+  mayTakeEffect: z.literal(true).optional(),
   events: list(shownEvent).optional(),
   items: list(z.strictObject({ position, key: z.string(), values: list(z.string()), isStray: z.boolean() })).optional(),
   next: position.optional(),
@@ -149,6 +151,8 @@ const schemas = {
   Stored: message('Stored', { id, view, by }),
   Read: message('Read', { id, ...header, key: z.string() }),
   Found: message('Found', { id, view, by, siblings }),
+  ReadClock: message('ReadClock', { id, ...header, key: z.string() }),
+  ClockFound: message('ClockFound', { id, view, by, clock }),
   Fetch: message('Fetch', { ...header, by, after: from }),
   Offer: message('Offer', { view, by, after: from, digests: list(z.tuple([position, digest])), isLast: z.boolean() }),
   Pull: message('Pull', { ...header, by, positions: list(position) }),

@@ -18,12 +18,15 @@ export function wideReplicas({ maxReplicas }: WideKeys, memberCount: number): nu
 /** Returns a key's quorums in a ring, or undefined if they are the ordinary ones. */
 export function wideQuorums(
   ordinary: Quorums,
-  wideKeys: WideKeys | undefined,
+  wideKeys: readonly WideKeys[] | undefined,
   memberCount: number,
   key: string,
 ): Quorums | undefined {
-  if (wideKeys === undefined || !key.startsWith(wideKeys.prefix)) return undefined
-  const replicas = wideReplicas(wideKeys, memberCount)
+  let replicas = 0
+  // A key that has several of the prefixes gets the most replicas that any of them gives.
+  for (const keys of wideKeys ?? []) {
+    if (key.startsWith(keys.prefix)) replicas = Math.max(replicas, wideReplicas(keys, memberCount))
+  }
   if (replicas <= ordinary.replicas) return undefined
   const majority = (replicas + 1) / 2
   return { replicas, writeQuorum: majority, readQuorum: majority, ownWrites: majority }

@@ -43,8 +43,9 @@ function hasQuorum(
   { key, position, kept }: WriteOperation,
   { ring, wideKeys }: Pick<RingInForce, 'ring' | 'wideKeys'>,
 ): boolean {
-  if (wideKeys !== undefined && key.startsWith(wideKeys.prefix)) {
-    const listed = ownersAt(ring, position, wideKeys.maxReplicas)
+  const matching = wideKeys?.filter(({ prefix }) => key.startsWith(prefix)) ?? []
+  if (matching.length > 0) {
+    const listed = ownersAt(ring, position, Math.max(...matching.map(({ maxReplicas }) => maxReplicas)))
     const wide = listed.length % 2 === 0 ? listed.slice(0, -1) : listed
     if (wide.length > quorums.replicas) return 2 * wide.filter((id) => kept.has(id)).length > wide.length
   }

@@ -162,16 +162,27 @@ export function clientsServed(calmAtMs: number): EventuallyProperty {
 
 type KeyInput = Extract<DhtInput, { key: string }>
 
-/** Whether a quorum of the key's replicas is available. A permanently lost member can make that impossible. */
-function hasQuorum({ action, key }: KeyInput, view: ClusterView): boolean {
+/** The members after a key's replicas that can hold a write for them. */
+const FALLBACKS = 2
+
+/**
+ * Whether enough of the key's replicas are available. A permanently lost member can make that impossible. A read, and a
+ * write without a context, also need the lost members to be too few to hold an acknowledged write by themselves.
+ */
+function hasQuorum(input: KeyInput, view: ClusterView): boolean {
   const nodes = present(view)
   const there = new Set(nodes.map(({ state }) => state.identity.id))
+  const mustSeeAll = input.action === 'get' || input.saw === null
   return nodes.every(({ state }) => {
-    const { replicas, readQuorum, writeQuorum } = state.quorums
+    const { replicas, readQuorum, writeQuorum, ownWrites } = state.quorums
     return [...state.inForce, state.history].every(({ ring }) => {
-      const owners = ownersAt(ring, positionOf(key), replicas)
-      const needed = Math.min(owners.length, action === 'get' ? readQuorum : writeQuorum)
-      return owners.filter((id) => there.has(id)).length >= needed
+      const listed = ownersAt(ring, positionOf(input.key), replicas + FALLBACKS)
+      const owners = listed.slice(0, replicas)
+      const lostOwners = owners.filter((id) => !there.has(id)).length
+      const lost = listed.filter((id) => !there.has(id)).length
+      const needed = Math.min(owners.length, input.action === 'get' ? readQuorum : writeQuorum)
+      const mayHideWrite = lostOwners >= ownWrites && lost >= writeQuorum
+      return owners.length - lostOwners >= needed && !(mustSeeAll && mayHideWrite)
     })
   })
 }

@@ -23,11 +23,9 @@ import { hasReplaced } from './versions.ts'
  * write if it returns its value, or if a chain of replacements leads to a returned value or a delete.
  */
 
+/** `attempts` counts the requests that the client itself sent, without those that were refused. */
 type Write = Operation<Extract<DhtInput, { action: 'put' | 'delete' }>, { readonly attempts: number }>
-type Get = Operation<
-  Extract<DhtInput, { action: 'get' }>,
-  { readonly values: readonly string[]; readonly isComplete: boolean }
->
+type Get = Operation<Extract<DhtInput, { action: 'get' }>, { readonly values: readonly string[] }>
 
 interface KeyHistory {
   readonly writes: Write[]
@@ -56,7 +54,7 @@ function mayReplace(later: Write, earlier: Write): boolean {
   return saw === null ? earlier.invokedAtMs < lastEffectMs(later) : saw.includes(earlier.input.value)
 }
 
-/** The latest time at which a write can take effect. A retried request may execute again after its response. */
+/** The latest time at which a write can take effect. A request that the client gave up on may execute after the response. */
 function lastEffectMs({ returnedAtMs, output }: Write): number {
   return (output?.attempts ?? 1) > 1 ? Infinity : returnedAtMs
 }
@@ -79,7 +77,7 @@ function replacersOf({ writes, replacers }: KeyHistory, write: Write): readonly 
 
 const valueOf = ({ input }: Write): string | undefined => (input.action === 'put' ? input.value : undefined)
 
-/** A read marked complete accounts for every write acknowledged before it began. */
+/** A read accounts for every write acknowledged before it began. */
 export const seesWrites: HistoryProperty = inHistory('an answer holds every acknowledged write', (history) =>
   findMissedWrite(history, (get) => !('isAfterReturn' in get.input)),
 )
@@ -102,9 +100,7 @@ function findMissedWrite(history: History, isJudged: (get: Get) => boolean): Bre
   for (const [key, keyHistory] of byKey(history)) {
     const { writes, gets } = keyHistory
     for (const get of gets.filter(isJudged)) {
-      const { values, isComplete } = get.output!
-      // A 404 claims completeness whatever its flag says.
-      if (!isComplete && values.length > 0) continue
+      const { values } = get.output!
       const shown = new Set(values)
       const missed = writes.find(
         (write) =>
@@ -124,7 +120,7 @@ function findMissedWrite(history: History, isJudged: (get: Get) => boolean): Bre
   return undefined
 }
 
-/** Every value read was written, and a complete read returns none that an acknowledged write had replaced. */
+/** Every value read was written by a request that was not refused, and a read returns none that an acknowledged write had replaced. */
 export const readsAreTrue: HistoryProperty = inHistory('an answer holds nothing that was replaced', (history) => {
   for (const [key, { writes, gets }] of byKey(history)) {
     const writers = new Map(writes.map((write) => [valueOf(write), write]))
@@ -134,6 +130,12 @@ export const readsAreTrue: HistoryProperty = inHistory('an answer holds nothing 
         if (writer === undefined || writer.invokedAtMs > get.returnedAtMs) {
           return { summary: `T1 was told ${value} of ${key}, which nobody had written`, operations: [get.id] }
         }
+        if (writer.outcome === 'fail') {
+          return {
+            summary: `T1 was refused, and T2 was told its value ${value} of ${key}`,
+            operations: [writer.id, get.id],
+          }
+        }
         const violation = resurrected(key, writer, writes, get)
         if (violation !== undefined) return violation
       }
@@ -142,14 +144,16 @@ export const readsAreTrue: HistoryProperty = inHistory('an answer holds nothing 
   return undefined
 })
 
-/** Retried puts are exempt: each attempt is a separate version, and a later write may have replaced only one. */
+/**
+ * A put is exempt if its client may have had it executed twice: each request is a version of its own, and a later write
+ * may have replaced only one. A write without a context replaces every put that was acknowledged before it began.
+ */
 function resurrected(key: string, writer: Write, writes: readonly Write[], get: Get): Breach | undefined {
-  if (!get.output!.isComplete || writer.outcome !== 'ok' || writer.output!.attempts > 1) return undefined
+  if (writer.outcome !== 'ok' || writer.output!.attempts > 1) return undefined
   const value = valueOf(writer)!
-  const end = writes.find(
-    ({ input, outcome, returnedAtMs }) =>
-      outcome === 'ok' && returnedAtMs <= get.invokedAtMs && input.saw?.includes(value) === true,
-  )
+  const replaces = ({ input: { saw }, invokedAtMs }: Write): boolean =>
+    saw === null ? writer.returnedAtMs < invokedAtMs : saw.includes(value)
+  const end = writes.find((write) => write.outcome === 'ok' && write.returnedAtMs <= get.invokedAtMs && replaces(write))
   if (end === undefined) return undefined
   return {
     summary: `T2 had replaced ${value} of ${key}, and T3 was told it again`,
@@ -210,14 +214,11 @@ function copiesByKey(view: ClusterView): ReadonlyMap<string, readonly Copy[]> {
   return copies
 }
 
-/**
- * After the faults, reads must be marked complete. Otherwise a ring could evade the checks above, which skip the rest.
- */
+/** After the faults, reads must succeed. Otherwise a ring could evade the checks above by refusing them. */
 export function finalReadsAreComplete(fromMs: number): HistoryProperty {
   const property = afterwards('after the faults, reads are complete', (history, view) => {
     const read = (history as readonly Get[]).find(
-      ({ input, invokedAtMs, outcome, output }) =>
-        'isFinal' in input && invokedAtMs >= fromMs && (outcome === 'fail' || output?.isComplete === false),
+      ({ input, invokedAtMs, outcome }) => 'isFinal' in input && invokedAtMs >= fromMs && outcome === 'fail',
     )
     if (read === undefined || !isFullyHealed(view)) return undefined
     return { summary: 'T1 got no complete answer, although every node was up and reachable', operations: [read.id] }

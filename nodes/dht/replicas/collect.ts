@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { ownersAt } from '../../ring/ring.ts'
 import { isTombstone } from '../../versions/siblings.ts'
-import { drop, siblingsAt } from '../state/contents.ts'
+import { dropTombstone, siblingsAt } from '../state/contents.ts'
 import type { Dht } from '../state/dht.ts'
 import type { Collect, Collectable } from '../messages/messages.ts'
 import { isEveryoneAt, isSettled } from '../membership/settle.ts'
@@ -54,8 +54,8 @@ function noticeDeletions(dht: Dht): void {
 
 function forget(dht: Dht, position: string): void {
   const { state } = dht
-  rememberCollected(state, position, siblingsAt(state, position).clock, dht.options.maxCollectedKeys)
-  drop(dht, position)
+  rememberCollected(state.collected, position, siblingsAt(state, position).clock, dht.options.maxCollectedKeys)
+  dropTombstone(dht, position)
   state.deletions.delete(position)
   state.tally.collected++
 }

@@ -41,8 +41,8 @@ function isFetchingFrom({ sync }: DhtState, member: string): boolean {
 }
 
 function arcsSharedWith(state: DhtState, other: string): SharedArcs {
-  const { ring, wideKeys } = state.history
-  const mostReplicas = replicaCount(state, wideKeys?.prefix ?? '')
+  const { ring, wideKeys = [] } = state.history
+  const mostReplicas = Math.max(state.quorums.replicas, ...wideKeys.map(({ prefix }) => replicaCount(state, prefix)))
   const arcs = new Map<Position, MerkleEntry[]>()
   // For each arc, the number of replicas that a key needs for both nodes to be among them.
   const neededReplicas = new Map<Position, number>()

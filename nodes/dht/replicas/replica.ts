@@ -1,11 +1,21 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { onCollect, onCollectable } from './collect.ts'
-import { isOwn, keep } from '../state/contents.ts'
+import { isOwn, keep, siblingsAt } from '../state/contents.ts'
 import type { Dht } from '../state/dht.ts'
 import { sendSyn } from '../membership/gossip.ts'
 import { onHandover } from './handover.ts'
 import { positionOf } from '../state/items.ts'
-import type { Collect, Collectable, Compare, Fetch, Handover, Pull, Read, Store } from '../messages/messages.ts'
+import type {
+  Collect,
+  Collectable,
+  Compare,
+  Fetch,
+  Handover,
+  Pull,
+  Read,
+  ReadClock,
+  Store,
+} from '../messages/messages.ts'
 import { waitsForSync, whenDurable } from '../requests/group-commit.ts'
 import { onCompare } from './repair.ts'
 import { readItem } from '../state/long-values.ts'
@@ -18,7 +28,7 @@ import { onFetch, onPull } from './sync.ts'
 export function onContents(
   dht: Dht,
   from: NodeId,
-  message: Store | Read | Fetch | Pull | Handover | Compare | Collect | Collectable,
+  message: Store | Read | ReadClock | Fetch | Pull | Handover | Compare | Collect | Collectable,
 ): void {
   const isChange = message.type === 'Store' || message.type === 'Handover'
   if (isChange && waitsForSync(dht, { kind: 'told', from, message })) return
@@ -36,6 +46,9 @@ export function onContents(
       break
     case 'Read':
       onRead(dht, from, message)
+      break
+    case 'ReadClock':
+      onReadClock(dht, from, message)
       break
     case 'Fetch':
       onFetch(dht, from, message)
@@ -74,4 +87,9 @@ function onRead(dht: Dht, from: NodeId, { id, view, key }: Read): void {
   const { state, ctx } = dht
   const siblings = readItem(dht, positionOf(key))
   if (siblings !== undefined) ctx.send(from, { type: 'Found', id, view, by: state.identity.id, siblings })
+}
+
+function onReadClock({ state, ctx }: Dht, from: NodeId, { id, view, key }: ReadClock): void {
+  const { clock } = siblingsAt(state, positionOf(key))
+  ctx.send(from, { type: 'ClockFound', id, view, by: state.identity.id, clock })
 }

@@ -1,5 +1,5 @@
 import { write } from '../../versions/siblings.ts'
-import type { Answer, KeyRequest } from '../messages/requests.ts'
+import type { Answer, PreparedWrite } from '../messages/requests.ts'
 import { unavailable } from '../messages/requests.ts'
 import { answerTo } from '../state/answer.ts'
 import { replace, siblingsAt } from '../state/contents.ts'
@@ -13,14 +13,13 @@ import { waitsForSync, whenDurable } from './group-commit.ts'
  * Starts a write on its coordinator. The new version is made durable locally first, so that its counter is never
  * reused, and then all of the key's versions are replicated (Dynamo, sections 4.4 and 4.5).
  */
-export function beginWrite(dht: Dht, asker: Asker, request: Exclude<KeyRequest, { type: 'GET' }>): void {
+export function beginWrite(dht: Dht, asker: Asker, request: PreparedWrite): void {
   if (waitsForSync(dht, { kind: 'asked', asker, request })) return
   const { state, ctx } = dht
   const { key } = request
   const known = siblingsAt(state, positionOf(key))
   const value = request.type === 'PUT' ? request.value : null
-  const context = request.context === undefined ? known.clock : new Map(request.context)
-  const siblings = write(known, context, state.actor, value)
+  const siblings = write(known, new Map(request.context), state.actor, value, state.collectedCount)
   if (siblings.versions.length > 1 && bytesOf({ key, siblings }) > dht.options.maxItemBytes) {
     answerTo(ctx, asker, tooManyValues)
     return

@@ -1,4 +1,4 @@
-import { unavailable } from '../messages/requests.ts'
+import { unknownOutcome } from '../messages/requests.ts'
 import { answerTo } from '../state/answer.ts'
 import type { Dht } from '../state/dht.ts'
 import { makeDurable } from '../state/persistence.ts'
@@ -50,5 +50,5 @@ function runContinuation(dht: Dht, continuation: Follower): void {
   const { state, ctx } = dht
   if (continuation.kind === 'answer') ctx.send(continuation.to, continuation.message)
   else if (state.inForce.length > 0) coordinateWrite(dht, continuation.asker, continuation.key, continuation.siblings)
-  else answerTo(ctx, continuation.asker, unavailable('this node has left the ring; the write may still take effect'))
+  else answerTo(ctx, continuation.asker, unknownOutcome('this node has left the ring'))
 }

@@ -1,7 +1,8 @@
 import type { Dht } from '../state/dht.ts'
 import { homesOf } from './quorum.ts'
 import { findHere, giveUpReading, continueRead } from './read.ts'
-import type { ReadOperation, WriteOperation } from '../state/state.ts'
+import { continuePreparation, giveUpPreparing } from './prepare-write.ts'
+import type { AnyOperation } from '../state/state.ts'
 import { giveUpWriting, continueWrite } from './write.ts'
 
 /** Retries a read or write, or fails it if its deadline has passed. */
@@ -13,13 +14,15 @@ export function onOperationTimer(dht: Dht, id: number): void {
   else resume(dht, operation)
 }
 
-function resume(dht: Dht, operation: ReadOperation | WriteOperation): void {
+function resume(dht: Dht, operation: AnyOperation): void {
   if (operation.kind === 'write') continueWrite(dht, operation)
+  else if (operation.kind === 'prepare') continuePreparation(dht, operation)
   else continueRead(dht, operation)
 }
 
-function giveUp(dht: Dht, operation: ReadOperation | WriteOperation): void {
+function giveUp(dht: Dht, operation: AnyOperation): void {
   if (operation.kind === 'write') giveUpWriting(dht, operation)
+  else if (operation.kind === 'prepare') giveUpPreparing(dht, operation)
   else giveUpReading(dht, operation)
 }
 
@@ -41,7 +44,7 @@ export function beginAnew(dht: Dht): void {
     } else {
       operation.found.clear()
       operation.answeredEarlier?.clear()
-      findHere(dht, operation)
+      if (operation.kind === 'read') findHere(dht, operation)
     }
     resume(dht, operation)
   }

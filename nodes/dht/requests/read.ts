@@ -3,7 +3,6 @@ import { isEqual, isSameValue, merge, NOTHING, type Siblings, type Value, values
 import { answerTo } from '../state/answer.ts'
 import { isOwn, keep } from '../state/contents.ts'
 import type { Dht } from '../state/dht.ts'
-import { isDoubtful } from '../membership/doubt.ts'
 import { positionOf } from '../state/items.ts'
 import { shownValue } from '../state/kept-value.ts'
 import { readItem } from '../state/long-values.ts'
@@ -11,7 +10,8 @@ import type { Member } from '../messages/member.ts'
 import type { Found } from '../messages/messages.ts'
 import { makeDurable } from '../state/persistence.ts'
 import { armRetry, isInDoubt, isOverdue, endOperation } from '../state/patience.ts'
-import { everyHome, everyoneListed, homesOf, isRead, mayBeFallback, seesEverything } from './quorum.ts'
+import { everyHome, everyoneListed, homesOf, isRead, seesEverything } from './quorum.ts'
+import { awaitsAnyone, mayBeOvertaken, nextRound, silentTargets } from './replies.ts'
 import { overlap } from '../messages/quorums.ts'
 import { type Answer, type ShownCopy, unavailable } from '../messages/requests.ts'
 import type { Asker, DhtState, ReadOperation } from '../state/state.ts'
@@ -54,16 +54,14 @@ export function continueRead(dht: Dht, operation: ReadOperation): void {
     continueCopiesQuery(dht, operation)
     return
   }
-  const { id, view, key, found } = operation
+  const { id, view, key } = operation
   concludeRead(dht, operation)
   if (!state.operations.has(id)) return
   if (!operation.isAnswered && isOverdue(ctx, operation) && !awaitsAnyone(dht, operation)) {
     giveUpReading(dht, operation)
     return
   }
-  for (const { id: to, uri } of readTargets(dht, operation)) {
-    if (!found.has(to) && !state.history.gone.has(to)) ctx.send(uri, { type: 'Read', id, view, to, key })
-  }
+  for (const { id: to, uri } of silentTargets(dht, operation)) ctx.send(uri, { type: 'Read', id, view, to, key })
   armRetry(ctx, operation)
 }
 
@@ -98,25 +96,6 @@ function showCopies(dht: Dht, operation: ReadOperation): void {
   endOperation(dht, operation)
 }
 
-/** Returns the replicas, plus the fallbacks if a replica is suspected or late. */
-function readTargets(dht: Dht, operation: ReadOperation): readonly Member[] {
-  const { state, ctx } = dht
-  const { homes, found, beganMs } = operation
-  const replicas = everyHome(homes)
-  if (!mayBeFallback(state.quorums)) return replicas
-  const isLate = ctx.now - beganMs >= dht.options.retryMs
-  const isOneMissing = replicas.some((home) => !found.has(home.id) && (isLate || isDoubtful(dht, home)))
-  return isOneMissing ? everyoneListed(homes) : replicas
-}
-
-/** Whether an unsuspected member has yet to reply. */
-function awaitsAnyone(dht: Dht, operation: ReadOperation): boolean {
-  const { state } = dht
-  return readTargets(dht, operation).some(
-    (member) => !operation.found.has(member.id) && !state.history.gone.has(member.id) && !isDoubtful(dht, member),
-  )
-}
-
 export function onFound(dht: Dht, { id, view, by, siblings }: Found): void {
   const { state } = dht
   const operation = state.operations.get(id)
@@ -135,7 +114,9 @@ function concludeRead(dht: Dht, operation: ReadOperation): void {
   const { homes, found } = operation
   if (!operation.isAnswered && isRead(state.quorums, homes, found)) {
     if (mayBeOvertaken(dht, operation)) {
-      askPrimariesAgain(dht, operation)
+      const again = nextRound(dht, operation)
+      findHere(dht, again)
+      continueRead(dht, again)
       return
     }
     answer(dht, operation)
@@ -149,42 +130,8 @@ function settlesForLiveCopies(dht: Dht, operation: ReadOperation): boolean {
 }
 
 /**
- * A fallback or a previous owner deletes its copy once every primary has it. If it answers after that, and the primaries
- * answered before, no answer contains the write. True if the read looks complete only because of such a member.
- */
-function mayBeOvertaken({ state, options }: Dht, { homes, found, answeredEarlier }: ReadOperation): boolean {
-  if (options.confirmsReads === false) return false
-  const primaries = homes.at(-1)!.members
-  const isReliable = (id: string): boolean =>
-    id === state.identity.id || answeredEarlier?.has(id) === true || primaries.some((member) => member.id === id)
-  return (
-    !seesEverything(state.quorums, homes, { has: (id) => found.has(id) && isReliable(id) }) &&
-    seesEverything(state.quorums, homes, found)
-  )
-}
-
-/** Queries the primary replicas again, under a new id so that late replies to the first round are ignored. */
-function askPrimariesAgain(dht: Dht, operation: ReadOperation): void {
-  const { state, ctx, options } = dht
-  endOperation(dht, operation)
-  for (const { id } of operation.homes.at(-1)!.members) operation.found.delete(id)
-  const answeredEarlier = new Set(operation.found.keys())
-  const again: ReadOperation = {
-    ...operation,
-    id: state.nextId++,
-    beganMs: ctx.now,
-    waitMs: options.retryMs,
-    answeredEarlier,
-  }
-  findHere(dht, again)
-  state.operations.set(again.id, again)
-  continueRead(dht, again)
-}
-
-/**
- * Responds if the replies allow it. A 404 requires that no acknowledged write can have been missed, so it waits for
- * more replicas and eventually becomes a 503. A possibly stale value waits only briefly, and only if R + W > N. With
- * `completesReads`, values wait like a 404.
+ * Responds if the replies allow it. A read waits until no acknowledged write can have been missed, and otherwise ends in
+ * a 503. A read that accepts stale data waits only briefly for a value, but it too needs that proof for a 404.
  */
 function answer(dht: Dht, operation: ReadOperation): void {
   const { state, ctx } = dht
@@ -206,7 +153,7 @@ function answer(dht: Dht, operation: ReadOperation): void {
   repair(dht, operation)
 }
 
-/** Removes the duplicate values that a retried write can create. */
+/** Removes the duplicate values that a client creates by repeating a write. */
 function distinctValues(values: readonly Value[]): readonly Value[] {
   return values.filter((value, place) => values.findIndex((other) => isSameValue(other, value)) === place)
 }
@@ -219,7 +166,7 @@ function splitByType(all: readonly Value[]): Pick<Answer, 'values' | 'bytes'> {
 }
 
 function waitsForMore(dht: Dht, operation: ReadOperation): boolean {
-  return !settlesForLiveCopies(dht, operation) && (dht.options.completesReads || mayWait(dht, operation))
+  return operation.acceptsLiveCopies !== true || mayWait(dht, operation)
 }
 
 /** With R + W > N clients expect the latest write, so wait briefly for the remaining replies. */

@@ -10,7 +10,7 @@ import { readItem } from '../state/long-values.ts'
 import { readValues } from '../state/value-file.ts'
 import { armRetry, isInDoubt, endOperation } from '../state/patience.ts'
 import { everyHome, everyoneListed, homesOf, isWritten, mayBeFallback } from './quorum.ts'
-import { unavailable } from '../messages/requests.ts'
+import { unknownOutcome } from '../messages/requests.ts'
 import type { Asker, DhtContext, WriteOperation } from '../state/state.ts'
 
 /**
@@ -102,11 +102,11 @@ function concludeWrite(dht: Dht, operation: WriteOperation): void {
   endOperation(dht, operation)
 }
 
-/** Fails a write with a 503. It may still become visible. */
+/** Ends a write that has no quorum. It may still become visible. */
 export function giveUpWriting(dht: Dht, operation: WriteOperation): void {
   const { ctx } = dht
   if (!operation.isAnswered) {
-    answerTo(ctx, operation.asker, unavailable('too few replicas answered in time; the write may still take effect'))
+    answerTo(ctx, operation.asker, unknownOutcome('too few replicas answered in time'))
   }
   endOperation(dht, operation)
 }

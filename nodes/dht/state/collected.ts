@@ -11,14 +11,8 @@ export type Collected = Map<Position, Clock>
 /** Limits the size of a stored clock, which gains a writer each time that its key is deleted again. */
 const MAX_WRITERS = 100
 
-export function rememberCollected(
-  state: { collected?: Collected },
-  position: Position,
-  clock: Clock,
-  maxKeys: number,
-): void {
+export function rememberCollected(collected: Collected, position: Position, clock: Clock, maxKeys: number): void {
   if (maxKeys === 0) return
-  const collected: Collected = (state.collected ??= new Map())
   const before = collected.get(position)
   collected.delete(position)
   collected.set(position, before === undefined ? clock : joinClocks(new Map([...before].slice(-MAX_WRITERS)), clock))
@@ -26,8 +20,8 @@ export function rememberCollected(
 }
 
 /** Removes values known to be deleted. The clock stays, so the result also deletes them from any copy it is merged with. */
-export function withoutDeleted(collected: Collected | undefined, position: Position, siblings: Siblings): Siblings {
-  const deleted = collected?.get(position)
+export function withoutDeleted(collected: Collected, position: Position, siblings: Siblings): Siblings {
+  const deleted = collected.get(position)
   if (deleted === undefined) return siblings
   const versions = siblings.versions.filter(({ dot, value }) => value === null || !knows(deleted, dot))
   return versions.length === siblings.versions.length ? siblings : { clock: siblings.clock, versions }

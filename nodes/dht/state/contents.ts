@@ -1,4 +1,5 @@
 import { ownersAt, type Position } from '../../ring/ring.ts'
+import { countOf } from '../../versions/clock.ts'
 import { isEqual, merge, NOTHING } from '../../versions/siblings.ts'
 import type { Item } from '../messages/messages.ts'
 import { wideQuorums } from '../messages/wide-keys.ts'
@@ -57,10 +58,25 @@ function put(dht: Dht, position: Position, key: string, siblings: KeptSiblings):
   if (!isOwn(state, position, key)) state.strays.set(position, new Set())
 }
 
-/** Removes an item. If this node wrote to it, it takes a new writer name, so that no counter is reused later. */
+/**
+ * Removes an item that lives on elsewhere. If this node wrote to it, it takes a new writer name, because its next dot
+ * for the key would claim to have seen those versions.
+ */
 export function drop(dht: Dht, position: Position): void {
   const { state, ctx } = dht
   if (siblingsAt(state, position).clock.has(state.actor)) state.actor = dht.rules.actor(state.identity, ctx)
+  remove(dht, position)
+}
+
+/** Removes a tombstone that all members have agreed on. The writer name stays, so the clocks of other keys do not grow. */
+export function dropTombstone(dht: Dht, position: Position): void {
+  const { state } = dht
+  const ownCount = countOf(siblingsAt(state, position).clock, state.actor)
+  state.collectedCount = Math.max(state.collectedCount, ownCount)
+  remove(dht, position)
+}
+
+function remove({ state, ctx }: Dht, position: Position): void {
   releaseFiles(state, state.items.get(position))
   state.items.delete(position)
   state.strays.delete(position)

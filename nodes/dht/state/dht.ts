@@ -5,7 +5,8 @@ import type { Member } from '../messages/member.ts'
 import type { MerkleEntry } from '../../merkle/merkle.ts'
 import type { Quorums } from '../messages/quorums.ts'
 import type { Intact } from './value-file.ts'
-import type { DhtContext, DhtState, Identity, RingInForce } from './state.ts'
+import type { KeyRequest } from '../messages/requests.ts'
+import type { DhtContext, DhtState, Identity, Preparation, RingInForce } from './state.ts'
 
 export interface DhtOptions extends Quorums {
   /** The address that other nodes use. Default: the node's name. */
@@ -47,19 +48,6 @@ export interface DhtOptions extends Quorums {
   readonly collectAfterMs: Millis
   /** The maximum number of collected tombstones whose clocks are kept in memory, to reject late writes. */
   readonly maxCollectedKeys: number
-  /** Fail a read instead of returning a value that an acknowledged write may have replaced. */
-  readonly completesReads: boolean
-  /** Ask the primaries again if a handover may have overtaken a read. Default: true. Older recordings need false. */
-  readonly confirmsReads?: boolean
-  /** After a restart, also accept the messages of removed members. Default: true. Older recordings need false. */
-  readonly introducesRemoved?: boolean
-  /** Refuse to leave if the remaining members could not serve requests. Default: false, as older recordings need. */
-  readonly keepsQuorumOnLeave?: boolean
-  /**
-   * Also gossip with a member in rounds that pick a seed outside the ring. Otherwise seeds that have left slow down the
-   * heartbeats. Default: false, as older recordings need.
-   */
-  readonly alwaysGossipsWithMember?: boolean
   /** Track changed items in `state.changed` for an enclosing machine, which must clear the set. */
   readonly tellsOfItems: boolean
 }
@@ -91,7 +79,6 @@ export const defaultDhtOptions: DhtOptions = {
   compactAfterBytes: 1_048_576,
   collectAfterMs: 600_000,
   maxCollectedKeys: 50_000,
-  completesReads: false,
   tellsOfItems: false,
 }
 
@@ -109,6 +96,14 @@ export interface Rules {
   readonly isSameView: (requested: string, own: string) => boolean
   /** Whether a request that has made this many hops may be forwarded. */
   readonly mayForward: (hops: number) => boolean
+  /** Whether a request may go to a second coordinator although the first may still execute it. */
+  readonly mayRepeat: (request: KeyRequest) => boolean
+  /** Whether enough members have sent their clocks for a write without a context. */
+  readonly knowsEveryWrite: (dht: Dht, preparation: Preparation) => boolean
+  /** Whether a read asks the primaries again if a handover may have overtaken it. */
+  readonly confirmsReads: boolean
+  /** Whether a restarted node also accepts the messages of removed members. */
+  readonly introducesRemoved: boolean
   /** The replicas that migration and handover send a key to. */
   readonly ownersToMoveTo: (ring: Ring, position: Position, count: number) => readonly string[]
   /** Generates this incarnation's writer name for vector clocks. */

@@ -22,8 +22,8 @@ export interface History {
   readonly leavers: ReadonlyMap<string, Member>
   readonly gone: ReadonlyMap<string, Member>
   readonly ring: Ring
-  /** Those of the first WIDEN event, if there is one. */
-  readonly wideKeys?: WideKeys
+  /** The wide keys of all WIDEN events. Absent if there is no such event. */
+  readonly wideKeys?: readonly WideKeys[]
 }
 
 /** A comparator for membership events. */
@@ -43,7 +43,7 @@ export function historyOf(events: readonly MembershipEvent[], order: EventOrder,
   for (const { author, serial } of ordered) counts.set(author, Math.max(serial, counts.get(author) ?? 0))
   const last = new Map<string, MembershipEvent>()
   for (const event of ordered) if (event.type !== 'WIDEN') last.set(event.member.id, event)
-  const wideKeys = ordered.find(({ type }) => type === 'WIDEN')?.wideKeys
+  const wideKeys = ordered.flatMap((event) => event.wideKeys ?? [])
   const names = namesOf([...last.values()].map(({ member }) => member))
   const withLastEvent = (type: MembershipEvent['type']): Map<string, Member> => {
     const matching = [...last.values()].filter((event) => event.type === type)
@@ -58,7 +58,7 @@ export function historyOf(events: readonly MembershipEvent[], order: EventOrder,
     leavers: withLastEvent('LEAVE'),
     gone: withLastEvent('REMOVE'),
     ring: ringFrom(members.values()),
-    ...(wideKeys && { wideKeys }),
+    ...(wideKeys.length > 0 && { wideKeys }),
   }
 }
 

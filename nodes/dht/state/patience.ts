@@ -1,6 +1,6 @@
 import type { Millis } from '../../../sim/machine/machine.ts'
 import type { Dht } from './dht.ts'
-import type { DhtContext, Patience, ReadOperation, WriteOperation } from './state.ts'
+import type { AnyOperation, DhtContext, Patience } from './state.ts'
 
 /** Creates the backoff state for a request that is being sent now. */
 export function newPatience(nowMs: Millis, waitMs: Millis): Patience {
@@ -28,7 +28,7 @@ export function isAnswered(backoff: Patience, nowMs: Millis, minMs: Millis, maxM
 const WAITS = 2
 
 /** Whether the operation has waited long enough to proceed without the silent replicas. */
-export function isInDoubt(dht: Dht, { beganMs }: ReadOperation | WriteOperation): boolean {
+export function isInDoubt(dht: Dht, { beganMs }: AnyOperation): boolean {
   const { ctx, options } = dht
   return ctx.now - beganMs >= options.retryMs * WAITS
 }
@@ -37,12 +37,12 @@ export function isInDoubt(dht: Dht, { beganMs }: ReadOperation | WriteOperation)
 const RECONNECT_MS = 1_000
 
 /** Whether a read has waited long enough for suspected members to reconnect. */
-export function isOverdue(ctx: DhtContext, { beganMs }: ReadOperation): boolean {
+export function isOverdue(ctx: DhtContext, { beganMs }: AnyOperation): boolean {
   return ctx.now - beganMs >= RECONNECT_MS
 }
 
 /** Schedules an operation's next retry with exponential backoff, no later than its deadline. */
-export function armRetry(ctx: DhtContext, operation: ReadOperation | WriteOperation): void {
+export function armRetry(ctx: DhtContext, operation: AnyOperation): void {
   const { id, asker, waitMs } = operation
   // Wait at least 1 ms, because a tiny remainder could round to zero and fire before the deadline.
   ctx.setTimer({ type: 'operation', id }, Math.max(1, Math.min(waitMs, asker.untilMs - ctx.now)))
@@ -50,7 +50,7 @@ export function armRetry(ctx: DhtContext, operation: ReadOperation | WriteOperat
 }
 
 /** Forgets a read or a write and cancels its retry timer. */
-export function endOperation({ state, ctx }: Dht, { id }: ReadOperation | WriteOperation): void {
+export function endOperation({ state, ctx }: Dht, { id }: AnyOperation): void {
   state.operations.delete(id)
   ctx.cancelTimer({ type: 'operation', id })
 }

@@ -21,7 +21,7 @@ import type { WideKeys } from '../messages/wide-keys.ts'
 import type { Dht, Rules } from './dht.ts'
 import type { History, RingFrom } from './history.ts'
 import type { DhtState, Identity, RingInForce, StoredItem } from './state.ts'
-import { hasItsFiles } from './value-file.ts'
+import { secureFiles } from './value-file.ts'
 import type { Clock } from '../../versions/clock.ts'
 import { isTombstone } from '../../versions/siblings.ts'
 
@@ -36,7 +36,7 @@ import { isTombstone } from '../../versions/siblings.ts'
  *     ['drop', position, clock]        removes a key; compaction adds the clock of a collected tombstone
  *     ['in force', view, member, …]    adds a ring to `inForce`
  *     ['settled', view, member, …]     makes this the only ring in force
- *     ['wide', view, wideKeys]         precedes a view's events and rings; releases without wide keys refuse it
+ *     ['wide keys', view, keys, …]     precedes a view's events and rings; 0.9 wrote 'wide', with one set of keys
  *     ['out']                          clears `inForce`: the node is no longer a member
  *     ['synced', view]
  */
@@ -54,14 +54,16 @@ export function recordEvents(state: DhtState, disk: Disk, events: readonly Membe
 }
 
 function wideRecords(views: readonly (History | RingInForce)[]): PlainData[][] {
-  return views.flatMap(({ view, wideKeys }) => (wideKeys === undefined ? [] : [['wide', view, { ...wideKeys }]]))
+  return views.flatMap(({ view, wideKeys }) =>
+    wideKeys === undefined ? [] : [['wide keys', view, ...wideKeys.map((keys) => ({ ...keys }))]],
+  )
 }
 
 export function recordItem({ journal }: DhtState, disk: Disk, item: StoredItem): void {
   appendRecord(journal, disk, itemRecord(item))
 }
 
-/** File-backed items have their own record type, so that older releases do not mistake a reference for a value. */
+/** File-backed items have their own record type, so that a reference cannot be mistaken for a value. */
 function itemRecord({ key, siblings }: Omit<StoredItem, 'digest' | 'isLost'>): PlainData[] {
   return [filesOf(siblings).length > 0 ? 'filed item' : 'item', key, siblings as unknown as PlainData]
 }
@@ -90,7 +92,7 @@ export function makeDurable({ state, ctx }: Dht): void {
 /** The state recovered from the journal. */
 export interface Recovered {
   readonly identity: Identity
-  /** The ring's quorums. Undefined if the node had no ring or the journal is from the first release. */
+  /** The ring's quorums. Undefined until the node has agreed on them with a ring. */
   readonly quorums: Quorums | undefined
   readonly generation: number
   readonly journal: Journal
@@ -132,7 +134,6 @@ export function recordStart({ journal, generation, items }: DhtState, disk: Disk
   syncJournal(journal, disk)
 }
 
-/** The quorums are optional and come last, because the first release neither writes nor reads them. */
 function nodeRecord({ id, name, tokens }: Identity, quorums?: Quorums): PlainData[] {
   return ['node', VERSION, id, name, tokens, ...(quorums === undefined ? [] : [quorums as unknown as PlainData])]
 }
@@ -150,7 +151,7 @@ export function recover(disk: Disk, { ringOf: ringFrom, isIntact }: Rules): Reco
     const recovered = recoverJournal(disk, JOURNAL_PATH)
     return recovered === undefined || recovered.records.length === 0
       ? undefined
-      : replay(recovered, (item) => hasItsFiles(disk, item, isIntact), ringFrom)
+      : replay(recovered, (item) => secureFiles(disk, item, isIntact), ringFrom)
   } catch (error) {
     if (error instanceof JournalDamaged || error instanceof DecodeError) return error.message
     throw error
@@ -172,7 +173,7 @@ function replay(
   const dropped: [Position, Clock][] = []
   const undone = new Set<Position>()
   const inForce: RingInForce[] = []
-  const wideKeysByView = new Map<string, WideKeys>()
+  const wideKeysByView = new Map<string, readonly WideKeys[]>()
   const ringIn = ([view, ...members]: readonly PlainData[]): RingInForce => {
     const wideKeys = wideKeysByView.get(view as string)
     return { ...ringInForce(view as string, members as unknown as Member[], ringFrom), ...(wideKeys && { wideKeys }) }
@@ -205,7 +206,8 @@ function replay(
         break
       }
       case 'wide':
-        wideKeysByView.set(fields[0] as string, fields[1] as unknown as WideKeys)
+      case 'wide keys':
+        wideKeysByView.set(fields[0] as string, fields.slice(1) as unknown as WideKeys[])
         break
       case 'in force':
         inForce.push(ringIn(fields))
@@ -249,8 +251,8 @@ function recordsOf(state: DhtState): PlainData[] {
   const records: PlainData[][] = [nodeRecord(identity, hasAgreed ? quorums : undefined), ['start', generation]]
   records.push(...wideRecords([history, ...inForce]))
   records.push(['events', ...(history.events as readonly unknown[] as PlainData[])])
-  // Write these before the items, because a deleted key may have been written again. Older versions ignore the clock.
-  for (const [position, clock] of state.collected ?? []) records.push(['drop', position, clock as unknown as PlainData])
+  // Write these before the items, because a deleted key may have been written again.
+  for (const [position, clock] of state.collected) records.push(['drop', position, clock as unknown as PlainData])
   for (const item of items.values()) records.push(itemRecord(item))
   for (const { view, members } of inForce) {
     records.push(['in force', view, ...(members as readonly unknown[] as PlainData[])])

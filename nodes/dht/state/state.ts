@@ -3,13 +3,14 @@ import type { Heartbeats } from '../../failure-detection/heartbeats.ts'
 import type { GossipRecords } from '../../gossip/records.ts'
 import type { Position, Ring } from '../../ring/ring.ts'
 import type { Journal } from '../../storage/journal.ts'
+import type { Clock } from '../../versions/clock.ts'
 import type { Siblings } from '../../versions/siblings.ts'
 import type { KeptSiblings } from './kept-value.ts'
 import type { History } from './history.ts'
 import type { Member } from '../messages/member.ts'
 import type { DhtMessage, HandedOver, Handover, PeerContent, Store, Stored } from '../messages/messages.ts'
 import type { Quorums } from '../messages/quorums.ts'
-import type { KeyRequest } from '../messages/requests.ts'
+import type { KeyRequest, PreparedWrite, WriteRequest } from '../messages/requests.ts'
 import type { WideKeys } from '../messages/wide-keys.ts'
 import type { Collected } from './collected.ts'
 
@@ -38,7 +39,7 @@ export interface RingInForce {
   readonly view: string
   readonly members: readonly Member[]
   readonly ring: Ring
-  readonly wideKeys?: WideKeys
+  readonly wideKeys?: readonly WideKeys[]
 }
 
 export interface StoredItem {
@@ -55,8 +56,6 @@ export interface Asker {
   readonly id: number
   readonly isForwarded: boolean
   readonly untilMs: Millis
-  /** The number of coordinators tried earlier, each of which may have executed the request. */
-  readonly repeats: number
 }
 
 /** A key's primary replicas (`members`) and fallbacks (`standIns`) in one ring. */
@@ -101,6 +100,18 @@ export interface ReadOperation extends Operation {
   /** The members that had already answered when the primaries were last asked. */
   readonly answeredEarlier?: Set<string>
 }
+
+/** A write that is looking for its coordinator and, if it has none, for its context. */
+export interface Preparation extends Operation {
+  readonly kind: 'prepare'
+  readonly request: WriteRequest
+  /** The key's clock on each member that has replied. */
+  readonly found: Map<string, Clock>
+  /** The members that had already answered when the primaries were last asked. */
+  readonly answeredEarlier?: Set<string>
+}
+
+export type AnyOperation = WriteOperation | ReadOperation | Preparation
 
 export interface Forwarding {
   readonly id: number
@@ -155,8 +166,10 @@ export interface DhtState {
   quorums: Quorums
   /** Whether `quorums` are confirmed as the ring's. They never change afterwards. */
   hasAgreed: boolean
-  /** The writer name in vector clocks. It changes on restart and when an item that it wrote is dropped. */
+  /** The writer name in vector clocks. It changes on restart and when an item that it wrote is handed over. */
   actor: string
+  /** The highest count of this writer in a collected tombstone. Later writes count on from it, so no dot is reused. */
+  collectedCount: number
   readonly journal: Journal
   /** How long the journal was when it was last rewritten, in bytes. */
   compactedLength: number
@@ -180,15 +193,12 @@ export interface DhtState {
   readonly heartbeats: Heartbeats
   /** The addresses of members whose connection is down. */
   readonly severed: Set<NodeId>
-  /**
-   * Peers from the first release, which reject the `quorums` field. `strangers` are peers with incompatible quorums.
-   */
-  readonly wordless: Set<NodeId>
+  /** Peers with incompatible quorums. */
   readonly strangers: Set<NodeId>
   /** When this node last gossiped, on its own clock. */
   gossipedMs: Millis
   nextId: number
-  readonly operations: Map<number, WriteOperation | ReadOperation>
+  readonly operations: Map<number, AnyOperation>
   readonly forwards: Map<number, Forwarding>
   /** Pending handovers by id, with the receiver and the digests of the items sent. */
   readonly handovers: Map<number, { readonly to: string; readonly digests: ReadonlyMap<Position, string> }>
@@ -196,8 +206,7 @@ export interface DhtState {
   readonly takers: Map<string, Patience>
   /** Tombstones, with the time each was first seen and the members that have agreed to collect it. */
   readonly deletions: Map<Position, Deletion>
-  /** Absent until a tombstone is collected, as in the state snapshots of older recordings. */
-  collected?: Collected
+  readonly collected: Collected
   /** Counters for statistics and coverage properties. */
   readonly tally: Tally
 }
@@ -217,7 +226,7 @@ export interface ValueFiles {
 /** A change queued for group commit, from another node (`told`) or from a client (`asked`). */
 export type Change =
   | { readonly kind: 'told'; readonly from: NodeId; readonly message: Store | Handover }
-  | { readonly kind: 'asked'; readonly asker: Asker; readonly request: Exclude<KeyRequest, { type: 'GET' }> }
+  | { readonly kind: 'asked'; readonly asker: Asker; readonly request: PreparedWrite }
 
 /** What to do once a change is durable: send an acknowledgement or replicate a write. */
 export type Follower =

@@ -59,14 +59,18 @@ export function readValues(disk: Disk, siblings: KeptSiblings, verify: Intact): 
 }
 
 /**
- * Whether all files that a record refers to are intact. Disk errors are thrown: treating one as a file that was never
- * written would permanently discard a write that may have been acknowledged.
+ * Checks the files of a record that may not be durable, and returns whether all are intact. Each intact file is written
+ * again, because after a failed sync it may be only in the page cache. Disk errors are thrown: treating one as a file
+ * that was never written would permanently discard a write that may have been acknowledged.
  */
-export function hasItsFiles(disk: Disk, { versions }: KeptSiblings, verify: Intact): boolean {
+export function secureFiles(disk: Disk, { versions }: KeptSiblings, verify: Intact): boolean {
   return versions.every(({ value }) => {
     if (!isFiled(value) || value.isLost === true) return true
-    const bytes = disk.read(pathOfValue(value.file))
-    return bytes !== undefined && verify(bytes, value)
+    const path = pathOfValue(value.file)
+    const bytes = disk.read(path)
+    if (bytes === undefined || !verify(bytes, value)) return false
+    disk.write(path, 0, bytes)
+    return true
   })
 }
 

@@ -1,8 +1,5 @@
 import { describe, expect, test } from 'vitest'
 import type { DhtOptions } from '../../../nodes/dht/state/dht.ts'
-import type { DhtMessage } from '../../../nodes/dht/messages/messages.ts'
-import type { DhtContext } from '../../../nodes/dht/state/state.ts'
-import type { AnyMachine } from '../../../sim/machine/machine.ts'
 import { Table } from '../support/table.ts'
 
 const FOUNDERS = ['n1', 'n2', 'n3']
@@ -89,7 +86,7 @@ describe('the replication settings of a ring', () => {
   })
 })
 
-describe('a ring that was set up by the first release', () => {
+describe('a ring whose journals have no quorums', () => {
   test('agrees on its replication settings once the nodes have gossiped', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS })
     expect(table.state('n1').hasAgreed).toBe(false)
@@ -107,49 +104,4 @@ describe('a ring that was set up by the first release', () => {
     expect(table.world.node('n4').exitReason).toMatch(/keeps 3 copies of each key/)
     fill(table, FOUNDERS)
   })
-
-  test('keeps gossiping between old and new nodes during a rolling upgrade', () => {
-    const ids = [...FOUNDERS, 'n4']
-    const table = new Table({
-      nodes: ids,
-      founders: ids,
-      options: { ownWrites: 2 },
-      machineOf: (id, machine) => (id === 'n1' || id === 'n2' ? firstRelease(machine) : machine),
-    })
-    const dead = table.state('n4').identity.id
-    table.runFor(1_000)
-    table.world.inject({ kind: 'kill', node: 'n4' })
-    table.runFor(1_500)
-    for (const id of FOUNDERS) {
-      const suspected = table.ask(id, { type: 'RING' }).members!.filter(({ isSuspected }) => isSuspected)
-      expect(suspected.map(({ uri }) => uri)).toEqual(['n4'])
-    }
-    expect(table.ask('n3', { type: 'REMOVE', nodeId: dead }).status).toBe(200)
-    table.runFor(1_500)
-    for (const id of FOUNDERS) expect(membersAt(table, id)).toEqual(FOUNDERS)
-    fill(table, FOUNDERS)
-  })
 })
-
-/** Imitates the first release, which sends no quorum fields and rejects messages that have them. */
-function firstRelease(machine: AnyMachine): AnyMachine {
-  const inOldWords = (ctx: DhtContext): DhtContext =>
-    new Proxy(ctx, {
-      get: (target, name) => {
-        if (name !== 'send') return Reflect.get(target, name) as unknown
-        return (to: string, message: DhtMessage) => {
-          const said = { ...message } as DhtMessage & { quorums?: unknown }
-          delete said.quorums
-          target.send(to, said)
-        }
-      },
-    })
-  return {
-    start: (ctx) => machine.start(inOldWords(ctx as DhtContext)),
-    onMessage: (state, ctx, from, message) => {
-      if (!('quorums' in (message as object))) machine.onMessage(state, inOldWords(ctx as DhtContext), from, message)
-    },
-    onTimer: (state, ctx, timer) => machine.onTimer!(state, inOldWords(ctx as DhtContext), timer),
-    onPeer: (state, ctx, peer, status) => machine.onPeer!(state, inOldWords(ctx as DhtContext), peer, status),
-  }
-}

@@ -18,10 +18,10 @@ test('readsAt sends all reads of a key to its owner or spreads them over its rep
 })
 
 test('a read finds a value that moves from the fallbacks to the primaries while it waits', () => {
-  const read = (confirmsReads: boolean) => {
+  const read = (bug?: string) => {
     const nodes = [...FOUNDERS, 'n5']
-    const options = { confirmsReads, readsAt: 'any replica', requestTimeoutMs: 20_000, gossipEveryMs: 100 } as const
-    const table = new Table({ nodes, founders: nodes, options })
+    const options = { readsAt: 'any replica', requestTimeoutMs: 20_000, gossipEveryMs: 100 } as const
+    const table = new Table({ nodes, founders: nodes, options, bug })
     table.runFor(500)
     const [writer, reader, third] = table.owners('n1', 'kate') as string[]
     // Two primaries get the value only after 2 s. The fallbacks get the read after that, and the writer never does.
@@ -33,6 +33,6 @@ test('a read finds a value that moves from the fallbacks to the primaries while 
     expect(table.put(writer!, 'kate', 'here').status).toBe(200)
     return table.get(reader!, 'kate', 20_000)
   }
-  expect(read(false).status).toBe(404)
-  expect(read(true)).toMatchObject({ status: 200, values: ['here'], isComplete: true })
+  expect(read('no-read-confirmation').status).toBe(404)
+  expect(read()).toMatchObject({ status: 200, values: ['here'], isComplete: true })
 })

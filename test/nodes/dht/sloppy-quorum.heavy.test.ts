@@ -14,13 +14,16 @@ function without(dead: readonly string[]): { readonly table: Table; readonly liv
 }
 
 describe('two of five nodes are killed', () => {
-  test('every write succeeds at once, and every read finds it, whichever two they are', () => {
+  test('every write with a context succeeds at once, and a read that accepts stale data finds it, whichever two they are', () => {
     for (const dead of PAIRS) {
       const { table, live } = without(dead)
       for (const [place, key] of KEYS.entries()) {
         const beganMs = table.world.nowMs
-        expect(table.put(live[place % 3]!, key, 'v').status).toBe(200)
-        expect(table.get(live[(place + 1) % 3]!, key)).toMatchObject({ status: 200, values: ['v'] })
+        expect(table.put(live[place % 3]!, key, 'v', []).status).toBe(200)
+        expect(table.ask(live[(place + 1) % 3]!, { type: 'GET LIVE', key })).toMatchObject({
+          status: 200,
+          values: ['v'],
+        })
         expect(table.world.nowMs - beganMs).toBeLessThan(1_500)
       }
     }
@@ -40,7 +43,7 @@ describe('two of five nodes are killed', () => {
   test('writes held by fallback replicas are not reported missing when the two return and two others die', () => {
     for (const dead of PAIRS) {
       const { table, live } = without(dead)
-      for (const key of KEYS) expect(table.put(live[0]!, key, 'v').status).toBe(200)
+      for (const key of KEYS) expect(table.put(live[0]!, key, 'v', []).status).toBe(200)
       // Keep the returning nodes from receiving the writes before the reads.
       table.world.rule(({ message }) => (message.type === 'Handover' || message.type === 'Compare' ? 'drop' : 'pass'))
       for (const node of live.slice(0, 2)) table.world.inject({ kind: 'kill', node })

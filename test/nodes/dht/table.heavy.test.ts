@@ -86,7 +86,7 @@ describe('a four-node DHT', () => {
     const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options: { ownWrites: 1 } })
     const [, second, third] = ownersOf(table, 'k')
     for (const node of [second!, third!]) table.world.inject({ kind: 'kill', node })
-    expect(table.put('n1', 'k', 'v').status).toBe(200)
+    expect(table.put('n1', 'k', 'v', []).status).toBe(200)
     const standIn = FOUNDERS.find((id) => !ownersOf(table, 'k').includes(id))!
     expect(table.keysAt(standIn)).toEqual(['k'])
     table.world.heal()
