@@ -14,7 +14,7 @@ import {
 import { type ControlConfiguration, controlNode } from './control/control-node.ts'
 import { canSpareSilent, rejoinIfEvicted, replaceDownMembers } from './healing/failover.ts'
 import { followMembers, onAnnounce, repeatAnnouncement } from './healing/voters.ts'
-import { onCanWiden, widenAccessRecords } from './healing/widening.ts'
+import { widenRecords } from './healing/widening.ts'
 import type { SearchMessage } from './messages/messages.ts'
 import { onSubscribe, publish } from './roster/events.ts'
 import { onHolding } from './roster/holdings.ts'
@@ -57,12 +57,13 @@ const correctRules: SearchRules = {
   canSpareSilent,
   rejoins: true,
   widensAccessRecords: true,
+  widensFileRecords: true,
   holdAll: (dht, { sections }, members) => sections.every(({ homes }) => coverOf(dht, true)(homes, members)),
 }
 
 export interface SearchNodeConfiguration {
   /** The options of the embedded DHT, which stores the files. */
-  readonly storage: Omit<DhtConfiguration, 'completesReads' | 'tellsOfItems' | 'ownWrites'>
+  readonly storage: Omit<DhtConfiguration, 'tellsOfItems' | 'ownWrites'>
   /** The options of the node registry. */
   readonly control: ControlConfiguration
   /** The interval between the coordinator's roster broadcasts. */
@@ -78,21 +79,9 @@ export interface SearchNodeConfiguration {
   readonly computer?: string | undefined
   /** The node's whole name, which replaces the one made from `computer`. */
   readonly name?: string | undefined
-  /** Show the URL of a node whose name is not known yet, not its name in the DHT. Default: false, as older recordings need. */
-  readonly hidesRingNames?: boolean
   readonly isWorker?: boolean
-  /** After a restart or an absence, fetch missed writes before vouching for search results. Default: false. */
-  readonly catchesUp?: boolean
-  /** Score with the statistics of all readable files in the cluster, which takes a second round. Default: false. */
-  readonly ranksGlobally?: boolean
-  /** Report a member as down only once its φ has also passed this value. Default: the fixed timeout alone. */
-  readonly phiThreshold?: number
   /** How long a member may be down before other nodes take over its copies. Default: forever. */
   readonly replaceAfterMs?: Millis
-  /** That time goes on while another member is briefly suspected. Default: false, as older recordings need. */
-  readonly keepsDownTimes?: boolean
-  /** Keep access records on more replicas, and read chunks from any live copy. Default: false, as older recordings need. */
-  readonly toleratesMinority?: boolean
 }
 
 /**
@@ -111,10 +100,7 @@ export function searchNode(
     largeValueBytes: LARGE_VALUE_BYTES,
     ...options,
     ownWrites,
-    // During a ring change, a quorum could return a stale version whose chunks are already deleted.
-    completesReads: true,
     tellsOfItems: true,
-    alwaysGossipsWithMember: control.followsMembers === true,
   }
   const whole = compose({ storage: dhtNode(storage, storageOverrides), control: controlNode(control) })
   const rules = { ...correctRules, ...overrides }
@@ -139,7 +125,7 @@ export function searchNode(
         followMembers(node)
         rejoinIfEvicted(node)
         // Widening at once lets the ring settle only once, before a new member reports that it is ready.
-        if (state.storage.history.view !== view) widenAccessRecords(node)
+        if (state.storage.history.view !== view) widenRecords(node)
       }
       if (message.type === 'storage/Offer' || message.type === 'storage/Pulled') onCatchUpAnswer(node, message.message)
       if (!setup.rules.indexes(message.type)) state.storage.changed?.clear()
@@ -155,7 +141,7 @@ export function searchNode(
         repeatAnnouncement(node)
         tendRoster(node)
         replaceDownMembers(node)
-        widenAccessRecords(node)
+        widenRecords(node)
         tendCatchUp(node)
       } else if (timer === 'uploads') tendUploads(node)
       else if (timer === 'index') state.isCatchingUp = false
@@ -182,15 +168,9 @@ function withDefaults(given: SearchNodeConfiguration, storageRetryMs: Millis): S
     keepCheckpointsMs: given.keepCheckpointsMs ?? SEARCH_DEFAULTS.keepCheckpointsMs,
     computer: given.computer,
     name: given.name,
-    hidesRingNames: given.hidesRingNames ?? false,
     isWorker: given.isWorker ?? false,
-    catchesUp: given.catchesUp ?? false,
-    ranksGlobally: given.ranksGlobally ?? false,
-    phiThreshold: given.phiThreshold,
     control: given.control,
     replaceAfterMs: given.replaceAfterMs ?? Infinity,
-    keepsDownTimes: given.keepsDownTimes ?? false,
-    toleratesMinority: given.toleratesMinority ?? false,
   }
 }
 
@@ -206,12 +186,9 @@ function start(setup: SearchSetup, ctx: SearchContext): SearchNodeState {
     ...whole.start(ctx),
     files: new Map(),
     isCatchingUp: false,
-    ...(options.catchesUp
-      ? { catchUp: { isDone: false, view: '', sources: new Map(), hasQuorum: true, inContactMs: ctx.now } }
-      : {}),
-    ...(options.phiThreshold === undefined ? {} : { arrivals: new Map() }),
+    catchUp: { isDone: false, view: '', sources: new Map(), hasQuorum: true, inContactMs: ctx.now },
+    arrivals: new Map(),
     ...(options.replaceAfterMs < Infinity ? { downSinceMs: new Map() } : {}),
-    ...(options.toleratesMinority ? { canWiden: new Set() } : {}),
     // Start at a random id, so that replies to an earlier incarnation do not match new requests.
     nextId: ctx.random.named('searches').integer(0, 0xffffffff) * 1_048_576,
     tasks: new Map(),
@@ -245,7 +222,7 @@ function start(setup: SearchSetup, ctx: SearchContext): SearchNodeState {
   if (options.forgetUploadsAfterMs < Infinity) ctx.setTimer('uploads', options.forgetUploadsAfterMs / 4)
   // Joining the ring brings a new node its data. One that was set up as a member may have missed writes already.
   const { generation, history } = state.storage
-  if (state.catchUp !== undefined) state.catchUp.isDone = generation === 1 && history.members.size <= 1
+  state.catchUp.isDone = generation === 1 && history.members.size <= 1
   const node = handlingNode(setup, state, ctx)
   rejoinIfEvicted(node)
   tendCatchUp(node)
@@ -266,6 +243,7 @@ function onMessage(node: SearchNode, from: NodeId, message: SearchMessage): void
       break
     }
     case 'Look':
+    case 'Count':
     case 'Rank':
       onLook(node, from, message)
       break
@@ -287,9 +265,6 @@ function onMessage(node: SearchNode, from: NodeId, message: SearchMessage): void
       break
     case 'Heeded':
       node.state.roster.heeded = message.token
-      break
-    case 'CanWiden':
-      onCanWiden(node, from)
       break
     case 'Marker':
       onMarker(node, from, message)

@@ -170,7 +170,8 @@ class FileIndex implements FullTextIndex {
     const patterns = terms.map(patternOf)
     const phrases = patterns.filter((_, place) => lookupsOf(terms[place]!).length > 1)
     const found = this.candidates(request.words, terms, statistics).filter(
-      ({ file }) => isIncluded(file.id) && passes(file, request) && phrases.every((phrase) => hasPhrase(file, phrase)),
+      ({ file }) =>
+        isIncluded(file.id) && passesFilters(file, request) && phrases.every((phrase) => hasPhrase(file, phrase)),
     )
     const keyOf = (one: Found): string => (one.sortKey ??= sortKeyOf(one.file.id))
     found.sort((one, other) => other.score - one.score || (keyOf(one) < keyOf(other) ? -1 : 1))
@@ -226,7 +227,7 @@ function hasPhrase(file: IndexedFile, phrase: RegExp): boolean {
   return [file.name, file.folder, file.text].some((text) => composed(text).search(phrase) !== -1)
 }
 
-function passes(file: IndexedFile, request: SearchRequest): boolean {
+export function passesFilters(file: IndexedFile, request: SearchRequest): boolean {
   const { types, folder, minimumBytes = 0, maximumBytes = Infinity } = request
   const { modifiedFromMs = -Infinity, modifiedUntilMs = Infinity } = request
   return (

@@ -25,6 +25,7 @@ import { searchPage } from './page/document.ts'
 import { SEARCH_PARAMETERS, type SearchParameters } from '../../nodes/deployments/distrisearch.ts'
 import { SearchTracing } from './tracing.ts'
 import { Reindexer } from './agent/reindexer.ts'
+import { StoredSecrets } from './agent/stored-secrets.ts'
 import { rpcRoute } from './http/rpc-route.ts'
 import { passiveService } from '../../runtime/host/services.ts'
 
@@ -54,13 +55,14 @@ export function searchEdge(
     metrics.count('uploadedBytes', content!.sizeBytes)
   })
   const records = new Records(desk)
+  const secrets = new StoredSecrets({ desk, store, records, keyFile, log })
   const [accounts, folders] = [new Accounts(records), new PublicFolders(records)]
   const audit = new Audit(new AuditLog(join(dataDirectory, 'audit'), AUDIT_RETENTION_DAYS, log))
   const [attempts, requests] = [new Attempts(records), new RequestLimits(records)]
   const sessions = new Sessions({ records, accounts, attempts, requests, audit, metrics, keyFile, url })
   const forClients = [
     ...accountRoutes({ sessions, accounts, folders, audit }),
-    ...fileRoutes({ desk, store, records, sessions, folders, metrics, tracing }),
+    ...fileRoutes({ desk, store, records, secrets, sessions, folders, metrics, tracing }),
     ...uploadRoutes(uploads),
     ...checkpointRoutes(desk, records, reindexer),
   ]
@@ -79,7 +81,17 @@ export function searchEdge(
       headerBytes: HEADER_BYTES,
     },
     services: {
-      agent: agentFor(folder, { hostFolder: hostFolderOfContainer(), url, records, dataDirectory, desk, store, log }),
+      agent: agentFor(folder, {
+        hostFolder: hostFolderOfContainer(),
+        url,
+        records,
+        dataDirectory,
+        desk,
+        store,
+        secrets,
+        log,
+      }),
+      secrets,
       reindexer,
       desk,
       sessions,

@@ -19,8 +19,7 @@ import { searchClient } from './client/commands.ts'
 import { coordinatorAt, namesAt } from './client/coordinator.ts'
 import { searchEdge } from './edge.ts'
 import { defaultSearchParameters, searchParametersSchema } from './parameters.ts'
-import { keepsEarlierName } from './agent/folder-name.ts'
-import { hasWatched } from './agent/known-files.ts'
+import { hasWatched, keepsEarlierName } from './agent/watched-folders.ts'
 import { ringMembers } from '../cluster/ring/ring-members.ts'
 import { JOURNAL_PATH } from '../../nodes/dht/state/persistence.ts'
 import type { SearchNodeState } from '../../nodes/distrisearch/state/state.ts'
@@ -80,6 +79,7 @@ export const distriSearchSystem: OpenSystem<SearchParameters> = {
         return `watches ${(detail as { readonly folder: string }).folder}`
       case 'folder/has stored':
         return storedInWords(detail as ScanSummary)
+      case 'folder/key was stored':
       case 'folder/watching': {
         const { path, problem } = detail as { readonly path: string; readonly problem: string }
         return `${path}: ${problem}`

@@ -1,6 +1,6 @@
 import type * as OpenTelemetry from '@opentelemetry/api'
 import type { FileAnswer, TraceContext } from '../../nodes/distrisearch/messages/requests.ts'
-import { checkPeerVersion } from '../../runner/project/optional-peers.ts'
+import { checkPeerVersion } from '../../runtime/installation/optional-peers.ts'
 import type { PlainData } from '../../sim/machine/machine.ts'
 import type { PeerService } from '../../runtime/host/services.ts'
 

@@ -8,8 +8,8 @@ import { healingBugs } from './healing.ts'
 import { recoveryBugs } from './recovery.ts'
 
 /**
- * Flaws in DistriSearch's original design, fencing bugs, and the DHT's file bugs, whose rules are applied to the
- * storage. Sorted by id.
+ * Flaws in DistriSearch's original design, bugs in fencing, catching up and healing, and the DHT's file bugs, whose rules
+ * are applied to the storage.
  */
 export const searchBugs: readonly SearchBug[] = [
   {
@@ -48,6 +48,8 @@ export const searchBugs: readonly SearchBug[] = [
     rarity: 'common',
     rules: { isStale: () => false },
   },
+  ...recoveryBugs,
+  ...healingBugs,
 ]
 
 export function searchNodeWithBug({
@@ -56,7 +58,7 @@ export function searchNodeWithBug({
 }: SearchNodeConfiguration & BugOption): ReturnType<typeof searchNode> {
   return searchNode(
     configuration,
-    findBug([...searchBugs, ...checkpointBugs, ...recoveryBugs, ...healingBugs, ...accountBugs], bug)?.rules,
+    findBug([...searchBugs, ...checkpointBugs, ...accountBugs], bug)?.rules,
     findBug(fileBugs, bug)?.rules,
   )
 }

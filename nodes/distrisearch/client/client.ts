@@ -38,6 +38,8 @@ export interface SearchClientState {
   /** An upload sends its chunks and then the file record. A download fetches the record and then the chunks. */
   step: number
   attempts: number
+  /** How many attempts of this step were answered as having had no effect. Over HTTP, that is a 503. */
+  refusals: number
   /** Whether the last attempt may still take effect. */
   isOpen: boolean
   server: NodeId
@@ -48,8 +50,6 @@ export interface SearchClientState {
   /** What the current operation uploads. */
   upload: { readonly content: FileContent; readonly pieces: readonly Uint8Array[] } | null
   file: FileVersion | null
-  /** Whether `file` came from a live copy instead of a quorum. */
-  isUnconfirmed?: boolean
   readonly pieces: Uint8Array[]
   /** The id of the upload for which a chunk was not found. */
   missing: string
@@ -108,6 +108,7 @@ function start(client: SearchClientConfiguration, ctx: Ctx): SearchClientState {
     current: null,
     step: 0,
     attempts: 0,
+    refusals: 0,
     isOpen: false,
     server: '',
     silent: [],
@@ -132,6 +133,7 @@ function begin(client: SearchClientConfiguration, state: SearchClientState, ctx:
   const operation = operations[state.next++]
   if (operation === undefined) return
   Object.assign(state, { current: operation, step: 0, attempts: 0, silent: [], upload: null, file: null, missing: '' })
+  state.refusals = 0
   if (operation.input.action === 'upload') {
     // A system record, such as an account, has no chunks.
     const pieces = isOfSystem(nameOf(operation.input.file)) ? [] : piecesOf(operation.id)
@@ -205,7 +207,7 @@ function requestFor({ step, upload: own, file, pieces }: SearchClientState, id: 
   }
   const name = nameOf(input.file)
   if (input.action === 'download') {
-    if (file === null) return { type: 'FIND FILE', ...name, ...(input.acceptsLiveCopy && { acceptsLiveCopy: true }) }
+    if (file === null) return { type: 'FIND FILE', ...name }
     return { type: 'FETCH PIECE', upload: file.upload, hash: file.content!.pieces[pieces.length]! }
   }
   const upload = uploadOf(id)
@@ -226,6 +228,7 @@ function onResponse(
   if (current === null || Math.floor(id / ATTEMPTS) !== current.id * STEPS + step) return
   if (answer.status === 503 || ('isFinal' in current.input && answer.isWhole !== true)) {
     state.isOpen = answer.mayTakeEffect === true
+    if (!state.isOpen) state.refusals++
     ctx.setTimer('retry', client.pauseMs ?? PAUSE_MS)
     return
   }
@@ -233,11 +236,13 @@ function onResponse(
   if (output === 'goes on') {
     state.step++
     state.attempts = 0
+    state.refusals = 0
     sendRequest(client, state, ctx, current)
     return
   }
-  // The upload was rejected as abandoned, but an earlier attempt may still take effect.
-  const isOpen = answer.status === 409 && answer.file === undefined && state.attempts > 1
+  // The upload was rejected as abandoned, but an earlier attempt, or one by a gateway, may still take effect.
+  const isOpen =
+    answer.status === 409 && answer.file === undefined && (state.attempts > 1 || answer.mayTakeEffect === true)
   if (output === undefined && isOpen) ctx.history.info(current.id, answer.message)
   else if (output === undefined) ctx.history.fail(current.id, answer.message)
   else ctx.history.ok(current.id, output)
@@ -277,14 +282,10 @@ function downloaded(state: SearchClientState, answer: FileAnswer): object | 'goe
     if (file === undefined) return undefined
     if (isOfSystem(file)) return { upload: operationOf(file.upload), isWhole: true }
     state.file = file
-    if (answer.isWhole === false) state.isUnconfirmed = true
-    else delete state.isUnconfirmed
     return 'goes on'
   }
   const upload = operationOf(state.file.upload)
   if (bytes === undefined) {
-    // The chunks of a stale version are deleted, which makes the download fail.
-    if (state.isUnconfirmed) return undefined
     if (state.missing === state.file.upload) return { upload, isWhole: false }
     // The file may have been replaced in the meantime, so look it up again.
     state.missing = state.file.upload
@@ -294,10 +295,10 @@ function downloaded(state: SearchClientState, answer: FileAnswer): object | 'goe
   }
   state.pieces.push(bytes)
   if (state.pieces.length < state.file.content!.pieces.length) return 'goes on'
-  return { upload, isWhole: isWholeUpload(upload, state.pieces), ...(state.isUnconfirmed && { isUnconfirmed: true }) }
+  return { upload, isWhole: isWholeUpload(upload, state.pieces) }
 }
 
-/** Ends an operation that timed out. A read fails, but any other operation may still take effect. */
+/** Ends an operation that timed out. It has an unknown outcome only if a request that changes something is still open. */
 function giveUp(
   client: SearchClientConfiguration,
   state: SearchClientState,
@@ -305,7 +306,9 @@ function giveUp(
   { id, input }: SearchOperation,
 ): void {
   const isReading = input.action === 'search' || input.action === 'download'
-  if (isReading) ctx.history.fail(id, 'no answer in time')
+  const isSendingChunks = state.upload !== null && state.step < state.upload.pieces.length
+  const isRefused = 'isNumbered' in input && state.refusals === state.attempts
+  if (isReading || isSendingChunks || isRefused) ctx.history.fail(id, 'no answer in time')
   else ctx.history.info(id, 'no answer in time')
   finish(client, state, ctx)
 }

@@ -11,8 +11,7 @@ export type SearchInput =
       /** More text for the uploaded file. */
       readonly prose?: string
     }
-  /** With `acceptsLiveCopy`, the download may give an earlier version, if it says so. */
-  | { readonly action: 'download'; readonly file: string; readonly acceptsLiveCopy?: boolean }
+  | { readonly action: 'download'; readonly file: string }
   /** A final search runs long after the faults, and is repeated until its answer is complete. */
   | {
       readonly action: 'search'

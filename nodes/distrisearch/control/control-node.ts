@@ -14,8 +14,6 @@ import { type Registry, registry } from './registry.ts'
 export interface ControlConfiguration extends Partial<RaftOptions> {
   /** The nodes that replicate the registry at first. Use at most five to seven, whatever the cluster's size. */
   readonly voters: readonly NodeId[]
-  /** Replace the voters as members join and leave. Default: false. */
-  readonly followsMembers?: boolean
   readonly serverTimeoutMs?: Millis
   readonly timeToRetryMs?: Millis
 }
@@ -46,7 +44,7 @@ export function controlNode(configuration: ControlConfiguration): Machine<Contro
       ? cached
       : (cached = machinesOf(configuration, succession?.group, ctx.self))
   return {
-    start: (ctx) => start(configuration, ctx, configuration.followsMembers === true ? recover(ctx) : undefined),
+    start: (ctx) => start(configuration, ctx, recover(ctx)),
     onMessage: (state, outer, from, received) => {
       const { group, agent, server } = machinesFor(state, outer)
       const message = messageFor(group, received)
@@ -115,17 +113,16 @@ function machinesOf(configuration: ControlConfiguration, group: VoterGroup | und
   const { serverTimeoutMs = CONTROL_DEFAULTS.serverTimeoutMs, timeToRetryMs = CONTROL_DEFAULTS.timeToRetryMs } =
     configuration
   const voters = group?.voters.map(({ uri }) => uri) ?? configuration.voters
-  // Only a leader submits commands, so it need not search for one. Recordings of the initial group expect the search.
-  const asked = group === undefined ? voters : [self]
   return {
     group,
     voters,
-    agent: raftAgent({ servers: asked, stateMachine: registry, serverTimeoutMs, timeToRetryMs }),
+    // Only a leader submits commands, so it need not search for one.
+    agent: raftAgent({ servers: [self], stateMachine: registry, serverTimeoutMs, timeToRetryMs }),
     server: raftServer({ ...configuration, servers: voters, stateMachine: registry }),
   }
 }
 
-/** Returns undefined for a message of another group. The initial group sends bare messages, as older releases do. */
+/** Returns undefined for a message of another group. The initial group sends bare messages. */
 function messageFor(group: VoterGroup | undefined, message: ControlMessage): RaftMessage | undefined {
   switch (message.type) {
     case 'InGroup':

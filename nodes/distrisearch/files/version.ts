@@ -46,13 +46,15 @@ export interface FileVersion extends FileName {
 
 export type VersionName = Pick<FileVersion, 'revision' | 'upload'>
 
+export const FILE_KEY_PREFIX = 'file/'
+
 /** A file's storage key. The length prefix keeps different node and path pairs from colliding. */
 export function fileKey({ node, path }: FileName): string {
-  return `file/${node.length}:${node}${path}`
+  return `${FILE_KEY_PREFIX}${node.length}:${node}${path}`
 }
 
 export function isFileKey(key: string): boolean {
-  return key.startsWith('file/')
+  return key.startsWith(FILE_KEY_PREFIX)
 }
 
 export function sha256Of(bytes: Uint8Array): string {

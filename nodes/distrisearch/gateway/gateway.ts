@@ -12,8 +12,6 @@ export interface GatewayConfiguration {
   readonly patienceMs?: Millis
   /** The timeout of the whole request, including retries. */
   readonly requestTimeoutMs?: Millis
-  /** Send a write without a revision to one node only. Default: false, as older recordings need. */
-  readonly sendsWritesOnce?: boolean
 }
 
 interface PendingRequest {
@@ -43,7 +41,6 @@ export const GATEWAY_DEFAULTS = {
   rosterEveryMs: 1_000,
   patienceMs: 3_000,
   requestTimeoutMs: 20_000,
-  sendsWritesOnce: false,
 } as const
 
 type GatewayTimer = 'roster' | { readonly type: 'errand'; readonly id: number }
@@ -133,7 +130,7 @@ function forward(gateway: Gateway, state: GatewayState, ctx: Ctx, id: number): v
   const pending = state.errands.get(id)
   if (pending === undefined) return
   const { asked, request, untilMs } = pending
-  const isSentOnce = gateway.sendsWritesOnce && request.type === 'STORE FILE' && request.file.revision === undefined
+  const isSentOnce = request.type === 'STORE FILE' && request.file.revision === undefined
   const isCutOff = isSentOnce && asked.some((node) => state.severed.has(node))
   if (ctx.now >= untilMs || isCutOff) {
     answer(state, ctx, id, { status: 503, message: 'no node has answered in time', mayTakeEffect: true })
@@ -152,7 +149,11 @@ function forward(gateway: Gateway, state: GatewayState, ctx: Ctx, id: number): v
 }
 
 function onAnswer(state: GatewayState, ctx: Ctx, id: number, given: FileAnswer): void {
-  if (state.errands.has(id)) answer(state, ctx, id, given)
+  const pending = state.errands.get(id)
+  if (pending === undefined) return
+  // A failure on one node says nothing about another node that got the same write.
+  const isOpenElsewhere = pending.request.type === 'STORE FILE' && pending.asked.length > 1 && given.status !== 200
+  answer(state, ctx, id, isOpenElsewhere ? { ...given, mayTakeEffect: true } : given)
 }
 
 function answer(state: GatewayState, ctx: Ctx, id: number, given: FileAnswer): void {

@@ -19,7 +19,7 @@ export function replaceDownMembers(node: SearchNode): void {
   if (downSinceMs === undefined) return
   const down = othersOf(storage).filter(({ uri }) => statusOf(node, uri) === 'DOWN')
   // Gossip misses a live member now and then. That postpones an eviction, but must not start its long wait again.
-  const tolerated: readonly ServiceStatus[] = options.keepsDownTimes ? ['HEALTHY', 'DEGRADED'] : ['HEALTHY']
+  const tolerated: readonly ServiceStatus[] = ['HEALTHY', 'DEGRADED']
   const replaceable = down.length > 0 && rules.canSpareSilent(node, tolerated) ? down : []
   for (const id of downSinceMs.keys()) if (!replaceable.some((member) => member.id === id)) downSinceMs.delete(id)
   for (const { id } of replaceable) if (!downSinceMs.has(id)) downSinceMs.set(id, ctx.now)
@@ -48,10 +48,7 @@ export function canSpareSilent(node: SearchNode, heardStatuses: readonly Service
   })
 }
 
-/**
- * Records a LEAVE on the member's behalf before its REMOVE. That tells it apart from an operator's removal, with events
- * that older releases understand.
- */
+/** Records a LEAVE on the member's behalf before its REMOVE. That tells it apart from an operator's removal. */
 function evict({ dht, ctx }: SearchNode, member: Member): void {
   const { view } = dht.state.history
   ctx.note('replaces the copies of a node', { node: member.uri })

@@ -11,9 +11,9 @@ import type { SearchNodeState } from '../state/state.ts'
 
 /** Starts a new group if the ring has settled and calls for other voters. Every node derives the same group. */
 export function followMembers(node: SearchNode): void {
-  const { state, options, rules } = node
+  const { state, rules } = node
   const { storage } = state
-  if (options.control.followsMembers !== true || !rules.replacesVoters) return
+  if (!rules.replacesVoters) return
   // A leaving node never settles, but it sees the others agree before it goes, and tells them.
   if (!isSettled(storage) && !isEveryoneAt(storage)) return
   const group = groupOf(storage.history)

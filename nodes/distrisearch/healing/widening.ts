@@ -1,40 +1,44 @@
-import type { NodeId } from '../../../sim/machine/machine.ts'
+import { isDoubtful } from '../../dht/membership/doubt.ts'
 import { push } from '../../dht/membership/gossip.ts'
 import { author, othersOf, selfMember } from '../../dht/membership/membership.ts'
 import { type WideKeys, wideReplicas } from '../../dht/messages/wide-keys.ts'
 import { followUp } from '../../dht/node.ts'
-import { ACCESS_NODE, fileKey } from '../files/version.ts'
+import { ACCESS_NODE, FILE_KEY_PREFIX, fileKey } from '../files/version.ts'
 import type { SearchNode } from '../state/search-node.ts'
 
 /** Every request reads access records. Five members then tolerate any two failures, and seven or more any three. */
-export const ACCESS_KEYS: WideKeys = { prefix: fileKey({ node: ACCESS_NODE, path: '' }), maxReplicas: 7 }
+const ACCESS_KEYS: WideKeys = { prefix: fileKey({ node: ACCESS_NODE, path: '' }), maxReplicas: 7 }
+/** One live copy of a chunk is enough for a download, but only a majority of the records can tell that it is current. */
+const FILE_KEYS: WideKeys = { prefix: FILE_KEY_PREFIX, maxReplicas: 5 }
+/** Fewer copies of a chunk cannot outlast two failures, so more copies of its record would only take memory. */
+const MIN_CHUNK_REPLICAS = 3
 
-/**
- * Gives the access records more replicas once the ring is large enough. An older release cannot read the WIDEN event and
- * would drop out of the ring, so the oldest member waits until all others have said that they can.
- */
-export function widenAccessRecords({ state, ctx, dht, rules }: SearchNode): void {
-  const { history, quorums, standing, identity } = state.storage
-  const { canWiden } = state
-  if (canWiden === undefined || !rules.widensAccessRecords || history.wideKeys !== undefined) return
+/** Gives the records more replicas once the ring is large enough. The oldest member does so for all. */
+export function widenRecords(node: SearchNode): void {
+  const { state, ctx, dht } = node
+  const { history, standing, identity } = state.storage
   if (standing !== 'member' && standing !== 'leaving') return
-  if (wideReplicas(ACCESS_KEYS, history.members.size) <= quorums.replicas) return
-  const [oldest] = history.members.values()
-  if (oldest!.id !== identity.id) {
-    ctx.send(oldest!.uri, { type: 'CanWiden' })
-    return
-  }
-  const others = othersOf(state.storage).map(({ uri }) => uri)
-  if (!others.every((uri) => canWiden.has(uri))) return
-  ctx.note('widens the access records')
-  author(dht, [['WIDEN', selfMember(dht), ACCESS_KEYS]])
-  push(dht, others)
+  const [oldestId] = history.members.keys()
+  if (oldestId !== identity.id) return
+  const missing = missingWideKeys(node)
+  const others = othersOf(state.storage)
+  // The ring could not settle while a member is down, and checkpoints would have to wait for it.
+  if (missing.length === 0 || others.some((member) => isDoubtful(dht, member))) return
+  ctx.note('widens the records', { prefixes: missing.map(({ prefix }) => prefix) })
+  const events = missing.map((keys) => ['WIDEN', selfMember(dht), keys] as const)
+  const otherUris = others.map(({ uri }) => uri)
+  author(dht, events)
+  push(dht, otherUris)
   followUp(dht, history.view)
 }
 
-export function onCanWiden(node: SearchNode, from: NodeId): void {
-  const { canWiden, storage } = node.state
-  canWiden?.add(from)
-  const [oldest] = storage.history.members.keys()
-  if (oldest === storage.identity.id) widenAccessRecords(node)
+function missingWideKeys({ state, rules }: SearchNode): readonly WideKeys[] {
+  const { history, quorums } = state.storage
+  const wanted: WideKeys[] = []
+  if (rules.widensAccessRecords) wanted.push(ACCESS_KEYS)
+  if (rules.widensFileRecords && quorums.replicas >= MIN_CHUNK_REPLICAS) wanted.push(FILE_KEYS)
+  const present = new Set(history.wideKeys?.map(({ prefix }) => prefix))
+  return wanted.filter(
+    (keys) => !present.has(keys.prefix) && wideReplicas(keys, history.members.size) > quorums.replicas,
+  )
 }

@@ -27,10 +27,16 @@ export interface Seen {
   readonly hits: readonly FoundFile[]
   /** False if this member's results may be incomplete, so that other replicas must be asked. */
   readonly isWhole: boolean
+  /** Set if a file that is not among the hits could match by text that is not indexed. */
+  readonly hasUnsearchedText?: boolean
 }
 
-/** The reply to a `Look` that asks for counts. */
-export interface Counted extends Omit<Seen, 'type' | 'hits'> {
+/** Asks for the statistics of the search's words in each arc. */
+export interface Count extends Omit<Look, 'type'> {
+  readonly type: 'Count'
+}
+
+export interface Counted extends Omit<Seen, 'type' | 'hits' | 'hasUnsearchedText'> {
   readonly type: 'Counted'
   /** One item for each arc. */
   readonly counts: readonly Statistics[]
@@ -41,6 +47,8 @@ export interface Rank extends Omit<Look, 'type'> {
   readonly type: 'Rank'
   readonly statistics: Statistics
 }
+
+export type SubRequest = Look | Count | Rank
 
 /** The coordinator's broadcast of all nodes' status and storage use, with its fencing token. */
 export interface RosterMessage {
@@ -116,14 +124,10 @@ export interface FileAnswerMessage {
   readonly answer: FileAnswer
 }
 
-/** Tells the oldest member that the sender's release can keep access records on more replicas. */
-export interface CanWiden {
-  readonly type: 'CanWiden'
-}
-
 export type SearchMessage =
   | Look
   | Seen
+  | Count
   | Counted
   | Rank
   | RosterMessage
@@ -131,7 +135,6 @@ export type SearchMessage =
   | Subscribe
   | Happened
   | Heeded
-  | CanWiden
   | Marker
   | Recorded
   | ReadPart

@@ -5,15 +5,18 @@ import { dhtProtocol } from '../../dht/messages/protocol.ts'
 import { raftProtocol } from '../../raft/messages/protocol.ts'
 import { groupProtocol } from '../control/group.ts'
 import { registry, registrySchemas } from '../control/registry.ts'
-import type { CanWiden, Counted, Rank, SearchMessage } from './messages.ts'
+import type { SearchMessage } from './messages.ts'
 import { searchSchemas as schemas } from './schemas.ts'
 
 /** The DistriSearch protocol, including the messages of its embedded DHT and Raft. */
 export function distriSearchProtocol(contents: Transport = 'stream', gossip: Transport = 'datagram'): Protocol {
   return {
-    ...protocol<Exclude<SearchMessage, Counted | Rank | CanWiden>>({
+    ...protocol<SearchMessage>({
       Look: { transport: contents, schema: schemas.Look, identity: ({ id, part }) => mix(mix(id, part), 1) },
       Seen: { transport: contents, schema: schemas.Seen, identity: ({ id, part }) => mix(mix(id, part), 2) },
+      Count: { transport: contents, schema: schemas.Count, identity: ({ id, part }) => mix(mix(id, part), 8) },
+      Counted: { transport: contents, schema: schemas.Counted, identity: ({ id, part }) => mix(mix(id, part), 6) },
+      Rank: { transport: contents, schema: schemas.Rank, identity: ({ id, part }) => mix(mix(id, part), 7) },
       Roster: { transport: contents, schema: schemas.Roster, identity: ({ token }) => mix(token, 5) },
       Holding: { transport: contents, schema: schemas.Holding },
       // Open, because gateways are not members.
@@ -31,12 +34,6 @@ export function distriSearchProtocol(contents: Transport = 'stream', gossip: Tra
     ...composeProtocols({
       storage: dhtProtocol(contents, gossip),
       control: { ...raftProtocol('stream', registrySchemas, registry, gossip), ...groupProtocol(gossip) },
-    }),
-    // Newer types come last, because a type's position is part of the trace hashes of saved runs.
-    ...protocol<Counted | Rank | CanWiden>({
-      Counted: { transport: contents, schema: schemas.Counted, identity: ({ id, part }) => mix(mix(id, part), 6) },
-      Rank: { transport: contents, schema: schemas.Rank, identity: ({ id, part }) => mix(mix(id, part), 7) },
-      CanWiden: { transport: gossip, schema: schemas.CanWiden },
     }),
   }
 }

@@ -1,6 +1,7 @@
 import type { Millis } from '../../../sim/machine/machine.ts'
 import type { Position } from '../../ring/ring.ts'
 import type { ServiceStatus } from '../control/registry.ts'
+import type { Claim } from '../files/claim.ts'
 import type { Folder } from '../files/folders.ts'
 import type { FileName, FileVersion } from '../files/version.ts'
 
@@ -50,9 +51,17 @@ export type FileRequest =
   | { readonly type: 'STORE PIECE'; readonly upload: string; readonly hash: string; readonly bytes: Uint8Array }
   | { readonly type: 'FETCH PIECE'; readonly upload: string; readonly hash: string }
   /** Stores a new version. Without a revision, it gets the latest revision plus one. */
-  | { readonly type: 'STORE FILE'; readonly file: Omit<FileVersion, 'revision'> & { readonly revision?: number } }
-  /** With `acceptsLiveCopy`, a file whose other replicas are down is answered with `isWhole: false`, and may be stale. */
-  | ({ readonly type: 'FIND FILE'; readonly consistency?: Consistency; readonly acceptsLiveCopy?: boolean } & FileName)
+  | {
+      readonly type: 'STORE FILE'
+      readonly file: Omit<FileVersion, 'revision'> & { readonly revision?: number }
+      /** The upload that must be the latest version, or null if there must be none. */
+      readonly follows?: string | null
+    }
+  | ({ readonly type: 'STORE CLAIM'; readonly claim: Claim } & FileName)
+  /** What a writer needs to know: the latest version, even if it is a deletion, and the claims. */
+  | ({ readonly type: 'FIND CLAIMS' } & FileName)
+  /** Only an `eventual` read settles for a replica that may be stale. */
+  | ({ readonly type: 'FIND FILE'; readonly consistency?: Consistency } & FileName)
   /** Which nodes hold the latest version. */
   | ({ readonly type: 'FIND COPIES' } & FileName)
   | { readonly type: 'NODES' }
@@ -136,19 +145,22 @@ export interface FoundFile extends FileName {
 }
 
 export interface FileAnswer {
-  /** An HTTP status. 409 means that a later version exists or the upload has expired, and 503 can be retried. */
+  /** An HTTP status. 409 means that another write is in the way or the upload has expired, and 503 can be retried. */
   readonly status: 200 | 400 | 404 | 409 | 413 | 503
   /** The error message, if the status is not 200. */
   readonly message?: string
-  /** Set on a 503 if the request may still take effect. Otherwise it definitely had none. */
+  /** Set on a failure if the request may still take effect. Otherwise it definitely had none. */
   readonly mayTakeEffect?: boolean
   readonly file?: FileVersion
+  readonly claims?: readonly Claim[]
   readonly bytes?: Uint8Array
   /** The hits, best first and without duplicates. */
   readonly hits?: readonly FoundFile[]
   /** The names of the members that did not reply. `isWhole` is still true if other replicas covered for them. */
   readonly unanswered?: readonly string[]
   readonly isWhole?: boolean
+  /** Set if a file that is not among the hits could match by text that is not indexed. */
+  readonly hasUnsearchedText?: boolean
   /** Names of the nodes that hold the file. */
   readonly copies?: readonly string[]
   readonly nodes?: readonly ShownNode[]

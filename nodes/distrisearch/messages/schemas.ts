@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { Schema } from '../../../sim/machine/protocol.ts'
+import { claimSchema } from '../files/claim.ts'
 import {
   fileName,
   hashSchema,
@@ -62,11 +63,13 @@ const request = z.discriminatedUnion('type', [
   z.strictObject({
     type: z.literal('STORE FILE'),
     file: z.strictObject({ ...versionFields, revision: revisionSchema.optional() }),
+    follows: uploadSchema.nullable().optional(),
   }),
+  z.strictObject({ type: z.literal('STORE CLAIM'), ...fileName, claim: claimSchema }),
+  z.strictObject({ type: z.literal('FIND CLAIMS'), ...fileName }),
   z.strictObject({
     type: z.literal('FIND FILE'),
     consistency: z.enum(CONSISTENCY_LEVELS).optional(),
-    acceptsLiveCopy: z.boolean().optional(),
     ...fileName,
   }),
   z.strictObject({ type: z.literal('FIND COPIES'), ...fileName }),
@@ -123,10 +126,12 @@ const answer = z.strictObject({
   message: text.optional(),
   mayTakeEffect: z.boolean().optional(),
   file: versionSchema.optional(),
+  claims: z.array(claimSchema).optional(),
   bytes: bytes.optional(),
   hits: hits.optional(),
   unanswered: z.array(text).optional(),
   isWhole: z.boolean().optional(),
+  hasUnsearchedText: z.boolean().optional(),
   copies: z.array(text).optional(),
   nodes: z.array(shownNode).optional(),
   root: text.optional(),
@@ -140,8 +145,15 @@ const answer = z.strictObject({
 
 const schemas = {
   Look: z.strictObject({ type: z.literal('Look'), ...look }),
+  Count: z.strictObject({ type: z.literal('Count'), ...look }),
   Rank: z.strictObject({ type: z.literal('Rank'), ...look, statistics }),
-  Seen: z.strictObject({ type: z.literal('Seen'), ...subRequest, hits, isWhole: z.boolean() }),
+  Seen: z.strictObject({
+    type: z.literal('Seen'),
+    ...subRequest,
+    hits,
+    isWhole: z.boolean(),
+    hasUnsearchedText: z.boolean().optional(),
+  }),
   Counted: z.strictObject({
     type: z.literal('Counted'),
     ...subRequest,
@@ -159,7 +171,6 @@ const schemas = {
   Subscribe: z.strictObject({ type: z.literal('Subscribe') }),
   Happened: z.strictObject({ type: z.literal('Happened'), event }),
   Heeded: z.strictObject({ type: z.literal('Heeded'), token: count }),
-  CanWiden: z.strictObject({ type: z.literal('CanWiden') }),
   Marker: z.strictObject({
     type: z.literal('Marker'),
     checkpoint: count,

@@ -8,7 +8,7 @@ import { defaultDhtOptions, type Dht } from '../../dht/state/dht.ts'
 import { followsModel, type Step } from '../../node-model.ts'
 import { isExpectedToAnswer } from '../search/slow-members.ts'
 import type { SearchNode } from '../state/search-node.ts'
-import type { Gathering, Part, SearchNodeState } from '../state/state.ts'
+import type { Gathering, Part, Requester, SearchNodeState } from '../state/state.ts'
 import { searchState } from './search-state.ts'
 
 /** Copies of the circuit breaker's constants, so that a change to the implementation does not change the check. */
@@ -23,12 +23,13 @@ interface Streak {
   isOnTrial: boolean
 }
 
-export const BREAKER_PROPERTY = 'searches skip exactly the members that keep failing'
+const BREAKER_PROPERTY = 'searches skip exactly the members that keep failing'
 
 interface Model {
   readonly pending: Map<Part, Gathering>
   readonly streaks: Map<string, Streak>
-  searchesBegun: number
+  /** The sub-requests of each search's counting round, by the requester, which both rounds share. */
+  readonly countingParts: WeakMap<Requester, readonly Part[]>
 }
 
 /**
@@ -41,12 +42,14 @@ export function breakersFollowAnswers(suspectAfterMs: Millis, minWaitMs: Millis)
   return followsModel(BREAKER_PROPERTY, {
     implementationRule: true,
     stateOf: searchState,
-    initial: (): Model => ({ pending: new Map(), streaks: new Map(), searchesBegun: 0 }),
+    initial: (): Model => ({ pending: new Map(), streaks: new Map(), countingParts: new WeakMap() }),
     check: (model, step) => {
       const { id, state, truth } = step
       const nowMs = truth.clockMs(id)
-      recordInstantSearch(model, state, nowMs)
-      if (model.pending.size + state.searches.size === 0 && state.storage.gossipedMs !== nowMs) return undefined
+      if (model.pending.size + state.searches.size === 0 && state.storage.gossipedMs !== nowMs) {
+        recordUnseenTrials(model, state, nowMs)
+        return undefined
+      }
       const dht = detectorOf(state.storage, options, nowMs)
       const mustSkip = (member: Member): boolean => {
         const streak = openStreak(model, member)
@@ -56,6 +59,7 @@ export function breakersFollowAnswers(suspectAfterMs: Millis, minWaitMs: Millis)
       const needless = recordRequests(model, state, dht, mustSkip)
       if (needless !== undefined)
         return `${id} sent a search to the failing ${needless.uri}, although a healthy replica was available`
+      recordUnseenTrials(model, state, nowMs)
       // Pass a copy of the counters, because asking the node's code which members it would skip increments them.
       const node = {
         state: { ...state, tally: { ...state.tally } },
@@ -76,15 +80,8 @@ function openStreak({ streaks }: Model, { id }: Member): Streak | undefined {
   return streak !== undefined && streak.failures >= MAX_FAILURES ? streak : undefined
 }
 
-/**
- * Records a search that has ended at once. A search can send a trial request and end in the event that began it. Only
- * the node's circuits then show that trial.
- */
-function recordInstantSearch(model: Model, { tally, searches, circuits }: SearchNodeState, nowMs: Millis): void {
-  if (model.searchesBegun === tally.searches) return
-  model.searchesBegun = tally.searches
-  const parts = [...searches.values()].flatMap((search) => search.parts)
-  if (parts.some((part) => part.outcome === 'awaited' && !model.pending.has(part))) return
+/** A round of a search can send a trial request and end in the same event. Only the node's circuits then show that trial. */
+function recordUnseenTrials(model: Model, { circuits }: SearchNodeState, nowMs: Millis): void {
   for (const [member, streak] of model.streaks) {
     const circuit = circuits.get(member)
     if (circuit?.state === 'HALF_OPEN' && circuit.sinceMs === nowMs)
@@ -98,15 +95,21 @@ function recordOutcomes({ pending, streaks }: Model, { state, truth }: Step<Sear
     const { member, outcome } = part
     if (outcome !== 'awaited' || !state.searches.has(search.id)) pending.delete(part)
     if (outcome === 'awaited') continue
-    if (received?.from === member.uri && received.message?.type === 'Seen') {
-      streaks.delete(member.id)
-      continue
-    }
+    const replyType = received?.from === member.uri ? received.message?.type : undefined
+    if (replyType === 'Seen') streaks.delete(member.id)
+    // Counts are neither a success nor a failure, because the member may be too slow only at scoring.
+    if (replyType === 'Seen' || replyType === 'Counted') continue
     const streak = streaks.get(member.id) ?? { failures: 0, sinceMs: nowMs, isOnTrial: false }
     streaks.set(member.id, streak)
     if (++streak.failures === MAX_FAILURES || streak.isOnTrial) streak.sinceMs = nowMs
     streak.isOnTrial = false
   }
+}
+
+/** The second round goes to the members that have replied in the first, whatever their streaks. */
+function hasCounted({ countingParts }: Model, { round, asker }: Gathering, { id }: Member): boolean {
+  const parts = round?.kind === 'scoring' ? (countingParts.get(asker) ?? []) : []
+  return parts.some(({ member, counts }) => member.id === id && counts !== undefined)
 }
 
 /** Returns a member that was asked although it had to be skipped and another could have answered. */
@@ -119,12 +122,15 @@ function recordRequests(
   const isHealthy = (member: Member): boolean =>
     !state.storage.history.gone.has(member.id) && !isDoubtful(dht, member) && openStreak(model, member) === undefined
   for (const search of state.searches.values()) {
+    if (search.round?.kind === 'counting') model.countingParts.set(search.asker, search.parts)
     const hasSpare = (section: number): boolean =>
       search.sections[section]!.members.some(
         (member) => isHealthy(member) && !search.parts.some((part) => part.member.id === member.id),
       )
     const sent = search.parts.filter((part) => part.outcome === 'awaited' && !model.pending.has(part))
-    const needless = sent.find(({ member, sections }) => mustSkip(member) && sections.some(hasSpare))
+    const needless = sent.find(
+      ({ member, sections }) => mustSkip(member) && sections.some(hasSpare) && !hasCounted(model, search, member),
+    )
     if (needless !== undefined) return needless.member
     for (const part of sent) {
       model.pending.set(part, search)

@@ -8,7 +8,7 @@ import {
 } from '../../../checks/property.ts'
 import { isFullyHealed } from '../../failure-detection/ground-truth.ts'
 import { sha1OfText } from '../../ring/sha1.ts'
-import { fileKey } from '../files/version.ts'
+import { fileKey, isOfSystem } from '../files/version.ts'
 import type { Arc, Seen, SearchMessage } from '../messages/messages.ts'
 import { searchState } from './search-state.ts'
 import type { Search } from '../messages/requests.ts'
@@ -108,6 +108,8 @@ function observe(
 ): string | undefined {
   if (message.type === 'Request' && message.request.type === 'STORE FILE') {
     const { file } = message.request
+    // No search shows the system's own records.
+    if (isOfSystem(file)) return undefined
     const { path, upload } = file
     requests.set(`${from} ${message.id}`, upload)
     if (!writes.has(upload))
@@ -202,7 +204,7 @@ export const catchUpEnds: EventuallyProperty = eventually('every node that reach
   const waiting = view.nodes.find((node) => {
     const state = searchState(node)
     return (
-      state?.catchUp?.isDone === false &&
+      state?.catchUp.isDone === false &&
       state.storage.inForce.length > 0 &&
       (state.catchUp.hasQuorum || isFullyHealed(view))
     )

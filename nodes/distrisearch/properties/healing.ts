@@ -95,8 +95,10 @@ const copiesAreReplaced = eventually(
   (view) => {
     const [lost] = lostMembers(view)
     const members = liveMembers(view)
-    if (lost === undefined || needsOperator(view) || members.length < members[0]!.state.storage.quorums.replicas)
-      return undefined
+    if (lost === undefined || needsOperator(view)) return undefined
+    const { downSinceMs, storage } = members[0]!.state
+    const hasFailover = downSinceMs !== undefined
+    if (!hasFailover || members.length < storage.quorums.replicas) return undefined
     return `${lost} is lost and still in the ring`
   },
   { atEnd: true },
@@ -127,9 +129,14 @@ export function healingProperties(heardWithinMs: Millis): readonly Property[] {
       const state = searchState(changed)
       return state?.control.succession !== undefined && state.roster.leadership !== null
     }),
-    sometimes('an evicted node returned with its data', (_view, _memory, changed) => {
-      const storage = searchState(changed)?.storage
-      return storage?.standing === 'joining' && storage.items.size > 0
-    }),
   ]
 }
+
+/** For scenarios in which copies are replaced within a run. */
+export const evictedNodeReturns: Property = sometimes(
+  'an evicted node returned with its data',
+  (_view, _memory, changed) => {
+    const storage = searchState(changed)?.storage
+    return storage?.standing === 'joining' && storage.items.size > 0
+  },
+)

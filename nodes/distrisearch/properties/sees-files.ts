@@ -7,6 +7,7 @@ import { fileKey, type FileVersion, isFileKey, isLater, isOfSystem, latestOf } f
 import { searchState } from './search-state.ts'
 import { recordsOn } from './stored-versions.ts'
 import { isFullyHealed } from '../../failure-detection/ground-truth.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /**
  * Client guarantees. Each file has one sequential writer, so at any time it must reflect the last acknowledged write or
@@ -16,13 +17,8 @@ import { isFullyHealed } from '../../failure-detection/ground-truth.ts'
 type Write = Operation<Extract<SearchInput, { readonly isNumbered: boolean }>, object>
 
 function writesByFile(history: History): ReadonlyMap<string, readonly Write[]> {
-  const files = new Map<string, Write[]>()
-  for (const operation of history as History<SearchInput>) {
-    if (!('isNumbered' in operation.input)) continue
-    const { file } = operation.input
-    files.set(file, [...(files.get(file) ?? []), operation as Write])
-  }
-  return files
+  const writes = (history as History<SearchInput>).filter(({ input }) => 'isNumbered' in input) as readonly Write[]
+  return groupBy(writes, ({ input }) => input.file)
 }
 
 /** Returns the writes that a read may see: the last acknowledged by `fromMs` (or null), and later ones. */
@@ -64,7 +60,7 @@ interface Found {
   readonly isWhole: boolean
 }
 
-/** A complete, thorough search returns the current version of each file, and no deleted file. */
+/** A thorough search, which is the default, shows no deleted or replaced file. A complete one also misses none. */
 export const searchesAreTrue: HistoryProperty = inHistory('a search finds the files as they are', (history) => {
   const files = writesByFile(history)
   for (const search of history as History<SearchInput>) {
@@ -78,9 +74,9 @@ export const searchesAreTrue: HistoryProperty = inHistory('a search finds the fi
     )
     if (invented !== undefined)
       return { summary: `T1 was shown a version of ${invented[0]} that nobody uploaded`, operations: [search.id] }
-    if (!found.isWhole || !search.input.isThorough) continue
+    if (!search.input.isThorough) continue
     for (const [file, writes] of files) {
-      if (isOfSystem(nameOf(file))) continue
+      if (isOfSystem(nameOf(file)) || (!found.isWhole && !uploads.has(file))) continue
       const violation = violationOf(file, writes, search, uploads.get(file) ?? null)
       if (violation !== undefined) return violation
     }
@@ -91,7 +87,6 @@ export const searchesAreTrue: HistoryProperty = inHistory('a search finds the fi
 interface Downloaded {
   readonly upload: number | null
   readonly isWhole: boolean
-  readonly isUnconfirmed?: boolean
 }
 
 /** A download returns the file's current version in full, or nothing if it was deleted. */
@@ -102,10 +97,8 @@ export const downloadsAreWhole: HistoryProperty = inHistory(
     for (const download of history as History<SearchInput>) {
       const { input, output, id } = download
       if (input.action !== 'download' || !hasAnswer(download)) continue
-      const { upload, isWhole, isUnconfirmed = false } = output as Downloaded
-      // A live copy that says that no quorum has confirmed it may be any version, if the client accepts that.
-      const reader = isUnconfirmed && input.acceptsLiveCopy === true ? { ...download, invokedAtMs: 0 } : download
-      const violation = violationOf(input.file, files.get(input.file) ?? [], reader, upload)
+      const { upload, isWhole } = output as Downloaded
+      const violation = violationOf(input.file, files.get(input.file) ?? [], download, upload)
       if (violation !== undefined) return violation
       if (!isWhole)
         return { summary: `T1 uploaded ${input.file}, and T2 got only parts of it`, operations: [upload!, id] }
@@ -200,6 +193,7 @@ export function finalSearchesAreComplete(fromMs: number): HistoryProperty {
       const uploads = new Map((search.output as Found).files)
       const invokedAtMs = search.invokedAtMs - (search.input.isThorough ? 0 : MAX_STALENESS_MS)
       for (const [file, writes] of files) {
+        if (isOfSystem(nameOf(file))) continue
         const violation = violationOf(file, writes, { ...search, invokedAtMs }, uploads.get(file) ?? null)
         if (violation !== undefined) return violation
       }

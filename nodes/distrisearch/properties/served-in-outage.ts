@@ -8,29 +8,26 @@ export type OutageInput = SearchInput & { readonly isInOutage?: boolean }
 
 export const SERVED_IN_OUTAGE = 'users are served while any two nodes are down'
 
-/** Accounts can be read and changed, searches are answered, and stored files can be downloaded. */
+/** Accounts can be read and changed, searches are complete, and every download is answered. */
 export const servedInOutage: HistoryProperty = inHistory(SERVED_IN_OUTAGE, (history) => {
-  const operations = history as History<OutageInput>
-  for (const { id, input, outcome, reason } of operations) {
-    const isPending = outcome !== 'fail' && reason === undefined
-    if (input.isInOutage !== true || outcome === 'ok' || isPending) continue
-    const task = taskOf(input, operations)
-    if (task !== undefined) return { summary: `T1 could not ${task} while two nodes were down`, operations: [id] }
+  for (const operation of history as History<OutageInput>) {
+    const { id, input, outcome, reason } = operation
+    const isPending = outcome !== 'fail' && reason === undefined && outcome !== 'ok'
+    if (input.isInOutage !== true || isPending || isServed(operation)) continue
+    return { summary: `T1 could not ${taskOf(input)} while two nodes were down`, operations: [id] }
   }
   return undefined
 })
 
-/** Describes an operation that must succeed. */
-function taskOf(input: SearchInput, history: History<SearchInput>): string | undefined {
-  if (!('file' in input)) return input.action
-  const { action, file } = input
-  if (isOfSystem(nameOf(file))) return `${action === 'download' ? 'read' : 'change'} ${file}`
-  return action === 'download' && isStored(file, history) ? `download ${file}` : undefined
+function isServed({ input, outcome, output }: Operation<OutageInput>): boolean {
+  if (outcome !== 'ok') return false
+  const isDefaultSearch = input.action === 'search' && input.isThorough
+  return !isDefaultSearch || (output as { readonly isWhole: boolean }).isWhole
 }
 
-/** Only a stored file has to be served, because no node can tell without a quorum that a file is absent. */
-function isStored(file: string, history: History<SearchInput>): boolean {
-  const isWrite = ({ input }: Operation<SearchInput>): boolean => 'isNumbered' in input && input.file === file
-  const last = [...history].reverse().find(isWrite)
-  return last?.input.action === 'upload' && last.outcome === 'ok'
+function taskOf(input: SearchInput): string {
+  if (!('file' in input)) return 'search all files'
+  const { action, file } = input
+  if (!isOfSystem(nameOf(file))) return `${action} ${file}`
+  return `${action === 'download' ? 'read' : 'change'} ${file}`
 }

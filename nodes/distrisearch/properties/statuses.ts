@@ -4,16 +4,25 @@ import { detectorOf, isAlive, SPREAD_MS } from '../../dht/properties/suspicion.t
 import { defaultDhtOptions } from '../../dht/state/dht.ts'
 import { lastingMistake, type Mistakes } from '../../failure-detection/ground-truth.ts'
 import { followsModel } from '../../node-model.ts'
+import { type Arrivals, type Memory, silenceMs } from '../../phi-accrual/phi-accrual.ts'
 import { statusOf } from '../roster/status.ts'
 import type { SearchNode } from '../state/search-node.ts'
 import { searchState } from './search-state.ts'
 
-/** A copy of the implementation's constant, so that changing that one does not change the check. */
+/** Copies of the implementation's constants, so that changing those does not change the check. */
 const DOWN_AFTER_TIMEOUTS = 3
+const PHI_THRESHOLD = 8
+const PHI_MEMORY: Memory = { gaps: 100, leastDeviationMs: defaultDhtOptions.gossipEveryMs / 10 }
 
 /** Checks the node statuses that the coordinator publishes. */
 export function statusProperties(suspectAfterMs: Millis): readonly AlwaysProperty[] {
   return [matchesTruth(suspectAfterMs), matchesSilence(suspectAfterMs)]
+}
+
+/** A member whose heartbeats have been irregular may be silent for longer than the fixed timeout. */
+function downAfterMs(arrivals: Arrivals | undefined, suspectAfterMs: Millis): Millis {
+  const learnedMs = arrivals === undefined ? 0 : silenceMs(arrivals, PHI_THRESHOLD, PHI_MEMORY)
+  return Math.max(DOWN_AFTER_TIMEOUTS * suspectAfterMs, learnedMs)
 }
 
 function matchesTruth(suspectAfterMs: Millis): AlwaysProperty {
@@ -25,16 +34,18 @@ function matchesTruth(suspectAfterMs: Millis): AlwaysProperty {
       if (received?.message?.type !== 'Roster') return undefined
       if (received.from !== model.coordinator) model.mistakes.clear()
       model.coordinator = received.from
+      const coordinator = searchState(view.node(received.from)!)
+      let allowedMs = downAfterMs(undefined, suspectAfterMs)
       const mistakes = [...state.storage.history.members.values()].flatMap((member) => {
         const status = state.roster.services.get(member.uri)?.status
         const lives = isAlive(view, received.from, member, (node) => searchState(node)?.storage)
         if (lives === true && status !== 'HEALTHY')
           return `${id} does not show ${member.uri} as healthy, although it is up and reachable`
-        return lives === false && status !== undefined && status !== 'DOWN'
-          ? `${id} does not show ${member.uri} as down, although it is down or cut off`
-          : []
+        if (lives !== false || status === undefined || status === 'DOWN') return []
+        allowedMs = Math.max(allowedMs, downAfterMs(coordinator?.arrivals.get(member.id), suspectAfterMs))
+        return `${id} does not show ${member.uri} as down, although it is down or cut off`
       })
-      return lastingMistake(model.mistakes, mistakes, view.nowMs, DOWN_AFTER_TIMEOUTS * suspectAfterMs + SPREAD_MS)
+      return lastingMistake(model.mistakes, mistakes, view.nowMs, allowedMs + SPREAD_MS)
     },
   })
 }
@@ -56,8 +67,8 @@ function matchesSilence(suspectAfterMs: Millis): AlwaysProperty {
         // After a disk is lost, two members briefly share an address.
         if (members.some((other) => other.uri === uri && other.id !== member)) continue
         const silentMs = member === identity.id ? 0 : gossipedMs - (heartbeats.heardMs.get(member) ?? -Infinity)
-        const expected =
-          silentMs > DOWN_AFTER_TIMEOUTS * suspectAfterMs ? 'DOWN' : silentMs > suspectAfterMs ? 'DEGRADED' : 'HEALTHY'
+        const isDown = silentMs > downAfterMs(state.arrivals.get(member), suspectAfterMs)
+        const expected = isDown ? 'DOWN' : silentMs > suspectAfterMs ? 'DEGRADED' : 'HEALTHY'
         const status = statusOf(node, uri)
         if (status !== expected)
           return `${id} rates ${uri} as ${status} after ${Math.round(silentMs)} ms of silence; expected ${expected}`

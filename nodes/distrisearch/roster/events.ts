@@ -36,7 +36,7 @@ export function tellOfChanges(node: SearchNode, from: NodeId, services: Readonly
   const { roster, subscribers } = node.state
   if (subscribers.size === 0 || roster.coordinator === null) return
   const emit = (type: 'node_joined' | 'node_left' | 'leader_elected' | 'replication_required', url: NodeId): void =>
-    publish(node, { type, node: nodeNameAt(node, url, url), url }, false)
+    publish(node, { type, node: nodeNameAt(node, url), url }, false)
   if (from !== roster.coordinator.node) emit('leader_elected', from)
   for (const [url, { status }] of services) {
     const before = roster.services.get(url)

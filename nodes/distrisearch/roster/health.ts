@@ -1,4 +1,6 @@
+import { replicaCount } from '../../dht/state/contents.ts'
 import { ownersAt } from '../../ring/ring.ts'
+import { FILE_KEY_PREFIX } from '../files/version.ts'
 import type { NodeHealth } from '../messages/requests.ts'
 import { isIndexed } from '../state/indexing.ts'
 import type { SearchNode } from '../state/search-node.ts'
@@ -18,21 +20,22 @@ function problemOf(node: SearchNode): string | null {
   if (inForce.length === 0) return 'the ring membership has not reached all nodes yet'
   // Without a quorum the node cannot catch up. It serves what it has, and its searches are marked incomplete.
   const { catchUp } = node.state
-  if (catchUp?.isDone === false && catchUp.hasQuorum) return 'the node is fetching the writes it missed'
+  if (!catchUp.isDone && catchUp.hasQuorum) return 'the node is fetching the writes it missed'
   return isIndexed(node) ? null : 'the node is still indexing its files'
 }
 
 /** Counts under-replicated files. Each is counted only by its first live replica. */
 function filesLackingCopies(node: SearchNode): number {
   const { files, storage } = node.state
-  const { history, identity, quorums } = storage
+  const { history, identity } = storage
+  const replicas = replicaCount(storage, FILE_KEY_PREFIX)
   const members = Array.from(history.members.values())
   const up = new Set(members.filter(({ uri }) => statusOf(node, uri) !== 'DOWN').map(({ id }) => id))
-  if (up.size === members.length && members.length >= quorums.replicas) return 0
+  if (up.size === members.length && members.length >= replicas) return 0
   let lacking = 0
   for (const position of files.keys()) {
-    const keepers = ownersAt(history.ring, position, quorums.replicas).filter((owner) => up.has(owner))
-    if (keepers.length < quorums.replicas && keepers[0] === identity.id) lacking++
+    const keepers = ownersAt(history.ring, position, replicas).filter((owner) => up.has(owner))
+    if (keepers.length < replicas && keepers[0] === identity.id) lacking++
   }
   return lacking
 }

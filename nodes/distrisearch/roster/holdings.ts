@@ -44,11 +44,11 @@ export function shownNodes(node: SearchNode): readonly ShownNode[] {
   const { roster, storage } = state
   const { coordinator } = roster
   const isHeard = hearsCoordinator(node)
-  const nodes = Array.from(storage.history.members.values(), ({ uri: url, name }): ShownNode => {
+  const nodes = Array.from(storage.history.members.values(), ({ uri: url }): ShownNode => {
     const isSelf = url === ctx.self
     const holding = isSelf
       ? ownHolding(node)
-      : (roster.holdings.get(url) ?? { name: nodeNameAt(node, url, name), isWorker: false, files: 0, bytes: 0 })
+      : (roster.holdings.get(url) ?? { name: nodeNameAt(node, url), isWorker: false, files: 0, bytes: 0 })
     const status = (isHeard ? roster.services.get(url)?.status : undefined) ?? statusOf(node, url) ?? 'HEALTHY'
     const service = roster.services.get(url)
     const record = service === undefined ? null : recordOf(service, roster.clockMs)
@@ -62,8 +62,8 @@ function recordOf({ status, sinceMs, upMs, downMs, failures }: Service, clockMs:
   return status === 'DOWN' ? { upMs, downMs: downMs + lastsMs, failures } : { upMs: upMs + lastsMs, downMs, failures }
 }
 
-/** Returns a member's node name, or a substitute until that is known. */
-export function nodeNameAt(node: SearchNode, url: NodeId, ringName: string): string {
+/** Returns a member's node name, or its URL until that is known. */
+export function nodeNameAt(node: SearchNode, url: NodeId): string {
   if (url === node.ctx.self) return ownName(node)
-  return node.state.roster.holdings.get(url)?.name ?? (node.options.hidesRingNames ? url : ringName)
+  return node.state.roster.holdings.get(url)?.name ?? url
 }

@@ -6,6 +6,8 @@ import { expectArrivals, noteArrival, silenceMs, type Memory } from '../../phi-a
 
 /** A node counts as down after this multiple of `suspectAfterMs`. */
 const DOWN_AFTER = 3
+/** The suspicion level that a member must also have reached. Cassandra and Akka default to it. */
+const PHI_THRESHOLD = 8
 
 /** Derives a node's status from the gossiped heartbeats. Returns null if it has left the ring. */
 export function statusOf(node: SearchNode, name: NodeId): ServiceStatus | null {
@@ -29,16 +31,13 @@ export function silentMsOf({ state, ctx }: SearchNode, name: NodeId): Millis {
 /** The silence after which a member counts as down: the fixed timeout, or longer if φ has not reached its threshold. */
 function downAfterMs(node: SearchNode, member: string): Millis {
   const fixedMs = DOWN_AFTER * node.dht.options.suspectAfterMs
-  const arrivals = node.state.arrivals?.get(member)
-  return arrivals === undefined
-    ? fixedMs
-    : Math.max(fixedMs, silenceMs(arrivals, node.options.phiThreshold!, memoryOf(node)))
+  const arrivals = node.state.arrivals.get(member)
+  return arrivals === undefined ? fixedMs : Math.max(fixedMs, silenceMs(arrivals, PHI_THRESHOLD, memoryOf(node)))
 }
 
 /** Samples the ring's heartbeats. An interval that passed the fixed timeout was an outage, and is not learned from. */
 export function recordArrivals(node: SearchNode): void {
   const { arrivals, storage } = node.state
-  if (arrivals === undefined) return
   const { gossipEveryMs, suspectAfterMs } = node.dht.options
   for (const member of arrivals.keys()) if (!storage.heartbeats.heardMs.has(member)) arrivals.delete(member)
   for (const [member, heardMs] of storage.heartbeats.heardMs) {

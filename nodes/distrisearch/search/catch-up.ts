@@ -9,6 +9,7 @@ import { isOwn } from '../../dht/state/contents.ts'
 import { positionOf } from '../../dht/state/items.ts'
 import { isDoubtful } from '../../dht/membership/doubt.ts'
 import { isSuspected } from '../../failure-detection/heartbeats.ts'
+import { FILE_KEY_PREFIX } from '../files/version.ts'
 import { isWithin, sectionsOf } from './sections.ts'
 import { coverOf } from './choose-members.ts'
 
@@ -20,22 +21,21 @@ import { coverOf } from './choose-members.ts'
 
 export function isUpToDate(node: SearchNode, arcs: readonly Arc[]): boolean {
   const { catchUp } = node.state
-  if (catchUp === undefined) return true
   return (catchUp.isDone && !wasAway(node) && !node.rules.wasSkipped(node.state, arcs)) || areEnough(node, [])
 }
 
 /** Whether catching up left out any of these arcs. It fetches only those that the node stores in the newest ring. */
 export function wasSkipped(state: SearchNodeState, arcs: readonly Arc[]): boolean {
-  return state.catchUp?.endedDuringChange === true && !ownsAll(state, arcs)
+  return state.catchUp.endedDuringChange === true && !ownsAll(state, arcs)
 }
 
 /** Whether this node may have deleted its copies of any of these arcs, which a delayed search can still ask for. */
-export function hasHandedOver(state: SearchNodeState, arcs: readonly Arc[], keyPrefix = ''): boolean {
-  const { catchUp, storage } = state
-  return catchUp !== undefined && (isSettled(storage) || isEveryoneAt(storage)) && !ownsAll(state, arcs, keyPrefix)
+export function hasHandedOver(state: SearchNodeState, arcs: readonly Arc[], keyPrefix: string): boolean {
+  const { storage } = state
+  return (isSettled(storage) || isEveryoneAt(storage)) && !ownsAll(state, arcs, keyPrefix)
 }
 
-function ownsAll({ storage }: SearchNodeState, arcs: readonly Arc[], keyPrefix = ''): boolean {
+function ownsAll({ storage }: SearchNodeState, arcs: readonly Arc[], keyPrefix = FILE_KEY_PREFIX): boolean {
   const { history } = storage
   const owns = (position: Position): boolean => isOwn(storage, position, keyPrefix)
   return arcs.every(
@@ -47,7 +47,6 @@ function ownsAll({ storage }: SearchNodeState, arcs: readonly Arc[], keyPrefix =
 export function tendCatchUp(node: SearchNode): void {
   const { state, ctx, dht, options } = node
   const { catchUp, storage } = state
-  if (catchUp === undefined) return
   if (storage.inForce.length === 0) {
     catchUp.inContactMs = ctx.now
     return
@@ -85,7 +84,7 @@ export function tendCatchUp(node: SearchNode): void {
 /** Advances the catch-up after the embedded DHT has handled a replica's reply. */
 export function onCatchUpAnswer(node: SearchNode, message: Offer | Pulled): void {
   const { catchUp, storage } = node.state
-  if (catchUp?.view !== message.view || storage.history.view !== message.view) return
+  if (catchUp.view !== message.view || storage.history.view !== message.view) return
   const source = catchUp.sources.get(message.by)
   if (source === undefined || source.isDone || source.askedMs === -Infinity) return
   const { wanted } = source
@@ -114,7 +113,7 @@ function request({ dht: { state, ctx, options } }: SearchNode, source: CatchUpSo
 }
 
 function finishIfCovered(node: SearchNode): void {
-  const catchUp = node.state.catchUp!
+  const { catchUp } = node.state
   if (catchUp.isDone) return
   catchUp.isDone = areEnough(
     node,
@@ -130,11 +129,13 @@ function areEnough({ dht }: SearchNode, others: readonly Member[]): boolean {
   const self = dht.state.identity.id
   const ids = new Set([self, ...others.map(({ id }) => id)])
   const isCovered = coverOf(dht, true)
-  return sectionsOf(dht).every(({ members, homes }) => members.every(({ id }) => id !== self) || isCovered(homes, ids))
+  return sectionsOf(dht, FILE_KEY_PREFIX).every(
+    ({ members, homes }) => members.every(({ id }) => id !== self) || isCovered(homes, ids),
+  )
 }
 
 function wasAway({ state, ctx, dht, options }: SearchNode): boolean {
-  return ctx.now - state.catchUp!.inContactMs > Math.max(dht.options.suspectAfterMs, 3 * options.rosterEveryMs)
+  return ctx.now - state.catchUp.inContactMs > Math.max(dht.options.suspectAfterMs, 3 * options.rosterEveryMs)
 }
 
 function isHeard({ ctx, dht }: SearchNode, { id }: Member): boolean {

@@ -11,22 +11,8 @@ import type { SearchNode } from '../state/search-node.ts'
 import type { Gathering, Part } from '../state/state.ts'
 import { findArc } from './sections.ts'
 
-/**
- * A `Look` for this file type, which no file has, asks for counts. Nodes before version 0.7 would ignore a new message
- * or field, and seem to be down. This way they reply at once with no hits, which shows that they cannot count.
- */
-const COUNTING_TYPE = '/count'
-
-export function needsCounts({ options }: SearchNode, { words, list, uploads }: Search): boolean {
-  return options.ranksGlobally && list === undefined && uploads === undefined && words.trim() !== ''
-}
-
-export function toCountingSearch({ trace: _trace, ...search }: Search): Search {
-  return { ...search, types: [COUNTING_TYPE] }
-}
-
-export function isCountingSearch({ types }: Search): boolean {
-  return types?.length === 1 && types[0] === COUNTING_TYPE
+export function needsCounts({ words, list, uploads }: Search): boolean {
+  return list === undefined && uploads === undefined && words.trim() !== ''
 }
 
 /** Returns the statistics of each arc. Only files that the user may read count, so scores say nothing about others. */
@@ -40,9 +26,8 @@ export function countHere(
   return fullTextIndex(files).count(words, arcs.length, (id) => (isReadable(id) ? findArc(id, arcs) : undefined))
 }
 
-/** Adds up one replica's counts for each section. Returns undefined if a member that replied cannot count. */
-export function sumCounts({ parts }: Gathering): Statistics | undefined {
-  if (parts.some(({ counts }) => counts === 'unsupported')) return undefined
+/** Adds up one replica's counts for each section. */
+export function sumCounts({ parts }: Gathering): Statistics {
   const upToDate = parts.filter(({ outcome }) => outcome === 'answered')
   const bySection = new Map([...selectCounts(parts), ...selectCounts(upToDate)])
   return [...bySection.values()].reduce(addStatistics, NO_FILES)
@@ -52,7 +37,7 @@ export function sumCounts({ parts }: Gathering): Statistics | undefined {
 function selectCounts(parts: readonly Part[]): ReadonlyMap<number, Statistics> {
   const bySection = new Map<number, Statistics>()
   for (const { sections, counts } of parts) {
-    if (counts === undefined || counts === 'unsupported') continue
+    if (counts === undefined) continue
     for (const [index, section] of sections.entries()) {
       const counted = counts[index] ?? NO_FILES
       if (counted.files >= (bySection.get(section)?.files ?? 0)) bySection.set(section, counted)

@@ -4,16 +4,16 @@ import type { Member } from '../../dht/messages/member.ts'
 import { isDoubtful } from '../../dht/membership/doubt.ts'
 import { positionOf } from '../../dht/state/items.ts'
 import { fileKey, isLater, latestOf } from '../files/version.ts'
-import type { Counted, Look, Rank, Seen } from '../messages/messages.ts'
-import type { FoundFile, Search } from '../messages/requests.ts'
+import type { Counted, Look, Seen, SubRequest } from '../messages/messages.ts'
+import type { FileAnswer, FoundFile, Search } from '../messages/requests.ts'
 import { nodeNameAt } from '../roster/holdings.ts'
 import { askStorage, type SearchNode } from '../state/search-node.ts'
 import type { Gathering, Part, Requester } from '../state/state.ts'
 import { chooseMembers, coverOf, coverFor } from './choose-members.ts'
 import { isExpectedToAnswer, noteAsked, noteAnswered, noteSilent } from './slow-members.ts'
 import { replyTo, updated } from './look.ts'
-import { isWithin, joined, sectionsOf } from './sections.ts'
-import { needsCounts, sumCounts, toCountingSearch } from './counting.ts'
+import { isWithin, joined, keyPrefixOf, sectionsOf } from './sections.ts'
+import { needsCounts, sumCounts } from './counting.ts'
 import type { Statistics } from '../../full-text/statistics.ts'
 
 /** Starts a scatter-gather search across members that together cover the ring. */
@@ -29,7 +29,7 @@ export function beginSearch(node: SearchNode, asker: Requester, search: Search):
     id: state.nextId++,
     asker,
     search,
-    ...(needsCounts(node, search) && { round: { kind: 'counting' } }),
+    ...(needsCounts(search) && { round: { kind: 'counting' } }),
     untilMs: ctx.now + dht.options.requestTimeoutMs,
     view: '',
     sections: [],
@@ -47,7 +47,7 @@ export function beginSearch(node: SearchNode, asker: Requester, search: Search):
 function advance(node: SearchNode, gathering: Gathering): void {
   const { state, ctx, dht, options } = node
   const { view } = state.storage.history
-  const keyPrefix = gathering.search.list?.keyPrefix
+  const keyPrefix = keyPrefixOf(gathering.search)
   if (gathering.view !== view) Object.assign(gathering, { view, sections: sectionsOf(dht, keyPrefix), parts: [] })
   const first = ctx.random.integer(0, Math.max(0, gathering.sections.length - 1))
   const isHealthy = (member: Member): boolean => isExpectedToAnswer(node, member)
@@ -63,7 +63,7 @@ function advance(node: SearchNode, gathering: Gathering): void {
 function query(node: SearchNode, gathering: Gathering, part: Part): void {
   gathering.parts.push(part)
   if (part.member.id === node.state.storage.identity.id) {
-    addResults(node, gathering, part, replyTo(node, requestFor(gathering, part)))
+    addResults(gathering, part, replyTo(node, requestFor(gathering, part)))
     return
   }
   noteAsked(node, part.member)
@@ -74,7 +74,7 @@ function sendLook({ ctx }: SearchNode, gathering: Gathering, part: Part): void {
   ctx.send(part.member.uri, requestFor(gathering, part))
 }
 
-function requestFor(gathering: Gathering, part: Part): Look | Rank {
+function requestFor(gathering: Gathering, part: Part): SubRequest {
   const { id, view, search, parts, sections, round } = gathering
   const arcs = part.sections.map((place) => sections[place]!.arc)
   const look: Look = {
@@ -87,23 +87,23 @@ function requestFor(gathering: Gathering, part: Part): Look | Rank {
     search,
   }
   // The parts of a search can overlap, so each section is counted by itself.
-  if (round?.kind === 'counting') return { ...look, arcs, search: toCountingSearch(search) }
-  const statistics = statisticsOf(gathering)
-  return statistics === undefined ? look : { ...look, type: 'Rank', statistics }
+  if (round?.kind === 'counting') return { ...look, type: 'Count', arcs }
+  return round === undefined ? look : { ...look, type: 'Rank', statistics: round.statistics }
 }
 
 function statisticsOf({ round }: Gathering): Statistics | undefined {
   return round?.kind === 'scoring' ? round.statistics : undefined
 }
 
-function addResults({ options }: SearchNode, gathering: Gathering, part: Part, reply: Seen | Counted): void {
+function addResults(gathering: Gathering, part: Part, reply: Seen | Counted): void {
   const { isWhole } = reply
   const hits = reply.type === 'Seen' ? reply.hits : []
-  if (gathering.round?.kind === 'counting') part.counts = reply.type === 'Counted' ? reply.counts : 'unsupported'
+  if (reply.type === 'Counted') part.counts = reply.counts
+  if (reply.type === 'Seen' && reply.hasUnsearchedText === true) gathering.hasUnsearchedText = true
   part.isLate &&= false
   part.outcome = isWhole ? 'answered' : 'silent'
-  if (!isWhole && options.catchesUp) part.fallback = hits
-  else merge(gathering, part, hits)
+  if (isWhole) merge(gathering, part, hits)
+  else part.fallback = hits
 }
 
 /** Merges hits, keeping each file's latest version. */
@@ -123,7 +123,7 @@ export function onSeen(node: SearchNode, from: NodeId, reply: Seen | Counted): v
   if (gathering?.view !== view || part?.member.uri !== from || gathering.lookUps !== null) return
   // Counts alone do not close a circuit breaker, because the member may be too slow only at scoring.
   if (part.outcome === 'awaited' && gathering.round?.kind !== 'counting') noteAnswered(node, part.member)
-  addResults(node, gathering, part, reply)
+  addResults(gathering, part, reply)
   if (!isWhole) advance(node, gathering)
   else if (!isAwaited(node, gathering)) conclude(node, gathering)
 }
@@ -138,18 +138,12 @@ export function onSearchTimer(node: SearchNode, id: number): void {
   for (const part of gathering.parts.filter(({ outcome }) => outcome === 'awaited')) {
     if (asksAgain && !isDoubtful(node.dht, part.member)) sendLook(node, gathering, part)
     else giveUp(node, [part])
-    if (waitsForLateReplies(node, gathering)) part.isLate = true
+    // An overdue reply still counts once no other replica is left. Otherwise a network whose round trips exceed
+    // `lookAgainMs` would make every answer incomplete.
+    part.isLate = true
   }
   if (isOver) conclude(node, gathering)
   else advance(node, gathering)
-}
-
-/**
- * Whether a search waits for an overdue reply once no other replica is left. Otherwise a network whose round trips
- * exceed `lookAgainMs` makes every answer incomplete. Nodes with neither feature keep the runs of their saved tokens.
- */
-function waitsForLateReplies({ options }: SearchNode, { round }: Gathering): boolean {
-  return options.catchesUp || round !== undefined
 }
 
 /** Reassigns the sub-requests of a peer whose connection has broken. */
@@ -267,12 +261,13 @@ function best({ found, search }: Gathering): readonly FoundFile[] {
 
 function respond(node: SearchNode, gathering: Gathering): void {
   const { state, ctx } = node
-  const { id, asker, parts, isWhole } = gathering
+  const { id, asker, parts, isWhole, hasUnsearchedText } = gathering
   const silent = parts.flatMap(({ member, outcome }) => (outcome === 'answered' ? [] : [member]))
-  const unanswered = [...new Set(silent.map(({ uri, name }) => nodeNameAt(node, uri, name)))]
+  const unanswered = [...new Set(silent.map(({ uri }) => nodeNameAt(node, uri)))]
   if (!isWhole) state.tally.inPart++
   else if (unanswered.length > 0) state.tally.stoodIn++
   state.searches.delete(id)
-  const answer = { status: 200, hits: best(gathering), unanswered, isWhole } as const
+  const hits = best(gathering)
+  const answer: FileAnswer = { status: 200, hits, unanswered, isWhole, ...(hasUnsearchedText && { hasUnsearchedText }) }
   ctx.send(asker.node, { type: 'Answer', id: asker.id, answer })
 }

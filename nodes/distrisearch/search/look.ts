@@ -1,24 +1,24 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { extended } from '../../../sim/machine/records.ts'
 import { sendSyn } from '../../dht/membership/gossip.ts'
-import { fullTextIndex, type Hit, type Ranking } from '../../full-text/full-text-index.ts'
+import { fullTextIndex, type Hit, passesFilters, type Ranking } from '../../full-text/full-text-index.ts'
 import { type FileVersion, fileKey, isFileKey, latestOf, type FileName } from '../files/version.ts'
-import type { Arc, Counted, Look, Rank, Seen } from '../messages/messages.ts'
+import type { Arc, Counted, Seen, SubRequest } from '../messages/messages.ts'
 import { fileId } from '../files/file-id.ts'
 import { isInAny } from '../files/folders.ts'
 import type { FoundFile, Search } from '../messages/requests.ts'
 import { isIndexed, described } from '../state/indexing.ts'
 import type { SearchNode } from '../state/search-node.ts'
 import type { IndexedVersion } from '../state/state.ts'
-import { isWithin } from './sections.ts'
+import { isWithin, keyPrefixOf } from './sections.ts'
 import { readItem } from '../../dht/state/long-values.ts'
 import { valuesOf, NOTHING } from '../../versions/siblings.ts'
 import { hasHandedOver } from './catch-up.ts'
-import { countHere, isCountingSearch } from './counting.ts'
+import { countHere } from './counting.ts'
 import type { Statistics } from '../../full-text/statistics.ts'
 
 /** Handles another node's sub-request. If the views differ, starts a gossip exchange instead of replying. */
-export function onLook(node: SearchNode, from: NodeId, request: Look | Rank): void {
+export function onLook(node: SearchNode, from: NodeId, request: SubRequest): void {
   const { view, to } = request
   const { dht, ctx } = node
   const { state } = dht
@@ -30,19 +30,44 @@ export function onLook(node: SearchNode, from: NodeId, request: Look | Rank): vo
   }
 }
 
-export function replyTo(node: SearchNode, request: Look | Rank): Seen | Counted {
+export function replyTo(node: SearchNode, request: SubRequest): Seen | Counted {
   const { id, part, view, arcs, search } = request
-  if (request.type === 'Look' && node.options.ranksGlobally && isCountingSearch(search)) {
+  if (request.type === 'Count') {
     const counts = countHere(node, arcs, search)
     return { type: 'Counted', id, part, view, counts, isWhole: knowsAll(node, arcs, search) }
   }
   const hits = findHere(node, arcs, search, request.type === 'Rank' ? request.statistics : undefined)
-  return { type: 'Seen', id, part, view, hits, isWhole: knowsAll(node, arcs, search) }
+  const seen: Seen = { type: 'Seen', id, part, view, hits, isWhole: knowsAll(node, arcs, search) }
+  return hasUnsearchedText(node, arcs, search, hits) ? { ...seen, hasUnsearchedText: true } : seen
+}
+
+/** Whether a file that passes the search's filters, and is not among its hits, has text that is not indexed. */
+function hasUnsearchedText(
+  { state }: SearchNode,
+  arcs: readonly Arc[],
+  search: Search,
+  hits: readonly FoundFile[],
+): boolean {
+  const { folder: _folder, ...filters } = search
+  if (search.words.trim() === '') return false
+  const found = new Set(hits.map(({ upload }) => upload))
+  for (const version of state.files.values()) {
+    if (version.isPartlyIndexed !== true || found.has(version.upload)) continue
+    const isInArcs = arcs.some((arc) => isWithin(version.id, arc))
+    if (isInArcs && isInFolders(version.file, search) && passesFilters(version, filters)) return true
+  }
+  return false
+}
+
+function isInFolders(file: FileName, { within, folder, folderAlias }: Search): boolean {
+  const isReadable = within === undefined || isInAny(within, file)
+  return isReadable && (folder === undefined || isBelow(file, folder, folderAlias))
 }
 
 /** Whether this node's results for these arcs are complete, so that a missing hit means there is no such file. */
-export function knowsAll(node: SearchNode, arcs: readonly Arc[], { uploads, isThorough, list }: Search): boolean {
-  if (hasHandedOver(node.state, arcs, list?.keyPrefix)) return false
+export function knowsAll(node: SearchNode, arcs: readonly Arc[], search: Search): boolean {
+  const { uploads, isThorough } = search
+  if (hasHandedOver(node.state, arcs, keyPrefixOf(search))) return false
   // A thorough search asks a quorum, which tolerates a replica that is behind.
   if (isThorough !== true && !node.rules.isUpToDate(node, arcs)) return false
   return isIndexed(node) && !(uploads !== undefined && hasLostFile(node))
@@ -57,17 +82,10 @@ function findHere(
   if (search.trace !== undefined) node.ctx.note('looks', { trace: search.trace })
   const isIncluded = (id: string): boolean => arcs.some((arc) => isWithin(id, arc))
   if (search.list !== undefined) return listed(node, search, isIncluded)
-  return find(node.state.files, search, rankingFor(node, search, statistics), isIncluded)
-}
-
-const WHOLE_RING: Arc = ['', '']
-
-function rankingFor(node: SearchNode, search: Search, statistics: Statistics | undefined): Ranking {
-  if (!node.options.ranksGlobally) return {}
+  const { files } = node.state
   // Ties must be cut at the limit in the order in which the hits of all members are merged.
-  const sortKeyOf = (id: string): string => fileKey(node.state.files.get(id)!.file)
-  const needsOwnCounts = statistics === undefined && search.within !== undefined
-  return { sortKeyOf, statistics: needsOwnCounts ? countHere(node, [WHOLE_RING], search)[0] : statistics }
+  const sortKeyOf = (id: string): string => fileKey(files.get(id)!.file)
+  return find(files, search, { sortKeyOf, statistics }, isIncluded)
 }
 
 function listed(
@@ -122,16 +140,11 @@ function find(
     trace: _trace,
     uploads,
     fileId: wantedId,
-    within,
-    folder,
-    folderAlias,
+    folder: _folder,
     ...request
   } = search
   if (uploads !== undefined) return ofUploads(files, uploads, isIncluded)
-  const isShown = (id: string): boolean =>
-    isIncluded?.(id) !== false &&
-    (within === undefined || isInAny(within, files.get(id)!.file)) &&
-    (folder === undefined || isBelow(files.get(id)!.file, folder, folderAlias))
+  const isShown = (id: string): boolean => isIncluded?.(id) !== false && isInFolders(files.get(id)!.file, search)
   if (wantedId !== undefined)
     return [...files.values()].filter((file) => cachedFileId(file) === wantedId && isShown(file.id)).map(unranked)
   return fullTextIndex(files)

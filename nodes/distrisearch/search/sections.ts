@@ -1,7 +1,9 @@
 import { comparePositions, type Position } from '../../ring/ring.ts'
 import type { Dht } from '../../dht/state/dht.ts'
 import { everyHome, homesOf } from '../../dht/requests/quorum.ts'
+import { FILE_KEY_PREFIX, isFileKey } from '../files/version.ts'
 import type { Arc } from '../messages/messages.ts'
+import type { Search } from '../messages/requests.ts'
 import type { Section } from '../state/state.ts'
 
 /** Splits the ring at every token of every ring in force. The replicas are those of the keys with this prefix. */
@@ -14,10 +16,15 @@ export function sectionsOf(dht: Dht, keyPrefix = ''): readonly Section[] {
   })
 }
 
-/** The sections of the files, followed by those of the wide keys, which have other replicas. */
+/** The prefix of the keys that a search covers, which decides who their replicas are. */
+export function keyPrefixOf({ list }: Search): string {
+  return list !== undefined && isFileKey(list.keyPrefix) ? list.keyPrefix : FILE_KEY_PREFIX
+}
+
+/** The sections of the chunks, followed by those of the wide keys, which have other replicas. */
 export function sectionsOfAllKeys(dht: Dht): readonly Section[] {
-  const { wideKeys } = dht.state.history
-  return wideKeys === undefined ? sectionsOf(dht) : [...sectionsOf(dht), ...sectionsOf(dht, wideKeys.prefix)]
+  const { wideKeys = [] } = dht.state.history
+  return [...sectionsOf(dht), ...wideKeys.flatMap(({ prefix }) => sectionsOf(dht, prefix))]
 }
 
 export function isWithin(position: Position, [after, upTo]: Arc): boolean {

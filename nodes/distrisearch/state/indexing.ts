@@ -8,6 +8,9 @@ import type { IndexedVersion } from './state.ts'
 /** The characters indexed per event. Indexing blocks the node, and at startup there is a lot of it. */
 const SLICE_LENGTH = 32_768
 
+/** An upload id ends with the problem of its text extraction. These are the ones that leave readable text out. */
+const PARTLY_INDEXED = /\.x\d+\.(?:truncated|too-large|memory|timeout|interrupted|unreadable)$/
+
 /** Whether the index is up to date with the storage. */
 export function isIndexed({ state }: Pick<SearchNode, 'state'>): boolean {
   const { changed } = state.storage
@@ -57,5 +60,18 @@ export function described(id: string, version: FileVersion): IndexedVersion | un
   const { type, sizeBytes, modifiedMs, hash, text } = content
   const nameAt = path.lastIndexOf('/') + 1
   const [folder, name] = [path.slice(0, Math.max(0, nameAt - 1)), path.slice(nameAt)]
-  return { id, name, folder, type, sizeBytes, modifiedMs, text, file: { node, path }, revision, upload, hash }
+  const file: IndexedVersion = {
+    id,
+    name,
+    folder,
+    type,
+    sizeBytes,
+    modifiedMs,
+    text,
+    file: { node, path },
+    revision,
+    upload,
+    hash,
+  }
+  return PARTLY_INDEXED.test(upload) ? { ...file, isPartlyIndexed: true } : file
 }

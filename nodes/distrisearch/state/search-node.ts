@@ -34,8 +34,10 @@ export interface SearchRules {
   readonly canSpareSilent: (node: SearchNode, heardStatuses: readonly ServiceStatus[]) => boolean
   /** Whether an evicted node joins again. */
   readonly rejoins: boolean
-  /** Whether access records get more replicas than files. */
+  /** Whether access records get more replicas than chunks. */
   readonly widensAccessRecords: boolean
+  /** Whether the records of files do too. */
+  readonly widensFileRecords: boolean
   /** Whether these members together hold all of a checkpoint. */
   readonly holdAll: (
     dht: Dht,
@@ -49,17 +51,11 @@ export interface SearchOptions {
   readonly computer: string | undefined
   /** The node's configured name, which takes precedence. */
   readonly name: string | undefined
-  readonly hidesRingNames: boolean
   /** Whether the node serves no clients. This is shown in the roster. */
   readonly isWorker: boolean
   readonly rosterEveryMs: Millis
   readonly control: ControlConfiguration
   readonly replaceAfterMs: Millis
-  readonly keepsDownTimes: boolean
-  readonly toleratesMinority: boolean
-  readonly catchesUp: boolean
-  readonly ranksGlobally: boolean
-  readonly phiThreshold: number | undefined
   /** An upload without a file counts as abandoned once no new chunk has arrived for this long. */
   readonly forgetUploadsAfterMs: Millis
   /** How long a search waits for a member before trying other replicas. */

@@ -87,13 +87,13 @@ export interface Part {
   /** Set while its reply is overdue, but may still come. */
   isLate?: boolean
   /** Its reply in the counting round, with one item for each section. */
-  counts?: readonly Statistics[] | 'unsupported'
+  counts?: readonly Statistics[]
 }
 
-/** A ranked search first counts, and then scores with the totals. They are missing if a member cannot count. */
+/** A ranked search first counts, and then scores with the totals. */
 export type Round =
   | { readonly kind: 'counting' }
-  | { readonly kind: 'scoring'; readonly statistics: Statistics | undefined; readonly hasAllCounts: boolean }
+  | { readonly kind: 'scoring'; readonly statistics: Statistics; readonly hasAllCounts: boolean }
 
 export interface Gathering {
   readonly id: number
@@ -112,6 +112,8 @@ export interface Gathering {
   lookUps: number | null
   /** Whether the replies covered the whole ring. */
   isWhole: boolean
+  /** Set once a member has reported text that it could not search. */
+  hasUnsearchedText?: true
 }
 
 /** An indexed file with the extra fields that a hit needs. */
@@ -120,6 +122,8 @@ export interface IndexedVersion extends IndexedFile {
   readonly revision: number
   readonly upload: string
   readonly hash: string
+  /** Set if the file has text that the index lacks. */
+  readonly isPartlyIndexed?: true
 }
 
 /** This node's copy of the coordinator's roster. */
@@ -199,14 +203,11 @@ export interface CatchUp {
 }
 
 export interface SearchNodeState extends ComposedState<SearchParts> {
-  /** Absent if catching up is disabled, as in the state snapshots of older recordings. */
-  readonly catchUp?: CatchUp
-  /** Recent heartbeat intervals by member id. Absent without phi-accrual detection. */
-  readonly arrivals?: Map<string, Arrivals>
+  readonly catchUp: CatchUp
+  /** Recent heartbeat intervals by member id. */
+  readonly arrivals: Map<string, Arrivals>
   /** Since when each member has been down while the others could do without it. Absent without failover. */
   readonly downSinceMs?: Map<string, Millis>
-  /** The members whose release can keep access records on more replicas. Absent in older recordings. */
-  readonly canWiden?: Set<NodeId>
   /** The indexed local files, by key position. */
   readonly files: Map<Position, IndexedVersion>
   /** Whether an indexing backlog is waiting for the `index` timer. */

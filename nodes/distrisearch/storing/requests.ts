@@ -1,6 +1,7 @@
 import type { Answer, KeyRequest } from '../../dht/messages/requests.ts'
 import { merkleDigest } from '../../merkle/merkle.ts'
 import { comparePositions } from '../../ring/ring.ts'
+import { claimsIn, encodeClaim, openClaimsAfter } from '../files/claim.ts'
 import { abandonedKey, pieceKey } from '../files/piece.ts'
 import {
   encodeVersion,
@@ -33,8 +34,8 @@ export function beginRequest(
       break
     case 'FETCH PIECE': {
       // Chunks never change, so any copy is the right one.
-      const type = node.options.toleratesMinority ? 'GET LIVE' : 'GET'
-      askStorage(node, { kind: 'read', asker, request }, { type, key: pieceKey(request.upload, request.hash) })
+      const key = pieceKey(request.upload, request.hash)
+      askStorage(node, { kind: 'read', asker, request }, { type: 'GET LIVE', key })
       break
     }
     case 'STORE FILE': {
@@ -44,6 +45,15 @@ export function beginRequest(
       else beginFile(node, asker, request)
       break
     }
+    case 'STORE CLAIM': {
+      // An empty context keeps the versions and the other claims.
+      const write: KeyRequest = { type: 'PUT', key: fileKey(request), value: encodeClaim(request.claim), context: [] }
+      askStorage(node, { kind: 'write', asker, replaced: [] }, write)
+      break
+    }
+    case 'FIND CLAIMS':
+      read(node, asker, request, fileKey(request))
+      break
     case 'FIND FILE':
       findFile(node, asker, request)
       break
@@ -67,9 +77,9 @@ function findFile(
   asker: Requester,
   request: Extract<FileRequest, { readonly type: 'FIND FILE' }>,
 ): void {
-  const { consistency, acceptsLiveCopy = false } = request
+  const { consistency } = request
   const key = fileKey(request)
-  const type = consistency === 'strong' ? 'COPIES' : acceptsLiveCopy ? 'GET LIVE' : 'GET'
+  const type = consistency === 'strong' ? 'COPIES' : consistency === 'eventual' ? 'GET LIVE' : 'GET'
   const local =
     consistency === 'eventual' ? latestOf(valuesOf(readItem(node.dht, positionOf(key)) ?? NOTHING)) : undefined
   if (local !== undefined) showFile(node, asker, local)
@@ -82,20 +92,13 @@ function showUnanimous(node: SearchNode, asker: Requester, { copies = [] }: Answ
   const behind = copies.filter(
     ({ isReplica, values }) => isReplica && (values === null || latestOf(values)?.upload !== latest?.upload),
   )
-  const names = behind.map(({ name, uri }) => nodeNameAt(node, uri, name)).join(', ')
+  const names = behind.map(({ uri }) => nodeNameAt(node, uri)).join(', ')
   if (behind.length === 0) showFile(node, asker, latest)
   else
     respond(node, asker, {
       status: 503,
       message: `strong consistency needs every replica; unreachable or behind: ${names}`,
     })
-}
-
-/** Without a quorum, a deletion does not prove that the file is absent: it may have been uploaded again. */
-function showLiveCopy(node: SearchNode, asker: Requester, file: FileVersion | undefined): void {
-  if (file === undefined || file.content === null)
-    respond(node, asker, { status: 503, message: 'too few replicas answer' })
-  else respond(node, asker, { status: 200, file, isWhole: false })
 }
 
 /** Reads the current versions first, since they determine the new revision and any conflict. */
@@ -127,19 +130,26 @@ function storePiece(
     respond(node, asker, { status: 400, message: 'the hash is not that of the bytes' })
     return
   }
-  const request: KeyRequest = { type: 'PUT', key: pieceKey(upload, hash), value: bytes }
+  const request: KeyRequest = { type: 'PUT', key: pieceKey(upload, hash), value: bytes, isImmutable: true }
   askStorage(node, { kind: 'write', asker, replaced: [] }, request)
   if (!node.rules.awaitsPieces) respond(node, asker, { status: 200 })
 }
 
 export function onRead(node: SearchNode, asker: Requester, request: FileRequest, answer: Answer): void {
   const { status, message, values = [], bytes = [] } = answer
-  if (request.type === 'STORE FILE' && (status === 200 || status === 404)) storeFile(node, asker, request, answer)
+  const isRead = status === 200 || status === 404
+  if (request.type === 'STORE FILE' && isRead) storeFile(node, asker, request, answer)
+  else if (request.type === 'FIND CLAIMS' && isRead) respond(node, asker, { status: 200, ...writersIn(values) })
+  else if (request.type === 'FIND FILE' && status === 404) showFile(node, asker, undefined)
   else if (status !== 200) respond(node, asker, { status, ...(message === undefined ? {} : { message }) })
   else if (answer.copies !== undefined) showUnanimous(node, asker, answer)
   else if (request.type !== 'FIND FILE') respond(node, asker, { status, bytes: bytes[0]! })
-  else if (answer.isComplete === false) showLiveCopy(node, asker, latestOf(values))
   else showFile(node, asker, latestOf(values))
+}
+
+function writersIn(values: readonly string[]): Pick<FileAnswer, 'file' | 'claims'> {
+  const file = latestOf(values)
+  return { ...(file !== undefined && { file }), claims: claimsIn(values) }
 }
 
 /**
@@ -149,22 +159,24 @@ export function onRead(node: SearchNode, asker: Requester, request: FileRequest,
 function storeFile(
   node: SearchNode,
   asker: Requester,
-  { file }: StoreFile,
+  { file, follows }: StoreFile,
   { values = [], context = [] }: Answer,
 ): void {
   const last = latestOf(values)
   const version: FileVersion = { ...file, revision: node.rules.revisionOf(file.revision, last, node.ctx) }
+  const isRepeated = last?.upload === version.upload
   // Two versions can share a revision only if they were written concurrently.
-  if (last !== undefined && last.upload !== version.upload && last.revision >= version.revision) {
-    respond(node, asker, {
-      status: 409,
-      message: 'there is another version of this file with this number or a higher one',
-      file: last,
-    })
+  const isOutdated = last !== undefined && last.revision >= version.revision
+  const followsAnother = follows !== undefined && follows !== (last?.upload ?? null)
+  const isClaimedByOther = openClaimsAfter(version, claimsIn(values)).length > 0
+  if (!isRepeated && (isOutdated || followsAnother || isClaimedByOther)) {
+    respond(node, asker, { status: 409, message: 'another write of this file came first', ...writersIn(values) })
     return
   }
   const replaced = versionsIn(values).filter(({ upload }) => upload !== version.upload)
-  const request: KeyRequest = { type: 'PUT', key: fileKey(file), value: encodeVersion(version), context }
+  // A repeated write must not remove a later claim, which its writer has yet to see.
+  const covered = isClaimedByOther ? [] : context
+  const request: KeyRequest = { type: 'PUT', key: fileKey(file), value: encodeVersion(version), context: covered }
   askStorage(node, { kind: 'write', asker, file: version, replaced }, request)
 }
 
@@ -201,7 +213,7 @@ export function onCopies(node: SearchNode, asker: Requester, { status, message, 
   const latest = latestOf(copies.flatMap(({ values }) => values ?? []))
   const isThere = latest !== undefined && latest.content !== null
   const holders = held.filter(({ version }) => isThere && version?.upload === latest.upload)
-  const names = holders.map(({ name, uri }) => nodeNameAt(node, uri, name))
+  const names = holders.map(({ uri }) => nodeNameAt(node, uri))
   respond(node, asker, { status, ...(message === undefined ? {} : { message }), copies: names })
 }
 

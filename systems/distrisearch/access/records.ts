@@ -1,7 +1,10 @@
 import { createHash, randomUUID } from 'node:crypto'
 import { ACCESS_NODE, type FileVersion, type FileName } from '../../../nodes/distrisearch/files/version.ts'
 import type { FileAnswer } from '../../../nodes/distrisearch/messages/requests.ts'
+import { type NewVersion, writeClaimed, type WriteResult } from '../files/claimed-write.ts'
 import type { Desk } from '../files/desk.ts'
+import { KeyedQueue } from '../files/keyed-queue.ts'
+import { NotStored } from '../files/not-stored.ts'
 import { insist, patience } from '../files/patience.ts'
 import { Unavailable, listFiles } from '../files/lookup.ts'
 
@@ -18,12 +21,14 @@ const CLUSTER_ID = 'cluster-id'
 
 /** False for records that describe one running cluster, and mean nothing in another. */
 export function isRestorable({ node, path }: FileName): boolean {
-  return node !== ACCESS_NODE || !(path === CLUSTER_ID || /^(?:attempts|requests|watched)\//.test(path))
+  return node !== ACCESS_NODE || !(path === CLUSTER_ID || /^(?:attempts|exposed|requests|watched)\//.test(path))
 }
 
 /** Small JSON documents shared by all nodes. They are stored as files, but on more replicas in a large cluster. */
 export class Records {
   private readonly desk: Pick<Desk, 'ask'>
+  /** Changes through this node take turns, so that they do not compete for claims. */
+  private readonly writes = new KeyedQueue()
 
   constructor(desk: Pick<Desk, 'ask'>) {
     this.desk = desk
@@ -36,26 +41,25 @@ export class Records {
 
   /**
    * Replaces a record with the result of `next`, where null deletes it. Retries after a concurrent change, so `next`
-   * may be called several times. If it returns undefined, nothing changes and the result is false.
+   * may be called several times. If it returns undefined, nothing changes and the result is false. Throws
+   * {@link NotStored} or `Dropped`.
    */
   async change<Value>(path: string, next: (value: Value | undefined) => Value | null | undefined): Promise<boolean> {
-    let lastRevision = 0
-    for (let tries = 0; tries < MAX_ATTEMPTS; tries++) {
-      const known = await this.fileAt(path)
-      const value = next(known?.content ? (JSON.parse(known.content.text) as Value) : undefined)
-      if (value === undefined) return false
-      if (known === undefined && value === null) return true
-      const file = versionOf(path, value, Math.max(lastRevision, known?.revision ?? 0) + 1)
-      const answer = await this.ask({ type: 'STORE FILE', file })
-      if (answer.status === 409) {
-        // Reads do not return a tombstone, but the new revision must exceed its revision.
-        const isDeletion = answer.file?.content === null
-        lastRevision = isDeletion ? answer.file!.revision : 0
-      } else if (answer.status !== 200) throw unavailable(answer)
-      // Only one of two concurrent writes wins, so read back to see whether it was this one.
-      else if ((await this.fileAt(path))?.upload === (value === null ? undefined : file.upload)) return true
+    let isAbsentAsWanted = false
+    const nextVersion = (latest: FileVersion | undefined): NewVersion | undefined => {
+      const known = latest?.content ? (JSON.parse(latest.content.text) as Value) : undefined
+      const value = next(known)
+      isAbsentAsWanted = known === undefined && value === null
+      return value === undefined || isAbsentAsWanted ? undefined : versionOf(path, value)
     }
-    throw new Unavailable('the record is being changed concurrently; try again')
+    const deadline = patience(TIMEOUT_MS)
+    const write = (): Promise<WriteResult> =>
+      writeClaimed(this.desk, { node: ACCESS_NODE, path }, nextVersion, deadline)
+    for (let tries = 0; tries < MAX_ATTEMPTS; tries++) {
+      const result = await this.writes.run(path, write, AbortSignal.timeout(TIMEOUT_MS))
+      if (result !== 'overtaken') return result !== 'declined' || isAbsentAsWanted
+    }
+    throw new NotStored({ status: 409, message: 'other changes of the same record keep replacing this one' })
   }
 
   /** The names of the records in a folder. */
@@ -90,7 +94,7 @@ function unavailable({ message = 'no answer' }: FileAnswer): Unavailable {
   return new Unavailable(`accounts are temporarily unavailable: ${message}`)
 }
 
-function versionOf(path: string, value: unknown, revision: number): FileVersion {
+function versionOf(path: string, value: unknown): NewVersion {
   const text = JSON.stringify(value)
   const hash = createHash('sha256').update(text).digest('hex')
   const content = {
@@ -102,5 +106,5 @@ function versionOf(path: string, value: unknown, revision: number): FileVersion 
     pieceBytes: 1,
     text,
   }
-  return { node: ACCESS_NODE, path, revision, upload: randomUUID(), content: value === null ? null : content }
+  return { node: ACCESS_NODE, path, upload: randomUUID(), content: value === null ? null : content }
 }

@@ -91,7 +91,8 @@ export class DistributedLimit {
     try {
       usage.waitsUntilMs = (await this.shared.spend(name, untold)) + this.now()
     } catch {
-      // Without a quorum, only the local limit applies.
+      // Without a quorum, only the local limit applies. The next request reports these again, up to a minute's worth.
+      usage.untold = Math.min(usage.untold + untold, this.limit.aMinute)
     }
   }
 

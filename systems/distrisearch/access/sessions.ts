@@ -8,6 +8,7 @@ import { type Claims, readToken, signToken, type SignedClaims } from '../auth/to
 import { UsedTokens } from '../auth/used-tokens.ts'
 import type { PeerService } from '../../../runtime/host/services.ts'
 import type { AnyRoute, HttpAnswer } from '../../../runtime/http/routes.ts'
+import { Dropped } from '../../cluster/queue.ts'
 import type { Accounts } from './accounts.ts'
 import { loginPurpose, OPERATOR, SESSION, isKeyRequest } from './operator.ts'
 import type { Attempts } from './attempts.ts'
@@ -16,6 +17,7 @@ import type { SearchMetrics } from '../metrics.ts'
 import { PASSWORD_RIGHTS, policy } from './policy.ts'
 import type { RequestLimits } from './request-limits.ts'
 import { Unavailable } from '../files/lookup.ts'
+import { NotStored } from '../files/not-stored.ts'
 import type { Records } from './records.ts'
 
 export const SESSION_SECONDS = 24 * 3_600
@@ -107,7 +109,9 @@ export class Sessions implements PeerService {
         ? unauthorized('log in first')
         : refused(403, `${caller.name} does not have permission to do this`)
     } catch (error) {
-      if (error instanceof Unavailable) return refused(503, error.message)
+      // Counting a login attempt is a write, but the request itself has not begun.
+      const isUnavailable = error instanceof Unavailable || error instanceof NotStored || error instanceof Dropped
+      if (isUnavailable) return refused(503, error.message)
       throw error
     }
   }

@@ -31,6 +31,10 @@ export class Crew {
     for (const name of names) this.last.set(name, done)
   }
 
+  isBusyWith(name: string): boolean {
+    return this.last.has(name)
+  }
+
   /** Resolves once all tasks have finished. */
   async rest(): Promise<void> {
     while (this.busy.size > 0) await Promise.all(this.busy)

@@ -1,9 +1,9 @@
 /** Tells the cluster where each watched folder is, and which of its files the agent could not store. */
-import { setTimeout } from 'node:timers/promises'
 import type { Log } from '../../../runtime/log/log.ts'
 import { Queue } from '../../cluster/queue.ts'
 import type { Records } from '../access/records.ts'
-import { Unavailable } from '../files/lookup.ts'
+import { NotStored } from '../files/not-stored.ts'
+import { pause } from '../files/patience.ts'
 import type { WatchProblem } from '../watching/folder-watcher.ts'
 
 /** The folder of system records that has a report for each node with a watched folder. */
@@ -56,36 +56,27 @@ export class FolderReporter {
     if (json === this.published) return
     // A write that fails may still take effect.
     this.published = undefined
-    const isStored = await this.change((stored) => (JSON.stringify(stored) === json ? undefined : report))
-    if (isStored) this.published = json
+    try {
+      await this.records.change(this.path, (stored) => (JSON.stringify(stored) === json ? undefined : report))
+      this.published = json
+    } catch (error) {
+      const lacksQuorum = error instanceof NotStored && error.status >= 503
+      if (!lacksQuorum)
+        this.log.warn({}, `Could not report the problems of the watched folder: ${(error as Error).message}`)
+    }
   }
 
   /** Publishes the current report at intervals, until the signal aborts. */
   async follow(current: () => FolderReport, signal: AbortSignal): Promise<void> {
-    while (await waitForNextTurn(signal)) await this.publish(current())
+    while (await pause(PUBLISH_EVERY_MS, signal)) await this.publish(current())
   }
 
   /** Removes the problems of a folder that is no longer watched. Its stored files keep their path on the host. */
-  async withdraw(signal: AbortSignal): Promise<void> {
-    while (await waitForNextTurn(signal)) {
-      if (await this.change((stored) => (stored?.problems.length ? { ...stored, problems: [] } : undefined))) return
-    }
+  async withdraw(): Promise<void> {
+    await this.records.change<FolderReport>(this.path, (stored) =>
+      stored?.problems.length ? { ...stored, problems: [] } : undefined,
+    )
   }
-
-  private async change(next: (stored: FolderReport | undefined) => FolderReport | undefined): Promise<boolean> {
-    try {
-      await this.records.change(this.path, next)
-      return true
-    } catch (error) {
-      if (!(error instanceof Unavailable))
-        this.log.warn({}, `Could not report the problems of the watched folder: ${(error as Error).message}`)
-      return false
-    }
-  }
-}
-
-function waitForNextTurn(signal: AbortSignal): Promise<boolean> {
-  return setTimeout(PUBLISH_EVERY_MS, true, { signal }).catch(() => false)
 }
 
 function withinLimit(problems: readonly WatchProblem[]): readonly WatchProblem[] {

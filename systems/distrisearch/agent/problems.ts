@@ -7,6 +7,7 @@ import { listFiles, Unavailable } from '../files/lookup.ts'
 import { resourceId } from '../files/resource-id.ts'
 import { extractionOf } from '../files/upload-id.ts'
 import { readFolderReports } from './folder-reports.ts'
+import { OWN_KEY_EXPOSED, type StoredSecrets } from './stored-secrets.ts'
 
 /** A file that is not fully searchable, or an entry of a watched folder that its node could not store. */
 export interface FileProblem extends FileName {
@@ -16,7 +17,11 @@ export interface FileProblem extends FileName {
   readonly hostPath?: string
 }
 
-export async function listProblems(desk: Pick<Desk, 'ask'>, records: Records): Promise<readonly FileProblem[]> {
+export async function listProblems(
+  desk: Pick<Desk, 'ask'>,
+  records: Records,
+  secrets: StoredSecrets,
+): Promise<readonly FileProblem[]> {
   const reports = await readFolderReports(records)
   const problems: FileProblem[] = []
   const add = ({ node, path }: FileName, problem: string): void => {
@@ -24,6 +29,8 @@ export async function listProblems(desk: Pick<Desk, 'ask'>, records: Records): P
     const place = folder === undefined ? {} : { hostPath: hostPathOf(folder, path) }
     problems.push({ id: resourceId({ node, path }), node, path, problem, ...place })
   }
+  const exposed = await secrets.exposure()
+  if (exposed !== undefined) add(exposed, OWN_KEY_EXPOSED)
   for await (const file of listFiles(desk)) {
     const problem = problemMessage(extractionOf(file.upload))
     if (problem !== undefined) add(file, problem)

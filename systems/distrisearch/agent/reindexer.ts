@@ -1,17 +1,18 @@
 import { appendFile, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout } from 'node:timers/promises'
 import type { PeerService } from '../../../runtime/host/services.ts'
 import type { Log } from '../../../runtime/log/log.ts'
 import type { Desk } from '../files/desk.ts'
 import type { FileStore } from '../files/file-store.ts'
 import type { FoundFile } from '../../../nodes/distrisearch/messages/requests.ts'
 import { isOfSystem } from '../../../nodes/distrisearch/files/version.ts'
-import { listFiles, Unavailable } from '../files/lookup.ts'
+import { listFiles } from '../files/lookup.ts'
 import { extractionOf } from '../files/upload-id.ts'
 import { EXTRACTOR_VERSION, type Problem } from '../extraction/extracted-text.ts'
 import { openFile } from '../files/file-reader.ts'
-import { patience } from '../files/patience.ts'
+import { patience, pause } from '../files/patience.ts'
+import { unlessMissing } from '../files/reading.ts'
+import { keepTrying } from './keep-trying.ts'
 import { makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
 
 const POLL_MS = 5_000
@@ -62,14 +63,11 @@ export class Reindexer implements PeerService {
   }
 
   private async run(): Promise<void> {
-    while (await setTimeout(POLL_MS, true, { signal: this.closing.signal }).catch(() => false)) {
+    while (await pause(POLL_MS, this.closing.signal)) {
       if (!this.isRequested && !(await this.isDue())) continue
       this.isRequested = false
       this.nextPassMs = performance.now() + PASS_EVERY_MS
-      await this.pass().catch((error: Error) => {
-        if (error instanceof Unavailable) this.request()
-        else this.options.log.warn({}, `Reindexing failed and will be retried: ${error.message}`)
-      })
+      await keepTrying('Reindexing', this.options.log, this.closing.signal, () => this.pass())
     }
   }
 
@@ -82,7 +80,8 @@ export class Reindexer implements PeerService {
   private async pass(): Promise<void> {
     // A file whose text turns out the same is not stored again, so only this list says that it was checked.
     const checkedFile = join(this.folder, `checked-${EXTRACTOR_VERSION}`)
-    const checked = new Set((await readFile(checkedFile, 'utf8').catch(() => '')).split('\n'))
+    const checkedText = (await unlessMissing(readFile(checkedFile, 'utf8'))) ?? ''
+    const checked = new Set(checkedText.split('\n'))
     for await (const file of listFiles(this.options.desk)) {
       if (this.closing.signal.aborted) return
       const { upload, node, path } = file
@@ -90,9 +89,10 @@ export class Reindexer implements PeerService {
       const isOld = version < EXTRACTOR_VERSION && !checked.has(upload)
       const attempts = this.attempts.get(upload) ?? 0
       if (isOfSystem(file) || attempts >= MAX_RETRIES || !(isOld || TRANSIENT.has(problem))) continue
-      this.attempts.set(upload, attempts + 1)
       try {
         await this.reindex(file)
+        // An attempt that a full disk or a missing quorum has ended does not count, so the next pass repeats it.
+        this.attempts.set(upload, attempts + 1)
         if (isOld) await appendFile(checkedFile, `${upload}\n`)
       } catch (error) {
         this.options.log.warn({ path }, `Could not reindex ${node}/${path}: ${(error as Error).message}`)

@@ -1,4 +1,4 @@
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { downloadsAreWhole, searchesAreTrue } from '../../../nodes/distrisearch/properties/sees-files.ts'
 import { loginsHold, rightsAreKept } from './people/rights.ts'

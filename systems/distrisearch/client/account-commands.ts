@@ -1,4 +1,4 @@
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Shown } from '../../cluster/system/system.ts'
 import { accountNameProblem } from '../access/accounts.ts'
 import { createLoginLink } from '../access/operator.ts'

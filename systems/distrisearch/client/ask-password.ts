@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline'
 import { Writable } from 'node:stream'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 
 /** Reads a password without echo, or from a pipe. It is never an argument, which other local users could see. */
 export async function askPassword(question: string): Promise<string> {

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
-import { type FileVersion, isOfSystem } from '../../../nodes/distrisearch/files/version.ts'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { type FileName, type FileVersion, isOfSystem } from '../../../nodes/distrisearch/files/version.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { plural, sizeInWords } from '../../../reports/text/words.ts'
 import type { Shown } from '../../cluster/system/system.ts'
 import { CheckpointFolder, GENERATIONS } from './checkpoint-folder.ts'
@@ -13,6 +13,7 @@ import { printable } from '../../cluster/printable.ts'
 import { isRestorable } from '../access/records.ts'
 import { yieldingUploadId } from '../files/upload-id.ts'
 import { resourceId } from '../files/resource-id.ts'
+import { HEAD_BYTES, inPrivateFolders, isWatchedCopy, secretIn } from '../watching/private-files.ts'
 
 type Work = (client: NodeClient) => Promise<Shown>
 
@@ -78,7 +79,8 @@ export function saveCheckpoint(path: string): Work {
         const page: Page = await client.json<Page>(`${route}/files?after=${after}`)
         for (const file of page.files.filter(isRestorable)) {
           await forEachChunk(file, async (piece, hash) => {
-            if ((await folder.piece(hash)) !== undefined) return
+            // A chunk that cannot be read is fetched again, like one that is damaged.
+            if ((await folder.piece(hash).catch(() => undefined)) !== undefined) return
             const response = await client.response(`${route}/pieces/${piece}`)
             await folder.addPiece(hash, new Uint8Array(await response.arrayBuffer()))
           })
@@ -136,8 +138,9 @@ async function inspect(folder: CheckpointFolder, manifest: Manifest, prefix = ''
   for await (const file of manifest.files()) {
     if (!isBelow(prefix, file)) continue
     hasFiles = true
-    if (await folder.isIntact(file)) totals.add(file)
-    else damaged.push(nameOf(file))
+    const damage = await folder.damageOf(file)
+    if (damage === undefined) totals.add(file)
+    else damaged.push(damage)
   }
   const { takenAt = null } = (await manifest.header()) ?? {}
   return { totals, damaged: [...damaged, ...manifest.damage], takenAt, hasFiles }
@@ -209,12 +212,15 @@ export function restoreCheckpoint(path: string, options: RestoreOptions = {}): W
     const restored = new Totals()
     const names: Record<Restored, string[]> = { restored: [], changed: [], deleted: [], damaged: [] }
     let replaced = 0
+    const secrets = await findSecrets(manifest)
     for await (const file of manifest.files()) {
-      if (!isRestorable(file) || !isBelow(prefix, file)) continue
+      if (!isRestorable(file) || !isBelow(prefix, file) || secrets.has(nameOf(file))) continue
       // Rolling files back must not also bring back removed accounts and old passwords.
       const isForced = overwrite && (only !== undefined || !isOfSystem(file))
-      const result = await restoreFile(client, folder, file, isForced, isForced || only !== undefined)
-      names[result].push(nameOf(file))
+      const damage = await folder.damageOf(file)
+      const undelete = isForced || only !== undefined
+      const result = damage === undefined ? await restoreFile(client, folder, file, isForced, undelete) : 'damaged'
+      names[result].push(damage ?? nameOf(file))
       if (result === 'restored') restored.add(file)
       else if (result !== 'damaged' && !isOfSystem(file)) replaced++
     }
@@ -236,6 +242,9 @@ export function restoreCheckpoint(path: string, options: RestoreOptions = {}): W
           changed,
         ) +
         section('Not restored, because it was deleted in the cluster (name it to bring it back)', deleted) +
+        (secrets.size > 0
+          ? `\nLeft out: ${plural(secrets.size, 'file')} with keys or with the data of a cluster`
+          : '') +
         section('Damaged in the checkpoint', damaged) +
         (damaged.length > 0 ? describeIntact(intact) : ''),
       document: {
@@ -252,6 +261,19 @@ export function restoreCheckpoint(path: string, options: RestoreOptions = {}): W
   }
 }
 
+/** The names of the keys, and of Petrel's own files, that an earlier release stored from a watched folder. */
+async function findSecrets(manifest: Manifest): Promise<ReadonlySet<string>> {
+  const watched: FileName[] = []
+  const byContent: FileName[] = []
+  for await (const { node, path, content } of manifest.files()) {
+    if (!isWatchedCopy({ node, path })) continue
+    watched.push({ node, path })
+    const head = Buffer.from(content?.text.slice(0, HEAD_BYTES) ?? '')
+    if (secretIn(head, undefined) !== undefined) byContent.push({ node, path })
+  }
+  return new Set([...inPrivateFolders(watched), ...byContent].map(nameOf))
+}
+
 type Restored = 'restored' | 'changed' | 'deleted' | 'damaged'
 
 async function restoreFile(
@@ -261,7 +283,6 @@ async function restoreFile(
   overwrite: boolean,
   undelete: boolean,
 ): Promise<Restored> {
-  if (!(await folder.isIntact(saved))) return 'damaged'
   // This check only avoids uploading chunks needlessly. The node checks again when it stores the file.
   const current = await client.json<FileVersion>(`/api/replication/read/${resourceId(saved)}`).catch(() => undefined)
   if (current?.content?.hash === saved.content?.hash) return 'restored'
@@ -296,7 +317,7 @@ function existingFolder(path: string): CheckpointFolder {
   throw new UsageError('no-checkpoint', `${path}: there is no checkpoint in this folder.`)
 }
 
-function nameOf({ node, path }: FileVersion): string {
+function nameOf({ node, path }: FileName): string {
   return `${node}/${path}`
 }
 

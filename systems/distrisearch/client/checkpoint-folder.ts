@@ -5,12 +5,17 @@ import { dirname, join } from 'node:path'
 import { type FileVersion, isOfSystem, fileKey } from '../../../nodes/distrisearch/files/version.ts'
 import { syncFolder, syncWayTo } from '../../../runtime/disk/durable.ts'
 import { makeFolder, makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
+import { entriesOf, protectNamedFolder } from '../../../runtime/disk/protect-folder.ts'
 import { removeAtExit } from '../../../runtime/disk/remove-at-exit.ts'
 import { lockDataDirectory } from '../../../runtime/host/data/data-lock.ts'
+import { unlessMissing } from '../files/reading.ts'
 import { Manifest, writeManifest } from './checkpoint-manifest.ts'
 import { NotDone } from './node-client.ts'
 
 export const GENERATIONS = 5
+
+const OWN_ENTRY = /^(?:files\.jsonl|generations$|pieces$)/
+const IGNORE_PATTERNS = ['/files.jsonl*', '/generations', '/pieces']
 
 /**
  * Checkpoints on disk. `files.jsonl` lists the newest, `generations/` holds the lists before it, and all share `pieces/`,
@@ -37,15 +42,21 @@ export class CheckpointFolder {
     return paths.filter((path) => existsSync(path)).map((path) => new Manifest(path))
   }
 
-  /** Reads a chunk. Returns undefined if it is missing or damaged. */
+  /** Reads a chunk. Returns undefined if it is missing or damaged, and throws if it cannot be read. */
   async piece(hash: string): Promise<Uint8Array | undefined> {
-    const bytes = await readFile(this.pathOf(hash)).catch(() => undefined)
+    const bytes = await unlessMissing(readFile(this.pathOf(hash)))
     return bytes !== undefined && sha256(bytes) === hash ? bytes : undefined
   }
 
-  async isIntact({ content }: FileVersion): Promise<boolean> {
-    for (const hash of new Set(content?.pieces)) if ((await this.piece(hash)) === undefined) return false
-    return true
+  /** Returns what to list about a file that cannot be restored. An I/O error is named, because it may pass. */
+  async damageOf({ node, path, content }: FileVersion): Promise<string | undefined> {
+    const name = `${node}/${path}`
+    try {
+      for (const hash of new Set(content?.pieces)) if ((await this.piece(hash)) === undefined) return name
+      return undefined
+    } catch (error) {
+      return `${name} (it may be intact, but cannot be read now: ${(error as Error).message})`
+    }
   }
 
   async addPiece(hash: string, bytes: Uint8Array): Promise<void> {
@@ -62,7 +73,8 @@ export class CheckpointFolder {
   /** Adds a generation. `files` must add the pieces of each file before it yields the file. */
   async save(cluster: string | undefined, files: AsyncIterable<FileVersion>): Promise<void> {
     // A folder that also holds other things, such as /tmp, keeps its mode.
-    if (namesIn(this.folder, /^(?!files\.jsonl|generations$|pieces$)/).length === 0) makePrivateFolder(this.folder)
+    if (entriesOf(this.folder).every((name) => OWN_ENTRY.test(name))) makePrivateFolder(this.folder)
+    protectNamedFolder(this.folder, IGNORE_PATTERNS)
     for (const folder of [this.older, this.pieces]) makePrivateFolder(folder)
     const lock = await lockDataDirectory(this.older)
     const next = new Manifest(`${this.newest}.new`)

@@ -4,6 +4,7 @@ import { writeFile } from 'node:fs/promises'
 import { z } from 'zod'
 import { versionSchema } from '../../../nodes/distrisearch/files/version-schema.ts'
 import type { FileVersion } from '../../../nodes/distrisearch/files/version.ts'
+import { parseJson } from '../files/reading.ts'
 import { NotDone } from './node-client.ts'
 
 /** Format 1 has neither the cluster's id nor a last line with a count and checksum. */
@@ -94,12 +95,4 @@ async function* linesOf(path: string): AsyncGenerator<string, undefined> {
     for (const line of lines) yield line.trimEnd()
   }
   if (rest !== '') yield rest
-}
-
-function parseJson(line: string): unknown {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return undefined
-  }
 }

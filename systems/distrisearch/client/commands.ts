@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { duration, plural, sizeInWords } from '../../../reports/text/words.ts'
 import { readKey } from '../../../runtime/tls/key-file.ts'
 import { authorityOf } from '../../../runtime/tls/authority.ts'
@@ -12,14 +12,14 @@ import type { ListedNode, ShownFile, ShownHit } from '../http/shown.ts'
 import { ACCOUNT_HELP, accountWork, type Work } from './account-commands.ts'
 import { checkpointWork, CHECKPOINT_HELP } from './checkpoint-commands.ts'
 import { NodeClient, NotDone } from './node-client.ts'
-import { download, upload } from './transfer.ts'
+import { download, upload, type UploadOptions } from './transfer.ts'
 import { printable } from '../../cluster/printable.ts'
 import { consistencyOf, BAD_CONSISTENCY } from '../http/request-options.ts'
 import { splitOptions } from './options.ts'
 import { markAsUnknown } from '../../cluster/attempt.ts'
 
 export const searchClient: OpenSystemClient = {
-  help: `search WORDS [type=pdf] [folder=FOLDER] [limit=50], get NODE/PATH [FILE], put FILE [PATH], delete NODE/PATH, nodes, problems, ${CHECKPOINT_HELP}, authority, ${ACCOUNT_HELP}`,
+  help: `search WORDS [type=pdf] [folder=FOLDER] [limit=50], get NODE/PATH [FILE], put FILE [PATH] [overwrite=true], delete NODE/PATH, nodes, problems, ${CHECKPOINT_HELP}, authority, ${ACCOUNT_HELP}`,
   workOf: (words, report) => {
     const work = checkpointWork(words, report) ?? workOf(words)
     return work === undefined
@@ -45,15 +45,17 @@ function workOf([action, ...words]: readonly string[]): Work | undefined {
   if (action === 'search' && words.length > 0) return search(words)
   const {
     rest,
-    options: { consistency },
-  } = splitOptions(words, ['consistency'])
+    options: { consistency, overwrite = 'false' },
+  } = splitOptions(words, action === 'put' ? ['consistency', 'overwrite'] : ['consistency'])
+  if (overwrite !== 'true' && overwrite !== 'false')
+    throw new UsageError('bad-request', 'overwrite must be true or false.')
   if (consistencyOf(consistency) === undefined) throw new UsageError('bad-request', `${BAD_CONSISTENCY}.`)
   const [first, second = ''] = rest
   const isFew = rest.length <= 2
 
   if (action === 'get' && first !== undefined && isFew) return get(first, second, consistency)
   if (action === 'put' && first !== undefined && isFew)
-    return put(first, second === '' ? basename(first) : second, consistency)
+    return put(first, second === '' ? basename(first) : second, { consistency, overwrite: overwrite === 'true' })
   if (action === 'delete' && first !== undefined && rest.length === 1) return remove(first, consistency)
   if (action === 'authority' && rest.length === 0) return authority
   if (action === 'problems' && rest.length === 0) return problems
@@ -76,14 +78,19 @@ function search(words: readonly string[]): Work {
   const query = new URLSearchParams(given)
   return async (client) => {
     const found = await client.json<SearchResult>(`/api/search?${query}`)
-    const { hits, unanswered, isWhole } = found
+    const { hits, isWhole } = found
     const lines = hits.flatMap(({ node, path, sizeBytes, snippet, problem }) => [
       `${node}/${path}  (${sizeInWords(sizeBytes)})`,
       `    ${snippet}${problem === undefined ? '' : ` [${problem}]`}`,
     ])
     if (hits.length === 0) lines.push('nothing was found')
-    if (!isWhole) lines.push(`(results may be incomplete or out of date; unavailable: ${unanswered.join(', ')})`)
-    return { outcome: hits.length > 0 ? 'yes' : 'no', text: lines.map(printable).join('\n'), document: { ...found } }
+    if (!isWhole) lines.push(`(${whyIncomplete(found)})`)
+    const withoutHits = isWhole ? 'no' : 'unknown'
+    return {
+      outcome: hits.length > 0 ? 'yes' : withoutHits,
+      text: lines.map(printable).join('\n'),
+      document: { ...found },
+    }
   }
 }
 
@@ -91,6 +98,14 @@ interface SearchResult {
   readonly hits: readonly ShownHit[]
   readonly unanswered: readonly string[]
   readonly isWhole: boolean
+  readonly hasUnsearchedText?: boolean
+}
+
+function whyIncomplete({ unanswered, hasUnsearchedText = false }: SearchResult): string {
+  const reasons = ['results may be incomplete or out of date']
+  if (unanswered.length > 0) reasons.push(`unavailable: ${unanswered.join(', ')}`)
+  if (hasUnsearchedText) reasons.push('some files are only partly searchable, and the command problems lists them')
+  return reasons.join('; ')
 }
 
 /** Converts NODE/PATH, as printed by `search`, to a resource id. */
@@ -113,27 +128,20 @@ function get(fileName: string, localPath: string, consistency?: string): Work {
     throw new UsageError('file-exists', `${target} already exists. Choose another output file.`)
   }
   return async (client) => {
-    const { isUnconfirmed } = await download(client, id, target, consistency)
+    await download(client, id, target, consistency)
     // Print nothing else if the content went to standard output.
-    return {
-      outcome: 'yes',
-      text: target === '-' ? '' : target,
-      ...(isUnconfirmed && {
-        warning: 'Most replicas of this file are down, so it may have been replaced or deleted.',
-      }),
-      document: { id, file: target, ...(isUnconfirmed && { isUnconfirmed }) },
-    }
+    return { outcome: 'yes', text: target === '-' ? '' : target, document: { id, file: target } }
   }
 }
 
-function put(localPath: string, path: string, consistency?: string): Work {
+function put(localPath: string, path: string, options: UploadOptions): Work {
   const problem = pathProblem(path)
   if (problem !== undefined) throw new UsageError('bad-path', `${path}: ${problem}.`)
   if (statSync(localPath, { throwIfNoEntry: false })?.isFile() !== true) {
     throw new UsageError('no-file', `${localPath}: there is no such file.`)
   }
   return async (client) => {
-    const file: ShownFile = await upload(client, localPath, path, consistency)
+    const file: ShownFile = await upload(client, localPath, path, options)
     return {
       outcome: 'yes',
       text: printable(`${file.node}/${file.path}`),

@@ -14,7 +14,7 @@ export async function namesAt(fetchFrom: Fetch, url: string): Promise<ReadonlyMa
 }
 
 async function nodesAt(fetchFrom: Fetch, url: string): Promise<readonly ListedNode[]> {
-  // Workers have only the first route, and older releases only the second.
+  // Workers have only the first route, and gateways only the second.
   for (const path of ['/api/replication/nodes', '/api/nodes']) {
     const reply = await ask(fetchFrom, url, path)
     if (reply?.status === 200) return reply.body as readonly ListedNode[]

@@ -9,6 +9,8 @@ import { fetchUntil } from '../../cluster/deadline.ts'
 const CONNECT_MS = 2_000
 /** If all nodes are slow, the wait doubles until it exceeds this. */
 const MAX_CONNECT_MS = 30_000
+/** The server errors after which a write has certainly had no effect. */
+const NO_EFFECT: ReadonlySet<number> = new Set([503, 507])
 
 interface RequestOptions extends RequestInit {
   /** True for a request that changes no file or account although it is not a GET, such as the start of an upload. */
@@ -22,7 +24,7 @@ export class NodeClient {
   readonly deadline: AbortSignal | undefined
   /** Set once a write has succeeded or has an unknown outcome. */
   mayHaveWritten = false
-  /** The URL that the node from `find` has in its cluster. Nodes before 0.7 do not give it. */
+  /** The URL that the node from `find` has in its cluster. */
   nodeUrl: string | undefined
   private readonly urls: readonly string[]
   private readonly fetch: Fetch
@@ -56,8 +58,7 @@ export class NodeClient {
       this.mayHaveWritten ||= isWrite
       throw new NotDone(`${url} did not answer (${reasonOf(error)})`, isWrite ? 'unknown' : 'failed')
     }
-    // A node that misses its quorum may already have stored some copies.
-    const mayHaveEffect = isWrite && (response.ok || response.status >= 500)
+    const mayHaveEffect = isWrite && (response.ok || (response.status >= 500 && !NO_EFFECT.has(response.status)))
     this.mayHaveWritten ||= mayHaveEffect
     if (response.ok) return response
     // Wait out a rate limit, except for logins, where it is reported.
@@ -66,8 +67,8 @@ export class NodeClient {
       return this.response(path, options)
     }
     const { error = `status ${response.status}` } = (await response.json().catch(() => ({}))) as { error?: string }
-    if (mayHaveEffect) throw new NotDone(error, 'unknown')
-    throw new NotDone(error, response.status === 404 ? 'no' : 'failed')
+    if (mayHaveEffect) throw new NotDone(error, 'unknown', response.status)
+    throw new NotDone(error, response.status === 404 ? 'no' : 'failed', response.status)
   }
 
   /** `PETREL_TOKEN` takes precedence over the cluster key. */
@@ -104,10 +105,13 @@ export class NodeClient {
 /** A request failed, has an unknown outcome, or got a negative answer. */
 export class NotDone extends Error {
   readonly outcome: 'no' | 'failed' | 'unknown'
+  /** The HTTP status, if a node has answered. */
+  readonly status: number | undefined
 
-  constructor(reason: string, outcome: NotDone['outcome'] = 'failed') {
+  constructor(reason: string, outcome: NotDone['outcome'] = 'failed', status?: number) {
     super(reason)
     this.outcome = outcome
+    this.status = status
   }
 }
 

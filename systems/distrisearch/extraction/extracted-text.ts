@@ -15,7 +15,7 @@ export const PROBLEMS = {
   truncated: 'Only the beginning of the file is searchable (at most 4 MiB of text).',
   encoding: 'The text encoding is unclear, so some characters may be wrong. Save the file as UTF-8.',
   attachments: 'Some attachments of the email are not fully searchable.',
-  binary: 'The file is binary and contains no text that can be extracted.',
+  binary: 'The file is binary and contains no text that can be extracted. If it is text in UTF-16, save it as UTF-8.',
   archive: 'The file is an archive. The files in it are not searched.',
   'legacy-office':
     'Legacy Office formats (DOC, XLS, PPT, MSG) are not supported. Save the file as DOCX, XLSX, PPTX or EML.',

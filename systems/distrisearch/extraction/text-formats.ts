@@ -2,6 +2,7 @@
 import type { ExtractedText } from './extracted-text.ts'
 import { startsLikeJson } from './formats/json-start.ts'
 import { plainText } from './formats/plain-text.ts'
+import { decodeDocument } from '../../../sim/encoding/text.ts'
 
 type TextFormat = 'plain' | 'html' | 'markdown' | 'json' | 'notebook' | 'xml' | 'calendar'
 
@@ -23,11 +24,7 @@ function types(list: string, format: TextFormat): readonly (readonly [string, Te
 }
 
 export function textFormatOf(type: string, head: Buffer): TextFormat {
-  // Without its byte-order mark and zero bytes, UTF-16 begins like the other encodings.
-  const start = head
-    .toString('latin1', 0, START_BYTES)
-    .replaceAll('\0', '')
-    .replace(/^(?:\xef\xbb\xbf|\xff\xfe|\xfe\xff)?\s*/, '')
+  const start = decodeDocument(head.subarray(0, START_BYTES)).trimStart()
   const byType = BY_TYPE.get(type)
   if (byType !== undefined) return byType
   if (/^BEGIN:V(?:CALENDAR|CARD|EVENT|TODO|JOURNAL)\s/i.test(start)) return 'calendar'

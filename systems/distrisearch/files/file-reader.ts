@@ -1,9 +1,9 @@
 import type { FileName, FileVersion } from '../../../nodes/distrisearch/files/version.ts'
-import type { FileAnswer } from '../../../nodes/distrisearch/messages/requests.ts'
+import type { Consistency, FileAnswer } from '../../../nodes/distrisearch/messages/requests.ts'
 import type { ByteRange } from './byte-range.ts'
 import type { Desk } from './desk.ts'
 import { insist, patience } from './patience.ts'
-import { findFile, type ReadLevel } from './lookup.ts'
+import { findFile } from './lookup.ts'
 
 const TIMEOUT_MS = 10_000
 /** Limits the retries for a file that keeps being replaced during the lookup. */
@@ -13,8 +13,6 @@ const MAX_ATTEMPTS = 5
 export interface OpenFile {
   readonly file: FileVersion
   readonly bytes: AsyncIterable<Uint8Array>
-  /** True if the version is that of a live copy whose other replicas are down, and so may have been replaced. */
-  readonly isUnconfirmed: boolean
 }
 
 /** Selects the byte range to read, or null for none. */
@@ -29,17 +27,16 @@ export async function openFile(
   desk: Desk,
   name: FileName,
   choose: RangeSelector,
-  level?: ReadLevel,
+  level?: Consistency,
 ): Promise<OpenFile | FileAnswer> {
   for (let tries = 1; ; tries++) {
-    const answer = await findFile(desk, name, tries > 1 && level === 'eventual' ? 'available' : level)
+    const answer = await findFile(desk, name, tries > 1 && level === 'eventual' ? 'quorum' : level)
     const { file } = answer
     if (file === undefined) return answer
     const range = choose(file)
-    const isUnconfirmed = answer.isWhole === false
-    if (range === null || range.last < range.first) return { file, bytes: nothing(), isUnconfirmed }
+    if (range === null || range.last < range.first) return { file, bytes: nothing() }
     const first = await fetchChunk(desk, file, chunkIndexOf(file, range.first))
-    if (first.bytes !== undefined) return { file, bytes: bytesIn(desk, file, range, first), isUnconfirmed }
+    if (first.bytes !== undefined) return { file, bytes: bytesIn(desk, file, range, first) }
     if (first.status !== 404 || tries === MAX_ATTEMPTS) return { ...first, status: 503 }
   }
 }

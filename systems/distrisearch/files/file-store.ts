@@ -2,6 +2,7 @@ import { createHash, randomUUID } from 'node:crypto'
 import { constants } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
 import { posix } from 'node:path'
+import { nextRevision } from '../../../nodes/distrisearch/files/claim.ts'
 import { MOST_PIECES } from '../../../nodes/distrisearch/files/version-schema.ts'
 import {
   type FileContent,
@@ -13,7 +14,9 @@ import type { Consistency } from '../../../nodes/distrisearch/messages/requests.
 import type { TextExtractor } from '../extraction/text-extractor.ts'
 import type { Desk } from './desk.ts'
 import { Lane } from './lane.ts'
-import { Queue } from '../../cluster/queue.ts'
+import { KeyedQueue } from './keyed-queue.ts'
+import { type NewVersion, writeClaimed } from './claimed-write.ts'
+import { NotStored, unknownOutcome, versionNotStored } from './not-stored.ts'
 import { insist, type Patience } from './patience.ts'
 import { findFile, spellingsOf } from './lookup.ts'
 import { newUploadId, yieldingUploadId, extractionOf } from './upload-id.ts'
@@ -26,22 +29,8 @@ export const MOST_FILE_BYTES = MOST_PIECES * PIECE_BYTES
 const CONCURRENT_CHUNKS = 4
 /** The longest extension that is stored as a file's type. */
 const MAX_TYPE_LENGTH = 64
-
-/** A file could not be stored. Carries an HTTP status. */
-export class NotStored extends Error {
-  readonly status: number
-
-  constructor({
-    status,
-    message = 'the request was rejected',
-  }: {
-    readonly status: number
-    readonly message?: string
-  }) {
-    super(message)
-    this.status = status
-  }
-}
+/** How often a write starts again because a concurrent one has replaced it. */
+const MAX_ATTEMPTS = 5
 
 export interface Source {
   /** The local file to read. */
@@ -49,15 +38,25 @@ export interface Source {
   readonly modifiedMs: number
   /** The latest revision that the writer knows. Only a hint: the write always follows the latest stored revision. */
   readonly lastRevision?: number
+  /** The SHA-256 that the file must have, in hex. */
+  readonly sha256?: string | undefined
 }
+
+/** Returns why a write must not replace the current content. Each hash is undefined if there is no such content. */
+export type Precondition = (currentHash: string | undefined, newHash: string | undefined) => string | undefined
 
 export interface WriteOptions {
   readonly consistency?: Consistency | undefined
-  /** Given the hash of the current content, if there is any, decides whether the write may proceed. */
-  readonly precondition?: ((hash: string | undefined) => boolean) | undefined
+  /** Absent only for the node that watches a file. It needs no claims, because its folder decides. */
+  readonly precondition?: Precondition | undefined
 }
 
-type NewVersion = Omit<FileVersion, 'revision'>
+/** The bytes of an upload are not those that its client declared. */
+export class WrongContent extends NotStored {
+  constructor() {
+    super({ status: 400, message: 'the bytes received do not have the declared SHA-256; upload the file again' })
+  }
+}
 
 export interface Stored {
   readonly file: FileVersion
@@ -76,7 +75,7 @@ export class FileStore {
 
   private readonly log: Log
   /** The pending writes of each file. */
-  private readonly writes = new Map<string, Queue>()
+  private readonly writes = new KeyedQueue()
 
   constructor(desk: Pick<Desk, 'ask'>, extractor: TextExtractor, log: Log) {
     this.log = log
@@ -88,23 +87,24 @@ export class FileStore {
    * Resolves once a quorum has the file (with eventual consistency, its chunks). Throws {@link NotStored} on failure.
    */
   async store(name: FileName, source: Source, deadline: Patience, options: WriteOptions = {}): Promise<Stored> {
-    await this.check(name, deadline, options)
+    const { sha256, modifiedMs, lastRevision = 0 } = source
+    if (sha256 !== undefined) await this.check(name, sha256, deadline, options)
     const { text, ...extraction } = await this.extractor.extract(source.absolutePath, deadline.signal)
     deadline.onProgress?.()
-    const upload = newUploadId(extraction.problem)
-    const pieces = await this.storeChunks(upload, source, deadline)
-    const content: FileContent = { ...pieces, type: typeOf(name.path), modifiedMs: source.modifiedMs, text }
-    const file = await this.commit({ ...name, upload, content }, source.lastRevision ?? 0, deadline, options)
+    const file = await untilKept(async () => {
+      const upload = newUploadId(extraction.problem)
+      const pieces = await this.storeChunks(upload, source, deadline)
+      if (sha256 !== undefined && pieces.hash !== sha256) throw new WrongContent()
+      const content: FileContent = { ...pieces, type: typeOf(name.path), modifiedMs, text }
+      return this.commit({ ...name, upload, content }, lastRevision, deadline, options)
+    })
     return { file, problem: problemMessage(extraction) }
   }
 
-  async remove(
-    name: FileName,
-    lastRevision: number,
-    deadline: Patience,
-    options: WriteOptions = {},
-  ): Promise<FileVersion> {
-    return this.commit({ ...name, upload: randomUUID(), content: null }, lastRevision, deadline, options)
+  remove(name: FileName, lastRevision: number, deadline: Patience, options: WriteOptions = {}): Promise<FileVersion> {
+    return untilKept(() =>
+      this.commit({ ...name, upload: randomUUID(), content: null }, lastRevision, deadline, options),
+    )
   }
 
   /** Where an upload goes: over the file that has this name in any spelling, or else under the name in NFC. */
@@ -123,14 +123,10 @@ export class FileStore {
     const pieces = await this.storeChunks(upload, { absolutePath, modifiedMs: content.modifiedMs }, deadline)
     if (pieces.hash !== content.hash) throw new Error('the downloaded copy does not match its checksum')
     // A failed attempt must not take away text that was searchable.
-    const version = {
-      ...file,
-      upload,
-      revision: file.revision + 1,
-      content: { ...content, ...pieces, text: text || content.text },
-    }
-    const answer = await insist(this.inLane(deadline), { type: 'STORE FILE', file: version }, deadline)
-    if (answer.status !== 200 && answer.status !== 409) throw new NotStored(answer)
+    const version: NewVersion = { ...file, upload, content: { ...content, ...pieces, text: text || content.text } }
+    const next = (latest: FileVersion | undefined): NewVersion | undefined =>
+      latest?.upload === file.upload ? version : undefined
+    await writeClaimed(this.inLane(deadline), file, next, deadline)
   }
 
   private inLane({ signal }: Pick<Patience, 'signal'> = {}): Pick<Desk, 'ask'> {
@@ -143,9 +139,11 @@ export class FileStore {
     return answer.file
   }
 
-  private async check(name: FileName, deadline: Patience, { precondition }: WriteOptions): Promise<void> {
-    if (precondition === undefined || precondition((await this.current(name, deadline))?.content?.hash)) return
-    throw new NotStored({ status: 412, message: 'the file does not meet the If-Match or If-None-Match condition' })
+  /** Refuses a write early, before work is spent on it. Only `publish` decides reliably. */
+  private async check(name: FileName, newHash: string, deadline: Patience, options: WriteOptions): Promise<void> {
+    if (options.precondition === undefined) return
+    const current = await this.current(name, deadline)
+    demand(options.precondition, current, newHash)
   }
 
   /** Writes of one file through this node take effect in order, including those that finish in the background. */
@@ -154,18 +152,11 @@ export class FileStore {
     lastRevision: number,
     deadline: Patience,
     options: WriteOptions,
-  ): Promise<FileVersion> {
-    const key = fileKey(file)
+  ): Promise<FileVersion | 'overtaken'> {
     const isEventual = options.consistency === 'eventual'
     // An eventual write is accepted now, so it goes on after its client has left.
     const own: Patience = isEventual ? { untilMs: deadline.untilMs } : deadline
-    const queue = this.writes.get(key) ?? new Queue()
-    this.writes.set(key, queue)
-    const written = queue
-      .run(() => this.publish(file, lastRevision, own, options), own.signal)
-      .finally(() => {
-        if (queue.isIdle && this.writes.get(key) === queue) this.writes.delete(key)
-      })
+    const written = this.writes.run(fileKey(file), () => this.publish(file, lastRevision, own, options), own.signal)
     if (isEventual) {
       written.catch((error: Error) =>
         this.log.warn({ warning: 'write' }, `An eventual write of ${file.node}/${file.path} failed: ${error.message}`),
@@ -173,28 +164,42 @@ export class FileStore {
       return { ...file, revision: lastRevision + 1 }
     }
     const version = await written
-    const confirmed = options.consistency === 'strong' ? await findFile(this.inLane(), file, 'strong') : undefined
-    if (confirmed?.status === 503)
-      throw new NotStored({ status: 503, message: `written to a quorum, but ${confirmed.message}` })
+    if (options.consistency === 'strong' && version !== 'overtaken') {
+      const confirmed = await findFile(this.inLane(), file, 'strong')
+      if (confirmed.status === 503) throw unknownOutcome(`written to a quorum, but ${confirmed.message}`)
+    }
     return version
   }
 
-  /**
-   * Stores the version under an explicit revision, which makes retries safe. On a conflict, tries a higher revision.
-   */
   private async publish(
     file: NewVersion,
     lastRevision: number,
     deadline: Patience,
-    options: WriteOptions,
-  ): Promise<FileVersion> {
+    { precondition }: WriteOptions,
+  ): Promise<FileVersion | 'overtaken'> {
+    if (precondition === undefined) return this.overwrite(file, lastRevision, deadline)
+    const next = (latest: FileVersion | undefined): NewVersion => {
+      demand(precondition, latest, file.content?.hash)
+      return file
+    }
+    // `next` throws instead of declining.
+    return (await writeClaimed(this.inLane(deadline), file, next, deadline)) as FileVersion | 'overtaken'
+  }
+
+  /** Stores the version under an explicit revision, which makes retries safe. On a conflict, tries a higher revision. */
+  private async overwrite(
+    file: NewVersion,
+    lastRevision: number,
+    deadline: Patience,
+  ): Promise<FileVersion | 'overtaken'> {
     for (let revision = lastRevision + 1; ;) {
-      await this.check(file, deadline, options)
       const version: FileVersion = { ...file, revision }
       const answer = await insist(this.inLane(deadline), { type: 'STORE FILE', file: version }, deadline)
       if (answer.status === 200) return version
-      if (answer.status !== 409 || answer.file === undefined) throw new NotStored(answer)
-      revision = answer.file.revision + 1
+      if (answer.claims === undefined) throw versionNotStored(answer)
+      // An earlier attempt may have been stored and replaced, which deletes its chunks.
+      if (answer.mayTakeEffect === true) return 'overtaken'
+      revision = nextRevision(answer.file, answer.claims)
     }
   }
 
@@ -239,9 +244,25 @@ export class FileStore {
 
   private async storeChunk(upload: string, hash: string, bytes: Uint8Array, deadline: Patience): Promise<void> {
     const answer = await insist(this.inLane(deadline), { type: 'STORE PIECE', upload, hash, bytes }, deadline)
+    // A chunk without its file changes nothing that a client can see, whatever the storage warns of.
+    if (answer.status === 503) throw new NotStored({ status: 503, message: 'too few replicas of a chunk answer' })
     if (answer.status !== 200) throw new NotStored(answer)
     deadline.onProgress?.()
   }
+}
+
+/** Repeats a write, with a new upload id each time, until no concurrent write has replaced it. */
+async function untilKept(write: () => Promise<FileVersion | 'overtaken'>): Promise<FileVersion> {
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+    const result = await write()
+    if (result !== 'overtaken') return result
+  }
+  throw new NotStored({ status: 409, message: 'other writes of the same file keep replacing this one' })
+}
+
+function demand(precondition: Precondition, current: FileVersion | undefined, newHash: string | undefined): void {
+  const message = precondition(current?.content?.hash, newHash)
+  if (message !== undefined) throw new NotStored({ status: 412, message })
 }
 
 /** Reads a full chunk, or the rest of the file. */

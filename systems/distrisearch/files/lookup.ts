@@ -1,4 +1,4 @@
-import { type FileName, fileKey } from '../../../nodes/distrisearch/files/version.ts'
+import { FILE_KEY_PREFIX, type FileName, fileKey } from '../../../nodes/distrisearch/files/version.ts'
 import type { Consistency, FileAnswer, FoundFile } from '../../../nodes/distrisearch/messages/requests.ts'
 import { MOST_HITS } from '../../../nodes/distrisearch/messages/schemas.ts'
 import type { Desk } from './desk.ts'
@@ -14,14 +14,11 @@ export function spellingsOf(path: string): readonly string[] {
   return [...new Set([path, path.normalize('NFC'), path.normalize('NFD')])]
 }
 
-/** `available` reads with a quorum, or from a live copy if there is none. The answer then has `isWhole: false`. */
-export type ReadLevel = Consistency | 'available'
-
 /** Finds a file under any spelling of its path. */
 export async function findFile(
   desk: Pick<Desk, 'ask'>,
   { node, path }: FileName,
-  level: ReadLevel = 'quorum',
+  level: Consistency = 'quorum',
 ): Promise<FileAnswer> {
   let answer: FileAnswer = { status: 404 }
   for (const spelling of spellingsOf(path)) {
@@ -31,20 +28,13 @@ export async function findFile(
   return answer
 }
 
-async function findSpelling(desk: Pick<Desk, 'ask'>, name: FileName, level: ReadLevel): Promise<FileAnswer> {
-  const request = { type: 'FIND FILE', ...name } as const
-  const ask = (more: { consistency?: Consistency; acceptsLiveCopy?: true } = {}): Promise<FileAnswer> =>
-    insist(desk, { ...request, ...more }, patience(TIMEOUT_MS))
-  if (level === 'quorum') return ask()
-  if (level === 'strong') {
-    // The quorum read repairs replicas that are behind.
-    const answer = await ask()
-    return answer.status === 503 ? answer : ask({ consistency: level })
-  }
-  // Older releases do not know `acceptsLiveCopy`, so it is sent only when the plain request has failed.
-  const consistency = level === 'eventual' ? { consistency: level } : {}
-  const answer = await desk.ask({ ...request, ...consistency })
-  return answer.status === 503 ? ask({ ...consistency, acceptsLiveCopy: true }) : answer
+async function findSpelling(desk: Pick<Desk, 'ask'>, name: FileName, level: Consistency): Promise<FileAnswer> {
+  const ask = (consistency: Consistency): Promise<FileAnswer> =>
+    insist(desk, { type: 'FIND FILE', ...name, consistency }, patience(TIMEOUT_MS))
+  if (level !== 'strong') return ask(level)
+  // The quorum read repairs replicas that are behind.
+  const answer = await ask('quorum')
+  return answer.status === 503 ? answer : ask('strong')
 }
 
 /** Returns the name of the file whose current version has this id. Throws if too few nodes can say that there is none. */
@@ -61,7 +51,7 @@ export async function findByFileId(desk: Pick<Desk, 'ask'>, fileId: string): Pro
 
 /** Every file or system record whose name starts with the prefix, as a quorum has them. Records need a prefix. */
 export async function* listFiles(desk: Pick<Desk, 'ask'>, prefix?: FileName): AsyncIterable<FoundFile> {
-  const keyPrefix = prefix === undefined ? 'file/' : fileKey(prefix)
+  const keyPrefix = prefix === undefined ? FILE_KEY_PREFIX : fileKey(prefix)
   for (let afterKey = ''; ;) {
     const request = {
       type: 'SEARCH',

@@ -1,6 +1,7 @@
 import { setTimeout } from 'node:timers/promises'
 import type { FileAnswer, FileRequest } from '../../../nodes/distrisearch/messages/requests.ts'
 import type { Millis } from '../../../sim/machine/machine.ts'
+import { Dropped } from '../../cluster/queue.ts'
 import { type Desk, ENDING } from './desk.ts'
 
 const FIRST_WAIT_MS: Millis = 50
@@ -42,17 +43,34 @@ export async function whileClientWaits<Result>(
   }
 }
 
-/** Retries a request with exponential backoff while it fails with 503. The request must be idempotent. */
+/**
+ * Retries a request with exponential backoff while it fails with 503. The request must be idempotent. A failure has
+ * `mayTakeEffect` if any of the attempts may.
+ */
 export async function insist(
   desk: Pick<Desk, 'ask'>,
   request: FileRequest,
   { untilMs, signal }: Patience,
 ): Promise<FileAnswer> {
+  let answer = await desk.ask(request)
+  let mayTakeEffect = false
   for (let waitMs = FIRST_WAIT_MS; ; waitMs = Math.min(2 * waitMs, LONGEST_WAIT_MS)) {
-    const answer = await desk.ask(request)
-    if (answer.status !== 503 || answer === ENDING || signal?.aborted === true || performance.now() + waitMs > untilMs)
-      return answer
+    mayTakeEffect ||= answer.mayTakeEffect === true
+    const isOver = answer === ENDING || signal?.aborted === true || performance.now() + waitMs > untilMs
+    if (answer.status !== 503 || isOver) break
     // Add jitter, so that waiting requests do not all retry at once.
-    await setTimeout(waitMs * (0.5 + Math.random() / 2), undefined, { signal }).catch(() => undefined)
+    await pause(waitMs * (0.5 + Math.random() / 2), signal)
+    answer = await desk.ask(request).catch(answerDropped)
   }
+  return answer.status !== 200 && mayTakeEffect ? { ...answer, mayTakeEffect } : answer
+}
+
+function answerDropped(error: unknown): FileAnswer {
+  if (error instanceof Dropped) return { status: 503, message: error.message }
+  throw error
+}
+
+/** Waits for this time, or until the signal aborts. Returns whether the whole time has passed. */
+export function pause(forMs: Millis, signal?: AbortSignal): Promise<boolean> {
+  return setTimeout(forMs, true, { signal }).catch(() => false)
 }

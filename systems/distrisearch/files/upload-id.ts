@@ -1,10 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { EXTRACTOR_VERSION, PROBLEMS, type Problem } from '../extraction/extracted-text.ts'
 
-/**
- * An upload id is `UUID.xVERSION[.PROBLEM]`: it also records how the text was extracted. A new field in the file's record
- * would make nodes of earlier releases ignore the file during a rolling upgrade, whereas an id is opaque to them.
- */
+/** An upload id is `UUID.xVERSION[.PROBLEM]`: it also records how the text was extracted. */
 const EXTRACTION = /\.x(\d+)(?:\.([a-z-]+))?$/
 
 export function newUploadId(problem: Problem | undefined): string {
@@ -17,6 +14,10 @@ export function newUploadId(problem: Problem | undefined): string {
  */
 export function yieldingUploadId(original: string): string {
   return `-${randomUUID()}${EXTRACTION.exec(original)?.[0] ?? ''}`
+}
+
+export function isCopyId(upload: string): boolean {
+  return upload.startsWith('-')
 }
 
 export function extractionOf(upload: string): { readonly version: number; readonly problem?: Problem } {

@@ -10,8 +10,7 @@ import type { PublicFolders } from '../access/public-folders.ts'
 
 import { type Sessions, SESSION_SECONDS } from '../access/sessions.ts'
 import { pathProblem } from '../files/resource-id.ts'
-import { found, refused } from './answers.ts'
-import { Unavailable } from '../files/lookup.ts'
+import { found, refused, shownFailure } from './answers.ts'
 import { type Login, loginBody } from './login-body.ts'
 
 const account = z.strictObject({ password: z.string(), role: z.enum(ACCOUNT_ROLES).optional() })
@@ -84,12 +83,7 @@ export function accountRoutes({ sessions, accounts, folders, audit }: AccountSer
       serve: (exchange) => markFolder(folders, exchange),
     },
   ]
-  return routes.map((route) => ({ ...route, serve: (exchange) => route.serve(exchange).catch(shownUnavailable) }))
-}
-
-export function shownUnavailable(error: unknown): HttpAnswer {
-  if (error instanceof Unavailable) return refused(503, error.message)
-  throw error
+  return routes.map((route) => ({ ...route, serve: (exchange) => route.serve(exchange).catch(shownFailure) }))
 }
 
 const LOGGED_OUT: HttpAnswer = { status: 200, body: {}, headers: { 'set-cookie': NO_SESSION_COOKIE } }

@@ -1,13 +1,13 @@
 import { hashSchema, uploadSchema, versionSchema } from '../../../nodes/distrisearch/files/version-schema.ts'
 import type { FileVersion } from '../../../nodes/distrisearch/files/version.ts'
 import type { HttpAnswer, HttpExchange, ServedRoute } from '../../../runtime/http/routes.ts'
+import { writeClaimed } from '../files/claimed-write.ts'
 import type { Desk } from '../files/desk.ts'
 import { insist, patience } from '../files/patience.ts'
-import { found, refusal, refused } from './answers.ts'
+import { found, refusal, refused, shownFailure } from './answers.ts'
 import type { Records } from '../access/records.ts'
 import { isRestorable } from '../access/records.ts'
 import type { Reindexer } from '../agent/reindexer.ts'
-import { shownUnavailable } from './account-routes.ts'
 import { auditAs } from '../access/audit.ts'
 import { extractionOf } from '../files/upload-id.ts'
 import { EXTRACTOR_VERSION } from '../extraction/extracted-text.ts'
@@ -25,7 +25,7 @@ export function checkpointRoutes(desk: Desk, records: Records, reindexer: Reinde
   const right = CHECKPOINT_RIGHT
   const piece = ':upload/:hash'
   return [
-    { method: 'POST', path: '/api/checkpoints', right, serve: () => take(desk, records).catch(shownUnavailable) },
+    { method: 'POST', path: '/api/checkpoints', right, serve: () => take(desk, records).catch(shownFailure) },
     { method: 'GET', path: '/api/checkpoints/:checkpoint/files', right, serve: (exchange) => list(desk, exchange) },
     {
       method: 'GET',
@@ -47,7 +47,7 @@ export function checkpointRoutes(desk: Desk, records: Records, reindexer: Reinde
       right,
       body: versionSchema,
       mostBodyBytes: MAX_VERSION_BYTES,
-      serve: (exchange) => restoreFile(desk, reindexer, exchange),
+      serve: (exchange) => restoreFile(desk, reindexer, exchange).catch(shownFailure),
     },
   ]
 }
@@ -107,19 +107,18 @@ async function restoreFile(
   const saved = body as FileVersion
   auditAs(response, `${saved.node}/${saved.path}`)
   if (!isRestorable(saved)) return found({ isRestored: false })
-  const store = (revision: number) =>
-    insist(desk, { type: 'STORE FILE', file: { ...saved, revision } }, patience(TIMEOUT_MS))
-  const present = await insist(desk, { type: 'FIND FILE', node: saved.node, path: saved.path }, patience(TIMEOUT_MS))
-  // Revision 1 is rejected if the file ever existed, and the answer then contains its tombstone.
-  let answer = present.status === 404 ? await store(1) : present
-  const current = answer.file
-  if (current !== undefined) {
-    if (current.content?.hash === saved.content?.hash) return found({ isRestored: true })
-    const isDeleted = current.content === null
-    if (query[isDeleted ? 'undelete' : 'overwrite'] !== 'true') return found({ isRestored: false, isDeleted })
-    answer = await store(current.revision + 1)
+  let isRestored = false
+  let isDeleted = false
+  const next = (latest: FileVersion | undefined): FileVersion | undefined => {
+    if (latest === undefined) return saved
+    isRestored = latest.content?.hash === saved.content?.hash
+    isDeleted = latest.content === null
+    const mayReplace = query[isDeleted ? 'undelete' : 'overwrite'] === 'true'
+    return mayReplace && !isRestored ? saved : undefined
   }
+  const result = await writeClaimed(desk, saved, next, patience(TIMEOUT_MS))
+  if (result === 'declined') return found(isRestored ? { isRestored } : { isRestored, isDeleted })
+  if (result === 'overtaken') return found({ isRestored: false, isDeleted: false })
   if (extractionOf(saved.upload).version < EXTRACTOR_VERSION) reindexer.request()
-  if (answer.file !== undefined) return found({ isRestored: false, isDeleted: answer.file.content === null })
-  return answer.status === 200 ? found({ isRestored: true }) : refusal(answer)
+  return found({ isRestored: true })
 }

@@ -7,7 +7,7 @@ import { openFile } from '../files/file-reader.ts'
 import { refusal, refused } from './answers.ts'
 import { attachment } from './disposition.ts'
 import { LAST_TIME_MS } from './shown.ts'
-import { CONSISTENCY_HEADER, readLevelOf } from './request-options.ts'
+import { consistencyOf } from './request-options.ts'
 import type { WantedFile } from './wanted-file.ts'
 
 /** Streams a file, or a range of it, from its replicas. */
@@ -25,12 +25,11 @@ export async function download(
       plan = planFor(file, exchange)
       return request.method === 'HEAD' || !accepts(file) ? null : plan.range
     },
-    readLevelOf(exchange.query['consistency']),
+    consistencyOf(exchange.query['consistency']),
   )
   if ('status' in opened) return refusal(opened)
-  const { file, bytes, isUnconfirmed } = opened
+  const { file, bytes } = opened
   if (!accepts(file)) return refused(404, 'there is no such file')
-  if (isUnconfirmed) response.setHeader(CONSISTENCY_HEADER, 'eventual')
   response.writeHead(plan.status, headersFor(file, plan))
   await pipeline(bytes, response)
   return undefined

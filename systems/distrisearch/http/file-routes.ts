@@ -3,16 +3,15 @@ import type { Right } from '../../../runtime/http/policy.ts'
 import type { PublicFolders } from '../access/public-folders.ts'
 import type { Records } from '../access/records.ts'
 import { listProblems } from '../agent/problems.ts'
+import type { StoredSecrets } from '../agent/stored-secrets.ts'
 import type { Desk } from '../files/desk.ts'
-import { type FileStore, NotStored } from '../files/file-store.ts'
+import type { FileStore } from '../files/file-store.ts'
 import { insist, patience, whileClientWaits } from '../files/patience.ts'
-import { Dropped } from '../../cluster/queue.ts'
 import { hangUpSignal } from '../../../runtime/http/hang-up.ts'
 import { resourceOf } from '../files/resource-id.ts'
 import type { SearchMetrics } from '../metrics.ts'
 import type { SearchTracing } from '../tracing.ts'
-import { shownUnavailable } from './account-routes.ts'
-import { found, refusal, refused } from './answers.ts'
+import { found, refusal, refused, shownFailure } from './answers.ts'
 import { download } from './download.ts'
 import { streamEvents } from './event-stream.ts'
 import { searchOf } from './search-query.ts'
@@ -20,7 +19,7 @@ import { shownFile, shownHit, shownNode } from './shown.ts'
 import type { Sessions } from '../access/sessions.ts'
 import { auditAs } from '../access/audit.ts'
 import { findFile } from '../files/lookup.ts'
-import { BAD_CONSISTENCY, CONSISTENCY_HEADER, readLevelOf, writeOptionsOf } from './request-options.ts'
+import { BAD_CONSISTENCY, consistencyOf, writeOptionsOf } from './request-options.ts'
 import { type WantedFile, wantedFile } from './wanted-file.ts'
 
 /** Short, because a user is waiting. */
@@ -30,6 +29,7 @@ export interface FileServices {
   readonly desk: Desk
   readonly store: FileStore
   readonly records: Records
+  readonly secrets: StoredSecrets
   readonly sessions: Sessions
   readonly folders: PublicFolders
   readonly metrics: SearchMetrics
@@ -42,7 +42,7 @@ export function fileRoutes(services: FileServices): readonly ServedRoute[] {
     method: 'GET',
     path,
     right,
-    serve: (exchange) => serve(exchange).catch(shownUnavailable),
+    serve: (exchange) => serve(exchange).catch(shownFailure),
   })
   /** A file that the caller may not read gets the same 404 as a missing one. */
   const getFile = (
@@ -50,7 +50,7 @@ export function fileRoutes(services: FileServices): readonly ServedRoute[] {
     serve: (wanted: WantedFile, exchange: HttpExchange) => ReturnType<ServedRoute['serve']>,
   ) =>
     get(path, 'read:files', async (exchange) => {
-      if (readLevelOf(exchange.query['consistency']) === undefined) return refused(400, BAD_CONSISTENCY)
+      if (consistencyOf(exchange.query['consistency']) === undefined) return refused(400, BAD_CONSISTENCY)
       const wanted = await wantedFile(desk, exchange.parameters['id']!)
       const isReadable = wanted !== undefined && (await folders.isReadable(wanted.name, exchange.caller))
       return isReadable ? serve(wanted, exchange) : refused(404, 'there is no such file')
@@ -65,7 +65,9 @@ export function fileRoutes(services: FileServices): readonly ServedRoute[] {
       if (answer === undefined && exchange.request.method === 'GET') metrics.count('downloads')
       return answer
     }),
-    get('/api/problems', 'list:problems', async () => found(await listProblems(desk, services.records))),
+    get('/api/problems', 'list:problems', async () =>
+      found(await listProblems(desk, services.records, services.secrets)),
+    ),
     get('/api/nodes', 'read:nodes', () => listNodes(desk)),
     get('/api/events', 'read:events', (exchange) => streamEvents(desk, sessions, exchange)),
     {
@@ -89,34 +91,35 @@ async function search(
   const answer = await tracing.search(headers, (trace) =>
     insist(desk, { ...request, ...(trace === undefined ? {} : { trace }) }, patience(TIMEOUT_MS)),
   )
-  const { status, hits = [], unanswered = [], isWhole = false } = answer
+  const { status, hits = [], unanswered = [], isWhole: isAnsweredByAll = false, hasUnsearchedText = false } = answer
+  const isWhole = isAnsweredByAll && !hasUnsearchedText
   const durationMs = Math.round(10 * (performance.now() - startedMs)) / 10
   metrics.searched(status !== 200 ? 'failed' : isWhole ? 'whole' : 'partial', durationMs)
   if (status !== 200) return refusal(answer)
-  if (asked.needsAllReplicas === true && !isWhole)
+  if (asked.needsAllReplicas === true && !isAnsweredByAll)
     return refused(503, 'strong consistency needs every replica, and some did not respond')
-  if (readsAll) return found({ hits: hits.map(shownHit), unanswered, isWhole, durationMs })
+  const summary = { isWhole, ...(hasUnsearchedText && { hasUnsearchedText }), durationMs }
+  if (readsAll) return found({ hits: hits.map(shownHit), unanswered, ...summary })
   // Scores would reveal how many private files contain the search terms.
   const withoutScores = hits.map(shownHit).map(({ score: _score, ...hit }) => hit)
-  return found({ hits: withoutScores, unanswered: [], isWhole, durationMs })
+  return found({ hits: withoutScores, unanswered: [], ...summary })
 }
 
 async function describe(
   desk: Desk,
   { name, accepts }: WantedFile,
-  { caller, query, response }: HttpExchange,
+  { caller, query }: HttpExchange,
 ): Promise<HttpAnswer> {
-  const level = readLevelOf(query['consistency'])
+  const level = consistencyOf(query['consistency'])
   const answer = await findFile(desk, name, level)
   if (answer.file === undefined) return refusal(answer)
   if (!accepts(answer.file)) return refused(404, 'there is no such file')
-  if (answer.isWhole === false) response.setHeader(CONSISTENCY_HEADER, 'eventual')
   if (!caller.may('read:nodes') || level === 'eventual') return found(shownFile(answer.file))
   const { copies = [] } = await desk.ask({ type: 'FIND COPIES', ...name, path: answer.file.path })
   return found({ ...shownFile(answer.file), copies })
 }
 
-/** Deletes a file. A watched file is stored again if it later changes in its folder. */
+/** Deletes a file. A watched file is stored again if it changes in its folder, or its node starts again. */
 async function remove(desk: Desk, store: FileStore, exchange: HttpExchange): Promise<HttpAnswer> {
   const { parameters } = exchange
   const options = writeOptionsOf(exchange)
@@ -133,9 +136,7 @@ async function remove(desk: Desk, store: FileStore, exchange: HttpExchange): Pro
     )
     return found({ id: parameters['id'], ...name }, isEventual ? 202 : 200)
   } catch (error) {
-    if (error instanceof NotStored) return refused(error.status, error.message)
-    if (error instanceof Dropped) return refused(503, error.message)
-    throw error
+    return shownFailure(error)
   }
 }
 

@@ -8,9 +8,10 @@ import type { HttpEdgeOptions } from '../../../runtime/http/http-edge.ts'
 import type { HttpAnswer, HttpExchange, HttpRoute, ServedRoute } from '../../../runtime/http/routes.ts'
 import { httpAnswer } from '../../dht-kv/http.ts'
 import type { Desk } from '../files/desk.ts'
+import { versionNotStored } from '../files/not-stored.ts'
 import { insist, patience } from '../files/patience.ts'
 import { resourceOf } from '../files/resource-id.ts'
-import { found, refusal, refused } from './answers.ts'
+import { found, refusal, refused, shownFailure } from './answers.ts'
 import { listNodes } from './file-routes.ts'
 
 const TIMEOUT_MS = 10_000
@@ -38,7 +39,7 @@ export function nodeRoutes(desk: Desk): readonly ServedRoute[] {
 /** Stores a version with the caller's revision number. Its chunks must already be stored. */
 async function write(desk: Desk, file: FileVersion): Promise<HttpAnswer> {
   const answer = await insist(desk, { type: 'STORE FILE', file }, patience(TIMEOUT_MS))
-  return answer.status === 200 ? found({}) : refusal(answer)
+  return answer.status === 200 ? found({}) : shownFailure(versionNotStored(answer))
 }
 
 async function read(desk: Desk, { parameters }: HttpExchange): Promise<HttpAnswer> {
@@ -53,7 +54,7 @@ async function merkleRoot(desk: Desk): Promise<HttpAnswer> {
   return answer.root === undefined ? refusal(answer) : found({ root: answer.root })
 }
 
-const removal = z.looseObject({ type: z.literal('REMOVE'), nodeId: z.string() })
+const removal = z.looseObject({ type: z.literal('REMOVE'), nodeId: z.string(), force: z.boolean().optional() })
 
 /** The membership routes that `petrel client` expects of every ring. */
 export const ringRoutes: readonly HttpRoute[] = [
@@ -61,7 +62,10 @@ export const ringRoutes: readonly HttpRoute[] = [
   ringRoute('GET', '/events', () => ({ type: 'EVENTS' })),
   ringRoute('POST', '/shutdown', () => ({ type: 'SHUTDOWN' })),
   {
-    ...ringRoute('POST', '/events', (body) => ({ type: 'REMOVE', nodeId: (body as z.infer<typeof removal>).nodeId })),
+    ...ringRoute('POST', '/events', (body) => {
+      const { nodeId, force } = body as z.infer<typeof removal>
+      return { type: 'REMOVE', nodeId, force }
+    }),
     body: removal,
   },
 ]

@@ -29,7 +29,7 @@ export function searchOf(query: Query): Search | string {
   const unknown = Object.keys(given).find((name) => !PARAMETERS.has(name))
   if (unknown !== undefined)
     return `unknown parameter ${unknown.slice(0, 64)}; valid parameters are ${[...PARAMETERS].join(', ')}`
-  const { q = '', type, folder, thorough = 'false' } = given
+  const { q = '', type, folder, thorough = 'true' } = given
   if (q.length > MAX_QUERY_LENGTH) return `"q" may have at most ${MAX_QUERY_LENGTH} characters`
   if (thorough !== 'true' && thorough !== 'false') return '"thorough" must be true or false'
   const consistency = consistencyOf(given['consistency'] ?? (thorough === 'true' ? 'quorum' : 'eventual'))

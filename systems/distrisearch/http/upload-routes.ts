@@ -1,11 +1,11 @@
 import { z } from 'zod'
+import { hashSchema } from '../../../nodes/distrisearch/files/version-schema.ts'
 import type { HttpAnswer, HttpExchange, ServedRoute } from '../../../runtime/http/routes.ts'
-import { MOST_FILE_BYTES, NotStored, PIECE_BYTES } from '../files/file-store.ts'
-import { Dropped } from '../../cluster/queue.ts'
+import { MOST_FILE_BYTES, PIECE_BYTES } from '../files/file-store.ts'
 import { hangUpSignal } from '../../../runtime/http/hang-up.ts'
 import { pathProblem } from '../files/resource-id.ts'
 import { type Progress, type Uploads, UPLOADS } from '../files/uploads.ts'
-import { found, refused } from './answers.ts'
+import { found, refused, shownFailure } from './answers.ts'
 import { shownFile } from './shown.ts'
 import { auditAs } from '../access/audit.ts'
 import { writeOptionsOf } from './request-options.ts'
@@ -15,10 +15,13 @@ const IDLE_TIMEOUT_MS = 60_000
 /** The part size suggested to clients. It balances the number of requests against the cost of a retry. */
 const REQUEST_BYTES = 8 * PIECE_BYTES
 
+const sha256Schema = z.string().toLowerCase().pipe(hashSchema).optional()
+
 const announcement = z.strictObject({
   path: z.string(),
   sizeBytes: z.int().min(0).max(MOST_FILE_BYTES),
   modified: z.iso.datetime({ offset: true }).optional(),
+  sha256: sha256Schema,
 })
 
 export function uploadRoutes(uploads: Uploads): readonly ServedRoute[] {
@@ -32,12 +35,12 @@ export function uploadRoutes(uploads: Uploads): readonly ServedRoute[] {
 }
 
 async function begin(uploads: Uploads, { body, response }: HttpExchange): Promise<HttpAnswer> {
-  const { path, sizeBytes, modified } = body as z.infer<typeof announcement>
+  const { path, sizeBytes, modified, sha256 } = body as z.infer<typeof announcement>
   auditAs(response, `${UPLOADS}/${path}`)
   const problem = pathProblem(path)
   if (problem !== undefined) return refused(400, problem)
   const modifiedMs = modified === undefined ? Date.now() : Date.parse(modified)
-  const upload = await uploads.begin({ path, sizeBytes, modifiedMs })
+  const upload = await uploads.begin({ path, sizeBytes, modifiedMs, sha256 })
   return found({ upload, pieceBytes: REQUEST_BYTES, received: 0 }, 201)
 }
 
@@ -63,7 +66,9 @@ async function putWhole(uploads: Uploads, exchange: HttpExchange): Promise<HttpA
   const { path = '' } = exchange.query
   const problem = pathProblem(path)
   if (problem !== undefined) return refused(400, problem)
-  const upload = await uploads.begin({ path, sizeBytes: null, modifiedMs: Date.now() })
+  const sha256 = sha256Schema.safeParse(exchange.query['sha256'])
+  if (!sha256.success) return refused(400, '"sha256" must be 64 hexadecimal digits')
+  const upload = await uploads.begin({ path, sizeBytes: null, modifiedMs: Date.now(), sha256: sha256.data })
   try {
     return await take(uploads, exchange, upload, 0)
   } finally {
@@ -86,10 +91,8 @@ async function take(uploads: Uploads, exchange: HttpExchange, upload: string, of
     const progress = await uploads.take(upload, offset, request, { ...options, hungUp: hangUpSignal(response) })
     return shownProgress(progress, options.consistency === 'eventual')
   } catch (error) {
-    if (error instanceof NotStored) return refused(error.status, error.message)
-    if (error instanceof Dropped) return refused(503, error.message)
     if ((error as NodeJS.ErrnoException).code === 'ENOSPC') return refused(507, 'the disk of this node is full')
-    throw error
+    return shownFailure(error)
   }
 }
 

@@ -95,6 +95,7 @@ export interface SendingRequest {
   readonly upload: { addEventListener(type: 'progress', listener: (event: { readonly loaded: number }) => void): void }
   addEventListener(type: 'load' | 'error' | 'abort', listener: () => void): void
   open(method: string, path: string): void
+  setRequestHeader(name: string, value: string): void
   send(body: ArrayBuffer): void
   abort(): void
 }
@@ -119,6 +120,8 @@ export interface PageWindow {
   }
   /** Throws if the browser has storage disabled. */
   readonly localStorage: { getItem(name: string): string | null; setItem(name: string, value: string): void }
+  /** `subtle` exists only on secure pages. */
+  readonly crypto: { readonly subtle?: { digest(algorithm: string, bytes: ArrayBuffer): Promise<ArrayBuffer> } }
   readonly EventSource: new (path: string) => EventSource
   readonly XMLHttpRequest: new () => SendingRequest
   fetch(path: string, options: object): Promise<PageResponse>

@@ -6,6 +6,7 @@ interface Found {
   readonly hits: readonly ShownHit[]
   readonly unanswered: readonly string[]
   readonly isWhole: boolean
+  readonly hasUnsearchedText?: boolean
 }
 
 /** The search form and its results. The query is mirrored in the URL. */
@@ -193,7 +194,7 @@ export class SearchView {
     return !isInPhrase && /[\p{L}\p{N}]{2}$/u.test(words) ? `${words}*` : words
   }
 
-  show({ hits, unanswered, isWhole }: Found, parameters: URLSearchParams): void {
+  show({ hits, unanswered, isWhole, hasUnsearchedText = false }: Found, parameters: URLSearchParams): void {
     this.hasFailed = false
     this.hits.show(hits)
     const mayBeMore = hits.length >= this.limit
@@ -208,7 +209,10 @@ export class SearchView {
       ? 'other replicas responded, so nothing is missing.'
       : 'results may be incomplete or out of date.'
     const names = unanswered.map((name) => this.tools.isolated(name)).join(', ')
-    const note = unanswered.length === 0 && isWhole ? '' : `No answer from ${names || 'some nodes'}: ${missing}`
+    const isAnsweredByAll = unanswered.length === 0 && (isWhole || hasUnsearchedText)
+    const notes = isAnsweredByAll ? [] : [`No answer from ${names || 'some nodes'}: ${missing}`]
+    if (hasUnsearchedText) notes.push('Some files are only partly searchable, so a match in them may be missing.')
+    const note = notes.join(' ')
     if (this.tools.tell('unanswered', note) && note !== '') this.tools.announce(note)
     this.showNothing(hits.length > 0, parameters)
   }

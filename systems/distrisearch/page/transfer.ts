@@ -1,10 +1,20 @@
 import type { PageFile, SendingRequest } from './dom.ts'
 import type { PageTools, Refusal } from './tools.ts'
 
-/** The result of an upload. `taken` means that a different file exists at its path. */
+/**
+ * The result of an upload. `taken` means that a different file, with this hash, exists at its path. `unknown` means that
+ * the upload was stopped after its last part had been sent without an answer.
+ */
 export type Outcome =
   | { readonly kind: 'stored'; readonly problem?: string | undefined }
-  | { readonly kind: 'there already' | 'taken' }
+  | { readonly kind: 'taken'; readonly hash: string }
+  | { readonly kind: 'there already' | 'unknown' }
+
+interface StoredFile {
+  readonly hash: string
+  readonly sizeBytes: number
+  readonly modified: string
+}
 
 export type Stage = 'sending' | 'storing' | 'interrupted'
 
@@ -28,8 +38,17 @@ export class Transfer {
   /** The node deletes incomplete uploads after a day. */
   readonly keptMs = 24 * 3_600_000
   readonly longestWaitMs = 10_000
-  mayReplace = false
+  /** Browsers can hash a file only in one piece, in memory. */
+  readonly maxHashedBytes = 128 << 20
+  /** The last part cannot be stopped, so it is kept short. */
+  readonly maxLastPartBytes = 64 << 10
+  /** The hash of the stored file that the user has agreed to replace. */
+  replaces: string | undefined = undefined
+  sha256: string | undefined = undefined
   isStopped = false
+  isSendingLastPart = false
+  /** Set once a last part has gone without a definite answer. */
+  mayBeStored = false
   waitMs = 500
   request: SendingRequest | undefined = undefined
 
@@ -44,9 +63,10 @@ export class Transfer {
     return new Date(this.file.lastModified).toISOString()
   }
 
+  /** The node may already be storing a last part, so its answer is awaited. */
   stop(): void {
     this.isStopped = true
-    this.request?.abort()
+    if (!this.isSendingLastPart) this.request?.abort()
   }
 
   /** Retries transient failures and throws on permanent ones. */
@@ -56,7 +76,12 @@ export class Transfer {
         return await this.attempt()
       } catch (error) {
         const { status } = error as Refusal
+        this.mayBeStored ||= this.isSendingLastPart && [0, 502, 504].includes(status)
+        this.isSendingLastPart = false
+        if (this.isStopped && this.mayBeStored) return { kind: 'unknown' }
         if (this.isStopped) throw this.tools.refusal(-1, 'stopped')
+        // Another upload has taken the name meanwhile, which the next attempt finds out.
+        if (status === 412) continue
         if (![0, 404, 409, 502, 503, 504].includes(status)) throw error
         this.tell('interrupted', 0)
         await this.tools.pause(this.waitMs)
@@ -66,15 +91,16 @@ export class Transfer {
   }
 
   async attempt(): Promise<Outcome> {
+    this.sha256 ??= await this.hash()
     const there = await this.look()
-    // An earlier attempt succeeded, but its response was lost.
-    if (there === 'there already' && this.request !== undefined) return { kind: 'stored' }
-    if (there !== 'nothing' && !(there === 'taken' && this.mayReplace)) return { kind: there }
+    // An earlier attempt may have succeeded, although its response was lost.
+    if (there !== undefined && this.isSameAs(there)) return { kind: this.mayBeStored ? 'stored' : 'there already' }
+    if (there !== undefined && there.hash !== this.replaces) return { kind: 'taken', hash: there.hash }
     const { upload, received, pieceBytes } = await this.begin()
     for (let offset = received; ;) {
+      const bytes = await this.read(offset, this.endOfPart(offset, pieceBytes))
       if (this.isStopped) throw this.tools.refusal(-1, 'stopped')
-      const bytes = await this.read(offset, offset + pieceBytes)
-      const answer = await this.put(`/api/uploads/${upload}?offset=${offset}`, bytes, offset)
+      const answer = await this.put(`/api/uploads/${upload}?offset=${offset}`, bytes, offset, there?.hash)
       this.waitMs = 500
       offset = answer.received
       if (answer.id === undefined) continue
@@ -83,19 +109,33 @@ export class Transfer {
     }
   }
 
-  /**
-   * Treats a file with the same size and time as identical, so that uploading a folder again only sends what is
-   * missing.
-   */
-  async look(): Promise<'nothing' | 'taken' | 'there already'> {
+  endOfPart(offset: number, pieceBytes: number): number {
+    const { size } = this.file
+    return size - offset <= this.maxLastPartBytes ? size : Math.min(offset + pieceBytes, size - 1)
+  }
+
+  /** Returns undefined if the file is too large, or the page was not loaded over HTTPS. */
+  async hash(): Promise<string | undefined> {
+    const { subtle } = this.tools.window.crypto
+    if (subtle === undefined || this.file.size > this.maxHashedBytes) return undefined
+    const digest = await subtle.digest('SHA-256', await this.read(0, this.file.size))
+    return Array.from(new Uint8Array(digest), (byte) => byte.toString(16).padStart(2, '0')).join('')
+  }
+
+  /** Without a hash, size and time decide, so that uploading a folder again only sends what is missing. */
+  isSameAs({ hash, sizeBytes, modified }: StoredFile): boolean {
+    if (this.sha256 !== undefined) return hash === this.sha256
+    return sizeBytes === this.file.size && modified === this.modified
+  }
+
+  /** Returns the file that is stored at the path, if there is one. */
+  async look(): Promise<StoredFile | undefined> {
     try {
-      const there = await this.tools.ask(`/api/files/${this.tools.fileId('uploads', this.path)}`)
-      const { sizeBytes, modified } = there as { readonly sizeBytes: number; readonly modified: string }
-      return sizeBytes === this.file.size && modified === this.modified ? 'there already' : 'taken'
+      return (await this.tools.ask(`/api/files/${this.tools.fileId('uploads', this.path)}`)) as StoredFile
     } catch (error) {
       // An invalid path is reported when the upload begins.
       if (![400, 404, 431].includes((error as Refusal).status)) throw error
-      return 'nothing'
+      return undefined
     }
   }
 
@@ -108,7 +148,7 @@ export class Transfer {
         if ((error as Refusal).status !== 404) throw error
       }
     }
-    const announced = { path: this.path, sizeBytes: this.file.size, modified: this.modified }
+    const announced = { path: this.path, sizeBytes: this.file.size, modified: this.modified, sha256: this.sha256 }
     const place = (await this.tools.ask('/api/uploads', { method: 'POST', body: JSON.stringify(announced) })) as Place
     this.remember(place.upload)
     return place
@@ -123,11 +163,12 @@ export class Transfer {
     }
   }
 
-  put(address: string, bytes: ArrayBuffer, offset: number): Promise<Progress> {
+  put(address: string, bytes: ArrayBuffer, offset: number, replacedHash: string | undefined): Promise<Progress> {
     const { window } = this.tools
     const request = new window.XMLHttpRequest()
     this.request = request
     const isLast = offset + bytes.byteLength >= this.file.size
+    this.isSendingLastPart = isLast
     this.tell(isLast && bytes.byteLength === 0 ? 'storing' : 'sending', offset)
     return new Promise((resolve, reject) => {
       const lost = (): void => reject(this.tools.refusal(0, 'the connection was lost'))
@@ -144,6 +185,7 @@ export class Transfer {
         }
       })
       request.open('PUT', address)
+      if (replacedHash !== undefined) request.setRequestHeader('if-match', `"${replacedHash}"`)
       request.send(bytes)
     })
   }
@@ -151,7 +193,7 @@ export class Transfer {
   // Resuming after a reload
 
   get key(): string {
-    return `${this.path}\n${this.file.size}\n${this.file.lastModified}`
+    return `${this.path}\n${this.file.size}\n${this.file.lastModified}\n${this.sha256 ?? ''}`
   }
 
   remembered(): Record<string, Begun> {

@@ -23,7 +23,8 @@ interface Row {
 }
 
 interface Job extends ChosenFile {
-  readonly mayReplace: boolean
+  /** The hash of the stored file that this one may replace. */
+  readonly replaces?: string
   /** The existing row, if this is a retry. */
   readonly row?: Row
 }
@@ -42,6 +43,8 @@ export class UploadsView {
   /** The failed uploads, each with the job that retries it, if there is one. */
   readonly unsent = new Map<Row, Job | null>()
   stored = 0
+  /** The files that were stopped before they had a row. */
+  dropped = 0
 
   constructor(tools: PageTools, newTransfer: NewTransfer, newChosenFiles: NewChosenFiles) {
     this.tools = tools
@@ -98,7 +101,7 @@ export class UploadsView {
       this.unsent.delete(row)
       row.element.remove()
     }
-    this.waiting.push(...files.map((file) => ({ ...file, mayReplace: false })))
+    this.waiting.push(...files)
     this.goOn()
   }
 
@@ -111,16 +114,20 @@ export class UploadsView {
   }
 
   async send(job: Job, row: Row): Promise<void> {
-    const { file, path, mayReplace } = job
+    const { file, path, replaces } = job
     const transfer = new this.newTransfer(this.tools, file, path, (stage, sentBytes) =>
       this.showStage(row, stage, sentBytes, file.size),
     )
-    transfer.mayReplace = mayReplace
+    transfer.replaces = replaces
     this.going.add(transfer)
     try {
       const outcome = await transfer.send()
-      if (outcome.kind !== 'taken') this.finish(outcome, row)
-      else this.fail(row, 'a different file with this name exists', 'Replace it', { ...job, mayReplace: true })
+      if (outcome.kind === 'taken') {
+        this.fail(row, 'a different file with this name exists', 'Replace it', { ...job, replaces: outcome.hash })
+      } else if (outcome.kind === 'unknown') {
+        this.fail(row, '', 'Try again', job)
+        row.state.textContent = 'Stopped, but the node did not answer, so the file may have been stored.'
+      } else this.finish(outcome, row, transfer.isStopped)
     } catch (error) {
       this.fail(row, (error as Error).message, 'Try again', job)
     }
@@ -131,11 +138,15 @@ export class UploadsView {
   /** Cancels the uploads, or closes the list if none is active. */
   stop(): void {
     if (this.isBusy()) {
-      for (const job of this.waiting) if (job.row !== undefined) this.fail(job.row, 'stopped', 'Try again', job)
+      for (const job of this.waiting) {
+        if (job.row === undefined) this.dropped++
+        else this.fail(job.row, 'stopped', 'Try again', job)
+      }
       this.waiting.length = 0
       for (const transfer of this.going) transfer.stop()
     } else {
       this.stored = 0
+      this.dropped = 0
       this.storedRows.length = 0
       this.unsent.clear()
       this.tools.element('transfers').replaceChildren()
@@ -157,7 +168,7 @@ export class UploadsView {
   }
 
   replaceAll(): void {
-    const taken = [...this.unsent].filter(([, job]) => job?.mayReplace === true)
+    const taken = [...this.unsent].filter(([, job]) => job?.replaces !== undefined)
     for (const [row, job] of taken) this.again(row, job!)
   }
 
@@ -186,13 +197,14 @@ export class UploadsView {
     state.textContent = stage === 'storing' ? 'being stored on several nodes…' : sent
   }
 
-  finish(outcome: Outcome, row: Row): void {
+  finish(outcome: Outcome, row: Row, wasStopped: boolean): void {
     this.stored++
     row.element.className = 'stored'
     row.bar.hidden = true
     const problem =
       'problem' in outcome && outcome.problem !== undefined ? `, but not fully searchable: ${outcome.problem}` : ''
-    row.state.textContent = outcome.kind === 'there already' ? 'already uploaded' : `stored${problem}`
+    const stored = wasStopped ? 'too late to stop: stored' : 'stored'
+    row.state.textContent = outcome.kind === 'there already' ? 'already uploaded' : stored + problem
     this.storedRows.push(row.element)
     if (this.storedRows.length > this.mostStoredRows) this.storedRows.shift()!.remove()
   }
@@ -208,13 +220,13 @@ export class UploadsView {
 
   summarize(): void {
     const isBusy = this.isBusy()
-    const failed = this.unsent.size
+    const failed = this.unsent.size + this.dropped
     const all = this.stored + failed + this.going.size + this.waiting.length
     const failures = failed === 0 ? '' : `, ${failed} not`
     const stored = `${this.tools.count(this.stored, 'file')} stored${failures}`
     this.tools.element('progress').textContent = isBusy ? `${this.stored} of ${all} stored${failures}` : stored
     this.tools.element('stop').textContent = isBusy ? 'Stop' : 'Close'
-    const taken = [...this.unsent.values()].filter((job) => job?.mayReplace === true).length
+    const taken = [...this.unsent.values()].filter((job) => job?.replaces !== undefined).length
     this.tools.show('replace-all', taken > 1)
     // Announce once at the end, not for every file.
     if (!isBusy && all > 0) this.tools.announce(`Upload finished: ${stored}.`)

@@ -5,20 +5,21 @@ import { watch, type FSWatcher } from 'node:fs'
  * the number of watches, and may not support network drives.
  */
 export class FolderHints {
-  private readonly watches = new Map<string, { readonly watcher: FSWatcher; readonly inode: number }>()
+  private readonly watches = new Map<string, FSWatcher>()
   private readonly changed = new Set<string>()
 
-  /** @returns false if the folder cannot be watched */
-  watch(folder: string, absolutePath: string, inode: number): boolean {
-    const present = this.watches.get(folder)
-    if (present?.inode === inode) return true
-    // The folder was replaced, and the old watch still follows the old inode.
-    present?.watcher.close()
-    this.watches.delete(folder)
+  /**
+   * Replaces any earlier watch of the folder. That one is dead if the folder was deleted and created again, which cannot be
+   * told from outside, because the new folder often gets the same inode.
+   *
+   * @returns false if the folder cannot be watched
+   */
+  watch(folder: string, absolutePath: string): boolean {
+    this.forget(folder)
     try {
       const watcher = watch(absolutePath, () => this.changed.add(folder))
       watcher.on('error', () => this.changed.add(folder))
-      this.watches.set(folder, { watcher, inode })
+      this.watches.set(folder, watcher)
       return true
     } catch {
       return false
@@ -33,12 +34,12 @@ export class FolderHints {
   }
 
   forget(folder: string): void {
-    this.watches.get(folder)?.watcher.close()
+    this.watches.get(folder)?.close()
     this.watches.delete(folder)
   }
 
   close(): void {
-    for (const { watcher } of this.watches.values()) watcher.close()
+    for (const watcher of this.watches.values()) watcher.close()
     this.watches.clear()
   }
 }

@@ -11,7 +11,10 @@ export type Listing = ReadonlySet<string>
  * Lists a folder. Skips symbolic links, which could duplicate files, form cycles or expose files outside the folder.
  */
 export async function listFolder(absolutePath: string): Promise<Listing> {
-  const entries = await readdir(absolutePath, { withFileTypes: true })
+  return listingOf(await readdir(absolutePath, { withFileTypes: true }))
+}
+
+export function listingOf(entries: readonly Dirent[]): Listing {
   return new Set(entries.filter(({ name }) => !HIDDEN.test(name)).flatMap(nameOf))
 }
 

@@ -1,16 +1,21 @@
 import type { Stats } from 'node:fs'
-import { lstat, stat } from 'node:fs/promises'
-import { join } from 'node:path'
+import { lstat, realpath, stat } from 'node:fs/promises'
+import { join, resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { unlessMissing } from '../files/reading.ts'
+import { Disks, isMountPoint, listMountPoints, placeOf, type Places } from './disks.ts'
 import { FolderHints } from './folder-hints.ts'
 import { listFolder, listingsOf, type Listing } from './folder-listing.ts'
-import { isSameVersion, readWatchedFile, type WatchedFile } from './watched-file.ts'
+import type { Secret } from './private-files.ts'
+import { isPrivateFolder, privateEntriesAt } from './private-folders.ts'
+import { fileOf, isSameVersion, readWatchedFile, type WatchedFile } from './watched-file.ts'
 
 export type FileChange =
   | { readonly kind: 'added' | 'changed'; readonly file: WatchedFile }
   /** Includes renames. If the new path is noticed first, a move is reported as `added` and `deleted` instead. */
   | { readonly kind: 'moved'; readonly file: WatchedFile; readonly from: string }
-  | { readonly kind: 'deleted'; readonly path: string }
+  /** A file is gone or, with `secret`, still exists but must not be stored. */
+  | { readonly kind: 'deleted'; readonly path: string; readonly secret?: Secret }
 
 /** A path that cannot be watched or read, and the reason. */
 export interface WatchProblem {
@@ -23,8 +28,12 @@ export interface FolderWatcherOptions {
   readonly folder: string
   /** The files reported before a restart, so that only changes are reported now. */
   readonly known?: Iterable<WatchedFile>
-  /** The `place` of the watcher that reported those files. */
-  readonly knownPlace?: string
+  /** The last places that `onPlaces` received before the restart. */
+  readonly knownPlaces?: Places
+  /** Must make the places durable. If it throws, the watcher stops. */
+  readonly onPlaces?: (places: Places) => void
+  /** The text of the cluster key. No file that contains it is reported. */
+  readonly ownKey?: string
   /** Receives one change at a time. If it throws, the change is reported again. */
   readonly onChange: (change: FileChange) => void | Promise<void>
   /** Receives each problem once, until it changes. */
@@ -42,24 +51,34 @@ const POLL_INTERVAL_MS = 250
 const CONCURRENT_READS = 16
 /** The pause after `onChange` has failed. */
 const RETRY_AFTER_MS = 1000
-/** Scanning takes at most a quarter of the time, however busy the folder is. */
+/** Short scans take at most a quarter of the time, however busy the folder is. */
 const SHARE_OF_TIME = 4
+/** A scan can last as long as an import or an outage, which must not delay the changes after it. */
+const MAX_PAUSE_MS = 2000
 
+const DENIED = 'Skipped: permission denied.'
 const REASONS: Readonly<Record<string, string>> = {
   ENOENT: 'The folder is missing. Its files stay in the cluster until it is back.',
-  EACCES: 'Skipped: permission denied.',
-  EPERM: 'Skipped: permission denied.',
+  EACCES: DENIED,
+  EPERM: DENIED,
 }
 const REPLACED =
   'This is a different folder with none of the known files. Is its disk mounted? The known files stay in the cluster.'
+const UNMOUNTED = 'The disk that was mounted here is away. Its files stay in the cluster.'
+const NO_WATCH = 'The system limit on file watches is reached, so changes are only noticed by the periodic scan.'
+const PRIVATE = 'Skipped: keys, and the files in which Petrel keeps a cluster, are never stored.'
 const INVALID_NAME = 'Skipped: the name is not valid UTF-8. Rename it, for example with convmv.'
+
+const DEFAULTS = { quietMs: 2000, longestWaitMs: 60_000, scanEveryMs: 300_000 }
 
 /** Watches a folder recursively and reports file changes until it is closed. */
 export class FolderWatcher {
   /** Resolves once the initial scan has been reported, except for files that are still being written. */
   readonly scanned: Promise<void>
-  private readonly options: Required<Omit<FolderWatcherOptions, 'knownPlace'>>
-  private lastPlace: string | undefined
+  /** Resolves once the watcher is closed, and rejects if an error has stopped it. */
+  readonly ended: Promise<void>
+  private readonly options: FolderWatcherOptions & typeof DEFAULTS
+  private readonly disks: Disks
   private readonly files: Map<string, WatchedFile>
   /** Keyed by folder path with a trailing slash. The watched folder is ''. */
   private readonly listings: Map<string, Listing>
@@ -74,39 +93,48 @@ export class FolderWatcher {
    */
   private missing = new Set<string>()
   private nextScanMs = 0
-  /** The folder that is at the watched path now, which differs from `lastPlace` while the disk is away. */
-  private currentPlace: string | undefined
+  /** The watched folder's path without links. */
+  private realFolder: string
+  private mountPoints: ReadonlySet<string> = new Set()
+  /** The device and inode of each folder at its last scan. */
+  private readonly folderPlaces = new Map<string, string>()
+  /** The disks that were reported as absent, with the message. */
+  private absentDisks: ReadonlyMap<string, string> = new Map()
   /** Missing files that are not deleted because their disk is away. */
   private readonly held = new Set<string>()
+  /** The files and folders that are left out because of their names. */
+  private readonly privatePaths = new Set<string>()
+  /** The files that are left out because of their content, with the versions that were read. */
+  private readonly secrets = new Map<string, WatchedFile>()
+  /** The files that `recheck` has received since the last scan began. */
+  private readonly doubted = new Map<string, WatchedFile>()
   private readonly closing = new AbortController()
-  private readonly running: Promise<void>
 
   constructor(options: FolderWatcherOptions) {
-    this.options = { known: [], quietMs: 2000, longestWaitMs: 60_000, scanEveryMs: 300_000, ...options }
-    this.lastPlace = options.knownPlace
-    this.files = new Map(Array.from(this.options.known, (file) => [file.path, file]))
+    this.options = { ...DEFAULTS, ...options }
+    this.realFolder = options.folder
+    this.disks = new Disks(options.folder, options.knownPlaces ?? {}, (places) => options.onPlaces?.(places))
+    this.files = new Map(Array.from(options.known ?? [], (file) => [file.path, file]))
     this.listings = listingsOf(this.files.keys())
     this.scanned = this.initialScan()
-    this.running = this.scanned.then(() => this.poll())
-  }
-
-  /**
-   * The folder's device and inode. They distinguish it from another folder at the same path, such as an empty mount
-   * point.
-   */
-  get place(): string | undefined {
-    return this.lastPlace
+    this.ended = this.scanned.then(() => this.poll())
   }
 
   /** The problems that have been reported and still exist. */
   currentProblems(): readonly WatchProblem[] {
-    return Array.from(this.problems, ([path, message]) => ({ path, message }))
+    return Array.from([...this.absentDisks, ...this.problems], ([path, message]) => ({ path, message }))
   }
 
-  /** Stops watching. Nothing is reported afterwards. */
+  /** Takes this as what is stored at its path, and reports the file there as changed or deleted. */
+  recheck(stored: WatchedFile): void {
+    const { stamp: _stamp, ...unstamped } = stored
+    this.doubted.set(stored.path, unstamped)
+  }
+
+  /** Stops watching. Nothing is reported afterwards. An error that has stopped the watcher is left to `ended`. */
   async close(): Promise<void> {
     this.closing.abort()
-    await this.running
+    await Promise.allSettled([this.ended])
     this.hints.close()
   }
 
@@ -125,7 +153,8 @@ export class FolderWatcher {
   private async poll(): Promise<void> {
     let busyMs = 0
     while (!this.isClosing) {
-      await this.pause(Math.max(POLL_INTERVAL_MS, busyMs * (SHARE_OF_TIME - 1)))
+      const restMs = Math.min(MAX_PAUSE_MS, busyMs * (SHARE_OF_TIME - 1))
+      await this.pause(Math.max(POLL_INTERVAL_MS, restMs))
       const startedMs = performance.now()
       if (!this.isClosing) await this.scan()
       busyMs = performance.now() - startedMs
@@ -133,101 +162,176 @@ export class FolderWatcher {
   }
 
   private async scan(): Promise<void> {
-    await this.checkPlace()
-    const isScan = performance.now() >= this.nextScanMs
-    const folders = new Set([...this.hints.take(), ...this.unsettled])
-    if (isScan) {
-      this.nextScanMs = performance.now() + this.options.scanEveryMs
-      folders.add('')
-    }
+    this.takeDoubted()
+    if (await this.disks.refresh()) this.releaseHeld()
+    const isFull = performance.now() >= this.nextScanMs
+    const folders = new Set([...(isFull ? [''] : []), ...this.hints.take(), ...this.unsettled])
     this.unsettled.clear()
+    if (folders.size > 0) this.mountPoints = await listMountPoints()
+    if (isFull) {
+      // The scan reports a folder that is missing or fails.
+      this.realFolder = await realpath(this.options.folder).catch(() => this.realFolder)
+      await this.checkDisks()
+      this.nextScanMs = performance.now() + this.options.scanEveryMs
+    }
     const longMissing = this.missing
     this.missing = new Set()
-    const paths: string[] = []
-    // Subfolders are added to the set during the iteration.
-    for (const folder of folders) {
-      if (this.isClosing) return
-      for (const name of await this.scanFolder(folder)) {
-        const path = folder + name
-        if (!name.endsWith('/')) paths.push(path)
-        else if (isScan || !this.listings.has(path)) folders.add(path)
-      }
-    }
-    const missing = [...longMissing, ...this.missing].filter((path) => this.files.has(path) && !this.isAway(path))
-    const moved = new Map(missing.map((path) => [this.files.get(path)!.contentHash, path]))
+    const paths = await this.listFiles(folders, isFull)
+    const missing = [...longMissing, ...this.missing].flatMap((path) => this.files.get(path) ?? [])
+    const present = new Set(paths)
+    const movable = missing.filter((file) => !present.has(file.path) && !this.disks.isAway(file))
+    const moved = new Map(movable.map(({ contentHash, path }) => [contentHash, path]))
     for (let from = 0; from < paths.length; from += CONCURRENT_READS) {
-      const files = await Promise.all(paths.slice(from, from + CONCURRENT_READS).map((path) => this.newVersionOf(path)))
-      for (const file of files) if (file !== undefined) await this.reportFile(file, moved)
+      const some = paths.slice(from, from + CONCURRENT_READS)
+      const versions = await Promise.all(some.map((path) => this.newVersionOf(path)))
+      for (const [index, version] of versions.entries()) {
+        if (typeof version === 'string') await this.reportSecret(some[index]!, version)
+        else if (version !== undefined) await this.reportFile(version, moved)
+      }
     }
     for (const path of longMissing) if (this.files.has(path)) await this.reportDeleted(path)
   }
 
+  private takeDoubted(): void {
+    for (const [path, stored] of this.doubted) {
+      this.files.set(path, stored)
+      this.missing.add(path)
+      this.nextScanMs = 0
+    }
+    this.doubted.clear()
+  }
+
+  /** Returns the files in these folders and in their unread subfolders. With `isFull`, it includes all subfolders. */
+  private async listFiles(folders: Set<string>, isFull: boolean): Promise<readonly string[]> {
+    const paths: string[] = []
+    // Subfolders are added to the set during the iteration.
+    for (const folder of folders) {
+      if (this.isClosing) return []
+      if (folder !== '' && this.isPrivate(folder)) continue
+      for (const name of await this.scanFolder(folder)) {
+        const path = folder + name
+        if (!name.endsWith('/')) paths.push(path)
+        else if (isFull || this.isUnread(path)) folders.add(path)
+      }
+    }
+    // A folder can be scanned before the parent that shows it to be private.
+    return paths.filter((path) => !this.isPrivate(path))
+  }
+
+  /** A folder that may not be read cannot be watched either, so only its parent gets the hint that this has changed. */
+  private isUnread(folder: string): boolean {
+    return !this.folderPlaces.has(folder) || this.problems.get(folder) === DENIED
+  }
+
   private async scanFolder(folder: string): Promise<Listing> {
-    const absolutePath = join(this.options.folder, folder)
+    const absolutePath = resolve(this.realFolder, folder)
     try {
-      const { ino } = await stat(absolutePath)
-      const isWatched = this.hints.watch(folder, absolutePath, ino)
-      const listing = await listFolder(absolutePath)
+      // A folder that was replaced by a link is gone, like any other link.
+      if ((await realpath(absolutePath)) !== absolutePath) return this.loseFolder(folder)
+      await this.notePlace(folder, absolutePath)
+      const isWatched = this.hints.watch(folder, absolutePath)
+      const listing = this.withoutPrivate(folder, absolutePath, await listFolder(absolutePath))
 
       for (const name of this.listings.get(folder) ?? []) if (!listing.has(name)) this.markMissing(folder + name)
       this.listings.set(folder, listing)
-      if (folder === '' && this.currentPlace !== this.lastPlace) this.reportProblem('', REPLACED)
-      else if (isWatched) this.problems.delete(folder)
-      else
-        this.reportProblem(
-          folder,
-          'The system limit on file watches is reached, so changes are only noticed by the periodic scan.',
-        )
+      if (isWatched) this.problems.delete(folder)
+      else this.reportProblem(folder, NO_WATCH)
+      for (const path of this.privatePaths) if (parentOf(path) === folder) this.reportProblem(path, PRIVATE)
       return listing
     } catch (error) {
-      // A deleted subfolder is handled by its parent's listing. The watched folder may be on a disk that comes back.
-      if (folder === '' || (error as NodeJS.ErrnoException).code !== 'ENOENT') this.reportError(folder, error)
-      else if (folder.includes('\ufffd')) this.reportProblem(folder, INVALID_NAME)
+      const { code = '' } = error as NodeJS.ErrnoException
+      const isGone = folder !== '' && (code === 'ENOENT' || code === 'ENOTDIR')
+      if (isGone && !folder.includes('\ufffd')) return this.loseFolder(folder)
+      if (isGone) this.reportProblem(folder, INVALID_NAME)
+      else this.reportError(folder, error)
+      // The watched folder may be on a disk that comes back.
       if (folder === '') this.nextScanMs = 0
+      else if (!isGone) this.retryUnlessDenied(folder, code)
       return new Set()
     }
   }
 
-  /** Another folder at the watched path, such as a bare mount point, takes over only if it has one of the known files. */
-  private async checkPlace(): Promise<void> {
-    const place = await this.placeNow()
-    if (place !== this.currentPlace) this.nextScanMs = 0
-    this.currentPlace = place
-    if (place === undefined || performance.now() < this.nextScanMs) return
-    if (place !== this.lastPlace && !(await this.hasKnownFile())) return
-    this.lastPlace = place
+  /** The parent's listing may still have the name, because the folder can be back before that is read. */
+  private loseFolder(folder: string): Listing {
+    if (folder === '') this.nextScanMs = 0
+    else {
+      this.markMissing(folder)
+      this.unsettled.add(parentOf(folder))
+    }
+    return new Set()
+  }
+
+  /** A change of permissions causes a hint, but the end of an I/O error does not. */
+  private retryUnlessDenied(folder: string, code: string): void {
+    if (code !== 'EACCES' && code !== 'EPERM') this.unsettled.add(folder)
+  }
+
+  private async notePlace(folder: string, absolutePath: string): Promise<void> {
+    const place = placeOf(await stat(absolutePath))
+    // Another folder has taken the name. Its subfolders have caused no hints.
+    if ((this.folderPlaces.get(folder) ?? place) !== place) this.nextScanMs = 0
+    if (folder !== '' && (await isMountPoint(absolutePath, this.mountPoints))) this.disks.addMountPoint(folder, place)
+    this.folderPlaces.set(folder, place)
+  }
+
+  private withoutPrivate(folder: string, absolutePath: string, listing: Listing): Listing {
+    const isAllPrivate = folder === '' && isPrivateFolder(absolutePath)
+    const names = isAllPrivate ? listing : privateEntriesAt(absolutePath, listing)
+    for (const path of this.privatePaths) {
+      if (parentOf(path) !== folder || names.has(path.slice(folder.length))) continue
+      this.privatePaths.delete(path)
+      this.problems.delete(path)
+    }
+    for (const name of names) this.privatePaths.add(folder + name)
+    // Whether this folder is a cluster's configuration shows only in its parent.
+    if (folder.endsWith('configuration/')) this.unsettled.add(parentOf(folder))
+    return new Set([...listing].filter((name) => !names.has(name)))
+  }
+
+  private isPrivate(path: string): boolean {
+    for (let part = path; part !== ''; part = parentOf(part)) if (this.privatePaths.has(part)) return true
+    return false
+  }
+
+  /** Another folder in the place of a disk, such as a bare mount point, takes over only if it has one of the known files. */
+  private async checkDisks(): Promise<void> {
+    const absent = new Map<string, string>()
+    for (const folder of this.disks.folders) {
+      if (!this.disks.isAbsent(folder) || (folder === '' && this.disks.isMissing(folder))) continue
+      if (await this.hasKnownFile(folder)) {
+        const absolutePath = resolve(this.realFolder, folder)
+        const isMounted = await unlessMissing(isMountPoint(absolutePath, this.mountPoints))
+        this.disks.accept(folder, isMounted === true)
+        this.releaseHeld()
+      } else absent.set(folder, folder === '' ? REPLACED : UNMOUNTED)
+    }
+    for (const [path, message] of absent) if (!this.absentDisks.has(path)) this.options.onProblem({ path, message })
+    this.absentDisks = absent
+  }
+
+  /** A disk has come or gone, so everything is looked at again. */
+  private releaseHeld(): void {
     for (const path of this.held) this.missing.add(path)
     this.held.clear()
+    this.nextScanMs = 0
   }
 
-  private placeNow(): Promise<string | undefined> {
-    return stat(this.options.folder).then(
-      ({ dev, ino }) => `${dev}:${ino}`,
-      () => undefined,
-    )
-  }
-
-  private async hasKnownFile(): Promise<boolean> {
-    const earlier = [...this.files.values()].filter(({ path }) => this.isAway(path))
+  private async hasKnownFile(folder: string): Promise<boolean> {
+    const earlier = [...this.files.values()].filter((file) => file.path.startsWith(folder) && this.disks.isAway(file))
     for (const { path, sizeBytes, contentHash } of earlier) {
       // Skip empty files, because a matching empty file does not show that this is the same folder.
-      const found =
-        sizeBytes === 0
-          ? undefined
-          : await readWatchedFile(path, join(this.options.folder, path)).catch(() => undefined)
-      if (found?.contentHash === contentHash) return true
+      if (sizeBytes === 0) continue
+      // A file that cannot be read shows nothing either, so the known files stay.
+      const found = await readWatchedFile(path, join(this.realFolder, path)).catch(() => undefined)
+      if (typeof found === 'object' && found.contentHash === contentHash) return true
     }
     return earlier.length === 0
-  }
-
-  private isAway(path: string): boolean {
-    const place = this.currentPlace
-    return place === undefined || (place !== this.lastPlace && place !== this.files.get(path)?.place)
   }
 
   /** Marks a file, or everything in a folder, as missing. */
   private markMissing(place: string): void {
     this.problems.delete(place)
+    this.secrets.delete(place)
     if (!place.endsWith('/')) {
       if (this.files.has(place)) this.missing.add(place)
       return
@@ -237,32 +341,49 @@ export class FolderWatcher {
     for (const folder of this.listings.keys()) {
       if (!folder.startsWith(place)) continue
       this.listings.delete(folder)
+      this.folderPlaces.delete(folder)
       this.hints.forget(folder)
     }
+    for (const path of this.secrets.keys()) if (path.startsWith(place)) this.secrets.delete(path)
+    for (const path of this.privatePaths) if (path !== place && path.startsWith(place)) this.privatePaths.delete(path)
   }
 
   /** Reads a file. Undefined if it is unchanged, still being written, or unreadable. */
-  private async newVersionOf(path: string): Promise<WatchedFile | undefined> {
+  private async newVersionOf(path: string): Promise<WatchedFile | Secret | undefined> {
     if (this.isClosing) return undefined
-    const absolutePath = join(this.options.folder, path)
+    const absolutePath = join(this.realFolder, path)
     try {
       const known = this.files.get(path)
       const stats = await lstat(absolutePath)
+      const secret = this.secrets.get(path)
+      if (known === undefined && secret !== undefined && isSameVersion(secret, stats)) return undefined
       const isUnchanged = known !== undefined && isSameVersion(known, stats)
       if (isUnchanged) this.problems.delete(path)
       if (isUnchanged || this.mustWait(path, stats)) return undefined
-      const file = await readWatchedFile(path, absolutePath)
+      const file = await readWatchedFile(path, absolutePath, this.options.ownKey)
+      if (typeof file === 'string') {
+        this.secrets.set(path, fileOf(path, stats, ''))
+        return file
+      }
       const later = await lstat(absolutePath)
       if (!isSameVersion(file, later) && this.mustWait(path, later)) return undefined
       this.growing.delete(path)
       this.problems.delete(path)
-      return { ...file, place: this.currentPlace }
+      return { ...file, place: this.disks.placeOf(path) }
     } catch (error) {
       // If the file is gone, its folder has changed and will be scanned again.
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') this.reportError(path, error)
-      else if (path.includes('\ufffd')) this.reportProblem(path, INVALID_NAME)
+      const { code = '' } = error as NodeJS.ErrnoException
+      if (code !== 'ENOENT') {
+        this.reportError(path, error)
+        this.retryUnlessDenied(parentOf(path), code)
+      } else if (path.includes('\ufffd')) this.reportProblem(path, INVALID_NAME)
       return undefined
     }
+  }
+
+  private async reportSecret(path: string, secret: Secret): Promise<void> {
+    if (this.files.has(path)) await this.report({ kind: 'deleted', path, secret })
+    this.reportProblem(path, PRIVATE)
   }
 
   /** @param moved the paths of missing files, by content hash */
@@ -281,21 +402,22 @@ export class FolderWatcher {
     const isQuiet = Math.abs(now - mtimeMs) >= this.options.quietMs
     if (isQuiet || now - since >= this.options.longestWaitMs) return false
     this.growing.set(path, since)
-    this.unsettled.add(folderOf(path))
+    this.unsettled.add(parentOf(path))
     return true
   }
 
   private async reportDeleted(path: string): Promise<void> {
+    if (this.isPrivate(path)) return this.report({ kind: 'deleted', path })
     try {
-      if ((await lstat(join(this.options.folder, path))).isFile()) return
+      if (await isPlainFile(join(this.realFolder, path))) return
     } catch (error) {
-      const { code = '' } = error as NodeJS.ErrnoException
       // An I/O error does not mean that the file was deleted.
-      if (code !== 'ENOENT' && code !== 'ENOTDIR') return this.reportError(path, error)
+      this.missing.add(path)
+      return this.reportError(path, error)
     }
     // The disk may have gone during a long scan.
-    if ((await this.placeNow()) !== this.currentPlace) this.missing.add(path)
-    else if (this.isAway(path)) this.held.add(path)
+    if (await this.disks.hasChangedAround(path)) this.missing.add(path)
+    else if (this.disks.isAway(this.files.get(path)!)) this.held.add(path)
     else await this.report({ kind: 'deleted', path })
   }
 
@@ -307,11 +429,11 @@ export class FolderWatcher {
     } catch (error) {
       this.reportProblem(path, `The change could not be stored and will be retried: ${messageOf(error)}.`)
       if (change.kind === 'deleted') this.missing.add(path)
-      else this.unsettled.add(folderOf(path))
+      this.unsettled.add(parentOf(path))
       await this.pause(RETRY_AFTER_MS)
       return
     }
-    this.problems.delete(path)
+    if (!this.privatePaths.has(path)) this.problems.delete(path)
     if (change.kind === 'moved') this.files.delete(change.from)
     if (change.kind === 'deleted') this.files.delete(path)
     else this.files.set(path, change.file)
@@ -333,8 +455,15 @@ export class FolderWatcher {
   }
 }
 
-function folderOf(path: string): string {
-  return path.slice(0, path.lastIndexOf('/') + 1)
+/** The folder that holds a file or folder, with a trailing slash. */
+function parentOf(path: string): string {
+  return path.slice(0, path.slice(0, -1).lastIndexOf('/') + 1)
+}
+
+/** Whether there is a file at this path, and no link on the way to it. */
+async function isPlainFile(absolutePath: string): Promise<boolean> {
+  const stats = await unlessMissing(lstat(absolutePath))
+  return stats?.isFile() === true && (await unlessMissing(realpath(absolutePath))) === absolutePath
 }
 
 function messageOf(error: unknown): string {

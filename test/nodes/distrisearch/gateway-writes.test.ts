@@ -24,7 +24,7 @@ function write(revision: number | undefined, closesConnection = false) {
   }
   const nodes = [
     ...seeds.map((id) => ({ id, role: 'server', machine: () => silent })),
-    { id: 'gateway', role: 'gateway', machine: () => searchGateway({ seeds, sendsWritesOnce: true }) },
+    { id: 'gateway', role: 'gateway', machine: () => searchGateway({ seeds }) },
     { id: 'c1', role: 'client', machine: () => client },
   ]
   new World({ seed: 1, protocol: distriSearchProtocol('stream'), nodes }).run(30_000)

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import type { FileRequest } from '../../../nodes/distrisearch/messages/requests.ts'
+import type { BugOption } from '../../../nodes/planted-bug.ts'
 import { SearchCluster } from '../support/search-cluster.ts'
 
 const RING = { suspectAfterMs: 1_000, gossipEveryMs: 200, collectAfterMs: 1_000 }
-const FOUNDERS = ['n1', 'n2', 'n3']
-const HEALING = { control: { voters: FOUNDERS, followsMembers: true }, replaceAfterMs: 4_000, catchesUp: true }
+const HEALING = { replaceAfterMs: 4_000 }
 const CONTENT = {
   type: 'txt',
   sizeBytes: 0,
@@ -23,19 +23,20 @@ const store = (path: string, content: typeof CONTENT | null = CONTENT): FileRequ
 const membersAt = (cluster: SearchCluster, id: string): string[] =>
   Array.from(cluster.state(id).storage.history.members.values(), ({ uri }) => uri)
 
-test('a cluster whose voters have left under an older release elects a coordinator, and keeps its statistics', () => {
-  const release = { control: { voters: FOUNDERS, followsMembers: false } }
+test('a cluster whose voters have left without successors elects a coordinator, and keeps its statistics', () => {
+  const planted: BugOption = { bug: 'fixed-voters' }
+  let isFixed = false
   const asked = [
     [8_000, 'n2', { type: 'SHUTDOWN' }],
     [10_000, 'n3', { type: 'SHUTDOWN' }],
     [14_000, 'n4', { type: 'NODES' }],
     [17_000, 'n4', { type: 'NODES' }],
   ] as const
-  const cluster = new SearchCluster(5, asked, RING, 1, Infinity, release)
+  const cluster = new SearchCluster(5, asked, RING, 1, Infinity, () => (isFixed ? {} : planted))
   cluster.world.run(2_000)
   cluster.world.inject({ kind: 'kill', node: 'n5', restartAfterMs: 4_000 })
   cluster.world.run(15_000)
-  release.control = HEALING.control
+  isFixed = true
   for (const node of ['n1', 'n4', 'n5']) cluster.world.inject({ kind: 'kill', node, restartAfterMs: 10 })
   const [, , before, after] = cluster.answers(17_100)
   expect(before!.nodes!.filter(({ isCoordinator }) => isCoordinator)).toEqual([])
@@ -44,7 +45,7 @@ test('a cluster whose voters have left under an older release elects a coordinat
 })
 
 test('a cluster that began with one voter survives its loss', () => {
-  const control = { voters: ['n1'], followsMembers: true }
+  const control = { voters: ['n1'] }
   const cluster = new SearchCluster(3, [[4_000, 'n2', { type: 'NODES' }]], RING, 1, Infinity, { control })
   cluster.world.run(2_000)
   cluster.world.inject({ kind: 'kill', node: 'n1' })
@@ -81,24 +82,21 @@ test.each([
   expect(membersAt(cluster, 'n1')).toHaveLength(count)
 })
 
-test.each([
-  [true, ['n1', 'n3', 'n4']],
-  [false, ['n1', 'n2', 'n3', 'n4']],
-])('with keepsDownTimes: %s, a brief silence of another member leaves the ring as %j', (keepsDownTimes, members) => {
-  const cluster = new SearchCluster(4, [], RING, 1, Infinity, { ...HEALING, keepsDownTimes })
+test('a brief silence of another member does not restart the wait for a failover', () => {
+  const cluster = new SearchCluster(4, [], RING, 1, Infinity, HEALING)
   cluster.world.run(1_000)
   cluster.world.inject({ kind: 'kill', node: 'n2' })
   cluster.world.run(5_000)
   cluster.world.inject({ kind: 'pause', node: 'n4', forMs: 1_500 })
   cluster.world.run(9_500)
-  expect(membersAt(cluster, 'n1')).toEqual(members)
+  expect(membersAt(cluster, 'n1')).toEqual(['n1', 'n3', 'n4'])
 })
 
 test.each([
   [3, 503],
   [4, 200],
 ])('one of %d nodes that is asked to leave while another is dead answers %d', (nodes, status) => {
-  const cluster = new SearchCluster(nodes, [[4_000, 'n1', { type: 'SHUTDOWN' }]], { ...RING, keepsQuorumOnLeave: true })
+  const cluster = new SearchCluster(nodes, [[4_000, 'n1', { type: 'SHUTDOWN' }]], RING)
   cluster.world.run(1_000)
   cluster.world.inject({ kind: 'kill', node: 'n2' })
   expect(cluster.answers(4_100)[0]).toMatchObject({ status })
@@ -108,8 +106,7 @@ test.each([
   [true, 503],
   [false, 200],
 ])('with a join that waits for a dead member: %s, a node that is asked to leave answers %d', (isJoining, status) => {
-  const options = { ...RING, keepsQuorumOnLeave: true }
-  const cluster = new SearchCluster(5, [[4_000, 'n1', { type: 'SHUTDOWN' }]], options)
+  const cluster = new SearchCluster(5, [[4_000, 'n1', { type: 'SHUTDOWN' }]], RING)
   cluster.world.run(1_000)
   cluster.world.inject({ kind: 'kill', node: 'n3' })
   // With an empty disk, a node joins as a new member.

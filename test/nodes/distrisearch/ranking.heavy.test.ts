@@ -17,30 +17,24 @@ const PRIVATE = Array.from({ length: 10 }, (_, number) => upload('private', 4 * 
 interface Setup {
   readonly nodes: number
   readonly files?: readonly FileRequest[]
-  readonly oldNodes?: readonly string[]
   /** The first member that is sent a message of this type never gets one. */
   readonly lostType?: string
   readonly replyDelayMs?: number
-  readonly catchesUp?: boolean
 }
 
 /** Returns the complete answer of each node, as paths and scores. */
 function rank(query: Partial<Search>, setup: Setup) {
-  const { nodes, files = PUBLIC, oldNodes = [], lostType, replyDelayMs, catchesUp = false } = setup
+  const { nodes, files = PUBLIC, lostType, replyDelayMs } = setup
   const search: Search = { type: 'SEARCH', words: 'storm', limit: 5, ...query }
   const uploads = files.map((file) => [100, 'n1', file] as const)
-  const searches = Array.from({ length: nodes }, (_, index) => [1_000, `n${index + 1}`, search] as const)
-  const cluster = new SearchCluster(nodes, [...uploads, ...searches], { retryMs: 100 }, 1, Infinity, (id) => ({
-    ranksGlobally: !oldNodes.includes(id),
-    catchesUp,
-  }))
+  const searches = Array.from({ length: nodes }, (_, index) => [5_000, `n${index + 1}`, search] as const)
+  const cluster = new SearchCluster(nodes, [...uploads, ...searches], { retryMs: 100, requestTimeoutMs: 2_000 })
   let silent: string | undefined
   cluster.world.rule(({ to, message: { type } }) => {
-    if (oldNodes.includes(to) && (type === 'Rank' || type === 'Counted')) throw new Error(`${to} was sent ${type}`)
     if (replyDelayMs !== undefined && (type === 'Counted' || type === 'Seen')) return { delayMs: replyDelayMs }
     return type === lostType && to === (silent ??= to) ? 'drop' : 'pass'
   })
-  const answers = cluster.answers(2_000).slice(files.length)
+  const answers = cluster.answers(7_100).slice(files.length)
   expect(silent !== undefined, `whether a ${lostType} was dropped`).toBe(lostType !== undefined)
   expect(answers.map(({ isWhole }) => isWhole)).toEqual(searches.map(() => true))
   return answers.map(({ hits }) => hits!.map(({ path, score }) => ({ path, score })))
@@ -60,7 +54,7 @@ test.each<Partial<Search>>([
   for (const ranking of rank(query, { nodes: 7 })) expect(ranking).toEqual(single)
 })
 
-test.each(['Look', 'Rank'])('the ranking stays the same if a member never gets its %s', (lostType) => {
+test.each(['Count', 'Rank'])('the ranking stays the same if a member never gets its %s', (lostType) => {
   expect(rank({}, { nodes: 7, lostType })).toEqual(rank({}, { nodes: 7 }))
 })
 
@@ -70,15 +64,10 @@ test('a search waits for late replies once it has asked every replica', () => {
 
 test('a search without words, which takes one round, also waits for late replies', () => {
   const query = { words: '', isThorough: true }
-  expect(rank(query, { nodes: 7, replyDelayMs: 250, catchesUp: true })).toEqual(rank(query, { nodes: 7 }))
+  expect(rank(query, { nodes: 7, replyDelayMs: 250 })).toEqual(rank(query, { nodes: 7 }))
 })
 
 test('scores do not depend on files that the user may not read', () => {
   const query = { words: 'storm wave', within: [{ node: 'public', path: '' }] }
   expect(rank(query, { nodes: 5, files: [...PUBLIC, ...PRIVATE] })).toEqual(rank(query, { nodes: 5 }))
-})
-
-test('a cluster with nodes that cannot count finds every file', () => {
-  for (const hits of rank({ words: 'wave', limit: 50 }, { nodes: 7, oldNodes: ['n1', 'n2', 'n3', 'n4'] }))
-    expect(hits).toHaveLength(10)
 })

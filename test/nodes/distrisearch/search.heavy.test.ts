@@ -26,11 +26,11 @@ describe('a file', () => {
     const cluster = new SearchCluster(5, [
       [100, 'n1', piece('u1')],
       [200, 'n2', upload('birds/petrel.txt', 'seen before the storm', 'u1')],
-      [300, 'n3', search('"BEFORE the" stor*')],
+      [3_000, 'n3', search('"BEFORE the" stor*')],
       [300, 'n4', find('birds/petrel.txt')],
       [300, 'n5', fetch('u1')],
     ])
-    const [stored, uploaded, searched, found, fetched] = cluster.answers(500)
+    const [stored, uploaded, searched, found, fetched] = cluster.answers(3_200)
     expect([stored!.status, uploaded!.status]).toEqual([200, 200])
     expect(searched!.hits).toMatchObject([{ node: 'pc', path: 'birds/petrel.txt', snippet: 'seen before the storm' }])
     expect(searched).toMatchObject({ isWhole: true, unanswered: [] })
@@ -116,7 +116,7 @@ describe('a search', () => {
     const cluster = new SearchCluster(5, [...uploads, ...searches], { retryMs: 100 })
     const askedMs: number[] = []
     cluster.world.rule(({ message, to }) => {
-      if (message.type !== 'Look' || to !== 'n5') return 'pass'
+      if (message.type !== 'Count' || to !== 'n5') return 'pass'
       askedMs.push(cluster.world.nowMs)
       return 'drop'
     })
@@ -149,17 +149,17 @@ describe('a search', () => {
     expect(answers.map(({ unanswered }) => unanswered)).toEqual([['n2'], []])
   })
 
-  test('contacts only a third of the nodes with three replicas and one token each', () => {
+  test('contacts only a fifth of the nodes with five copies of a record and one token each', () => {
     const options = { tokens: 1, gossipEveryMs: 400 }
     const cluster = new SearchCluster(30, [[3_000, 'n1', search('same')]], options)
     const asked = new Set<string>()
     cluster.world.rule(({ message, to }) => {
-      if (message.type === 'Look') asked.add(to)
+      if (message.type === 'Count') asked.add(to)
       return 'pass'
     })
     expect(cluster.answers(3_200)[0]).toMatchObject({ isWhole: true })
-    expect(asked.size).toBeLessThanOrEqual(10)
-    expect(asked.size).toBeGreaterThanOrEqual(9)
+    expect(asked.size).toBeLessThanOrEqual(6)
+    expect(asked.size).toBeGreaterThanOrEqual(5)
   })
 })
 

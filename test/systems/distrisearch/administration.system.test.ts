@@ -75,7 +75,9 @@ test('extraction problems are reported, and control characters are escaped', asy
 
 test('paths are normalized, and writes honour preconditions and consistency levels', async () => {
   const { run, put, read, request } = await operatedNode()
-  for (const form of ['NFC', 'NFD']) await put('Año/café'.normalize(form), form)
+  await put('Año/café'.normalize('NFC'), 'NFC')
+  expect((await put('Año/café'.normalize('NFD'), 'NFD')).status).toBe(412)
+  await put('Año/café'.normalize('NFD'), 'NFD', { 'if-match': '*' })
   for (const folder of ['Año', 'uploads/Año'.normalize('NFD'), 'uploads'])
     expect((await run('search', 'cafe', `folder=${folder}`)).document['hits']).toHaveLength(1)
   expect(await read('Año/café'.normalize('NFD'))).toBe('NFD')
@@ -97,7 +99,7 @@ test('paths are normalized, and writes honour preconditions and consistency leve
     ['eventual', 202],
     ['other', 400],
   ] as const)
-    expect((await request(`PUT /api/files?path=b&consistency=${level}`, level)).status).toBe(status)
+    expect((await request(`PUT /api/files?path=b&overwrite=true&consistency=${level}`, level)).status).toBe(status)
   await expect.poll(() => read('b'), { timeout: 20_000 }).toBe('eventual')
   expect((await run('delete', 'uploads/b', 'consistency=strong')).outcome).toBe('yes')
 })

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, statSync, writeFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
+import { execFileSync } from '../../support/child-process.ts'
 import { operatedNode } from '../support/search-operator.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { scheduleCheckpoints } from '../../../systems/distrisearch/client/checkpoint-commands.ts'
@@ -148,6 +149,15 @@ test('a missing --folder is accepted only if the node has watched that folder be
   const data = [join(dirname(node.keyFile), '0')]
   expect(() => refuseFolder(distriSearchSystem, { folder }, data)).not.toThrow()
   expect(() => refuseFolder(distriSearchSystem, { folder: `${folder}x` }, data)).toThrow('--folder')
+})
+
+test('Git ignores a checkpoint, and nothing else in its folder', async () => {
+  const { run, put } = await operatedNode()
+  const folder = temporaryFolder({ 'notes.txt': 'notes' })
+  await put('saved', 'saved')
+  for (const target of [folder, join(folder, 'saved')]) await run('checkpoint', target)
+  execFileSync('git', ['init', '-q'], { cwd: folder })
+  expect(execFileSync('git', ['add', '-An'], { cwd: folder, encoding: 'utf8' })).toBe("add 'notes.txt'\n")
 })
 
 test('a checkpoint that fails halfway removes the chunks that it added, and keeps the others', async () => {

@@ -35,7 +35,11 @@ async function upload(
     const made: Upload = { path: `${name}/${place % 3}.bin`, body, acknowledgedMs: Infinity }
     uploads.push(made)
     const headers = await searchAccess.headers(keyFile)
-    const { status } = await fetch(`${url}/api/files?path=${made.path}`, { method: 'PUT', body, headers })
+    const { status } = await fetch(`${url}/api/files?path=${made.path}&overwrite=true`, {
+      method: 'PUT',
+      body,
+      headers,
+    })
     if (status === 200) made.acknowledgedMs = performance.now()
   }
 }
@@ -102,7 +106,9 @@ test.runIf(EXTENDED)('a second checkpoint updates the folder, and a corrupted on
   const [node] = await searchRing(1)
   const client = new NodeClient([node!.url])
   const put = async (path: string, body: string) =>
-    expect((await fetch(`${node!.url}/api/files?path=${path}`, { method: 'PUT', body })).status).toBe(200)
+    expect((await fetch(`${node!.url}/api/files?path=${path}&overwrite=true`, { method: 'PUT', body })).status).toBe(
+      200,
+    )
   const folder = temporaryFolder()
   await put('gull.txt', 'a gull')
   await put('tern.txt', 'a tern')
@@ -127,7 +133,9 @@ test.runIf(EXTENDED)(
   async () => {
     const [node] = await searchRing(1)
     const body = 'a storm petrel'
-    expect((await fetch(`${node!.url}/api/files?path=petrel.txt`, { method: 'PUT', body })).status).toBe(200)
+    expect((await fetch(`${node!.url}/api/files?path=petrel.txt&overwrite=true`, { method: 'PUT', body })).status).toBe(
+      200,
+    )
     const folder = temporaryFolder()
     await saveCheckpoint(join(folder, 'saved'))(new NodeClient([node!.url]))
     const [port] = await reservePorts(1)

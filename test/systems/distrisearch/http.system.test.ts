@@ -14,7 +14,7 @@ async function fetchJson(url: string, options: RequestInit = {}): Promise<Reply>
 }
 
 function put(url: string, path: string, body: Uint8Array | string): Promise<Reply> {
-  return fetchJson(`${url}/api/files?path=${encodeURIComponent(path)}`, {
+  return fetchJson(`${url}/api/files?path=${encodeURIComponent(path)}&overwrite=true`, {
     method: 'PUT',
     body: body as NonNullable<RequestInit['body']>,
   })

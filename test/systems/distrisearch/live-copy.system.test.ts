@@ -4,20 +4,35 @@ import { searchClient } from '../../../systems/distrisearch/client/commands.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { searchRing } from '../support/search-ring.ts'
 
-test('a download from the last live copy says so, and is refused if a quorum is asked for', async () => {
-  const [one, ...others] = await searchRing(3)
-  const stored = await fetch(`${one!.url}/api/files?path=gull.txt&consistency=strong`, { method: 'PUT', body: 'gull' })
-  const { id } = (await stored.json()) as { id: string }
-  const download = async (query = '') => {
-    const response = await fetch(`${one!.url}/api/files/${id}/download${query}`)
-    return [response.status, response.headers.get('petrel-consistency'), await response.text()]
-  }
-  expect(await download()).toEqual([200, null, 'gull'])
+test(
+  'a node that missed a deletion serves the file only to a client that accepts stale data',
+  { timeout: 90_000 },
+  async () => {
+    const [one, two, three] = await searchRing(3)
+    const stored = await fetch(`${one!.url}/api/files?path=gull.txt&consistency=strong`, {
+      method: 'PUT',
+      body: 'gull',
+    })
+    const { id } = (await stored.json()) as { id: string }
+    await expect.poll(() => three!.state().storage.items.size).toBe(2)
+    await three!.node.stop()
+    expect((await fetch(`${one!.url}/api/files/${id}`, { method: 'DELETE' })).status).toBe(200)
+    for (const { node } of [one!, two!]) await node.kill()
 
-  for (const { node } of others) await node.kill()
-  const get = searchClient.workOf(['get', 'uploads/gull.txt', join(temporaryFolder(), 'gull.txt')])!
-  const [plain, strict, shown] = await Promise.all([download(), download('?consistency=quorum'), get([one!.url])])
-  expect(plain).toEqual([200, 'eventual', 'gull'])
-  expect(strict[0]).toBe(503)
-  expect(shown).toMatchObject({ outcome: 'yes', warning: expect.stringContaining('may have been replaced') })
-})
+    const { url } = await three!.again()
+    const ask = async (path: string) => {
+      const response = await fetch(`${url}/api/${path}`)
+      return [response.status, await response.text()]
+    }
+    const get = searchClient.workOf(['get', 'uploads/gull.txt', join(temporaryFolder(), 'gull.txt')])!
+    const [download, details, search, shown] = await Promise.all([
+      ask(`files/${id}/download`),
+      ask(`files/${id}`),
+      ask('search?q=gull'),
+      get([url]),
+    ])
+    expect([download[0], details[0], shown.outcome]).toEqual([503, 503, 'failed'])
+    expect(JSON.parse(search[1] as string)).toMatchObject({ hits: [], isWhole: false })
+    expect(await ask(`files/${id}/download?consistency=eventual`)).toEqual([200, 'gull'])
+  },
+)

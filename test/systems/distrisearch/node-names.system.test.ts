@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { folderName } from '../../../systems/distrisearch/agent/folder-name.ts'
+import { openFolder } from '../../../systems/distrisearch/agent/watched-folders.ts'
 import { reservePorts } from '../../support/ports.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { running } from '../cluster/support/running.ts'
@@ -40,10 +40,13 @@ test('a watched folder gets another name if the cluster has files under that of 
   const deskWith = (answer: object) => ({ ask: async () => ({ status: 200 as const, ...answer }) })
   const taken = deskWith({ isWhole: true, hits: [{ node: 'n1', path: 'restored.txt' }] })
   const free = deskWith({ isWhole: true, hits: [] })
+  const folder = temporaryFolder()
+  const nameOf = async (desk: typeof free, dataDirectory: string, nodeName: string) =>
+    (await openFolder(desk, { dataDirectory, nodeName, folder, hostFolder: folder })).name
   const data = temporaryFolder()
-  expect(await folderName(deskWith({ isWhole: false }), data, 'n1')).toBeUndefined()
-  const name = await folderName(taken, data, 'n1')
+  await expect(nameOf(deskWith({ isWhole: false }), data, 'n1')).rejects.toThrow('too few nodes')
+  const name = await nameOf(taken, data, 'n1')
   expect(name).toMatch(/^n1-[0-9a-f]{8}$/)
-  expect(await folderName(free, data, 'n1')).toBe(name)
-  expect(await folderName(free, temporaryFolder(), 'uploads')).toMatch(/^uploads-/)
+  expect(await nameOf(free, data, 'n1')).toBe(name)
+  expect(await nameOf(free, temporaryFolder(), 'uploads')).toMatch(/^uploads-/)
 })

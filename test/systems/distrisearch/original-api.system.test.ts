@@ -17,7 +17,7 @@ test('a fileId names one version, for those who may read it', async () => {
   await request('PUT /api/public-folders', { node: 'uploads', path: 'año', isPublic: true })
   expect(await asGuest()).toBe(200)
 
-  await put('año/gull.txt', 'second gull')
+  await put('año/gull.txt', 'second gull', { 'if-match': '*' })
   expect((await request(`GET /api/files/${fileId}/download`)).status).toBe(404)
 })
 

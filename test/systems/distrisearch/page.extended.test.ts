@@ -15,7 +15,10 @@ import { gatewayOf, searchRing, type SearchRingNode } from '../support/search-ri
 const HOSTILE = '<img src=x onerror="document.title=1">.txt'
 
 async function put({ url }: SearchRingNode, path: string, content: string): Promise<void> {
-  const response = await fetch(`${url}/api/files?path=${encodeURIComponent(path)}`, { method: 'PUT', body: content })
+  const response = await fetch(`${url}/api/files?path=${encodeURIComponent(path)}&overwrite=true`, {
+    method: 'PUT',
+    body: content,
+  })
   expect(response.status).toBe(200)
 }
 
@@ -239,7 +242,7 @@ describe.skipIf(!hasBrowser)(`the DistriSearch web page in ${browser}`, { timeou
     await page.choose('#files-field', join(folder, 'large.bin'))
     await shows(page, '#progress', /^1 file stored$/)
     const offsets = page.requested.flatMap((url) => /offset=(\d+)/.exec(url)?.[1] ?? [])
-    expect(offsets).toEqual(['0', '8388608', '16777216'])
+    expect(offsets).toEqual(['0', '8388608', '16777216', '19999999'])
     const saved = await page.saved(() => page.click('#hits .name'))
     expect(saved.bytes.equals(bytes)).toBe(true)
   })

@@ -10,7 +10,7 @@ import type { End, Scene } from './scene.ts'
 /** The timeout for writes. A node keeps retrying a write that lacks a quorum. */
 const WRITE_TIMEOUT_MS: Millis = 15_000
 
-export const SEARCH = `GET /api/search?q=${COMMON_WORD}&thorough=true&limit=${MOST_HITS}`
+export const SEARCH = `GET /api/search?q=${COMMON_WORD}&limit=${MOST_HITS}`
 
 export function placeOf(file: string): string {
   return `/api/files/${resourceId(nameOf(file))}`
@@ -24,7 +24,7 @@ export function upload(person: Person, file: string, isAnnounced: boolean): Prom
     scene.files.add(file)
     const { path } = nameOf(file)
     if (isAnnounced) return uploadInParts(person, path, bytes)
-    const request = `PUT /api/files?path=${encodeURIComponent(path)}`
+    const request = `PUT /api/files?path=${encodeURIComponent(path)}&overwrite=true`
     return endOfChange(() => person.askAsKnown({ request, body: bytes, withinMs: WRITE_TIMEOUT_MS }))
   })
 }
@@ -44,7 +44,11 @@ async function uploadInParts(person: Person, path: string, bytes: Buffer): Promi
     // The last part was never sent, so the upload definitely failed.
     return failed(error)
   }
-  const rest = { request: `${route}?offset=${middle}`, body: bytes.subarray(middle), withinMs: WRITE_TIMEOUT_MS }
+  const rest = {
+    request: `${route}?offset=${middle}&overwrite=true`,
+    body: bytes.subarray(middle),
+    withinMs: WRITE_TIMEOUT_MS,
+  }
   return endOfChange(() => person.askAsKnown(rest, url))
 }
 
@@ -54,12 +58,13 @@ export function remove(person: Person, file: string): Promise<End> {
   )
 }
 
-/** Classifies a write's outcome. It is unknown after a server error, a conflict or a lost response. */
+/** Classifies a write's outcome. It is unknown after a lost response, and after any server error but 503. */
 async function endOfChange(ask: () => Promise<Told>): Promise<End> {
   try {
     const { status, bytes } = await ask()
     if (status === 200) return ['ok', {}]
-    return [status >= 500 || status === 409 ? 'info' : 'fail', `status ${status}: ${bytes.toString().trim()}`]
+    const isUnknown = status >= 500 && status !== 503
+    return [isUnknown ? 'info' : 'fail', `status ${status}: ${bytes.toString().trim()}`]
   } catch (error) {
     if (!(error instanceof NoAnswer)) throw error
     return [error.isHeard ? 'info' : 'fail', error.message]

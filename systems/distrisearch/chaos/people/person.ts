@@ -91,7 +91,7 @@ export class Person {
   async change(asked: Asked): Promise<boolean | undefined> {
     try {
       const { status } = await this.askAsKnown(asked)
-      return status === 200 ? true : isRefusal(status) ? false : undefined
+      return status === 200 ? true : isRefusal(status) || status === 503 ? false : undefined
     } catch (error) {
       if (!(error instanceof NoAnswer)) throw error
       return error.isHeard ? undefined : false

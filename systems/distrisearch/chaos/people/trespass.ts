@@ -20,7 +20,11 @@ const CONTENT = 'replaced by somebody who may not'
 export const FOR_USERS: readonly Wish[] = [
   { words: 'to see the nodes', request: () => 'GET /api/nodes' },
   { words: 'to hear of all changes', request: () => 'GET /api/events' },
-  { words: 'to replace a file', request: (file) => `PUT /api/files?path=${pathOf(file)}`, body: Buffer.from(CONTENT) },
+  {
+    words: 'to replace a file',
+    request: (file) => `PUT /api/files?path=${pathOf(file)}&overwrite=true`,
+    body: Buffer.from(CONTENT),
+  },
   { words: 'to delete a file', request: (file) => `DELETE ${placeOf(file)}` },
   {
     words: 'to announce an upload',

@@ -2,7 +2,8 @@
 import { isAscii, isUtf8 } from 'node:buffer'
 import { decode as decodeQuotedPrintable } from 'libqp'
 import { type ExtractedText, SOFT_HYPHEN } from '../extracted-text.ts'
-import { decodeAs, plainText } from './plain-text.ts'
+import { plainText } from './plain-text.ts'
+import { markedEncoding, isKnownEncoding, decodeDocument } from '../../../../sim/encoding/text.ts'
 
 const QUOTED_PRINTABLE = /^[^:]*[;=]QUOTED-PRINTABLE[;:]/i
 const BASE64 = /^[^:]*(?:;ENCODING=B|[;=]BASE64)[;:]/i
@@ -14,9 +15,8 @@ const UNCLEAR_FOLD = '\u001f'
 
 /** Lines are unfolded before they are decoded, because a fold may be inside a character (RFC 5545, section 3.1). */
 export async function decodeContentLines(bytes: Buffer, isWhole: boolean): Promise<ExtractedText> {
-  const isUtf16 = bytes.subarray(0, 8).includes(0)
-  const narrow = isUtf16 ? Buffer.from((await plainText(bytes, isWhole)).text) : bytes
-  const source = narrow.toString('latin1').replace(/^\xef\xbb\xbf/, '')
+  const narrow = markedEncoding(bytes) === undefined ? bytes : Buffer.from(decodeDocument(bytes))
+  const source = narrow.toString('latin1')
   const lines = unfold(source).map(withoutTransferEncoding)
   const declared = lines.map(inDeclaredCharset)
   // The other lines are decoded together, because an encoding cannot be detected from a few words.
@@ -68,5 +68,5 @@ function inDeclaredCharset(line: string): string | undefined {
   const bytes = Buffer.from(line, 'latin1')
   // An editor that saves a file as UTF-8 leaves its declarations as they were.
   if (isUtf8(bytes) && !isAscii(bytes)) return bytes.toString()
-  return /^utf/i.test(charset) ? undefined : decodeAs(charset, bytes)
+  return /^utf/i.test(charset) || !isKnownEncoding(charset) ? undefined : decodeDocument(bytes, charset)
 }

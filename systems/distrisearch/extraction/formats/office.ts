@@ -2,6 +2,7 @@ import { unzipSync } from 'fflate'
 import { Parser } from 'htmlparser2'
 import { LARGEST_DOCUMENT_BYTES, MAX_TEXT_BYTES, SOFT_HYPHEN, Unreadable } from '../extracted-text.ts'
 import { textOfHtml } from './html.ts'
+import { decodeDocument } from '../../../../sim/encoding/text.ts'
 
 /** The XML of the entries whose names match, in natural order. */
 type Parts = (names: RegExp) => readonly string[]
@@ -49,13 +50,9 @@ export function textOfZip(type: string, readAll: () => Uint8Array): string {
     })
     return Object.keys(entries)
       .sort(new Intl.Collator('en', { numeric: true }).compare)
-      .map((name) => decodeXml(entries[name]!))
+      .map((name) => decodeDocument(entries[name]!))
   }
   return read(parts).join('\n')
-}
-
-function decodeXml(bytes: Uint8Array): string {
-  return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8').decode(bytes)
 }
 
 function required(parts: readonly string[]): readonly string[] {

@@ -1,6 +1,6 @@
 import { Tokenize } from 'rtf-stream-parser'
 import { finished } from 'node:stream/promises'
-import { decodeAs } from './plain-text.ts'
+import { decodeDocument } from '../../../../sim/encoding/text.ts'
 
 const [GROUP_START, GROUP_END] = [0, 1]
 
@@ -91,7 +91,7 @@ class RtfReader {
     if (this.pending.length === 0) return this.text
     const codePage = this.fontCodePages.get(this.group.font) ?? this.codePage
     const bytes = Buffer.concat(this.pending.splice(0))
-    this.text += decodeAs(LABELS[codePage] ?? `windows-${codePage}`, bytes) ?? bytes.toString('latin1')
+    this.text += decodeDocument(bytes, LABELS[codePage] ?? `windows-${codePage}`, 'windows-1252')
     return this.text
   }
 

@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events'
-import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { AuditLog } from '../../../../systems/distrisearch/auth/audit-log.ts'
@@ -72,4 +72,18 @@ test('each name has its own bucket, which is evicted once it has refilled', () =
   nowMs = 95_000
   expect([take('ada'), take('ada'), take('ada')]).toEqual([0, 0, 30_000])
   expect(limiter.size).toBe(1)
+})
+
+test('an audit entry waits while the disk fails, and starts on a line of its own', async () => {
+  const folder = temporaryFolder()
+  const file = join(folder, '1970-01-01.jsonl')
+  mkdirSync(file)
+  const audit = new AuditLog(folder, 90, silentLog, () => 0)
+  audit.write({ user_id: 'ada', action: 'login', resource: '', ip_address: '', result: 'done 200' })
+  await audit.close()
+  rmSync(file, { recursive: true })
+  writeFileSync(file, '{"cut short')
+  await audit.close()
+  const [, line] = readFileSync(file, 'utf8').split('\n')
+  expect(JSON.parse(line!)).toMatchObject({ user_id: 'ada' })
 })

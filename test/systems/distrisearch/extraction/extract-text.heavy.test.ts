@@ -30,18 +30,27 @@ describe('text', () => {
     ['UTF-8 with a byte-order mark', Buffer.from('\ufeffaño café €')],
     ['UTF-16', Buffer.from('\ufeffaño café €', 'utf16le')],
     ['big-endian UTF-16', Buffer.from('\ufeffaño café €', 'utf16le').swap16()],
-    ['Windows-1252', Buffer.from('año café \x80', 'latin1')],
   ])('is the same in %s', async (_, bytes) => {
     expect(await textOf('menu.txt', bytes)).toEqual({ text: 'año café €' })
   })
 
-  test('with mixed encodings is kept, and the line is reported', async () => {
-    const { text, problem } = await textOf(
-      'app.log',
-      Buffer.concat([Buffer.from('año\n'), Buffer.from('caña x', 'latin1')]),
-    )
-    expect(text).toMatch(/^año\nca.a x$/)
-    expect(problem).toMatch(/line 2/)
+  test('that is too short to tell its encoding is kept, and the guess is reported', async () => {
+    const { text, problem } = await textOf('menu.txt', Buffer.from('año café \x80', 'latin1'))
+    expect(text).toBe('año café €')
+    expect(problem).toMatch(/Save the file as UTF-8.*read as windows-1252/)
+  })
+
+  test('in UTF-8 with a few other bytes is kept, and reported', async () => {
+    const bytes = Buffer.concat([Buffer.from('año\n'.repeat(20)), Buffer.from('caña x', 'latin1')])
+    const { text, problem } = await textOf('app.log', bytes)
+    expect(text).toMatch(/^(año\n){20}ca.a x$/)
+    expect(problem).toMatch(/read as UTF-8/)
+  })
+
+  test('in UTF-16 without a byte order mark is reported', async () => {
+    expect(await textOf('menu.txt', Buffer.from('año', 'utf16le'))).toMatchObject({
+      problem: expect.stringMatching(/UTF-16/),
+    })
   })
 
   test('of source code is left as it is', async () => {
@@ -211,8 +220,8 @@ test('malformed RTF does not lose the text before it', async () => {
   )
 })
 
-test('a short Shift_JIS table is not mistaken for Western text', async () => {
+test('a Shift_JIS table that is too short to be detected is reported', async () => {
   const table =
     '8fa495692c909497ca2c91718cc90d0a8994954d2c3132302c89a1956c0d0a92e88b4b2c34352c905f8ccb0d0a9595939b2c3330302c8e4496790d0a'
-  expect((await textOf('stock.csv', Buffer.from(table, 'hex'))).text).toContain('横浜')
+  expect((await textOf('stock.csv', Buffer.from(table, 'hex'))).problem).toMatch(/Save the file as UTF-8/)
 })
