@@ -25,8 +25,13 @@ const bikeRides: PipelineEntry = {
   flags: [
     {
       option: 'weather-same-day',
-      about: 'Do not move weather dates back one day (the default corrects an offset in the public data set)',
+      about: 'Each weather row has the date of its weather',
       column: 'weather_same_day',
+    },
+    {
+      option: 'weather-next-day',
+      about: 'Each weather row has the date of the next day (default for the files of the public data set)',
+      column: 'weather_next_day',
     },
   ],
   settings: [

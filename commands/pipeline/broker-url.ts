@@ -1,7 +1,6 @@
 import { brokerAt } from '../../systems/pipeline/node.ts'
 import type { BrokerReply, OpenConnection } from '../../nodes/broker/messages.ts'
-import { MOST_CONFIGURATION_BYTES, readText } from '../../runner/project/read-text.ts'
-import { warn } from '../../runner/terminal/output.ts'
+import { MOST_CONFIGURATION_BYTES, readText } from '../../runtime/text/read-text.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 
 export const BROKER_VARIABLE = 'PETREL_BROKER_URL'
@@ -12,12 +11,17 @@ export interface BrokerFlags {
 }
 
 /** The RabbitMQ URL, or undefined for the built-in broker. */
-export function brokerUrl({ broker, brokerFile }: BrokerFlags): string | undefined {
+export function brokerUrl(flags: BrokerFlags): string | undefined {
+  return brokerUrlOfFlags(flags, `${BROKER_VARIABLE} or --broker-file`) ?? (process.env[BROKER_VARIABLE] || undefined)
+}
+
+/** @param privatePlaces where the command can read a URL with a password, for the error message */
+export function brokerUrlOfFlags({ broker, brokerFile }: BrokerFlags, privatePlaces: string): string | undefined {
   if (brokerFile !== undefined) return readText(brokerFile, MOST_CONFIGURATION_BYTES).trim()
-  if (broker === undefined) return process.env[BROKER_VARIABLE] || undefined
-  if (URL.canParse(broker) && new URL(broker).password !== '')
-    warn(
-      `Other users can see the password in --broker in the process list. Use ${BROKER_VARIABLE} or --broker-file instead.`,
+  if (broker !== undefined && URL.canParse(broker) && new URL(broker).password !== '')
+    throw new UsageError(
+      'bad-broker',
+      `--broker has a password, which other users can see in the process list. Put the URL in ${privatePlaces} instead.`,
     )
   return broker
 }

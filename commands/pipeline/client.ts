@@ -10,8 +10,7 @@ import { DEFAULT_GATEWAY, readDeployment, settingsOf, tlsOf } from '../../system
 import { parseAddress } from '../../runtime/net/addresses/address-text.ts'
 import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
 import { findSources } from '../../systems/pipeline/tables/find-tables.ts'
-import type { Spelling } from '../../systems/pipeline/tables/spelling.ts'
-import { flagsIn } from '../pipeline-flags.ts'
+import { type InputOptions, readingOf } from '../pipeline-flags.ts'
 import { makeResultsFolder, report } from './report.ts'
 import { fileWarnings, withoutResults } from '../../systems/pipeline/tables/file-warnings.ts'
 import { fetchStatus } from '../../systems/pipeline/client/status.ts'
@@ -25,15 +24,13 @@ import { readPublished } from '../../systems/compose/published.ts'
 /** Each session gets a folder of its own in it, so no file of the user's is replaced. */
 const DEFAULT_RESULTS = 'results'
 
-export interface PipelineClientOptions {
+export interface PipelineClientOptions extends InputOptions {
   readonly data?: string
   readonly results?: string
   readonly address?: string
   readonly directory?: string
   readonly top?: number
   readonly timeout?: number
-  readonly decimals?: Spelling['number']
-  readonly dates?: Spelling['time']
   readonly json?: boolean
 }
 
@@ -43,7 +40,7 @@ export async function pipelineClientCommand(
   words: readonly string[],
   options: PipelineClientOptions,
 ): Promise<number> {
-  const { data, results = DEFAULT_RESULTS, top = 1, decimals, dates, json = false, timeout } = options
+  const { data, results = DEFAULT_RESULTS, top = 1, json = false, timeout } = options
   if (words.join(' ') === 'status') return statusCommand(entry.name, options)
   if (data === undefined || words.length > 0)
     throw new UsageError(
@@ -54,7 +51,7 @@ export async function pipelineClientCommand(
   const connection = gatewayFor(entry.name, options)
   const found = withoutResults(findSources(data, system.pipeline(1).sources), data, results)
   makeResultsFolder(results)
-  const warnings = await fileWarnings(found)
+  const warnings = fileWarnings(found)
   for (const warning of warnings) warn(warning)
   const cancelled = listenForInterruption(['SIGINT']).signal
   const terminated = listenForInterruption(['SIGTERM']).signal
@@ -73,7 +70,7 @@ export async function pipelineClientCommand(
     if (now !== waitingFor) say(now === '' ? 'The pipeline is available again.' : `Waiting: ${now}.`)
     waitingFor = now
   }
-  const reading = { number: decimals, time: dates, flags: flagsIn(entry, options), data }
+  const reading = readingOf(entry, options)
   try {
     const from = {
       system,

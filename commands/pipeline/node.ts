@@ -1,7 +1,7 @@
 import type { Address } from '../../sim/machine/machine.ts'
 import { endWithoutReaders } from '../../runner/terminal/output.ts'
 import { pipelineNode } from '../../systems/pipeline/node.ts'
-import { defaultDirectory, type Layout, layoutOf } from '../../systems/cluster/layout.ts'
+import { defaultDirectory, type Layout, layoutOf, protectLayout } from '../../systems/cluster/layout.ts'
 import { jsonLog } from '../../runtime/log/json-log.ts'
 import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
 import { exitCodeAfter, runNode } from '../cluster/run-node.ts'
@@ -15,6 +15,7 @@ import {
   SUPERVISOR,
 } from '../../systems/pipeline/deployment.ts'
 import { refuseContainers } from '../../systems/compose/published.ts'
+import { refuseExposure } from '../../systems/pipeline/security.ts'
 import { supervisorOptions } from '../../systems/pipeline/supervisor.ts'
 import { ContainerPeer, type ContainerPeerOptions } from '../../runtime/supervisor/container-peer.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
@@ -23,6 +24,8 @@ import { UsageError } from '../../sim/validation/usage-error.ts'
 export interface PipelineNodeOptions extends BrokerFlags {
   readonly directory?: string
   readonly metrics?: Address
+  readonly allowedHosts?: readonly string[]
+  readonly insecure?: boolean
   /** The Compose project whose containers the supervisor stops and starts. */
   readonly containers?: string
 }
@@ -31,13 +34,15 @@ export interface PipelineNodeOptions extends BrokerFlags {
 export async function pipelineNodeCommand(
   entry: PipelineEntry,
   name: string | undefined,
-  { directory, metrics, containers, ...flags }: PipelineNodeOptions,
+  { directory, metrics, allowedHosts, containers, insecure = false, ...flags }: PipelineNodeOptions,
 ): Promise<number> {
   const layout = layoutOf(directory ?? defaultDirectory(entry.name))
   refuseContainers(layout, ['up'])
   const id = name ?? monitorOfEnvironment(entry.name)
   const deployment = readDeployment(layout, entry.name)
   if (deployment !== undefined && !isRabbitMq(deployment.broker)) warnOfBrokerFlags(flags)
+  const isInsecure = insecure || deployment?.insecure === true
+  if (deployment !== undefined && !isInsecure) refuseExposure(layout, entry.name, deployment)
   const system = await entry.load(deployment?.settings)
   const log = await jsonLog(id)
   const options =
@@ -45,7 +50,8 @@ export async function pipelineNodeCommand(
       ? await pipelineNode(system, layout, id, brokerUrl(flags))
       : containerSupervisor(layout, deployment, id, { project: containers, log })
   const onNote: typeof options.onNote = (event, detail) => log.info({ note: event, detail }, event)
-  const end = await runNode({ ...options, log, onNote }, metrics)
+  protectLayout(layout)
+  const end = await runNode({ ...options, insecure: isInsecure, log, onNote }, metrics, allowedHosts)
   endWithoutReaders()
   return exitCodeAfter(id, end)
 }
@@ -75,6 +81,11 @@ function containerSupervisor(
     throw new UsageError(
       'other-option',
       '--containers applies only to the node "supervisor" of a pipeline with monitors.',
+    )
+  if (deployment.tls !== true)
+    throw new UsageError(
+      'needs-tls',
+      'The supervisor of containers needs TLS, or it would obey anything on its network. Run petrel setup --force with --compose --revive-containers.',
     )
   return supervisorOptions(layout, deployment, id, new ContainerPeer({ ...options, nodes: pipelineNodes(deployment) }))
 }

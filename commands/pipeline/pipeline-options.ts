@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { parseCount, parseSeed } from '../../runner/terminal/arguments.ts'
 import { pipelines } from '../../systems/pipelines.ts'
-import { flagOption } from '../pipeline-flags.ts'
+import { decidingOptions, flagOption } from '../pipeline-flags.ts'
 import { datesOption, decimalsOption, end, examples, jsonOption } from '../shared-options.ts'
 
 export function addCompute(program: Command): void {
@@ -19,6 +19,7 @@ export function addCompute(program: Command): void {
     if (top !== undefined) command.option('--top <count>', top, parseCount('--top', 1, 1e6))
     for (const flag of flags) command.addOption(flagOption(flag))
     for (const setting of pipeline.settings ?? []) command.option(setting.flags, setting.about)
+    for (const option of decidingOptions()) command.addOption(option)
     command
       .addOption(decimalsOption())
       .addOption(datesOption())

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { print, printJson } from '../../runner/terminal/output.ts'
-import { type ReadCount, describeCause } from '../../systems/pipeline/tables/read-entity.ts'
+import { type ReadCount, describeCause } from '../../systems/pipeline/tables/rejected-rows.ts'
 import { counted } from './counted.ts'
 import type { FoundTables } from '../../systems/pipeline/tables/find-tables.ts'
 

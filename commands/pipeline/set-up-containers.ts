@@ -18,6 +18,7 @@ import { BROKER_VARIABLE } from './broker-url.ts'
 export interface ContainerFlags extends MonitoringFlags {
   readonly rabbitmq?: boolean
   readonly reviveContainers?: boolean
+  readonly insecure?: boolean
   readonly monitors?: number
   readonly basePort?: number
 }
@@ -28,6 +29,11 @@ export async function checkContainerFlags(layout: Layout, flags: ContainerFlags,
   if (!compose) return
   if (reviveContainers && monitors === 0)
     throw new UsageError('bad-option', '--revive-containers needs at least one monitor.')
+  if (reviveContainers && flags.insecure === true)
+    throw new UsageError(
+      'bad-option',
+      "--revive-containers needs TLS, because its supervisor has the engine's socket. Remove --insecure.",
+    )
   if (!reviveContainers && (monitors ?? 0) > 0)
     throw new UsageError(
       'bad-option',

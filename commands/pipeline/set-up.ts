@@ -11,6 +11,7 @@ import {
 import { brokerAt } from '../../systems/pipeline/node.ts'
 import type { PipelineEntry, PipelineSystem } from '../../systems/pipeline/pipeline-system.ts'
 import { hasFixedAddresses, onHosts, onLoopback } from '../../systems/pipeline/placement.ts'
+import { refuseExposure, secured } from '../../systems/pipeline/security.ts'
 import { PLAIN_WORKER, stagesOf, type WorkerCounts } from '../../nodes/deployments/workers.ts'
 import { checkScale, formatScale, parseScale } from '../../systems/pipeline/scale.ts'
 import { plural } from '../../reports/text/words.ts'
@@ -39,6 +40,7 @@ export interface DeploymentFlags extends BrokerFlags {
   readonly monitors?: number
   readonly basePort?: number
   readonly tls?: boolean
+  readonly insecure?: boolean
   readonly maxClients?: number
   readonly checkInterval?: number
   readonly pingTimeout?: number
@@ -79,7 +81,8 @@ export async function pipelineSetupCommand(entry: PipelineEntry, flags: SetupFla
   const wanted = compose ? { monitors: containerMonitors, ...flags } : flags
   const merged = await withFlags(entry, before, wanted, url !== undefined || flags.rabbitmq === true)
   const hosts = flags.host ?? [merged.gateway, ...Object.values(merged.places)].map(({ host }) => host)
-  const deployment = compose ? inContainers(merged) : onHosts(merged, [...new Set(hosts)])
+  const placed = compose ? inContainers(merged) : onHosts(merged, [...new Set(hosts)])
+  const deployment = secured(placed, flags.insecure === true)
   saveDeployment(layout, entry.name, deployment)
   if (compose) writeContainers(layout, entry.name, deployment, flags, url)
   const servers = Object.entries(peersOf(deployment))
@@ -156,12 +159,19 @@ export async function deploymentFor(
         ? `${layout.directory} uses the built-in broker. Remove --broker, --broker-file and ${BROKER_VARIABLE}, or use another --directory.`
         : `${layout.directory} uses RabbitMQ. Set ${BROKER_VARIABLE}, or pass --broker-file.`,
     )
-  if (!isFixed) return flags.host === undefined ? onLoopback(deployment) : onHosts(deployment, [flags.host])
+  const isInsecure = flags.insecure === true
+  if (!isFixed) {
+    const placed = flags.host === undefined ? await onLoopback(deployment) : onHosts(deployment, [flags.host])
+    return secured(placed, isInsecure)
+  }
   if (monitors !== before.monitors || deployment.gateway.port !== before.gateway.port || deployment.tls !== before.tls)
     throw new UsageError(
       'fixed-addresses',
       `${layout.directory} is set up with ${plural(before.monitors, 'monitor')}, base port ${before.gateway.port} and TLS ${before.tls === true ? 'on' : 'off'}. ${advice}`,
     )
+  if (isInsecure) return secured(deployment, true)
+  // TLS cannot be turned on here, because each host would make its own key.
+  refuseExposure(layout, entry.name, deployment)
   return deployment
 }
 

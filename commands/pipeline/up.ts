@@ -16,9 +16,11 @@ import { localNodes } from '../../systems/pipeline/placement.ts'
 import { isFree } from '../../systems/cluster/setup/plan-addresses.ts'
 import { UnavailableError } from '../../runner/terminal/unavailable-error.ts'
 import { formatAddress } from '../../runtime/net/addresses/address-text.ts'
+import type { HostedMachine } from '../../runtime/host/host-machine.ts'
 import { addressTaken } from '../cluster/run-node.ts'
 import { refuseContainers } from '../../systems/compose/published.ts'
 import { describePipelineUse } from '../cluster/next-steps.ts'
+import { deferred } from '../../nodejs/helpers/deferred.ts'
 
 export interface PipelineUpOptions extends UpFlags {
   readonly verbose?: boolean
@@ -66,10 +68,7 @@ async function keepUp(
   const width = Math.max(...nodes.map((id) => id.length))
   const left = new Set(nodes)
   let isEnding = false
-  let allDown!: () => void
-  const nothingLeft = new Promise<void>((resolve) => {
-    allDown = resolve
-  })
+  const { promise: nothingLeft, resolve: allDown } = deferred()
   const cluster = new ProcessCluster({
     layout,
     system: { name: system, membership: 'fixed' },
@@ -100,7 +99,8 @@ async function keepUp(
       )
     print(describePipelineUse(layout, system))
     cluster.start()
-    await Promise.race([aborted(signal), nothingLeft])
+    const failures = supervisors.flatMap((supervisor) => (supervisor === undefined ? [] : [failureOf(supervisor)]))
+    await Promise.race([aborted(signal), nothingLeft, ...failures])
   } finally {
     isEnding = true
     // Stop in order, so that no monitor restarts a node during shutdown.
@@ -110,6 +110,12 @@ async function keepUp(
   }
   print(signal.aborted ? 'All nodes have ended.' : 'No node is left.')
   return signal.aborted ? ExitCode.pass : ExitCode.unavailable
+}
+
+/** Rejects when a supervisor ends. Without it, the monitors would go on asking for restarts that never happen. */
+async function failureOf(supervisor: HostedMachine): Promise<never> {
+  const { reason } = await supervisor.ended
+  throw new UnavailableError(`${supervisor.self} stopped: ${reason}.`)
 }
 
 /** Formats notes for the user. A RabbitMQ connection error is printed once, although every node reports it. */
@@ -125,7 +131,7 @@ function headlines(hasRabbitMq: boolean): (event: string, detail: PlainData) => 
     if (event === 'broker unblocked') return 'resumed: the broker accepts messages again'
     if (event === 'broker data lost') return 'is restarting all sessions: the broker lost its data'
     if (event === 'session data lost') return 'is restarting a session: some of its data was lost'
-    if (event === 'layout changed') return 'is restarting all sessions: the workers or query settings changed'
+    if (event === 'layout changed') return 'is restarting all sessions: the code, workers or query settings changed'
     if (!hasRabbitMq || event !== 'lost the broker' || reason === last) return undefined
     last = reason
     return `cannot reach the broker (${reason}); retrying`

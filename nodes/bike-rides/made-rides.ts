@@ -4,6 +4,13 @@ import { stations, trips, weather } from './rows.ts'
 
 export const CITIES = ['montreal', 'toronto', 'washington']
 
+/** The measurements that the real data set has beside the rainfall. The reader recognises its files by them. */
+export const OTHER_WEATHER_COLUMNS: readonly string[] = [
+  ...'qv2m rh2m ps t2m_range ts t2mdew t2mwet t2m_max t2m_min t2m'.split(' '),
+  ...'ws50m_range ws10m_range ws50m_min ws10m_min ws50m_max ws10m_max ws50m ws10m'.split(' '),
+]
+const OTHER_WEATHER_CELLS = OTHER_WEATHER_COLUMNS.map(() => '11.29')
+
 const YEARS = [2015, 2016, 2017]
 /** Trip dates. As in the real data set, each day's weather is recorded under the next date. */
 const DAYS = ['02-27', '06-30', '07-01', '12-30']
@@ -17,9 +24,9 @@ const SECONDS = ['0.0', '59.0', '660.0', '1234.5', '7200']
 export function madeCity(city: string, tripCount: number, random: Random): Readonly<Record<string, MadeTable>> {
   return {
     [weather.name]: {
-      columns: ['date', 'prectot', 'qv2m', 'yearid'],
+      columns: ['date', 'prectot', ...OTHER_WEATHER_COLUMNS, 'yearid'],
       rows: YEARS.flatMap((year) =>
-        DAYS_AFTER.map((day) => [`${year}-${day}`, random.pick(RAIN), '11.29', String(year)]),
+        DAYS_AFTER.map((day) => [`${year}-${day}`, random.pick(RAIN), ...OTHER_WEATHER_CELLS, String(year)]),
       ),
     },
     [stations.name]: {

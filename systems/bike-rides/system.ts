@@ -1,14 +1,24 @@
 import { CITIES, madeCity } from '../../nodes/bike-rides/made-rides.ts'
 import { bikeRidesPipeline } from '../../nodes/bike-rides/pipeline.ts'
 import { ANSWER_COLUMNS, type BikeRidesOptions, PUBLISHED } from '../../nodes/bike-rides/queries.ts'
+import { trips } from '../../nodes/bike-rides/rows.ts'
 import { bikeRidesTally } from '../../nodes/bike-rides/tally.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import { readAll } from '../pipeline/compute.ts'
 import type { DataRequest, PipelineSystem, InputCheck, QuerySettings } from '../pipeline/pipeline-system.ts'
 import { type MadeFile, writeData } from '../pipeline/write-data.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { thousandthsOf } from '../../nodes/tables/cells.ts'
+import type { InputRules } from '../pipeline/tables/input-reader.ts'
+import { withFewInvalidRows } from '../pipeline/few-invalid-rows.ts'
 import { joinCheck } from './join-check.ts'
+import { checkWeatherDates } from './weather-dates.ts'
+
+const INPUT_RULES: InputRules = {
+  instants: ['start_date'],
+  sharedByFolders: ['weather', 'stations'],
+  checkFile: checkWeatherDates,
+}
 
 /** Three queries over bike rides in several cities. */
 export function bikeRidesSystem(settings: QuerySettings = {}): PipelineSystem {
@@ -21,10 +31,11 @@ export function bikeRidesSystem(settings: QuerySettings = {}): PipelineSystem {
       ...ANSWER_COLUMNS,
       doubled_stations: ['city', 'station', ...options.years.map((year) => `year_${year}`)],
     },
+    inputRules: INPUT_RULES,
     inputCheck,
-    compute: async (folder, { spelling, flags, signal }) => {
+    compute: async (folder, { reading, signal }) => {
       const tally = bikeRidesTally(options)
-      const found = await readAll(tally, folder, { ...spelling, flags }, signal, inputCheck())
+      const found = await readAll(tally, folder, reading, INPUT_RULES, signal, inputCheck())
       return { ...found, answers: tally.answers() }
     },
     makeData: (request) => writeData(request.folder, generateFiles(request), request.signal),
@@ -58,8 +69,8 @@ function threshold(flag: string, text: string): number {
 /** Generates one folder per city, with one file per table. */
 function* generateFiles({ size, seed }: DataRequest): Generator<MadeFile> {
   for (const [index, city] of CITIES.entries()) {
-    const trips = Math.floor((size + index) / CITIES.length)
-    for (const [name, table] of Object.entries(madeCity(city, trips, randomStream(seed, city))))
-      yield [name, `${city}/${name}`, table]
+    const tripCount = Math.floor((size + index) / CITIES.length)
+    for (const [name, table] of Object.entries(madeCity(city, tripCount, independentStream(seed, city))))
+      yield [name, `${city}/${name}`, name === trips.name ? withFewInvalidRows(trips, table, tripCount) : table]
   }
 }

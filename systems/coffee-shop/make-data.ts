@@ -2,7 +2,8 @@ import { madeMenu, madeStores } from '../../nodes/coffee-shop/made-catalogues.ts
 import { madeItems, madeTransactions, madeUsers, MONTHS, shareOf } from '../../nodes/coffee-shop/made-sales.ts'
 import { menuItems, stores, transactionItems, transactions, users } from '../../nodes/coffee-shop/rows.ts'
 import type { Random } from '../../sim/machine/machine.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
+import { withFewInvalidRows } from '../pipeline/few-invalid-rows.ts'
 import { type MadeFile, writeData } from '../pipeline/write-data.ts'
 
 export interface DataRequest {
@@ -36,12 +37,15 @@ function* tables({ transactions: sales, seed }: DataRequest): Generator<MadeFile
   for (const [index, month] of MONTHS.entries()) {
     const suffix = month.replace('-', '')
     const count = shareOf(index, userCount)
-    yield [users.name, `users_${suffix}`, madeUsers(month, firstUser, count, randomStream(seed, 'users', month))]
+    const newUsers = madeUsers(month, firstUser, count, independentStream(seed, 'users', month))
+    yield [users.name, `users_${suffix}`, withFewInvalidRows(users, newUsers, count)]
     firstUser += count
     const plan = { month, transactions: shareOf(index, sales), users: userCount }
-    const random = (): Random => randomStream(seed, 'sales', month)
-    yield [transactions.name, `transactions_${suffix}`, madeTransactions(plan, random())]
-    yield [transactionItems.name, `transaction_items_${suffix}`, madeItems(plan, random())]
+    const random = (): Random => independentStream(seed, 'sales', month)
+    const sold = withFewInvalidRows(transactions, madeTransactions(plan, random()), plan.transactions)
+    yield [transactions.name, `transactions_${suffix}`, sold]
+    const items = withFewInvalidRows(transactionItems, madeItems(plan, random()), plan.transactions)
+    yield [transactionItems.name, `transaction_items_${suffix}`, items]
   }
   yield [menuItems.name, menuItems.name, madeMenu()]
   yield [stores.name, stores.name, madeStores()]

@@ -1,6 +1,6 @@
 import type { PlainComputation } from '../../nodes/pipeline/trial/plain-computation.ts'
 import { findSources } from './tables/find-tables.ts'
-import { readEntity, type ReadCount, type Reading } from './tables/read-entity.ts'
+import { InputReader, type InputRules, type Reading } from './tables/input-reader.ts'
 import type { ComputedAnswers, InputCheck } from './pipeline-system.ts'
 import { assertHeapRoom } from './heap.ts'
 
@@ -12,7 +12,8 @@ import { assertHeapRoom } from './heap.ts'
 export async function readAll(
   { tables }: PlainComputation,
   data: string,
-  reading: Reading = {},
+  reading: Reading,
+  rules: InputRules,
   signal?: AbortSignal,
   check?: InputCheck,
 ): Promise<Omit<ComputedAnswers, 'answers'>> {
@@ -20,16 +21,14 @@ export async function readAll(
     data,
     tables.map(({ entity }) => entity),
   )
-  const read = new Map<string, ReadCount>()
+  const reader = new InputReader(data, reading, rules)
   for (const { entity, take } of tables) {
-    const count: ReadCount = { rows: 0, refused: new Map() }
-    read.set(entity.name, count)
-    for await (const rows of readEntity(entity, found.files.get(entity.name)!, count, { ...reading, data })) {
+    for await (const { rows } of reader.read(entity, found.files.get(entity.name)!)) {
       signal?.throwIfAborted()
       rows.forEach(take)
       if (check !== undefined) for (const row of rows) check.observe(entity.name, row)
       assertHeapRoom(entity.name)
     }
   }
-  return { ...found, read, warnings: check?.warnings() ?? [] }
+  return { ...found, read: reader.counts, warnings: check?.warnings() ?? [] }
 }

@@ -1,7 +1,8 @@
-import { closeSync, existsSync, openSync, readFileSync, writeSync } from 'node:fs'
+import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import type { WorkGuard } from '../../nodes/pipeline/worker/options.ts'
+import { DiskError } from '../../sim/machine/machine.ts'
 import { writeJson } from '../cluster/setup/write-json.ts'
 
 /** The crashes in a row that block a session. It is below the five restarts after which monitors give up on a node. */
@@ -21,7 +22,6 @@ export function crashGuard(directory: string): { readonly guard: WorkGuard; read
   const historyPath = join(directory, 'crashes.json')
   const interrupted = unitSchema.safeParse(readJson(currentPath, (text) => text.split('\n')[0]!)).data
   const history = historySchema.safeParse(readJson(historyPath)).data ?? { suspects: [], blocked: [] }
-  const file = openSync(currentPath, 'w')
   const suspectIndex = (session: string, unit: string): number =>
     history.suspects.findIndex((one) => one[0] === session && one[1] === unit)
   if (interrupted === undefined) history.suspects = []
@@ -33,24 +33,38 @@ export function crashGuard(directory: string): { readonly guard: WorkGuard; read
     history.suspects.push(interrupted)
   }
   if (interrupted !== undefined || existsSync(historyPath)) writeJson(historyPath, history)
-  // Reserves the block, so that the writes below succeed on a full disk.
-  writeSync(file, '\n', 0)
+  const file = openSync(currentPath, 'w')
+  const noteWork = (line: string): void => asDiskOperation(currentPath, () => writeSync(file, `${line}\n`, 0))
+  // This reserves the block, so that the writes below succeed on a full disk.
+  noteWork('')
+  // A power loss would otherwise bring the last entry back, and one crash would count twice.
+  fsyncSync(file)
   const guard: WorkGuard = (session, unit, work) => {
     if (history.blocked.includes(session))
       throw new Error("this session's data repeatedly hung or crashed a node. Check the input for extreme values")
-    writeSync(file, `${JSON.stringify([session, unit])}\n`, 0)
+    noteWork(JSON.stringify([session, unit]))
     try {
       return work()
     } finally {
-      writeSync(file, '\n', 0)
+      noteWork('')
       const cleared = suspectIndex(session, unit)
       if (cleared >= 0) {
         history.suspects.splice(cleared, 1)
-        writeJson(historyPath, history)
+        asDiskOperation(historyPath, () => writeJson(historyPath, history))
       }
     }
   }
   return { guard, close: () => closeSync(file) }
+}
+
+/** A disk error stops the node, which then restarts. Any other error would fail the session, whose data is not at fault. */
+function asDiskOperation(path: string, write: () => void): void {
+  try {
+    write()
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException
+    throw new DiskError(code === 'ENOSPC' ? 'ENOSPC' : 'EIO', path, `(${message})`)
+  }
 }
 
 /** Tolerates a missing or torn file, in which case no session is blamed for the crash. */

@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { UsageError } from '../../sim/validation/usage-error.ts'
-import { MOST_CONFIGURATION_BYTES, readText } from '../../runner/project/read-text.ts'
+import { MOST_CONFIGURATION_BYTES, readText } from '../../runtime/text/read-text.ts'
 import type { Address, NodeId } from '../../sim/machine/machine.ts'
 import { address } from '../cluster/configuration.ts'
 import type { Layout } from '../cluster/layout.ts'
 import { writeJson } from '../cluster/setup/write-json.ts'
-import { makeFolder } from '../../runtime/disk/make-folder.ts'
+import { protectFolder } from '../../runtime/disk/protect-folder.ts'
 import { formatAddress } from '../../runtime/net/addresses/address-text.ts'
 import { schemaWords } from '../../runtime/schema-words.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
@@ -51,6 +51,8 @@ const optional = z
     /** The addresses were chosen at set-up, and `petrel up` keeps them. */
     fixedAddresses: z.boolean(),
     tls: z.boolean(),
+    /** The operator has chosen to run without TLS beyond loopback. */
+    insecure: z.boolean(),
     settings: z.record(z.string(), z.string()),
     /** The number of dedicated workers for a kind of stage or for one stage. `workers` share the other stages. */
     scale: z.record(z.string(), z.int().min(1).max(MAX_WORKERS)),
@@ -94,7 +96,7 @@ export function writeDeployment(
   system: string,
   { workers, gateway, broker, monitors, places, ...rest }: PipelineDeployment,
 ): void {
-  makeFolder(layout.configuration)
+  protectFolder(layout.configuration)
   writeJson(fileOf(layout, system), {
     workers,
     gateway: formatAddress(gateway),

@@ -1,6 +1,6 @@
 import type { Pipeline } from '../../nodes/pipeline/declaration/pipeline.ts'
-import type { ReadCount } from './tables/read-entity.ts'
-import type { Spelling } from './tables/spelling.ts'
+import type { InputRules, Reading } from './tables/input-reader.ts'
+import type { ReadCount } from './tables/rejected-rows.ts'
 import type { FoundTables } from './tables/find-tables.ts'
 
 /** Describes a data pipeline to the command line. Its implementation is loaded on demand. */
@@ -37,7 +37,7 @@ export interface PipelineFlag {
   /** The option name, without dashes. */
   readonly option: string
   readonly about: string
-  /** The column of kind `flag` that carries the option's value. */
+  /** The flag's name for the reader. A column of kind `flag` with this name carries its value. */
   readonly column: string
 }
 
@@ -55,6 +55,7 @@ export interface PipelineSystem {
   readonly ranked?: readonly string[]
   /** For each result column that a join fills, the table that it comes from. It is empty if there was no match. */
   readonly joinedColumns?: Readonly<Record<string, string>>
+  readonly inputRules: InputRules
   readonly inputCheck?: () => InputCheck
   /** Computes the results for a folder in a single process, without the pipeline. */
   readonly compute: (folder: string, request: ComputeRequest) => Promise<ComputedAnswers>
@@ -63,9 +64,7 @@ export interface PipelineSystem {
 }
 
 export interface ComputeRequest {
-  readonly spelling: Spelling
-  /** The columns of the flags that are set. */
-  readonly flags: ReadonlySet<string>
+  readonly reading: Reading
   readonly top?: number | undefined
   /** Cancels the work, rejecting the promise with its reason. */
   readonly signal: AbortSignal

@@ -27,6 +27,7 @@ export function supervisorOptions(
   return {
     self,
     ...tlsOf(layout, deployment),
+    insecure: deployment.insecure,
     machine: () => supervisorNode(PROCESSES, [], monitorsOf(deployment)),
     protocol: supervisorProtocol,
     services: { [PROCESSES]: processes },

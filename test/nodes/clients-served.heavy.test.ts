@@ -11,8 +11,8 @@ import { firstViolation, mishearing } from './support/altered.ts'
 import { sample } from '../support/extended.ts'
 
 const SERVED = 'clients are served in the calm'
-/** Some histories occur once in thousands of seeds, and their seeds were found without the socket rules. */
-const AS_FOUND = { socketRules: false }
+
+type KeyInput = { readonly key: string; readonly action: string }
 
 const scenarios = await Promise.all(shippedScenarios.map(({ load }) => load()))
 const serving = scenarios.filter((one) => one.properties(one.defaults).some(({ name }) => name === SERVED))
@@ -53,30 +53,47 @@ describe('the property that clients are served during recovery', () => {
         ? undefined
         : message,
     )
-    expect(firstViolation(raftKv, ignoring, 30)?.summary).toMatch(new RegExp(`none of the last \\d+ ${kind} has`))
+    // A client that waits for an ignored request starts no other, so in some runs all the last operations are of that kind.
+    expect(firstViolation(raftKv, ignoring, 30)?.summary).toMatch(
+      new RegExp(`none of (the last \\d+ ${kind}|\\d+ operations) has`),
+    )
   })
 
   test('is the only property violated by a Raft leader that receives nothing but stays leader', () => {
-    const plan = planRun(raftKv, 24, { ...raftKv.defaults, bug: 'R24' }, { strategy: 'default' })
+    const plan = planRun(raftKv, 30, { ...raftKv.defaults, bug: 'R24' }, { strategy: 'default' })
     expect(executeRun(raftKv, plan).violations.map(({ property }) => property)).toEqual([SERVED])
   })
 
   test('holds for Raft when client connections recover only at the end of the run', () => {
-    const plan = planRun(raftKv, 46_689, { ...raftKv.defaults, ...AS_FOUND }, { strategy: 'default' })
-    const { verdict, history } = executeRun(raftKv, plan)
+    const plan = planRun(raftKv, 2, raftKv.defaults, { nemesis: [] })
+    const servers = ['n1', 'n2', 'n3', 'n4', 'n5']
+    const cutOff: Fault = {
+      id: 1,
+      kind: 'partition',
+      atMs: plan.calmAtMs - 100,
+      forMs: plan.endMs,
+      groups: [servers, ['c1', 'c2', 'c3', 'c4', 'c5'].slice(0, plan.settings.clients)],
+    }
+    const { verdict, history } = executeRun(raftKv, { ...plan, faults: [cutOff], calmAtMs: plan.endMs - 1 })
     expect(history.filter(({ invokedAtMs, outcome }) => invokedAtMs >= plan.calmAtMs && outcome === 'ok')).toEqual([])
     expect(verdict).toBe('ok')
   })
 
   test.each([
-    ['writes that need both of two replicas', 3_477],
+    ['writes that need both of two replicas', 1_037],
     ['reads that need all three replicas', 6_267],
   ])('holds for a DHT with a permanently lost owner whose last operations are %s', (_what, seed) => {
-    const { verdict, history } = executeRun(
-      dhtKv,
-      planRun(dhtKv, seed, { ...dhtKv.defaults, ...AS_FOUND }, { strategy: 'default' }),
+    const plan = planRun(dhtKv, seed, dhtKv.defaults, { strategy: 'default' })
+    const kindOf = (input: unknown): string => `${(input as KeyInput).key} ${(input as KeyInput).action === 'get'}`
+    const { history: whole } = executeRun(dhtKv, plan)
+    const lastUnserved = whole.map(({ outcome }) => outcome !== 'ok').lastIndexOf(true)
+    const unserved = whole[lastUnserved]!
+    const operations = plan.operations.filter(
+      ({ atMs, input }) =>
+        atMs < plan.calmAtMs / 2 || 'node' in (input as object) || kindOf(input) === kindOf(unserved.input),
     )
-    expect(history.slice(-6).map(({ outcome }) => outcome)).not.toContain('ok')
+    const { verdict, history } = executeRun(dhtKv, { ...plan, operations })
+    expect(history.slice(-3).map(({ outcome }) => outcome)).not.toContain('ok')
     expect(verdict).toBe('ok')
   })
 

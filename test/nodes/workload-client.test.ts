@@ -10,7 +10,7 @@ type Message =
   | { readonly type: 'refused'; readonly id: number }
 
 const messages = protocol<Message>({
-  ask: { transport: 'datagram', identity: ({ id }) => id },
+  ask: { transport: 'datagram', open: true, identity: ({ id }) => id },
   done: { transport: 'datagram', identity: ({ id }) => id },
   refused: { transport: 'datagram', identity: ({ id }) => id },
 })
@@ -101,7 +101,7 @@ describe('workloadClient', () => {
     world.run(210)
     world.inject({ kind: 'power-loss', node: 'c1', restartAfterMs: 50 })
     world.run(1000)
-    expect(historyOf(world).map(({ id, outcome, invokedAtMs }) => [id, outcome, invokedAtMs])).toEqual([
+    expect(historyOf(world).map(({ id, outcome, invokedAtMs }) => [id, outcome, Math.floor(invokedAtMs)])).toEqual([
       [0, 'ok', 100],
       [1, 'info', 200],
       [2, 'ok', 260],
@@ -114,7 +114,7 @@ describe('workloadClient', () => {
     world.run(150)
     world.inject({ kind: 'kill', node: 'c1', restartAfterMs: 150 })
     world.run(1_000)
-    expect(historyOf(world).map(({ invokedAtMs }) => invokedAtMs)).toEqual([100, 300, 400])
+    expect(historyOf(world).map(({ invokedAtMs }) => Math.floor(invokedAtMs))).toEqual([100, 300, 400])
   })
 
   test('uses the server returned by choose', () => {

@@ -16,7 +16,7 @@ import {
 } from './state.ts'
 import type { Upload } from './uploads.ts'
 
-const DEFAULTS = { window: 8, askEveryMs: 10_000, attempts: 3 }
+const DEFAULTS = { window: 8, askEveryMs: 10_000, attempts: 3, retries: () => true }
 
 /**
  * A pipeline client that sends each upload in its own session. After a crash it resumes the session with the same batch
@@ -79,7 +79,7 @@ function planNext({ uploads, state, ctx }: Client): void {
 function begin(client: Client, number: number): void {
   const { state, ctx, uploads } = client
   const name = randomUuid(ctx.random.named('sessions'))
-  state.attempt = newAttempt(name, number)
+  state.attempt = newAttempt(name, number, false)
   persist(client, { kind: 'session', id: uploads[state.at]!.id, name, attempt: number })
   ask(state.attempt.session, meansOf(client))
 }
@@ -116,8 +116,9 @@ function joined(lines: AnswerLines, more: AnswerLines): AnswerLines {
   return { ...lines, ...Object.fromEntries(added) }
 }
 
-function over(client: Client, { json, number }: Attempt, reason: string): void {
-  if (json === null && number < client.options.attempts) begin(client, number + 1)
+function over(client: Client, { json, number, isResumed = false }: Attempt, reason: string): void {
+  const { attempts, retries } = client.options
+  if (json === null && number < attempts && retries(reason, isResumed)) begin(client, number + 1)
   else end(client, { json, reason })
 }
 

@@ -25,7 +25,7 @@ function replay(records: readonly ClientRecord[]): Pick<ClientState, 'attempt' |
   const results = new Map<number, Result>()
   let attempt: Attempt | null = null
   for (const record of records) {
-    if (record.kind === 'session') attempt = newAttempt(record.name, record.attempt)
+    if (record.kind === 'session') attempt = newAttempt(record.name, record.attempt, true)
     else if (record.kind === 'result') {
       results.set(record.id, record.result)
       attempt = null

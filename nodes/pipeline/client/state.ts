@@ -12,6 +12,8 @@ export interface ClientOptions {
   readonly askEveryMs?: Millis
   /** Maximum number of sessions to try for one upload. Default: 3. */
   readonly attempts?: number
+  /** Whether to try again after a session has ended without answers. Default: always. */
+  readonly retries?: (reason: string, isResumed: boolean) => boolean
 }
 
 export interface ClientState {
@@ -35,6 +37,8 @@ export interface ClientState {
 export interface Attempt {
   readonly session: Session
   readonly number: number
+  /** Whether the session began before the client's last crash. */
+  readonly isResumed?: boolean
   /** The index of the next batch to send. */
   given: number
   /** The result lines received so far. */
@@ -66,6 +70,6 @@ export interface Client {
   readonly ctx: ClientContext<PipelineMessage, ClientTimer>
 }
 
-export function newAttempt(name: string, number: number): Attempt {
-  return { session: newSession(name), number, given: 0, answers: {}, json: null }
+export function newAttempt(name: string, number: number, isResumed: boolean): Attempt {
+  return { session: newSession(name), number, isResumed, given: 0, answers: {}, json: null }
 }

@@ -12,7 +12,10 @@ export type Key = string | number
 export interface Pipeline {
   /** The prefix of its queue names. */
   readonly name: string
-  /** Change it when the functions or their settings change. Sessions of another version restart from the beginning. */
+  /**
+   * Sessions of another version restart from the beginning. So do they after an edit of the pipeline's own functions.
+   * Put here what those functions call or capture, such as their settings.
+   */
   readonly version?: string
   /** The tables that clients send, in any order. */
   readonly sources: readonly Entity<Row>[]

@@ -1,5 +1,6 @@
 import type { BrokerTopology, Queue } from '../../broker/topology.ts'
 import type { Entity } from '../../tables/entity.ts'
+import { codeHashOf } from './code-hash.ts'
 import type { Answer, Key, Pipeline, Row, Stage } from './pipeline.ts'
 
 /** A pseudo-source of rejected rows, with one lane per real source. */
@@ -32,6 +33,8 @@ export interface Plan {
   readonly version: string
   /** Equal on all nodes that route and compute rows the same way. */
   readonly layout: string
+  /** The layout without the hash of the code, as releases up to 0.9 stored it. */
+  readonly shape: string
   readonly sources: ReadonlyMap<string, Entity<Row>>
   readonly answers: Readonly<Record<string, Answer>>
   readonly steps: ReadonlyMap<string, Step>
@@ -88,11 +91,12 @@ export function planOf({ name, version = '', sources, stages, answers }: Pipelin
   add({ name: ANSWERS, stage: undefined, keeps: true, passes: false, instances: 1, inputs }, inputs.keys())
   const idle = [...sources.map((source) => source.name), ...Object.keys(stages)].find((from) => !takers.has(from))
   must(idle === undefined, `no stage or answer uses the rows of ${idle}`)
-  const layout = JSON.stringify([version, ...[...steps.values()].map((step) => `${step.name} ${step.instances}`)])
+  const shape = JSON.stringify([version, ...[...steps.values()].map((step) => `${step.name} ${step.instances}`)])
   return {
     name,
     version,
-    layout,
+    layout: `${shape} ${codeHashOf({ sources, stages, answers })}`,
+    shape,
     sources: new Map(sources.map((source) => [source.name, source])),
     answers,
     steps,

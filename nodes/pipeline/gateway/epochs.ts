@@ -28,7 +28,7 @@ export function tellEpoch({ plan, client, state, ctx }: Gateway): void {
   )
 }
 
-/** Restarts all sessions if the number of workers or the pipeline's version has changed. */
+/** Restarts all sessions if the number of workers, the pipeline's code or its version has changed. */
 export function checkLayout(gateway: Gateway): void {
   const { plan, state, ctx } = gateway
   const { places, keeper } = state

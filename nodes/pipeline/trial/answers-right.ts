@@ -36,15 +36,15 @@ function keptAnswers({ nodes }: ClusterView, id: number): readonly Lines[] {
 }
 
 function difference(answers: Lines, expected: Lines, operation: number): Breach | undefined {
-  for (const [name, rows] of Object.entries(expected)) {
-    const received = (answers[name] ?? []).map((cells) => cells.join(', '))
-    const right = rows.map((cells) => cells.join(', '))
+  for (const [name, right] of Object.entries(expected)) {
+    const received = answers[name] ?? []
+    // Rows are compared cell by cell, because a client writes each cell to its own column.
     const place = Array.from({ length: Math.max(received.length, right.length) }, (_, at) => at).find(
-      (at) => received[at] !== right[at],
+      (at) => JSON.stringify(received[at]) !== JSON.stringify(right[at]),
     )
     if (place === undefined) continue
-    const rowOf = (lines: readonly string[]): string =>
-      `row ${place + 1} of ${lines.length}: ${lines[place] ?? 'missing'}`
+    const rowOf = (lines: Lines[string]): string =>
+      `row ${place + 1} of ${lines.length}: ${lines[place]?.join(', ') ?? 'missing'}`
     const summary = `a client received a wrong answer to ${name}`
     return { summary, operations: [operation], expected: rowOf(right), actual: rowOf(received) }
   }

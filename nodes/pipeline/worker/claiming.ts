@@ -10,14 +10,16 @@ import { encodePlain } from '../../../sim/encoding/encoding.ts'
 const SUPERSEDED =
   'it was replaced by another process with the same name and a different disk. ' +
   'To run it here again, stop that process and empty this data directory'
-const MISMATCH = "its number of workers or query settings differ from the gateway's. Use one configuration on all hosts"
+const MISMATCH =
+  "its code, number of workers or query settings differ from the gateway's. Use one release and one configuration on all hosts"
 
 /**
  * Claims this worker's queues from the gateway. Sent on every connection, so that a partitioned worker learns that it
  * was replaced, and whenever a batch has a different epoch.
  */
 export function claimPlace({ plan, places, options, client, state, ctx }: Worker, epoch: number): void {
-  if (places.length === 0) return
+  // A worker without such queues claims nothing, but the gateway still compares its layout.
+  if (places.length === 0 && !options.selfChecks) return
   const { place, store, broker } = state
   const inbox = client.inbox(broker)
   const layout = options.selfChecks ? { layout: plan.layout } : {}
@@ -58,6 +60,7 @@ export function hearOfPlace(worker: Worker, answers: readonly Delivery[]): Reado
 
 /** Enters an epoch, discarding all stages' sessions from earlier ones. */
 function enter({ state, ctx }: Worker, epoch: number): void {
+  state.place.grantedEpoch = Math.max(state.place.grantedEpoch ?? 0, epoch)
   const outdated = [...state.store.keepers.values()].filter((keeper) => keeper.epoch < epoch)
   for (const { step, sessions } of outdated) {
     for (const session of sessions.keys()) state.giving.delete(`${step} ${session}`)

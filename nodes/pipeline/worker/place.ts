@@ -8,6 +8,8 @@ import { randomUuid } from '../../uuid.ts'
 export interface Place {
   /** A random id for this start. Undefined before the first claim. */
   start: number | undefined
+  /** The highest epoch that the gateway has granted to this start, if any. */
+  grantedEpoch?: number
   /** Batches from a newer epoch, by step. They are held because another worker may now own the queue. */
   aside: Map<string, readonly Delivery[]>
 }

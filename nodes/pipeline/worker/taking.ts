@@ -14,9 +14,9 @@ import { limitMemory, measure } from '../keeping/memory.ts'
 
 /** Processes batches for a stateless stage. Each is acknowledged once the broker has confirmed its output. */
 export function passOn(worker: Worker, step: Step, deliveries: readonly Delivery[]): void {
-  const { state, client, ctx, options, places } = worker
+  const { state, client, ctx, options } = worker
   // Only the gateway's grant shows that this worker routes rows as the new epoch requires.
-  const granted = options.selfChecks && places.length > 0 ? latestEpoch(worker) : Infinity
+  const granted = options.selfChecks ? Math.max(latestEpoch(worker), state.place.grantedEpoch ?? 0) : Infinity
   for (const delivery of deliveries) {
     if (delivery.redelivered) state.tally.redelivered++
     const parcel = readParcel(delivery.body)

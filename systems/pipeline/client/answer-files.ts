@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { spreadsheetLine } from '../../../nodes/tables/csv.ts'
 import type { AnswerLines } from '../../../nodes/pipeline/gateway/messages.ts'
 import type { PipelineSystem } from '../pipeline-system.ts'
+import { syncWayToNow } from '../../../runtime/disk/durable.ts'
 import { makeFolder } from '../../../runtime/disk/make-folder.ts'
 import { JoinGaps } from '../join-gaps.ts'
 
@@ -54,9 +55,12 @@ export class AnswerFiles {
     }
   }
 
-  /** Makes the files durable. Returns how many rows each has. */
+  /** Makes the files and their names durable. Returns how many rows each has. */
   finish(): ReadonlyMap<string, number> {
-    for (const { file } of this.files.values()) fsyncSync(file)
+    for (const [name, { file }] of this.files) {
+      fsyncSync(file)
+      syncWayToNow(join(this.folder, `${name}.csv`))
+    }
     const rows = new Map([...this.files].map(([name, answer]) => [name, answer.rows]))
     this.warnings = [...this.files.values()].flatMap(({ gaps }) => gaps.warnings())
     this.close()

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto'
 import { setTimeout as passes } from 'node:timers/promises'
+import { isWorthRetrying, MAX_SESSIONS_PER_UPLOAD } from '../../../nodes/pipeline/client/retries.ts'
 import { pipelineUploader, type UploaderState } from '../../../nodes/pipeline/client/uploader.ts'
 import { LOST, EXPIRED } from '../../../nodes/pipeline/gateway/messages.ts'
 import { pipelineProtocol } from '../../../nodes/pipeline/gateway/protocol.ts'
@@ -10,7 +11,8 @@ import { DataDirectoryInUse } from '../../../runtime/host/data/data-lock.ts'
 import { hostMachine, type HostedMachine, type HostOptions } from '../../../runtime/host/host-machine.ts'
 import { silentLog } from '../../../runtime/log/log.ts'
 import type { KnownCluster } from '../../../runtime/net/known-cluster.ts'
-import type { ReadCount, Reading } from '../tables/read-entity.ts'
+import { InputReader, type Reading } from '../tables/input-reader.ts'
+import type { ReadCount } from '../tables/rejected-rows.ts'
 import type { PipelineSystem } from '../pipeline-system.ts'
 import { GATEWAY } from '../deployment.ts'
 import { AnswerFiles } from './answer-files.ts'
@@ -51,7 +53,6 @@ export interface SessionResult {
 }
 
 const SOURCE = 'files'
-const MAX_ATTEMPTS = 20
 /** How long to wait for the gateway to confirm that the client has left. */
 const LEAVE_TIMEOUT_MS: Millis = 2_000
 
@@ -65,8 +66,10 @@ export async function runSession(request: SessionRequest, attempt = 1): Promise<
   const { session, folder, isResumed } = unfinished
   if (isResumed) request.say(`Resuming session ${session}.`)
   const answers = new AnswerFiles(unfinished.answers, system, top)
+  const reader = new InputReader(data, request.reading, system.inputRules)
   const source = new TableSource({
     ...request,
+    reader,
     session,
     tables: system.pipeline(1).sources,
     rowsPerBatch: unfinished.rowsPerBatch,
@@ -77,7 +80,7 @@ export async function runSession(request: SessionRequest, attempt = 1): Promise<
   if (ended === 'taken') return runSession(request)
   if (source.written !== undefined) {
     const warnings = [...(source.check?.warnings() ?? []), ...answers.warnings]
-    return { session, folder, read: source.read, written: source.written, warnings }
+    return { session, folder, read: reader.counts, written: source.written, warnings }
   }
   if (ended === undefined) return undefined
   const { other, ending } = ended
@@ -90,7 +93,7 @@ export async function runSession(request: SessionRequest, attempt = 1): Promise<
       : reason.startsWith(EXPIRED)
         ? 'it expired while this client was unreachable'
         : undefined
-  if ((!isResumed && transient === undefined) || attempt === MAX_ATTEMPTS)
+  if (!isWorthRetrying(reason, isResumed) || attempt === MAX_SESSIONS_PER_UPLOAD)
     throw new UnavailableError(`The session failed: ${transient ?? reason}.`)
   const cause = other === null ? (transient ?? reason) : `${other} has changed`
   request.say(`Session ${session} cannot continue (${cause}). Starting a new session.`)

@@ -8,10 +8,10 @@ import type {
   PipelineStatus,
 } from '../../../nodes/pipeline/gateway/messages.ts'
 import { MAX_BATCH_BYTES } from '../../../nodes/pipeline/gateway/protocol.ts'
-import { type Entity, isRefused } from '../../../nodes/tables/entity.ts'
+import type { Entity } from '../../../nodes/tables/entity.ts'
 import type { Tagged } from '../../../sim/machine/machine.ts'
 import type { PeerService } from '../../../runtime/host/services.ts'
-import { readEntity, type ReadCount, type Reading } from '../tables/read-entity.ts'
+import type { InputReader } from '../tables/input-reader.ts'
 import type { AnswerFiles } from './answer-files.ts'
 import type { InputCheck, PipelineSystem } from '../pipeline-system.ts'
 import { UnavailableError } from '../../../runner/terminal/unavailable-error.ts'
@@ -24,7 +24,7 @@ export interface TableSourceOptions {
   readonly session: string
   readonly tables: readonly Entity<object>[]
   readonly files: ReadonlyMap<string, readonly string[]>
-  readonly reading: Reading
+  readonly reader: InputReader
   readonly rowsPerBatch: number
   readonly answers: AnswerFiles
   /** Loads the system with the gateway's query settings. */
@@ -41,8 +41,6 @@ export interface TableSourceOptions {
  * the same rows always produce the same batches.
  */
 export class TableSource implements PeerService {
-  /** Row counts by table. */
-  readonly read = new Map<string, ReadCount>()
   /** The row count of each result, once all have been published. */
   written: ReadonlyMap<string, number> | undefined
   /** Resolves when the results are published. Rejects if a file cannot be read or written. */
@@ -134,19 +132,25 @@ export class TableSource implements PeerService {
 
   /** Sends every table to the uploader. Returns false if the uploader stopped first. */
   private async sendAll(): Promise<boolean> {
-    const { tables, files, reading, rowsPerBatch } = this.options
+    const { tables, rowsPerBatch } = this.options
     for (const entity of tables) {
       this.table = entity.name
-      const count: ReadCount = { rows: 0, refused: new Map() }
-      this.read.set(entity.name, count)
       let batch = 0
-      const rows = readEntity(cellsOf(entity, this.check), files.get(entity.name)!, count, reading)
-      for await (const some of inBatches(rows, rowsPerBatch))
+      for await (const some of inBatches(this.readCells(entity), rowsPerBatch))
         for (const { bytes, size } of encodedBatches(some))
           if (!(await this.sendBatch(entity.name, batch++, bytes, size))) return false
       if (!(await this.sendBatch(entity.name, batch, END_OF_TABLE, 0))) return false
     }
     return true
+  }
+
+  /** The cells of a table's valid rows. */
+  private async *readCells(entity: Entity<object>): AsyncGenerator<readonly Cells[], void> {
+    const { reader, files } = this.options
+    for await (const { rows, cells } of reader.read(entity, files.get(entity.name)!)) {
+      for (const row of rows) this.check?.observe(entity.name, row)
+      yield cells
+    }
   }
 
   /** Sends a batch once the window has room. Returns false if the uploader has stopped. */
@@ -189,18 +193,4 @@ function* encodedBatches(
     yield* encodedBatches(rows.slice(0, middle))
     yield* encodedBatches(rows.slice(middle))
   } else yield { bytes, size: rows.length }
-}
-
-/** Wraps a table so that it validates each row but returns the raw cells. */
-function cellsOf({ name, read, ...rest }: Entity<object>, check: InputCheck | undefined): Entity<readonly string[]> {
-  return {
-    ...rest,
-    name,
-    read: (cells) => {
-      const row = read(cells)
-      if (isRefused(row)) return row
-      check?.observe(name, row)
-      return cells
-    },
-  }
 }

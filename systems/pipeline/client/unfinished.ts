@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { z } from 'zod'
 import type { Millis } from '../../../sim/machine/machine.ts'
@@ -40,9 +40,11 @@ export function openUnfinished(results: string, data: string): Unfinished {
     const directory = join(results, name)
     const description = descriptionIn(directory)
     if (processIn(workingIn(directory)) !== undefined) continue
-    if (description?.data === own) return { ...pathsOf(results, session), ...description, isResumed: true }
-    if (Date.now() - statSync(directory).mtimeMs > ABANDONED_AFTER_MS)
-      rmSync(directory, { recursive: true, force: true })
+    const paths = pathsOf(results, session)
+    // A client can crash after it has published its results, and before it has removed these files.
+    const isPublished = existsSync(paths.folder)
+    if (!isPublished && description?.data === own) return { ...paths, ...description, isResumed: true }
+    if (isPublished || Date.now() - statSync(directory).mtimeMs > ABANDONED_AFTER_MS) giveUp(paths)
   }
   const session = randomUUID()
   const description = { data: own, rowsPerBatch: ROWS_PER_BATCH }
@@ -62,8 +64,13 @@ export function publish({ answers, folder }: Unfinished): void {
 }
 
 /** Deletes the session's working files, so that it cannot be resumed. */
-export function giveUp({ working }: Unfinished): void {
-  rmSync(join(working, '..'), { recursive: true, force: true })
+export function giveUp({ working }: Pick<Unfinished, 'working'>): void {
+  const directory = join(working, '..')
+  const description = join(directory, DESCRIPTION)
+  // The description goes first. A session that was resumed without its journal would not notice changed input.
+  rmSync(description, { force: true })
+  syncWayToNow(description)
+  rmSync(directory, { recursive: true, force: true })
 }
 
 function pathsOf(results: string, session: string): Pick<Unfinished, 'session' | 'folder' | 'answers' | 'working'> {

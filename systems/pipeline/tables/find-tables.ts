@@ -8,8 +8,6 @@ export interface FoundTables {
   readonly files: ReadonlyMap<string, readonly string[]>
   /** Files that look like tables but are skipped, at any depth. */
   readonly others: readonly string[]
-  /** The files of each table of each city, if the data set has a folder per city. */
-  readonly groups?: readonly (readonly string[])[]
 }
 
 const TABLE = /\.(?:csv|tsv|txt)(?:\.gz)?$/i
@@ -59,7 +57,7 @@ function findTablesInFolders(data: string, entities: readonly string[]): FoundTa
       `${data} has no subfolder with input tables. Create one per city, containing ${entities.join(', ')}.`,
     )
   const files = new Map(entities.map((name) => [name, found.flatMap((one) => one.files.get(name)!)]))
-  return { files, others: skippedIn(data, files), groups: found.flatMap((one) => [...one.files.values()]) }
+  return { files, others: skippedIn(data, files) }
 }
 
 function hasTables({ files }: FoundTables): boolean {

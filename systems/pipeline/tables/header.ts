@@ -39,7 +39,8 @@ export function findHeader(text: string, columns: readonly string[]): Header {
   throw new TableFault(closest.line, `the header has no column ${closest.missing.join(', ')}`)
 }
 
-function missingFrom(header: readonly string[], columns: readonly string[]): readonly string[] {
+/** The columns that a header lacks. */
+export function missingFrom(header: readonly string[], columns: readonly string[]): readonly string[] {
   const names = new Set(header.map(normalizeName))
   return columns.filter((column) => !names.has(normalizeName(column)))
 }

@@ -7,6 +7,7 @@ import { findHeader, placesOf } from './header.ts'
 import { readRecords } from './records.ts'
 import { Speller, type TableRow, AmbiguousCell, type RawBatch } from './speller.ts'
 import type { Spelling } from './spelling.ts'
+import type { TimeZones } from './time-zones.ts'
 import { utf8Of } from './utf8.ts'
 
 export type Columns = readonly (readonly [name: string, kind: ColumnKind])[]
@@ -14,25 +15,39 @@ export type Columns = readonly (readonly [name: string, kind: ColumnKind])[]
 /** Supplies the values of columns that do not come from the file, by column kind. */
 export type GivenCells = { readonly [kind in Exclude<ColumnKind, CellKind>]?: (column: string) => string }
 
+export interface TableHooks extends GivenCells {
+  /** Receives the names of all the file's columns, before any row is read. */
+  readonly onHeader?: (names: readonly string[]) => void
+  /** The columns whose times are checked and converted by `zones`. */
+  readonly instants?: { readonly columns: readonly string[]; readonly zones: TimeZones }
+}
+
 const BATCH_ROWS = 4_000
 /**
  * Reads a CSV file in batches. Detects the encoding, separator, column order, date format and decimal mark, unless they
  * are ambiguous. Skips empty rows and trims cells.
  *
- * @param given the values of columns that do not come from the file
  * @throws UsageError with the file, the line and the problem
  */
 export async function* readTable(
   path: string,
   columns: Columns,
   spelling: Spelling = {},
-  given: GivenCells = {},
+  hooks: TableHooks = {},
 ): AsyncGenerator<readonly TableRow[], void> {
   try {
     const kinds = columns.map(([, kind]) => (isGiven(kind) ? 'text' : kind))
     const speller = new Speller(kinds, spelling)
-    const open = (): AsyncIterable<RawBatch> => rowsOf(path, columns, given)
-    for await (const { rows } of open()) yield await normalize(rows, speller, open)
+    const open = (): AsyncIterable<RawBatch> => rowsOf(path, columns, hooks)
+    const { instants } = hooks
+    const instantIndexes = columns.flatMap(([name], index) =>
+      instants?.columns.includes(name) === true ? [index] : [],
+    )
+    for await (const { rows } of open()) {
+      let normalized = await normalize(rows, speller, open)
+      for (const index of instantIndexes) normalized = withLocalTimes(normalized, rows, index, instants!.zones, path)
+      yield normalized
+    }
   } catch (error) {
     throw asUsageError(path, error)
   }
@@ -52,13 +67,29 @@ async function normalize(
   }
 }
 
+/** @param written the same rows as the file has them, because normalizing can drop a zone */
+function withLocalTimes(
+  normalized: readonly TableRow[],
+  written: readonly TableRow[],
+  column: number,
+  zones: TimeZones,
+  path: string,
+): readonly TableRow[] {
+  return normalized.map((row, index) => {
+    const { line, cells } = row
+    const local = zones.toLocal(written[index]!.cells[column]!, cells[column]!, path, line)
+    if (local === cells[column]) return row
+    return { line, cells: cells.map((cell, place) => (place === column ? local : cell)) }
+  })
+}
+
 function isGiven(kind: ColumnKind): kind is keyof GivenCells {
   return kind === 'folder' || kind === 'flag'
 }
 
-async function* rowsOf(path: string, columns: Columns, given: GivenCells): AsyncGenerator<RawBatch, void> {
+async function* rowsOf(path: string, columns: Columns, hooks: TableHooks): AsyncGenerator<RawBatch, void> {
   const names = columns.flatMap(([name, kind]) => (isGiven(kind) ? [] : [name]))
-  const cellsOf = cellSelector(columns, given)
+  const cellsOf = cellSelector(columns, hooks)
   const text = utf8Of(fileBytes(path))
   try {
     const { value: head = Buffer.alloc(0) } = await text.next()
@@ -76,6 +107,7 @@ async function* rowsOf(path: string, columns: Columns, given: GivenCells): Async
         if (indexes === undefined) {
           indexes = placesOf(names, cells, line)
           width = cells.length
+          hooks.onHeader?.(cells)
           continue
         }
         if (cells.every((cell) => cell === '')) continue

@@ -1,4 +1,5 @@
-import { Utf8Reader } from '../../../runtime/text/utf8.ts'
+import { ChunkDecoder } from '../../../runtime/text/chunk-decoder.ts'
+import { markedEncoding } from '../../../sim/encoding/text.ts'
 import { TableFault } from './fault.ts'
 
 /** The magic bytes of binary table formats. */
@@ -9,19 +10,18 @@ const SIGNATURES: readonly (readonly [bytes: string, what: string])[] = [
 ]
 
 /**
- * Converts UTF-8, UTF-16 or Windows-1252 text to UTF-8. The first chunk must contain the first four bytes.
+ * Converts UTF-8, or UTF-16 with a byte order mark, to UTF-8 without one. The first chunk must contain the first four bytes.
  *
  * @throws TextFault if the file is not text
  */
 export async function* utf8Of(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void> {
-  const reader = new Utf8Reader('Windows-1252')
-  let isFirst = true
+  let decoder: ChunkDecoder | undefined
   for await (const chunk of chunks) {
-    if (isFirst) rejectBinaryFormats(chunk)
-    isFirst = false
-    yield reader.push(chunk)
+    if (decoder === undefined) rejectBinaryFormats(chunk)
+    decoder ??= new ChunkDecoder(markedEncoding(chunk) ?? 'utf-8')
+    yield Buffer.from(decoder.push(chunk))
   }
-  yield reader.end()
+  yield Buffer.from(decoder?.end() ?? '')
 }
 
 function rejectBinaryFormats(head: Buffer): void {

@@ -37,7 +37,7 @@ describe('the unroutable message check', () => {
     ['task', 'returned', 'violated'],
   ])('with route "%s" and outcome "%s" gives the verdict %s', (route, output, verdict) => {
     const history: History = [
-      { id: 0, process: 'c1', input: { route }, invokedAtMs: 0, returnedAtMs: 1, outcome: 'ok', output },
+      { id: 0, process: 'c1', input: { route, messages: 1 }, invokedAtMs: 0, returnedAtMs: 1, outcome: 'ok', output },
     ]
     expect(unroutableReturned.check(history, NO_NODES).verdict).toBe(verdict)
   })

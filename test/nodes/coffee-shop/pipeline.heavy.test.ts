@@ -4,7 +4,7 @@ import { Tally } from '../../../nodes/coffee-shop/tally.ts'
 import { madeTables } from '../../../nodes/coffee-shop/trial/made-tables.ts'
 import { batchesOf } from '../../../nodes/pipeline/client/uploads.ts'
 import { expectedAnswers } from '../../../nodes/pipeline/trial/plain-computation.ts'
-import { randomStream } from '../../../sim/random/random.ts'
+import { independentStream } from '../../../sim/random/random.ts'
 import { resultOf, worldOf } from '../pipeline/support/world.ts'
 
 test.each([1, 2])('the pipeline matches a single-process computation with %i instances per stage', (instances) => {
@@ -14,7 +14,7 @@ test.each([1, 2])('the pipeline matches a single-process computation with %i ins
     users: 25,
     cataloguesLast: false,
   }
-  const tables = madeTables(sales, (name) => randomStream(instances, name))
+  const tables = madeTables(sales, (name) => independentStream(instances, name))
   const uploads = [{ id: 1, atMs: 0, input: null, batches: batchesOf(tables, 50) }]
   const world = worldOf([uploads], { pipeline: coffeeShopPipeline({ instances }), options: { rowsPerBatch: 20 } })
   world.run(5_000)

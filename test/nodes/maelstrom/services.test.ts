@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import { maelstromServices } from '../../../nodes/maelstrom/services/index.ts'
 import type { Body } from '../../../nodes/maelstrom/messages.ts'
-import { randomStream } from '../../../sim/random/random.ts'
+import { independentStream } from '../../../sim/random/random.ts'
 
 /** Returns a function that sends a request to the service and returns its response. */
 function service(name: string, seed = 1) {
   const machine = maelstromServices[name]!()
-  const random = randomStream(seed, 'service')
+  const random = independentStream(seed, 'service')
   let response: Body | undefined
   const state = machine.start({ random })
   return (request: Body, from = 'n0'): Body | undefined => {
@@ -37,7 +37,7 @@ test('seq-kv may return stale values but never goes backwards for a client', () 
   const seen = Array.from({ length: 50 }, () => Number(ask(read, 'n1')!['value'] ?? 0))
   expect(seen[0]).toBeLessThan(20)
   expect(seen).toEqual([...seen].sort((a, b) => a - b))
-  expect(ask(cas(20, 21), 'n2')).toEqual({ type: 'cas_ok' })
+  expect(ask(cas(20, 21), 'n0')).toEqual({ type: 'cas_ok' })
 })
 
 test('lww-kv may return different values from different replicas', () => {

@@ -32,3 +32,18 @@ describe('rejects an inconsistent pipeline definition', () => {
     expect(() => planOf(pipeline)).toThrow(expectedError)
   })
 })
+
+describe('the layout', () => {
+  const layoutWith = (changes: object): string =>
+    planOf({ ...shopSums, stages: { ...shopSums.stages, best: { ...shopSums.stages.best, ...changes } } }).layout
+  const withBody = (body: string): string => layoutWith({ compare: new Function('one', 'other', body) })
+
+  test('depends on the text of a function and on the other fields of a stage', () => {
+    expect(withBody('return 1')).not.toBe(withBody('return -1'))
+    expect(layoutWith({ count: 3 })).not.toBe(layoutWith({ count: 2 }))
+  })
+
+  test('does not depend on line endings', () => {
+    expect(withBody('const order = 1\r\nreturn order')).toBe(withBody('const order = 1\nreturn order'))
+  })
+})

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import type { BrokerState } from '../../../nodes/broker/state/state.ts'
 import type { Pipeline } from '../../../nodes/pipeline/declaration/pipeline.ts'
 import { LOST, type PipelineMessage } from '../../../nodes/pipeline/gateway/messages.ts'
+import { pipelineWorker } from '../../../nodes/pipeline/worker/worker.ts'
 import type { World } from '../../../sim/world.ts'
 import { answers, sales, shops, shopSums } from './support/shop-sums.ts'
 import { gatewayOf, resultOf, sessionsKept, upload, WORKERS, worldOf } from './support/world.ts'
@@ -58,6 +59,48 @@ describe('a session restarts and gets the right answers', () => {
     expect(resultOf(world, 'c1')).toEqual(answers)
     expect(gatewayOf(world).keeper.epoch).toBe(loss === 'disk' ? epoch + 1 : epoch)
     expect(sessionsKept(world)).toBe(0)
+  })
+})
+
+describe('an edited function', () => {
+  const edited: Pipeline = {
+    ...shopSums,
+    stages: {
+      ...shopSums.stages,
+      sold: { ...shopSums.stages.sold, where: (sale: { shop: string }) => sale.shop !== 'a' },
+    },
+  }
+
+  test.each([
+    ['restarts a session, so that all its rows meet the new code', edited, 1],
+    ['is not assumed if the code is the same', { ...shopSums }, 0],
+  ])('%s', (_, after, newEpochs) => {
+    let pipeline: Pipeline = shopSums
+    const world = worldOf([[upload(1, { shops, sales: manySales(300) })]], { pipelineOf: () => pipeline })
+    world.run(200)
+    const { epoch } = gatewayOf(world).keeper
+    expect(sessionsKept(world)).toBeGreaterThan(0)
+    pipeline = after
+    for (const node of ['gateway', ...WORKERS]) world.inject({ kind: 'kill', node, restartAfterMs: 20 })
+    world.run(5_000)
+    expect(resultOf(world, 'c1')).toHaveProperty('best', [
+      ['Airport', '100'],
+      ['Harbour', '100'],
+    ])
+    expect(Math.sign(gatewayOf(world).keeper.epoch - epoch)).toBe(newEpochs)
+  })
+
+  test.each([
+    ['stops a worker that only filters before it computes a batch', edited, "differ from the gateway's"],
+    ['is not assumed in such a worker if its code is the same', shopSums, undefined],
+  ])('%s', (_, pipeline, exitReason) => {
+    const world = worldOf(slowUpload())
+    const machine = () =>
+      pipelineWorker(pipeline, { broker: 'broker', heartbeatMs: 200, instance: 0, stages: ['sold'] })
+    world.spawn({ id: 'filter', role: 'worker', machine })
+    world.run(5_000)
+    expect(world.node('filter').exitReason).toEqual(exitReason && expect.stringContaining(exitReason))
+    expect(resultOf(world, 'c1')).toEqual(answers)
   })
 })
 

@@ -38,6 +38,7 @@ function sweep(increment: Increment, runs: number): RunResult[] {
     name: 'counters',
     about: 'Durable counters',
     protocol: protocol<{ type: 'count'; count: number; nonce: number }>({ count: { transport: 'datagram' } }),
+    real: { clientsArePeers: true },
     defaults: { clients: 1, operations: 1, durationMs: 2000 },
     server: () => ({
       start: (ctx) => (ctx.setTimer('count', 0), {}),

@@ -123,7 +123,7 @@ describe('a journal', () => {
     disk.append(PATH, Uint8Array.of(1, 2, 3))
     disk.done.length = 0
     recoverJournal(disk, PATH)
-    expect(disk.done).toEqual([`truncate journal ${disk.read(PATH)!.length}`, 'sync'])
+    expect(disk.done).toEqual([`truncate journal ${disk.read(PATH)!.length}`, 'write journal', 'sync'])
   })
 
   test('recovers a prefix or throws JournalDamaged for arbitrary corruption', () => {

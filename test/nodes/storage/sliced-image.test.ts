@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { dataOf, fileImage } from '../../../nodes/storage/atomic-file.ts'
 import { beginImage, encodeSlice, joinSlice } from '../../../nodes/storage/sliced-image.ts'
-import { randomStream } from '../../../sim/random/random.ts'
+import { independentStream } from '../../../sim/random/random.ts'
 
 function recordOf(entries: number) {
-  const random = randomStream(entries, 'record')
+  const random = independentStream(entries, 'record')
   const text = () => 'é'.repeat(random.integer(0, 40))
   return {
     stamp: 1.5,

@@ -75,6 +75,8 @@ export class DhtWords implements Words {
     },
     Stored: ({ view }) => ` (ring ${this.view(view)})`,
     Read: ({ view, key }) => ` ${key} (ring ${this.view(view)})`,
+    ReadClock: ({ view, key }) => ` ${key} (ring ${this.view(view)})`,
+    ClockFound: () => '',
     Found: ({ siblings }) => ` ${this.siblings(siblings)}`,
     Fetch: ({ view }) => ` what is mine (ring ${this.view(view)})`,
     Offer: ({ digests }) => ` ${this.keysAt(digests.map(([position]) => position))}`,

@@ -7,7 +7,7 @@ import type {
   Random,
   Tagged,
 } from '../../../sim/machine/machine.ts'
-import { randomStream } from '../../../sim/random/random.ts'
+import { independentStream } from '../../../sim/random/random.ts'
 import { MemoryDisk } from './memory-disk.ts'
 
 /** A loosely typed message for assertions. */
@@ -45,7 +45,7 @@ export class HandContext implements ClientContext<Tagged, string> {
   constructor(self: NodeId, image?: ReadonlyMap<string, Uint8Array>) {
     this.self = self
     this.disk = new MemoryDisk(image)
-    this.random = randomStream(1, self)
+    this.random = independentStream(1, self)
   }
 
   get said(): readonly string[] {

@@ -44,6 +44,10 @@ export class MemoryDisk implements Disk {
     return [...this.files.keys()].filter((path) => path.startsWith(prefix)).sort()
   }
 
+  durableLength(): number {
+    return Infinity
+  }
+
   sync(): void {
     this.done.push('sync')
   }

@@ -53,6 +53,7 @@ const WORDS: { readonly [Type in RaftMessage['type']]: (message: Extract<RaftMes
   StatusReply: ({ serial, role }) => ` ${serial}: ${role}`,
   Ask: ({ id }) => ` ${id}`,
   Answered: ({ id }) => ` ${id}`,
+  Withdraw: ({ id }) => ` ${id}`,
 }
 
 function voteRequestInWords({ term, lastLogIndex, lastLogTerm }: PreVote | RequestVote): string {

@@ -3,13 +3,16 @@ import type { DhtOptions } from '../../../nodes/dht/state/dht.ts'
 import { distriSearchProtocol } from '../../../nodes/distrisearch/messages/protocol.ts'
 import type { FileAnswer, FileRequest } from '../../../nodes/distrisearch/messages/requests.ts'
 import { searchGateway } from '../../../nodes/distrisearch/gateway/gateway.ts'
-import { searchNode, type SearchNodeConfiguration } from '../../../nodes/distrisearch/node.ts'
+import { searchNodeWithBug } from '../../../nodes/distrisearch/bugs/index.ts'
+import type { BugOption } from '../../../nodes/planted-bug.ts'
+import type { SearchNodeConfiguration } from '../../../nodes/distrisearch/node.ts'
 import type { SearchNodeMessage, SearchNodeState } from '../../../nodes/distrisearch/state/state.ts'
 import { formatServer } from '../../../nodes/raft/storage/persistence.ts'
 import { embedFiles } from '../../../sim/machine/embed.ts'
 import type { Machine } from '../../../sim/machine/machine.ts'
 import { World } from '../../../sim/world.ts'
 
+type NodeOptions = Partial<SearchNodeConfiguration> & BugOption
 type Asked = readonly [atMs: number, node: string, request: FileRequest | { readonly type: 'SHUTDOWN' }]
 
 /** Sends each request at its time and stores the responses by request index. */
@@ -44,7 +47,7 @@ export class SearchCluster {
     options: Partial<DhtOptions> = {},
     ring = 1,
     forgetUploadsAfterMs = Infinity,
-    more: Partial<SearchNodeConfiguration> | ((id: string) => Partial<SearchNodeConfiguration>) = {},
+    more: NodeOptions | ((id: string) => NodeOptions) = {},
   ) {
     const ids = Array.from({ length: nodes }, (_, place) => `n${place + 1}`)
     const disks = foundedDisks(ids, options.tokens ?? 2, ring)
@@ -59,7 +62,7 @@ export class SearchCluster {
           id,
           role: 'server',
           machine: () =>
-            searchNode({
+            searchNodeWithBug({
               storage,
               control: { voters },
               rosterEveryMs: 100,

@@ -3,7 +3,7 @@ import { foundedDisks } from '../../../nodes/dht/membership/founding.ts'
 import type { DhtMessage } from '../../../nodes/dht/messages/messages.ts'
 import type { DhtConfiguration } from '../../../nodes/dht/node.ts'
 import { dhtProtocol } from '../../../nodes/dht/messages/protocol.ts'
-import type { Answer, DhtRequest } from '../../../nodes/dht/messages/requests.ts'
+import type { Answer, Context, DhtRequest } from '../../../nodes/dht/messages/requests.ts'
 import type { DhtState } from '../../../nodes/dht/state/state.ts'
 import { ownersAt } from '../../../nodes/ring/ring.ts'
 import { sha1OfText } from '../../../nodes/ring/sha1.ts'
@@ -23,8 +23,6 @@ interface Given {
   readonly options?: Partial<DhtOptions>
   /** Per-node options, evaluated on every start. */
   readonly optionsOf?: (id: string) => Partial<DhtOptions>
-  /** Replaces a node's machine, for example to imitate an earlier release. */
-  readonly machineOf?: (id: string, machine: AnyMachine) => AnyMachine
   /** How long each message takes. */
   readonly latencyMs?: number
 }
@@ -45,7 +43,7 @@ export class Table {
 
   constructor(given: Given) {
     const { bug, seed = 1, nodes, founders = [], ring = 0, options = {}, latencyMs = 5 } = given
-    const { optionsOf = () => ({}), machineOf = (_id, machine) => machine } = given
+    const { optionsOf = () => ({}) } = given
     const disks = foundedDisks(founders, options.tokens ?? 2, ring)
     this.world = new World({
       seed,
@@ -56,8 +54,7 @@ export class Table {
       nodes: nodes.map((id) => ({
         id,
         role: 'server',
-        machine: () =>
-          machineOf(id, tableNode(id, { joinsAtStart: founders.length === 0, ...options, ...optionsOf(id), bug })),
+        machine: () => tableNode(id, { joinsAtStart: founders.length === 0, ...options, ...optionsOf(id), bug }),
         ...(disks.has(id) ? { disk: disks.get(id)! } : {}),
       })),
     })
@@ -109,8 +106,8 @@ export class Table {
     return this.ask(to, { type: 'GET', key }, withinMs)
   }
 
-  put(to: string, key: string, value: string): Answer {
-    return this.ask(to, { type: 'PUT', key, value })
+  put(to: string, key: string, value: string, context?: Context): Answer {
+    return this.ask(to, { type: 'PUT', key, value, ...(context && { context }) })
   }
 
   /** The sorted keys that a node stores. */

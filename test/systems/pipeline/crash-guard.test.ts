@@ -2,6 +2,7 @@ import { cpSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
 import { crashGuard } from '../../../systems/pipeline/crash-guard.ts'
 import type { WorkGuard } from '../../../nodes/pipeline/worker/options.ts'
+import { DiskError } from '../../../sim/machine/machine.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
 function start(directory: string): WorkGuard {
@@ -32,4 +33,15 @@ test.each([[['ab', 'ab']], [['a', 'b', 'c', 'd']]])(
 
 test('a session that makes progress between worker crashes is not blocked', () => {
   expect(afterLives(['a', 'ab', 'bc', 'cd', 'de'])('suspect', 'e', () => 1)).toBe(1)
+})
+
+test.each(['', '\0\0\0\0', '["suspect","a'])('files that a power loss has left as %j blame no session', (text) => {
+  const guard = start(temporaryFolder({ 'work-in-progress': text, 'crashes.json': text }))
+  expect(guard('suspect', 'a', () => 1)).toBe(1)
+})
+
+test('a failed write is a disk error, which stops the node instead of failing the session', () => {
+  const { guard, close } = crashGuard(temporaryFolder())
+  close()
+  expect(() => guard('innocent', 'a', () => 1)).toThrow(DiskError)
 })

@@ -8,6 +8,7 @@ import type { SendBatch } from '../../../nodes/pipeline/gateway/messages.ts'
 import { MAX_BATCH_BYTES } from '../../../nodes/pipeline/gateway/protocol.ts'
 import { AnswerFiles } from '../../../systems/pipeline/client/answer-files.ts'
 import { TableSource } from '../../../systems/pipeline/client/table-source.ts'
+import { InputReader } from '../../../systems/pipeline/tables/input-reader.ts'
 
 test('splits rows over several batches to respect the size limit', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'petrel-'))
@@ -19,7 +20,7 @@ test('splits rows over several batches to respect the size limit', async () => {
     session: 'one',
     tables: [menuItems],
     files: new Map([[menuItems.name, [menu]]]),
-    reading: {},
+    reader: new InputReader(folder),
     rowsPerBatch: 1_000,
     answers: new AnswerFiles(join(folder, 'answers'), { answers: {} }, 1),
     publish: () => undefined,

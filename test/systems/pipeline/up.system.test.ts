@@ -11,7 +11,7 @@ import { reservePorts } from '../../support/ports.ts'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { petrel } from '../../cli/support/petrel.ts'
 import { hasRabbitMq, RABBITMQ_URL } from '../../conformance/broker/rabbitmq.ts'
-import { temporaryFolder } from '../../support/temp-folder.ts'
+import { temporaryFolder, writeFiles } from '../../support/temp-folder.ts'
 import { isAlive, processesIn, running } from '../cluster/support/running.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { EXTENDED } from '../../support/extended.ts'
@@ -129,11 +129,12 @@ test.runIf(hasRabbitMq)('RabbitMQ can replace the built-in broker', async () => 
   const [port] = await reservePorts(1)
   const up = ['up', 'coffee-shop', '--base-port', String(port), '--workers', '1', '--monitors', '0']
   const wrong = Object.assign(new URL(RABBITMQ_URL), { password: 'wrong' }).href
-  expect(petrel(folder, [...up, '--broker', wrong])).toMatchObject({
+  writeFiles(folder, { 'wrong.url': wrong, 'right.url': RABBITMQ_URL })
+  expect(petrel(folder, [...up, '--broker-file', 'wrong.url'])).toMatchObject({
     status: 64,
     stderr: expect.stringContaining('rejected the login (ACCESS_REFUSED'),
   })
-  const shop = running([...up, '--broker', RABBITMQ_URL], folder)
+  const shop = running([...up, '--broker-file', 'right.url'], folder)
   await until(
     () => processesIn(shop.text()).size === 2,
     () => shop.text(),

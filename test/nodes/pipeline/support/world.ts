@@ -1,4 +1,5 @@
 import { messageBroker } from '../../../../nodes/broker/broker.ts'
+import { isWorthRetrying, MAX_SESSIONS_PER_UPLOAD } from '../../../../nodes/pipeline/client/retries.ts'
 import { pipelineClient } from '../../../../nodes/pipeline/client/client.ts'
 import type { ClientState } from '../../../../nodes/pipeline/client/state.ts'
 import { batchesOf, type Upload } from '../../../../nodes/pipeline/client/uploads.ts'
@@ -58,7 +59,13 @@ export function worldOf(
       ...uploads.map((own, place) => ({
         id: `c${place + 1}`,
         role: 'client',
-        machine: () => pipelineClient(own, { gateway: 'gateway', askEveryMs: 300 }),
+        machine: () =>
+          pipelineClient(own, {
+            gateway: 'gateway',
+            askEveryMs: 300,
+            attempts: MAX_SESSIONS_PER_UPLOAD,
+            retries: isWorthRetrying,
+          }),
       })),
     ],
   })

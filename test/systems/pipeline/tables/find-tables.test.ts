@@ -46,17 +46,9 @@ test('rejects a path that is not a folder', () => {
   expect(() => findTables(join(folder, 'users.csv'), ENTITIES)).toThrow(/is a file\. Pass the folder/)
 })
 
-test('warns about unsupported formats and identical files', async () => {
-  const folder = temporaryFolder({
-    'users.csv': 'id\n1',
-    'users (1).csv': 'id\n1',
-    'users_2.csv': 'id\n2',
-    'users_4.csv': 'id\n',
-    'users_5.csv': 'id\n',
-    'users_3.csv.bz2': '',
-  })
-  expect(await fileWarnings(findTables(folder, ENTITIES))).toEqual([
+test('warns about unsupported formats', () => {
+  const folder = temporaryFolder({ 'users.csv': 'user_id\n1\n', 'users_3.csv.bz2': '' })
+  expect(fileWarnings(findTables(folder, ENTITIES))).toEqual([
     expect.stringContaining('users_3.csv.bz2: unsupported format'),
-    expect.stringMatching(/\(1\)\.csv and .*users\.csv are identical/),
   ])
 })

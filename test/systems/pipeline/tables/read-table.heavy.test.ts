@@ -40,9 +40,7 @@ describe('a table parses the same when saved', () => {
     ['as plain CSV', PLAIN],
     ['as UTF-8 with a byte-order mark', BYTE_ORDER_MARK + PLAIN],
     ['as UTF-16', Buffer.from(BYTE_ORDER_MARK + PLAIN, 'utf16le')],
-    ['as UTF-16 without a byte-order mark', Buffer.from(PLAIN, 'utf16le')],
     ['as big-endian UTF-16', bigEndian(BYTE_ORDER_MARK + PLAIN)],
-    ['as big-endian UTF-16 without a byte-order mark', bigEndian(PLAIN)],
     ['compressed', gzipSync(PLAIN)],
     ['with CRLF line endings', PLAIN.replaceAll('\n', '\r\n')],
     ['with CR line endings', PLAIN.replaceAll('\n', '\r')],
@@ -76,11 +74,9 @@ describe('a table parses the same when saved', () => {
     expect(rows.map(([, ...cells]) => cells)).toEqual(CELLS)
   })
 
-  test('with non-ASCII text in UTF-8 or Windows-1252', async () => {
+  test('with non-ASCII text', async () => {
     const text = 'sale_id,amount,made_at\nCafé Zürich – 5 €,1,\n'
-    const windows = Buffer.from(text.replace('–', '\x96').replace('€', '\x80'), 'latin1')
     expect(await read(text)).toEqual([[2, 'Café Zürich – 5 €', '1', '']])
-    expect(await read(windows)).toEqual([[2, 'Café Zürich – 5 €', '1', '']])
   })
 
   test('with newlines and quotes in cells, keeping line numbers correct', async () => {
@@ -147,6 +143,12 @@ describe('reports the file, line and cause for', () => {
     ['an unclosed quote', `${PLAIN}"a,1,\nb,2,\n`, /line 4: a quote opens in this row and is never closed/],
     ['an oversized row', `${PLAIN}"${long}",1,\n`, /line 4: this row is longer than 1 MiB/],
     ['a zero byte', `${PLAIN}a\0,1,\n`, /line 4: found a zero byte/],
+    [
+      'Windows-1252',
+      Buffer.from(`${PLAIN}Café,1,\n`, 'latin1'),
+      /line 4: invalid UTF-8\..* Windows-1252.* save it as UTF-8/,
+    ],
+    ['UTF-16 without a byte-order mark', Buffer.from(PLAIN, 'utf16le'), /line 1: .* UTF-16, save it as UTF-8/],
     ['mixed encodings', Buffer.concat([Buffer.from(`${PLAIN}é,1,\n`), Buffer.of(0xe9)]), /line 5: .*invalid UTF-8/],
     [
       'a truncated UTF-16 character',
