@@ -30,6 +30,7 @@ import { isInsideContainer } from '../../systems/compose/inside.ts'
 import { readPublished, runsInContainers, throughPublishedPorts } from '../../systems/compose/published.ts'
 import { describeRecoveryInContainers, describeRestoreInContainers } from './container-advice.ts'
 import { clientCommandOf } from './next-steps.ts'
+import { apiFetch } from '../../systems/cluster/api-token.ts'
 
 export const DEFAULT_RETRY_MS = 30_000
 
@@ -79,7 +80,11 @@ async function backUp(source: Source, file: string, deadline: AbortSignal): Prom
   const api = system.membership === 'fixed' ? readPublished(layout)?.[0] : undefined
   if (api === undefined) return save(source, file, await contentsOf(source, deadline))
   const { downloadBackup } = await import('../../systems/raft-kv/backup-over-http.ts')
-  const content = downloadBackup(fetchUntil(checkedFetch(fetch, cluster), deadline), nodeUrl(api, 'http'), timeoutMs)
+  const content = downloadBackup(
+    fetchUntil(checkedFetch(apiFetch(layout), cluster), deadline),
+    nodeUrl(api, 'http'),
+    timeoutMs,
+  )
   return verified(file, await storeBackup(file, system.name, content))
 }
 
@@ -176,7 +181,7 @@ export async function withBackup(
     throw new UsageError('not-empty', `${layout.directory} already holds a cluster. Restore into another --directory.`)
   const entries: BackupEntry[] = []
   const backup = await readBackup(file, system.name, (entry) => entries.push(entry))
-  const { TLS, ...saved } = backup.parameters
+  const { TLS, INSECURE: _, ...saved } = backup.parameters
   const parameters = { ...system.defaultParameters, ...saved, ...options.parameters }
   const parsed = system.parameters.safeParse(parameters)
   if (!parsed.success)

@@ -1,4 +1,4 @@
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { parseListenAddress } from '../shared-options.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { ClientSession, type SessionOptions } from '../../systems/cluster/client-session.ts'
@@ -6,18 +6,24 @@ import { clientWeb } from '../../systems/cluster/client-web.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { aborted, listenForInterruption } from '../../runner/terminal/interruption.ts'
 import { formatAddress } from '../../runtime/net/addresses/address-text.ts'
-import { print, warn } from '../../runner/terminal/output.ts'
+import { print } from '../../runner/terminal/output.ts'
 import { addressTaken } from './run-node.ts'
-import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
+import { clientService } from '../../systems/cluster/client-service.ts'
+import { isInsecure } from '../../systems/cluster/tls.ts'
 import { isInsideContainer } from '../../systems/compose/inside.ts'
 import { backupRoute } from '../../systems/raft-kv/backup-over-http.ts'
 import { DEFAULT_RETRY_MS } from './backups.ts'
+
+interface PageOptions {
+  readonly allowedHosts?: readonly string[]
+  readonly insecure?: boolean
+}
 
 /** Serves the web page and HTTP API of a system's client until interrupted. Returns the exit code. */
 export async function clientPage(
   options: SessionOptions,
   place: string,
-  allowedHosts?: readonly string[],
+  { allowedHosts = [], insecure = false }: PageOptions,
 ): Promise<number> {
   const listen = parseListenAddress('--http')(place)
   const { client, name } = options.system
@@ -25,11 +31,22 @@ export async function clientPage(
   const interruption = listenForInterruption(['SIGINT', 'SIGTERM', 'SIGHUP'])
   // A backup lists every key, which the API otherwise does not. Only containers need this way to the host.
   const backupRoutes = isInsideContainer() ? [backupRoute(options, DEFAULT_RETRY_MS)] : []
-  const edge = clientWeb(client, client.web, listen, allowedHosts, backupRoutes)
-  const session = await open({ ...options, services: { page: edge } }, listen)
+  const { layout } = options
+  const { service, scheme, tokenFile, authorityFile } = await clientService(
+    clientWeb(client, client.web, backupRoutes),
+    {
+      layout,
+      listen,
+      allowedHosts,
+      isInsecure: insecure || isInsecure(layout),
+      isInContainer: isInsideContainer(),
+    },
+  )
+  const session = await open({ ...options, services: { page: service } }, listen)
   try {
-    print(`${name} is at http://${formatAddress(edge.address!)}/ until Ctrl-C.`)
-    if (!isLoopback(listen)) warn('this address has no authentication: anyone who can reach it can read and write.')
+    print(`${name} is at ${scheme}://${formatAddress(service.address!)}/ until Ctrl-C.`)
+    if (tokenFile !== undefined) print(`Requests need the token in ${tokenFile}.`)
+    if (authorityFile !== undefined) print(`Clients must trust the certificate in ${authorityFile}.`)
     await Promise.race([aborted(interruption.signal), session.ended])
   } finally {
     await session.close()

@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { ClientSession, type SessionOptions } from '../../systems/cluster/client-session.ts'
 import { defaultDirectory, layoutOf } from '../../systems/cluster/layout.ts'
@@ -24,6 +24,7 @@ import { backupWork, isOffline } from './backups.ts'
 import { type DeadlineOptions, describeSilent, fetchUntil, runWithDeadline } from '../../systems/cluster/deadline.ts'
 import { readPublished, refuseContainers, runsInContainers } from '../../systems/compose/published.ts'
 import { warnIfLostWithContainer } from './container-advice.ts'
+import { apiFetch } from '../../systems/cluster/api-token.ts'
 
 export interface ClientOptions {
   readonly directory?: string
@@ -36,6 +37,9 @@ export interface ClientOptions {
   /** Serves the web page on this port or address instead. */
   readonly http?: string
   readonly allowedHosts?: readonly string[]
+  readonly insecure?: boolean
+  /** Removes a dead node although only dead nodes may hold some writes. */
+  readonly force?: boolean
 }
 
 type Work = (session: ClientSession, deadline: AbortSignal) => Promise<Shown>
@@ -58,6 +62,7 @@ export async function clientCommand(name: string, words: readonly string[], opti
       timeout: options.timeout,
       json: options.json === true,
       address,
+      force: options.force === true,
     })
   }
   const cluster = isOffline(words) ? undefined : knownClusterOf(layout)
@@ -68,7 +73,7 @@ export async function clientCommand(name: string, words: readonly string[], opti
   if (options.http !== undefined) {
     if (words.length > 0)
       throw new UsageError('bad-request', `--http cannot be combined with a request ("${words.join(' ')}").`)
-    return clientPage(place, options.http, options.allowedHosts)
+    return clientPage(place, options.http, options)
   }
   const work = words.length === 0 ? undefined : workOf(place, words, address)
   if (typeof work === 'string') throw new UsageError('bad-request', work)
@@ -166,7 +171,7 @@ async function diagnoseContainers(
 ): Promise<string | undefined> {
   const { fetchMembers } = await import('../../systems/raft-kv/backup-over-http.ts')
   const url = nodeUrl(readPublished(layout)![0]!, 'http')
-  const members = await fetchMembers(fetchUntil(checkedFetch(fetch, cluster), ended), url, withinMs)
+  const members = await fetchMembers(fetchUntil(checkedFetch(apiFetch(layout), cluster), ended), url, withinMs)
   return members === undefined
     ? `the service http has not reported the servers' status at ${url}`
     : describeProblem(members)

@@ -4,7 +4,7 @@ import { parseCount, parseDuration, parseNames } from '../../runner/terminal/arg
 import { NODE_ROLES } from '../../systems/cluster/system/system.ts'
 import { SYSTEM_NAMES } from '../../systems/index.ts'
 import { findPipeline, pipelines } from '../../systems/pipelines.ts'
-import { flagOption } from '../pipeline-flags.ts'
+import { decidingOptions, flagOption } from '../pipeline-flags.ts'
 import {
   configOption,
   datesOption,
@@ -40,7 +40,15 @@ const replicasOption = () =>
 const systemArgument = () => new Argument('<system>', ALL_SYSTEMS)
 const folderOption = () => new Option('--folder <folder>', 'distrisearch: watch this folder and index its files')
 const tlsOption = () =>
-  new Option('--tls', 'Encrypt traffic and authenticate nodes with mutual TLS (always on in distrisearch)')
+  new Option(
+    '--tls',
+    'Encrypt traffic and authenticate nodes with mutual TLS (default beyond loopback, and always on in distrisearch)',
+  ).conflicts('insecure')
+const insecureOption = () =>
+  new Option(
+    '--insecure',
+    'Listen beyond loopback without TLS or a credential, so that anyone who can connect has full access',
+  )
 const tlsCertOption = () =>
   new Option(
     '--tls-cert <file>',
@@ -55,10 +63,9 @@ const brokerFileOption = () =>
     `${PIPELINES}: read the RabbitMQ URL from a file (or set PETREL_BROKER_URL)`,
   ).conflicts('broker')
 const allowedHostsOption = (scope: string) =>
-  new Option(
-    '--allowed-hosts <names>',
-    `${scope}: accept HTTP requests only for these host names and loopback`,
-  ).argParser(parseNames('--allowed-hosts'))
+  new Option('--allowed-hosts <names>', `${scope}: also accept HTTP requests for these host names`).argParser(
+    parseNames('--allowed-hosts'),
+  )
 const bugOption = () => new Option('--bug <id>', 'Enable a planted bug in the servers (see petrel list)')
 const recordOption = () =>
   new Option('--record <folder>', 'Record the inputs and outputs of each server for petrel replay <folder>')
@@ -140,6 +147,7 @@ function addSetup(program: Command): void {
     .addOption(tokensOption())
     .addOption(replicasOption())
     .addOption(tlsOption())
+    .addOption(insecureOption())
     .option('--restore <file>', 'raft-kv, dht-kv: create the cluster with the data of this backup')
     .addOption(
       new Option('--compose', 'Also write a Dockerfile and a Compose file, with one container per node').conflicts([
@@ -192,6 +200,7 @@ function addUp(program: Command): void {
     .addOption(tokensOption())
     .addOption(replicasOption())
     .addOption(tlsOption())
+    .addOption(insecureOption())
 
     .option(
       '--host <name>',
@@ -246,10 +255,10 @@ function addNode(program: Command): void {
       'dht-kv, distrisearch: addresses to bind to, if different from --host',
       parseNames('--listen'),
     )
+    .option('--seeds <urls>', 'dht-kv, distrisearch: URLs of existing nodes to join', parseNames('--seeds'))
     .option(
-      '--seeds <urls>',
-      'dht-kv, distrisearch: URLs of existing nodes to join; omit to start a new cluster',
-      parseNames('--seeds'),
+      '--new-cluster',
+      'dht-kv, distrisearch: create a cluster; give this only at the first start of its first node',
     )
     .addOption(tokensOption())
     .addOption(replicasOption())
@@ -277,19 +286,26 @@ function addNode(program: Command): void {
       'Serve /metrics, /healthz and /readyz on a loopback port or on HOST:PORT',
       parseListenAddress('--metrics'),
     )
-    .addOption(allowedHostsOption('dht-kv, distrisearch'))
+    .addOption(allowedHostsOption('For --metrics, dht-kv and distrisearch'))
+    .addOption(insecureOption())
     .option('--containers <project>', `${PIPELINES}: the Compose project whose containers the supervisor restarts`)
     .addOption(brokerOption())
     .addOption(brokerFileOption())
     .addOption(bugOption())
     .addOption(recordOption())
     .action(async (system, id, options) => {
-      if (isScenario(system)) return end((await import('./scenario/node.ts')).scenarioNodeCommand(system, id, options))
+      const { restartingAfterIoError } = await import('./run-node.ts')
+      if (isScenario(system)) {
+        const { scenarioNodeCommand } = await import('./scenario/node.ts')
+        return end(restartingAfterIoError(scenarioNodeCommand(system, id, options)))
+      }
       const pipeline = findPipeline(system)
       await end(
-        pipeline === undefined
-          ? (await import('./node.ts')).nodeCommand(system, id, options)
-          : (await import('../pipeline/node.ts')).pipelineNodeCommand(pipeline, id, options),
+        restartingAfterIoError(
+          pipeline === undefined
+            ? (await import('./node.ts')).nodeCommand(system, id, options)
+            : (await import('../pipeline/node.ts')).pipelineNodeCommand(pipeline, id, options),
+        ),
       )
     })
 }
@@ -301,7 +317,8 @@ Requests:
                 backup FILE, verify FILE, recover SERVER FILE
   dht-kv        get KEY, set KEY VALUE, delete KEY, status, add [NODE],
                 remove NODE, replace NODE, backup FILE, verify FILE
-  distrisearch  search WORDS, get NODE/PATH [FILE], put FILE [PATH],
+  distrisearch  search WORDS, get NODE/PATH [FILE],
+                put FILE [PATH] [overwrite=true],
                 delete NODE/PATH, login [USER], add-user USER [ROLE],
                 password USER, remove-user USER, publish|unpublish NODE/PATH,
                 checkpoint FOLDER, restore FOLDER, authority, nodes, status,
@@ -357,6 +374,11 @@ function addClient(program: Command): void {
       ),
     )
     .addOption(allowedHostsOption('With --http'))
+    .addOption(insecureOption())
+    .option(
+      '--force',
+      'dht-kv, distrisearch: remove or replace a dead node even if only dead nodes may hold some writes',
+    )
     .action(async (system, words, options, command) => {
       if (isScenario(system)) {
         const name = command.getOptionValueSource('name') === 'cli' ? options.name : undefined
@@ -369,5 +391,6 @@ function addClient(program: Command): void {
           : (await import('../pipeline/client.ts')).pipelineClientCommand(pipeline, words, options),
       )
     })
+  for (const option of decidingOptions(`${PIPELINES}: `)) client.addOption(option)
   for (const { pipeline, flag } of FLAGS) client.addOption(flagOption(flag, `${pipeline}: `))
 }

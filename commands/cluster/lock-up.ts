@@ -1,4 +1,4 @@
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import type { Layout } from '../../systems/cluster/layout.ts'
 import { DataDirectoryInUse, type DataLock, lockDataDirectory } from '../../runtime/host/data/data-lock.ts'

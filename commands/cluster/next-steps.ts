@@ -6,6 +6,8 @@ import { defaultDirectory, type Layout } from '../../systems/cluster/layout.ts'
 import { nodesHere } from '../../systems/cluster/ring/node-files.ts'
 import { type AnySystem, hasBackupFiles } from '../../systems/cluster/system/system.ts'
 import { composeCommandOf, readPublished, runsInContainers } from '../../systems/compose/published.ts'
+import { apiTokenFileOf } from '../../systems/cluster/api-token.ts'
+import { isInsecure } from '../../systems/cluster/tls.ts'
 
 export function describeClusterUse(layout: Layout, system: AnySystem): string {
   const backup = hasBackupFiles(system) ? `backup ${system.name}.backup` : `checkpoint ${system.name}-backup`
@@ -27,7 +29,8 @@ function clusterSteps(layout: Layout, system: AnySystem): readonly string[] {
   if (system.membership === 'fixed') {
     if (published === undefined) return [client('set bird petrel'), `${client('--http 8080')}   # serves a web page`]
     const page = nodeUrl(published, 'http')
-    return [`curl -X PUT -d '{"value":"petrel"}' '${page}/api/value?key=bird'   # or open ${page}`]
+    const credential = isInsecure(layout) ? '' : `-u ":$(cat ${quoted(apiTokenFileOf(layout))})" `
+    return [`curl ${credential}-X PUT -d '{"value":"petrel"}' '${page}/api/value?key=bird'   # or open ${page}`]
   }
   if (system.access !== undefined) return [`${client('login')}   # prints a link to the web page`]
   const url = published === undefined ? nodesHere(layout, system)[0]?.url : nodeUrl(published, system.scheme)

@@ -1,10 +1,10 @@
-import { existsSync, readdirSync } from 'node:fs'
 import type { Address, PlainData } from '../../sim/machine/machine.ts'
-import type { HostOptions } from '../../runtime/host/host-machine.ts'
+import { entriesOf } from '../../runtime/disk/protect-folder.ts'
+import { type HostOptions, refuseExposure } from '../../runtime/host/host-machine.ts'
 import { jsonLog } from '../../runtime/log/json-log.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { endWithoutReaders } from '../../runner/terminal/output.ts'
-import { defaultDirectory, layoutOf, type Layout } from '../../systems/cluster/layout.ts'
+import { defaultDirectory, layoutOf, type Layout, protectLayout } from '../../systems/cluster/layout.ts'
 import { serverOptions } from '../../systems/cluster/server-options.ts'
 import { FileKeeper } from '../../systems/cluster/members/file-keeper.ts'
 import { nodeByItself, type OwnWords } from '../../systems/cluster/node-by-itself.ts'
@@ -24,6 +24,7 @@ import { endWithSupervisor } from '../../runtime/supervisor/parent-watchdog.ts'
 import { refuseContainers } from '../../systems/compose/published.ts'
 import { isInsideContainer } from '../../systems/compose/inside.ts'
 import { idleAfterLeaving, isMarkedAsLeft, markAsLeft } from './removed-container.ts'
+import { hasRun } from '../../systems/cluster/first-start.ts'
 
 /** A joining node warns after this long without a response from its seeds. */
 const ALONE_MS = 5_000
@@ -37,6 +38,7 @@ export interface NodeOptions extends OwnWords, TlsOptions {
   readonly folder?: string
   readonly role?: NodeRole
   readonly allowedHosts?: readonly string[]
+  readonly insecure?: boolean
   /** The folder for the recording. */
   readonly record?: string
 }
@@ -65,12 +67,19 @@ export async function nodeCommand(name: string, id: string | undefined, options:
   const makeServer = (): HostOptions =>
     id === undefined ? nodeByItself(system, wishes) : configured(system, id, wishes)
   let server = makeServer()
+  refuseExposure(server)
+  if (id !== undefined) protectLayout(layout)
   refuseFolder(system, options, [server.dataDirectory])
   const self = id ?? server.self
   log = await jsonLog(self)
-  const hasData = existsSync(server.dataDirectory) && readdirSync(server.dataDirectory).length > 0
+  const hasData = entriesOf(server.dataDirectory).length > 0
   if (options.tokens !== undefined && hasData)
     log.warn({ option: '--tokens' }, '--tokens has no effect on a node that is already a member of its ring')
+  if (options.newCluster === true && system.membership === 'open' && hasRun(system, server.dataDirectory))
+    log.warn(
+      { option: '--new-cluster' },
+      'remove --new-cluster from this command, or the node creates a second cluster if it loses its data',
+    )
   const containerHealth = isInsideContainer() ? options.metrics : undefined
   if (containerHealth !== undefined && isMarkedAsLeft(server.dataDirectory))
     return idleAfterLeaving(self, containerHealth, log)
@@ -89,7 +98,7 @@ export async function nodeCommand(name: string, id: string | undefined, options:
     if (system.membership === 'open' && system.hasJoined(event)) clearTimeout(alone)
   }
   const hosted = options.bug === undefined ? markingRealData(server) : server
-  const end = await runNode({ ...hosted, log, onNote }, options.metrics)
+  const end = await runNode({ ...hosted, log, onNote }, options.metrics, options.allowedHosts)
   await keeper?.close()
   const hasLeft = end.how === 'exit' && system.membership === 'open' && system.hasLeft(end.reason)
   if (hasLeft && containerHealth !== undefined) {
@@ -122,7 +131,7 @@ async function rejoins(
   system: OpenSystem,
   server: HostOptions,
   layout: Layout | undefined,
-  { key, role }: NodeOptions,
+  { key, role, newCluster = false }: NodeOptions,
   log: Log,
 ): Promise<boolean> {
   const nodes = layout && nodesHere(layout, system)
@@ -132,7 +141,10 @@ async function rejoins(
   const others = nodes?.map(({ url }) => url).filter((url) => url !== server.self)
   // Exit with the supervisor, because the search for a ring can wait indefinitely. There is nothing to clean up.
   endWithSupervisor(() => undefined)
-  return starting(server, findRing({ system, server, keyFile, configured: others, log }))
+  return starting(
+    server,
+    findRing({ system, server, keyFile, configured: others, mayCreate: layout !== undefined || newCluster, log }),
+  )
 }
 
 function configured(

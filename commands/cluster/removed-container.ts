@@ -1,6 +1,5 @@
 /** A node that has left its ring, but whose container Compose still starts. */
 import { once } from 'node:events'
-import { existsSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { writeDurably } from '../../runtime/disk/durable.ts'
@@ -8,6 +7,7 @@ import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { aborted, listenForInterruption } from '../../runner/terminal/interruption.ts'
 import type { Log } from '../../runtime/log/log.ts'
 import type { Address } from '../../sim/machine/machine.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 /** A node that is started after it has left joins again. Starting a container does not mean that the operator wants this. */
 const MARKER_FILE = 'left-ring'
@@ -17,7 +17,7 @@ export function markAsLeft(dataDirectory: string): void {
 }
 
 export function isMarkedAsLeft(dataDirectory: string): boolean {
-  return existsSync(join(dataDirectory, MARKER_FILE))
+  return pathExists(join(dataDirectory, MARKER_FILE))
 }
 
 /**

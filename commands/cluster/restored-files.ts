@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from 'node:fs'
 import { join, resolve as resolvePath } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { isSetUp, readOpenNode } from '../../systems/cluster/configuration.ts'
 import { writeDurably } from '../../runtime/disk/durable.ts'

@@ -1,4 +1,4 @@
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { print, printJson, warn } from '../../runner/terminal/output.ts'
@@ -31,6 +31,7 @@ interface RingClientOptions {
   readonly hasDirectory: boolean
   readonly timeout?: number | undefined
   readonly json: boolean
+  readonly force: boolean
   readonly address?: Address | undefined
   /** The key for the node at `address`. No other key is used there, because it may belong to any cluster. */
   readonly keyFile?: string | undefined
@@ -40,7 +41,7 @@ interface RingClientOptions {
 export async function ringClient(
   system: OpenSystem,
   words: readonly string[],
-  { layout, hasDirectory, timeout, json, address, keyFile: givenKeyFile }: RingClientOptions,
+  { layout, hasDirectory, timeout, json, force, address, keyFile: givenKeyFile }: RingClientOptions,
 ): Promise<number> {
   if (givenKeyFile !== undefined && readKey(givenKeyFile) === undefined)
     throw new UsageError('no-key', `--key ${givenKeyFile}: there is no such file.`)
@@ -91,7 +92,7 @@ export async function ringClient(
   return finish((signal) => {
     const fetch = operatorFetch(system, keyFile, isOfDirectory ? known : undefined)
     const patienceMs = timeout ?? DEFAULT_TIMEOUT_MS
-    const options = { signal, layout, system, fetch, contact, isOfDirectory, patienceMs, say: warn }
+    const options = { signal, layout, system, fetch, contact, isOfDirectory, patienceMs, force, say: warn }
     const operator = isInContainers ? new ContainerOperator(options) : new RingOperator(options)
     return workOf(system, layout, words, operator, address)
   })

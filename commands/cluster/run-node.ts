@@ -2,6 +2,7 @@ import type { Address } from '../../sim/machine/machine.ts'
 import { UnavailableError } from '../../runner/terminal/unavailable-error.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { warn } from '../../runner/terminal/output.ts'
+import { isIoError } from '../../runtime/disk/io-error.ts'
 import { DataDirectoryInUse } from '../../runtime/host/data/data-lock.ts'
 import { hostMachine, type HostedMachine, type HostOptions } from '../../runtime/host/host-machine.ts'
 import type { PeerServices } from '../../runtime/host/services.ts'
@@ -13,15 +14,34 @@ import { ListenError } from '../../runtime/net/addresses/listen-error.ts'
 import { endWithSupervisor } from '../../runtime/supervisor/parent-watchdog.ts'
 
 /** Runs a node in this process until it is stopped or exits. */
-export async function runNode(options: HostOptions, metrics?: Address): Promise<HostEnd> {
+export async function runNode(
+  options: HostOptions,
+  metrics?: Address,
+  allowedHosts: readonly string[] = [],
+): Promise<HostEnd> {
   const signals = heedSignals()
   const node = await starting(options, hostMachine(options))
   endWithSupervisor(() => void node.stop())
   if (metrics !== undefined) {
-    const { address } = await serveFigures(node, metrics, options.services)
+    const names = [...(options.listen ?? []).map(({ host }) => host), ...allowedHosts]
+    const { address } = await serveFigures(node, metrics, options.services, names)
     options.log?.info({ serving: formatAddress(address) }, 'serves /healthz and /metrics')
   }
   return signals.stop(node)
+}
+
+/**
+ * Runs the command of a node, and ends an I/O error with the exit code after which a supervisor starts the node again.
+ * Other commands give 69 for such an error, which rules out a restart.
+ */
+export async function restartingAfterIoError(command: Promise<number>): Promise<number> {
+  try {
+    return await command
+  } catch (error) {
+    if (!isIoError(error)) throw error
+    warn(`The node could not use its disk, and can be started again: ${error.message}`)
+    return ExitCode.internal
+  }
 }
 
 /** The exit code of a node process. Throws an UnavailableError if the node cannot run. */
@@ -43,9 +63,14 @@ export async function starting<Result>(options: HostOptions, step: Promise<Resul
   }
 }
 
-async function serveFigures(node: HostedMachine, address: Address, services?: PeerServices): Promise<StatusServer> {
+async function serveFigures(
+  node: HostedMachine,
+  address: Address,
+  services: PeerServices | undefined,
+  names: readonly string[],
+): Promise<StatusServer> {
   try {
-    return await serveStatus(node, address, services)
+    return await serveStatus(node, address, services, names)
   } catch (error) {
     await node.stop()
     throw addressTaken(error, `${node.self} can't serve metrics at ${formatAddress(address)}`)

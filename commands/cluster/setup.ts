@@ -18,15 +18,16 @@ import { withBackup } from './backups.ts'
 import { plural } from '../../reports/text/words.ts'
 import { clusterPlan, containerAddresses } from '../../systems/compose/cluster-plan.ts'
 import { refuseOtherKind, writeProject } from '../../systems/compose/project.ts'
-import { readPublished } from '../../systems/compose/published.ts'
+import { readPublished, runsInContainers } from '../../systems/compose/published.ts'
 import { readRemovedNodes } from '../../systems/compose/existing-project.ts'
 import { prepareEmptyDisks } from '../../systems/compose/initial-disks.ts'
 import { findMembersToKeep } from '../../systems/compose/ring-members.ts'
-import { usesTls, withTlsScheme } from '../../systems/cluster/tls.ts'
+import { isInsecure, usesTls, withTlsScheme } from '../../systems/cluster/tls.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { describeClusterUse } from './next-steps.ts'
 import { describeGrafana, type MonitoringFlags, planGrafana } from './monitoring.ts'
 import { foldersToMount } from './watched-folder.ts'
+import { apiTokenOf } from '../../systems/cluster/api-token.ts'
 
 export interface SetupOptions extends MonitoringFlags {
   readonly servers?: number
@@ -40,6 +41,7 @@ export interface SetupOptions extends MonitoringFlags {
   readonly folder?: readonly string[]
   readonly force?: boolean
   readonly tls?: boolean
+  readonly insecure?: boolean
   readonly restore?: string
   readonly json?: boolean
 }
@@ -80,7 +82,9 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
       clients: options.clients ?? system.defaults.clients,
       ...openSetUp(system, options),
       force: options.force === true,
-      tls: options.tls,
+      tls: options.tls ?? needsTls(layout, system, Object.values(addresses), options),
+      insecure: options.insecure,
+      hasVolumes: runsInContainers(layout),
     },
     compose,
   )
@@ -90,6 +94,7 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
     setUp(layout, system, wanted),
   )
   if (compose) {
+    if (system.membership === 'fixed') apiTokenOf(layout)
     prepareEmptyDisks(layout, system, addresses, restoredKeys !== undefined)
     writeProject(layout, { ...clusterPlan(system, onHost, folders), removedNodes: readRemovedNodes(layout) }, grafana)
   }
@@ -117,6 +122,7 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
         `${name} is set up in ${layout.directory}`,
         ...servers.map((id) => `  ${id}  ${formatAddress(addresses[id]!)}`),
         `  clients: ${clients.join(', ') || 'none'}; parameters: ${layout.parametersFile}`,
+        ...(usesTls(layout) ? [`  nodes and clients use TLS with the key ${layout.keyFile}`] : []),
         ...withoutDisk.map((id) => `  ${id} has no disk here, and will not start without one`),
         ...(restoredKeys === undefined ? [] : [`  restored ${plural(restoredKeys, 'key')} from ${options.restore}`]),
         ...(restoredKeys !== undefined && compose ? [RESTORED_ONCE] : []),
@@ -129,6 +135,17 @@ export async function setupCommand(name: string, options: SetupOptions): Promise
     )
   }
   return ExitCode.pass
+}
+
+/** A cluster beyond loopback gets TLS, unless its operator has declined that. DistriSearch has it anyway. */
+function needsTls(
+  layout: Layout,
+  system: AnySystem,
+  addresses: readonly Address[],
+  { insecure }: SetupOptions,
+): boolean {
+  const hasOwnTls = system.membership === 'open' && system.scheme === 'https'
+  return !hasOwnTls && insecure !== true && !isInsecure(layout) && !addresses.every(isLoopback)
 }
 
 /** A node stores its positions on the ring at its first start. */

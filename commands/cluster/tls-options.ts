@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { ServerWishes } from '../../systems/cluster/server-wishes.ts'
 import { readCertificate } from '../../runtime/tls/node-certificates.ts'
 import { parseListenAddress } from '../shared-options.ts'

@@ -1,5 +1,5 @@
 import { resolve as resolvePath } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { isSetUp, placesOf, readParameters, serversHere } from '../../systems/cluster/configuration.ts'
 import { defaultDirectory, type Layout, layoutOf, dataDirectoryOf } from '../../systems/cluster/layout.ts'
@@ -33,6 +33,7 @@ import { serversWithData } from '../../systems/cluster/setup/founders.ts'
 import { refuseContainers, runsInContainers } from '../../systems/compose/published.ts'
 import { describeRestoreInContainers } from './container-advice.ts'
 import { describeClusterUse } from './next-steps.ts'
+import { deferred } from '../../nodejs/helpers/deferred.ts'
 
 export interface UpOptions extends Omit<TlsOptions, 'clientListen'> {
   readonly nodes?: number
@@ -42,6 +43,7 @@ export interface UpOptions extends Omit<TlsOptions, 'clientListen'> {
   readonly replicas?: number
   readonly restart: boolean
   readonly tls?: boolean
+  readonly insecure?: boolean
   readonly bug?: string
   /** Watched by the first node. */
   readonly folder?: string
@@ -154,10 +156,7 @@ async function keepUp(
   const left = new Set(servers)
   const width = Math.max(...servers.map((id) => id.length))
   let isEnding = false
-  let allDown!: () => void
-  const nothingLeft = new Promise<void>((resolve) => {
-    allDown = resolve
-  })
+  const { promise: nothingLeft, resolve: allDown } = deferred()
   const say = (server: NodeId, words: Words | undefined): void => {
     if (words !== undefined && !isEnding) tell(width, server, words)
   }
@@ -230,11 +229,15 @@ async function keepUp(
 }
 
 /** The extra command-line arguments of a server process. */
-function argumentsFor({ bug, record, folder, tlsCert, tlsKey }: UpOptions, isFirst: boolean): readonly string[] {
+function argumentsFor(
+  { insecure, bug, record, folder, tlsCert, tlsKey }: UpOptions,
+  isFirst: boolean,
+): readonly string[] {
   return [
     ...(folder === undefined || !isFirst ? [] : ['--folder', resolvePath(folder)]),
     ...(tlsCert === undefined ? [] : ['--tls-cert', resolvePath(tlsCert)]),
     ...(tlsKey === undefined ? [] : ['--tls-key', resolvePath(tlsKey)]),
+    ...(insecure === true ? ['--insecure'] : []),
     ...(bug === undefined ? [] : ['--bug', bug]),
     ...(record === undefined ? [] : ['--record', resolvePath(record)]),
   ]

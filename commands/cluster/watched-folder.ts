@@ -1,9 +1,10 @@
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import type { Layout } from '../../systems/cluster/layout.ts'
 import { CONTAINER_USER_ID } from '../../systems/compose/image.ts'
+import { isPrivateFolder } from '../../systems/distrisearch/watching/private-folders.ts'
 import type { AnySystem, NodeRole } from '../../systems/cluster/system/system.ts'
 
 interface FolderOptions {
@@ -24,7 +25,15 @@ export function refuseFolder(
     throw new UsageError('no-files', 'A gateway stores no files. Use --folder on another node.')
   }
   if (folder === undefined || system.membership === 'fixed') return
-  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true) return
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true) {
+    const path = realpathSync(folder)
+    const isOwnData = dataDirectories.some((directory) => contains(realPathOf(directory), path))
+    if (!isOwnData && !isPrivateFolder(path)) return
+    throw new UsageError(
+      'bad-folder',
+      `--folder ${folder} holds the keys or the data of a cluster. Choose another folder.`,
+    )
+  }
   if (dataDirectories.some((directory) => system.hasWatched?.(directory, folder) === true)) return
   throw new UsageError('no-folder', `--folder ${folder}: there is no such folder.`)
 }

@@ -1,4 +1,4 @@
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Shown } from './system/system.ts'
 
 /** A cluster operation did not complete. With the outcome `unknown`, it may still have taken effect. */

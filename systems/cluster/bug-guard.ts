@@ -1,10 +1,10 @@
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { unknownName } from '../../runner/terminal/suggest.ts'
 import { writeDurably } from '../../runtime/disk/durable.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import type { DeployedSystem } from './system/system.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 /**
  * An empty file in every data directory that a server has used without `--bug`. Real data is marked, rather than test
@@ -17,7 +17,7 @@ export function checkBug({ bugs = [] }: DeployedSystem, bug: string | undefined,
   if (bug === undefined) return
   if (!bugs.includes(bug)) unknownName('planted bug', bug, bugs)
   const marker = join(dataDirectory, MARKER)
-  if (!existsSync(marker)) return
+  if (!pathExists(marker)) return
   throw new UsageError(
     'bug-on-real-data',
     `--bug ${bug} could destroy the data in ${dataDirectory}, which was written without a planted bug. ` +
@@ -31,7 +31,7 @@ export function markingRealData(server: HostOptions): HostOptions {
   return {
     ...server,
     machine: () => {
-      if (!existsSync(marker)) writeDurably(marker, new Uint8Array())
+      if (!pathExists(marker)) writeDurably(marker, new Uint8Array())
       return server.machine()
     },
   }

@@ -18,20 +18,35 @@ export function clientPort(
   const needsKey = ({ right }: AnyRoute): boolean => forKeyHolder !== undefined && right === forKeyHolder.right
   const http = new HttpEdge({
     ...edge,
+    names: [address.host, ...(edge.names ?? [])],
     routes: edge.routes.filter((route) => !isInternal(route) || needsKey(route)),
     admit: async (request, route, response) => {
       if (needsKey(route) && !(await forKeyHolder!.isSigned(request))) return NEEDS_KEY
       return edge.admit?.(request, route, response) ?? ANYBODY
     },
   })
+  return servedAt(address, http, listen)
+}
+
+/** Serves HTTP on the connections of a transport, such as TLS. */
+export function servedAt(
+  address: Address,
+  http: HttpEdge,
+  listen: StreamTransport['listen'],
+): PeerService & Pick<HttpEdge, 'address'> {
   let listener: StreamListener | undefined
   return {
+    get address() {
+      return listener?.address
+    },
     attach: (host) => http.attach(host),
     start: async (deliver) => {
       await http.start(deliver)
       listener = await listen(address, (socket) => http.accept(socket))
     },
     receive: (message) => http.receive(message),
+    onRefused: (reason) => http.onRefused(reason),
+    drain: (timeoutMs) => http.drain(timeoutMs),
     stop: async () => {
       await Promise.all([listener?.close(), http.stop()])
     },

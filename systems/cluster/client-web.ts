@@ -1,8 +1,7 @@
-import type { Address, Tagged } from '../../sim/machine/machine.ts'
-import { HttpEdge } from '../../runtime/http/http-edge.ts'
+import type { Tagged } from '../../sim/machine/machine.ts'
+import type { HttpEdgeOptions } from '../../runtime/http/http-edge.ts'
 import type { HttpAnswer, HttpQuestion, ServedRoute } from '../../runtime/http/routes.ts'
 import type { ClientRequest, Shown, SystemClient, SystemWeb, WebRoute } from './system/system.ts'
-import { acceptedNames } from './host-names.ts'
 
 /** Far longer than the client's own timeout, which gives a more informative error. */
 const RESPONSE_TIMEOUT_MS = 120_000
@@ -13,14 +12,12 @@ interface PendingRequest {
   readonly route: WebRoute
 }
 
-/** Serves a system's client over HTTP: a web page, and routes for its commands. */
+/** The HTTP interface of a system's client: a web page, and routes for its commands. */
 export function clientWeb(
   client: SystemClient<unknown>,
   web: SystemWeb,
-  listen: Address,
-  allowedHosts?: readonly string[],
   otherRoutes: readonly ServedRoute[] = [],
-): HttpEdge {
+): HttpEdgeOptions {
   const waiting = new Map<number, PendingRequest>()
   const ask = (route: WebRoute, question: HttpQuestion): Tagged | HttpAnswer => {
     const words = route.words(question)
@@ -29,9 +26,7 @@ export function clientWeb(
     waiting.set(question.id, { request, route })
     return request.message(question.id)
   }
-  return new HttpEdge({
-    listen,
-    ...acceptedNames([listen], allowedHosts),
+  return {
     pages: { '/': web.page },
     limits: { answerMs: RESPONSE_TIMEOUT_MS, bodyBytes: MAX_BODY_BYTES },
     routes: [
@@ -46,7 +41,7 @@ export function clientWeb(
       waiting.delete(id)
       return { id, answer: answerOf(asked.request.read(message), asked.route) }
     },
-  })
+  }
 }
 
 function answerOf({ outcome, text, document }: Shown, { statusOfNo }: WebRoute): HttpAnswer {

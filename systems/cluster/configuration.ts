@@ -1,9 +1,9 @@
-import { existsSync, readdirSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { MOST_TOKENS } from '../../nodes/dht/messages/member.ts'
-import { MOST_CONFIGURATION_BYTES, readText } from '../../runner/project/read-text.ts'
+import { MOST_CONFIGURATION_BYTES, readText } from '../../runtime/text/read-text.ts'
 import type { Address, NodeId } from '../../sim/machine/machine.ts'
 import type { Schema } from '../../sim/machine/protocol.ts'
 import { parseAddress } from '../../runtime/net/addresses/address-text.ts'
@@ -11,6 +11,7 @@ import { parseNodeUrl } from '../../runtime/net/addresses/node-url.ts'
 import { schemaWords } from '../../runtime/schema-words.ts'
 import type { AnySystem, DeployedSystem, OpenSystem } from './system/system.ts'
 import { configurationFile, type Layout } from './layout.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 /** Valid node names. They are also used as file names. */
 export const NODE_NAME = /^[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/
@@ -118,26 +119,27 @@ export function readParameters<Parameters>(
     safeParse: (file) => {
       const parsed = tlsSchema.safeParse(file)
       if (!parsed.success) return parsed
-      const { TLS: _, ...parameters } = parsed.data
+      const { TLS: _tls, INSECURE: _insecure, ...parameters } = parsed.data
       return system.parameters.safeParse(parameters)
     },
   }
   return readChecked(parametersFile, withoutTls, system.name)
 }
 
-/** The one parameter that all systems share. */
-const tlsSchema = z.looseObject({ TLS: z.boolean().optional() })
+/** The parameters that all systems share. */
+const tlsSchema = z.looseObject({ TLS: z.boolean().optional(), INSECURE: z.boolean().optional() })
 
 /** Reads the parameters file without applying a system's schema. Empty before setup. */
 export function rawParameters({ parametersFile }: Pick<Layout, 'parametersFile'>): {
   readonly TLS?: boolean | undefined
+  readonly INSECURE?: boolean | undefined
 } {
-  return existsSync(parametersFile) ? readChecked(parametersFile, tlsSchema, '') : {}
+  return pathExists(parametersFile) ? readChecked(parametersFile, tlsSchema, '') : {}
 }
 
 /** Whether setup has completed in this directory. */
 export function isSetUp({ parametersFile }: Layout): boolean {
-  return existsSync(parametersFile)
+  return pathExists(parametersFile)
 }
 
 /** Lists the servers configured in this directory in numeric order, excluding removed ones. */
@@ -156,7 +158,7 @@ export function clientsHere(layout: Layout, system: DeployedSystem): readonly Cl
 }
 
 function namesHere({ configuration }: Layout): Readonly<Record<'servers' | 'clients', readonly NodeId[]>> {
-  const names = (existsSync(configuration) ? readdirSync(configuration) : [])
+  const names = (pathExists(configuration) ? readdirSync(configuration) : [])
     .filter((file) => file.endsWith('.json') && file !== 'params.json')
     .map((file) => file.slice(0, -'.json'.length))
     .sort(new Intl.Collator('en', { numeric: true }).compare)
@@ -180,7 +182,7 @@ function readNodeFile<File extends { readonly system: string; readonly node: Nod
   kind: string,
 ): File {
   const path = NODE_NAME.test(id) ? configurationFile(layout, id) : undefined
-  if (path === undefined || !existsSync(path)) {
+  if (path === undefined || !pathExists(path)) {
     throw new UsageError(
       'no-such-node',
       isSetUp(layout)
@@ -211,7 +213,7 @@ function checkNodeKind(path: string, id: NodeId, kind: string): void {
 }
 
 export function readChecked<Value>(path: string, schema: Schema<Value>, system: string): Value {
-  if (!existsSync(path)) {
+  if (!pathExists(path)) {
     throw new UsageError('no-configuration', `${path} is missing. Run petrel setup ${system} to create it.`)
   }
   const parsed = schema.safeParse(readJson(path))

@@ -1,5 +1,6 @@
 import { join, resolve } from 'node:path'
 import type { NodeId } from '../../sim/machine/machine.ts'
+import { protectFolder } from '../../runtime/disk/protect-folder.ts'
 
 /** The paths of a deployment. Configuration, which operators edit, is kept apart from the data that nodes write. */
 export interface Layout {
@@ -42,4 +43,10 @@ export function dataDirectoryOf({ data }: Layout, id: NodeId): string {
 /** The default deployment directory of a system. */
 export function defaultDirectory(system: string): string {
   return join('petrel-data', system)
+}
+
+/** Protects the folders of a deployment that was copied here, or that an earlier release has set up. */
+export function protectLayout({ configuration, data }: Layout): void {
+  protectFolder(configuration)
+  protectFolder(data)
 }

@@ -1,7 +1,6 @@
-import { existsSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { join } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import { parseAddress } from '../../runtime/net/addresses/address-text.ts'
@@ -13,6 +12,8 @@ import { type OpenNode, openNodeOptions, ownKeyFile } from './open-node.ts'
 import type { ServerWishes } from './server-wishes.ts'
 import { DEFAULT_TOKENS } from '../../nodes/deployments/ring.ts'
 import { rememberedSeeds } from './ring/find-ring.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
+import { createClusterKey } from '../../runtime/tls/key-file.ts'
 
 /** The command-line options of a standalone node, which joins a ring without `petrel setup`. */
 export interface OwnWords {
@@ -28,6 +29,8 @@ export interface OwnWords {
   readonly data?: string
   /** The file of the cluster's key, copied from another node. */
   readonly key?: string
+  /** Lets a node without data and seeds create a cluster. */
+  readonly newCluster?: boolean
 }
 
 const DEFAULT_PORT = 8080
@@ -60,7 +63,7 @@ export function nodeByItself(system: AnySystem, options: OwnWords & ServerWishes
     dataDirectory,
     keyFile: keyFileOf(options),
   }
-  if (system.scheme === 'https' && !isFirst && !existsSync(node.keyFile ?? ownKeyFile(dataDirectory))) {
+  if (system.scheme === 'https' && !isFirst && !pathExists(node.keyFile ?? ownKeyFile(dataDirectory))) {
     throw new UsageError(
       'no-key',
       "--seeds: joining requires the cluster's key. Copy access.key from another node and pass it with --key.",
@@ -71,10 +74,10 @@ export function nodeByItself(system: AnySystem, options: OwnWords & ServerWishes
   return { ...openNodeOptions(system, node, options), ...(firstDisk === undefined ? {} : { firstDisk }) }
 }
 
-function keyFileOf({ key }: OwnWords): string | undefined {
+function keyFileOf({ key, newCluster = false }: OwnWords): string | undefined {
   if (key === undefined) return undefined
-
-  if (existsSync(key)) return key
+  if (newCluster) createClusterKey(key)
+  if (pathExists(key)) return key
   throw new UsageError('no-key', `--key ${key}: there is no such file. Copy access.key from another node.`)
 }
 

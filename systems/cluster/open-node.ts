@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { RING_REVISION, ringPeers } from '../../nodes/deployments/ring.ts'
+import { ringPeers } from '../../nodes/deployments/ring.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import type { PeerServices } from '../../runtime/host/services.ts'
@@ -14,8 +14,8 @@ import { nodeTransport } from '../../runtime/tls/node-transport.ts'
 import { clientPort } from './client-port.ts'
 import { type ServerWishes, tapFor } from './server-wishes.ts'
 import { checkBug } from './bug-guard.ts'
-import { acceptedNames } from './host-names.ts'
 import { rememberedSeeds } from './ring/find-ring.ts'
+import { namesIn } from '../../runtime/tls/node-certificates.ts'
 
 export interface OpenNode {
   /** The URL that clients and other nodes use. It is also the node's id. */
@@ -43,7 +43,6 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, options: Ser
   const { keyFile = ownKeyFile(dataDirectory) } = node
   const { bug, folder, role, log = silentLog } = options
   const configuration: OpenNodeConfiguration<unknown> = {
-    revision: RING_REVISION,
     seeds,
     tokens,
     parameters,
@@ -72,6 +71,7 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, options: Ser
     listen,
     dataDirectory,
     limits: system.limits,
+    insecure: options.insecure,
     cluster: { idFile: node.idFile, members: system.membersIn, isAuxiliary: role === 'gateway' },
     ...listenerOptions(system, { ...node, keyFile }, edge, services, options),
     ...tapFor(system, configuration, options),
@@ -86,14 +86,16 @@ function listenerOptions(
   services: PeerServices | undefined,
   { certificate: forClients, clientListen, allowedHosts, log = silentLog }: ServerWishes,
 ): Pick<HostOptions, 'services' | 'streams'> {
-  const http = new HttpEdge({ ...edge, ...acceptedNames(node.listen, allowedHosts, [new URL(node.url).hostname]) })
+  const names = [new URL(node.url).hostname, ...node.listen.map(({ host }) => host), ...(allowedHosts ?? [])]
+  const named = { ...edge, names: [...names, ...(forClients === undefined ? [] : namesIn(forClients))] }
+  const http = new HttpEdge(named)
   const accept = (socket: Socket): void => http.accept(socket)
   if (scheme === 'http') return { services: { http, ...services }, streams: sharedPort(accept) }
   // Without accounts, a certificate is the only thing that can authorize a client.
   const requiresCertificate = access === undefined
   const transport = nodeTransport({ url: node.url, keyFile: node.keyFile, forClients, log, requiresCertificate })
   const clients =
-    clientListen === undefined ? {} : { clients: clientPort(clientListen, edge, transport.listenForClients) }
+    clientListen === undefined ? {} : { clients: clientPort(clientListen, named, transport.listenForClients) }
   return { services: { http, ...clients, ...services }, streams: sharedPort(accept, undefined, transport) }
 }
 

@@ -1,6 +1,4 @@
-import { existsSync } from 'node:fs'
-import { UsageError } from '../../explore/usage-error.ts'
-import { RAFT_REVISION } from '../../nodes/deployments/raft-kv.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { diskFolderOf } from '../../runtime/host/data/disk-image.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
@@ -12,7 +10,8 @@ import { refuseOtherFounders } from './setup/founders.ts'
 import { openNodeOptions } from './open-node.ts'
 import { type ServerWishes, tapFor } from './server-wishes.ts'
 import { checkBug } from './bug-guard.ts'
-import { tlsFor } from './tls.ts'
+import { isInsecure, tlsFor } from './tls.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 /** The command that replaces a lost server. */
 export function replacementOf({ directory }: Layout, { name }: AnySystem, id: NodeId): string {
@@ -28,6 +27,7 @@ export function serverOptions(
 ): HostOptions {
   const dataDirectory = dataDirectoryOf(layout, self)
   const tls = tlsFor(layout)
+  const insecure = options.insecure === true || isInsecure(layout)
   if (system.membership === 'open') {
     const node = readOpenNode(layout, system, self)
     return openNodeOptions(
@@ -39,7 +39,7 @@ export function serverOptions(
         keyFile: layout.keyFile,
         idFile: layout.idFile,
       },
-      options,
+      { ...options, insecure },
     )
   }
   const file = readServer(layout, system, self)
@@ -52,14 +52,13 @@ export function serverOptions(
   }
   const known = Object.keys(servers)
   const configuration: ServerConfiguration<unknown> = {
-    revision: RAFT_REVISION,
     servers: founders ?? known,
     ...(founders === undefined ? {} : { known }),
     parameters: readParameters(layout, system),
     ...(options.bug === undefined ? {} : { bug: options.bug }),
   }
   checkBug(system, options.bug, dataDirectory)
-  if (!existsSync(diskFolderOf(dataDirectory))) {
+  if (!pathExists(diskFolderOf(dataDirectory))) {
     throw new UsageError(
       'no-disk',
       `${dataDirectory} does not contain the disk of ${self}: it was lost, or is on another host. ` +
@@ -78,6 +77,7 @@ export function serverOptions(
     cluster: { idFile: layout.idFile, members: system.membersIn },
     services: system.services(self, dataDirectory),
     ...tls,
+    insecure,
     ...tapFor(system, configuration, options),
   }
 }

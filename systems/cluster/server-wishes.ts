@@ -1,11 +1,11 @@
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Address, PlainData } from '../../sim/machine/machine.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
-import { makeFolder } from '../../runtime/disk/make-folder.ts'
-import { recordTo } from '../../runtime/recording/record-to.ts'
+import { protectRecording, recordTo } from '../../runtime/recording/record-to.ts'
 import type { Log } from '../../runtime/log/log.ts'
 import type { CertificateFiles } from '../../runtime/tls/node-certificates.ts'
 import type { DeployedSystem, NodeRole } from './system/system.ts'
+import { isIoError } from '../../runtime/disk/io-error.ts'
 
 /** Server options that do not come from the configuration file. */
 export interface ServerWishes {
@@ -22,6 +22,8 @@ export interface ServerWishes {
   readonly clientListen?: Address | undefined
   /** The host names that HTTP requests may use, besides loopback and the node's own. */
   readonly allowedHosts?: readonly string[] | undefined
+  /** Allows listening beyond loopback without TLS. */
+  readonly insecure?: boolean | undefined
   /** The log for the services that run beside the machine. */
   readonly log?: Log | undefined
   /** Receives an error message if recording fails. */
@@ -42,8 +44,9 @@ export function tapFor(
 /** Creates the folder up front, so that a bad path fails at startup rather than later in the log. */
 export function folderFor(record: string): string {
   try {
-    makeFolder(record)
+    protectRecording(record)
   } catch (error) {
+    if (isIoError(error)) throw error
     throw new UsageError('no-recording', `--record ${record}: cannot create the folder (${(error as Error).message}).`)
   }
   return record

@@ -1,19 +1,24 @@
-import { existsSync } from 'node:fs'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import { rawParameters } from './configuration.ts'
 import type { Layout } from './layout.ts'
 import type { AnySystem } from './system/system.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 export function usesTls(layout: Layout): boolean {
   return rawParameters(layout).TLS === true
+}
+
+/** Whether the cluster was set up with `--insecure`. */
+export function isInsecure(layout: Layout): boolean {
+  return rawParameters(layout).INSECURE === true
 }
 
 /** The `hostMachine` option for a node or client of this cluster. A missing key never falls back to plain text. */
 export function tlsFor(layout: Layout): Pick<HostOptions, 'tls'> {
   const { keyFile } = layout
   if (!usesTls(layout)) return {}
-  if (existsSync(keyFile)) return { tls: { keyFile } }
+  if (pathExists(keyFile)) return { tls: { keyFile } }
   throw new UsageError(
     'no-key',
     `This cluster uses TLS, but its key ${keyFile} is missing. Copy it from the host where the cluster was set up.`,

@@ -5,6 +5,7 @@ import type { Addresses } from '../cluster/setup/plan-addresses.ts'
 import type { AnySystem, OpenSystem } from '../cluster/system/system.ts'
 import { watching } from './folders.ts'
 import { type ComposePlan, containerPath, NODE_PORT, nodeService, type PetrelService } from './project.ts'
+import { API_TOKEN_FILE } from '../cluster/api-token.ts'
 
 const CLIENT_PORT = 8080
 
@@ -39,6 +40,7 @@ function withHttpClient(system: string, nodes: readonly NodeId[], address: Addre
     name: 'http',
     command: ['client', system, '--http', `0.0.0.0:${CLIENT_PORT}`, '--allowed-hosts', 'http'],
     healthUrl: `http://127.0.0.1:${CLIENT_PORT}/api/leader`,
+    healthTokenFile: containerPath(system, 'configuration', API_TOKEN_FILE),
     published: { address, containerPort: CLIENT_PORT },
   }
   return { system, services: [...nodes.map((node) => nodeService(system, node, [node])), http] }

@@ -1,7 +1,7 @@
 /** Reads the nodes and ports of a Compose file, so that rewriting the file keeps them. */
 import { existsSync } from 'node:fs'
 import { parseDocument } from 'yaml'
-import { MOST_CONFIGURATION_BYTES, readText } from '../../runner/project/read-text.ts'
+import { MOST_CONFIGURATION_BYTES, readText } from '../../runtime/text/read-text.ts'
 import { parseAddress } from '../../runtime/net/addresses/address-text.ts'
 import type { Address, NodeId } from '../../sim/machine/machine.ts'
 import type { Layout } from '../cluster/layout.ts'

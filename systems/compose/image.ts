@@ -2,7 +2,7 @@
 import { cpSync, existsSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import { packageRoot } from '../../runner/project/version.ts'
+import { packageRoot } from '../../runtime/installation/version.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { CONTAINER_VARIABLE } from './inside.ts'
 

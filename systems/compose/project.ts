@@ -35,6 +35,8 @@ export interface PetrelService {
   readonly command: readonly string[]
   /** Where a service that is not a node reports its health. Nodes have `/readyz` beside their metrics. */
   readonly healthUrl?: string
+  /** The file with the bearer token for `healthUrl`. */
+  readonly healthTokenFile?: string
   /** The service's name on the nodes' network, if its own name also stands for another network. */
   readonly internalName?: string
   readonly published?: { readonly address: Address; readonly containerPort: number } | undefined
@@ -201,8 +203,13 @@ function attributesOf(system: string, service: PetrelService, isMonitored: boole
     },
     volumes: [...volumesOf(system, isNode(service) ? [name] : []), ...mounts],
     ports: published && [`${formatAddress(published.address)}:${published.containerPort}`],
-    // The script has no spaces, because Podman 4 splits the arguments of a health check at them.
-    healthcheck: healthCheck(['node', '-e', `fetch('${healthUrl}').then(({ok})=>process.exit(ok?0:1))`]),
+    healthcheck: healthCheck(['node', '-e', healthScript(healthUrl, service.healthTokenFile)]),
     ...service.attributes,
   }
+}
+
+/** The script has no spaces, because Podman 4 splits the arguments of a health check at them. */
+function healthScript(url: string, tokenFile: string | undefined): string {
+  const credential = `,{headers:{authorization:'Bearer\\x20'+fs.readFileSync('${tokenFile}')}}`
+  return `fetch('${url}'${tokenFile === undefined ? '' : credential}).then(({ok})=>process.exit(ok?0:1))`
 }

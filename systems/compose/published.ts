@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { quoted } from '../../reports/text/quoted.ts'
-import { MOST_CONFIGURATION_BYTES, readText } from '../../runner/project/read-text.ts'
+import { MOST_CONFIGURATION_BYTES, readText } from '../../runtime/text/read-text.ts'
 import { replaceDurably } from '../../runtime/disk/durable.ts'
 import { formatAddress, parseAddress } from '../../runtime/net/addresses/address-text.ts'
 import { nodeUrl } from '../../runtime/net/addresses/node-url.ts'

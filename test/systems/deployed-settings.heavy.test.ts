@@ -4,7 +4,6 @@ import { planRun, topologyOf } from '../../explore/plan/plan-run.ts'
 import type { Scenario, Topology } from '../../explore/scenario/scenario.ts'
 import { searchGatewayOptions, SEARCH_PARAMETERS } from '../../nodes/deployments/distrisearch.ts'
 import { PIPELINE_BROKER_OPTIONS, PIPELINE_NODE_PROTOCOL, PIPELINE_OPTIONS } from '../../nodes/deployments/pipeline.ts'
-import { RING_REVISION } from '../../nodes/deployments/ring.ts'
 import type { ConfiguredNode } from '../../scenarios/deployed.ts'
 import { dhtKv } from '../../scenarios/dht-kv.ts'
 import { distriSearchDeployed } from '../../scenarios/distrisearch-deployed.ts'
@@ -27,7 +26,6 @@ const NAMES = new Set(['servers', 'known', 'seeds', 'voters', 'computer', 'name'
 const topologiesOf = (scenario: Scenario): Topology[] =>
   Array.from({ length: 100 }, (_, index) => {
     const { seed, settings } = planRun(scenario, index + 1, scenario.defaults, { nemesis: [] })
-    expect(settings.socketRules).toBe(true)
     return topologyOf(scenario, seed, settings, [])
   })
 
@@ -105,12 +103,7 @@ describe.each([
 test('distrisearch is simulated with a worker and a gateway', () => {
   const topologies = topologiesOf(distriSearchDeployed)
   expect(listNeverSimulated(topologies, deploy(distriSearchSystem, {}, 'worker').options)).toEqual([])
-  expect(
-    listNeverSimulated(
-      topologies,
-      searchGatewayOptions({ seeds: [], parameters: SEARCH_PARAMETERS, revision: RING_REVISION }),
-    ),
-  ).toEqual([])
+  expect(listNeverSimulated(topologies, searchGatewayOptions({ seeds: [], parameters: SEARCH_PARAMETERS }))).toEqual([])
 })
 
 test.each([coffeeShop, bikeRides])(

@@ -7,7 +7,7 @@ import { printable } from '../../../systems/cluster/printable.ts'
 import { writeJson } from '../../../systems/cluster/setup/write-json.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { planOperations } from '../../../explore/scenario/topology.ts'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { ExitCode } from '../../../runner/terminal/exit-code.ts'
 import { exitingOnSignals } from '../../../runner/terminal/interruption.ts'
 import { print, printJson, warn } from '../../../runner/terminal/output.ts'
@@ -21,6 +21,7 @@ import { layoutFor, readCluster, realTopology, SEED, settingsOf } from './cluste
 import { findOwnScenario } from './find-scenario.ts'
 import { describeSilent, runWithDeadline } from '../../../systems/cluster/deadline.ts'
 import { AwaitedPeers } from './awaited-peers.ts'
+import { deferred } from '../../../nodejs/helpers/deferred.ts'
 
 /** Only for clients that never give up by themselves. */
 const DEFAULT_TIMEOUT_MS: Millis = 30_000
@@ -37,6 +38,7 @@ interface Options {
   readonly name?: string | undefined
   readonly timeout?: Millis
   readonly json?: boolean
+  readonly insecure?: boolean
 }
 
 type Result =
@@ -86,8 +88,7 @@ async function perform(scenario: Scenario, input: PlainData, options: Options): 
   const dataDirectory = dataDirectoryOf(layout, self)
   const firstDisk = nodes.find(({ id }) => id === self)!.disk
   const operation = { id: 0, client, atMs: 0, input }
-  let finish!: (result: Result) => void
-  const finished = new Promise<Result>((resolve) => void (finish = resolve))
+  const { promise: finished, resolve: finish } = deferred<Result>()
   const peers = new AwaitedPeers()
   const host: HostOptions = {
     self,
@@ -101,6 +102,7 @@ async function perform(scenario: Scenario, input: PlainData, options: Options): 
     },
     protocol,
     peers: cluster.peers,
+    insecure: options.insecure,
     listen: [cluster.peers[self] ?? { host: '127.0.0.1', port: 0 }],
     dataDirectory,
     ...(firstDisk && { firstDisk }),

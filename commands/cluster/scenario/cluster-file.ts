@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { address, readChecked } from '../../../systems/cluster/configuration.ts'
@@ -6,10 +5,11 @@ import { defaultDirectory, type Layout, layoutOf } from '../../../systems/cluste
 import { writeJson } from '../../../systems/cluster/setup/write-json.ts'
 import type { PlannedOperation, Scenario, Settings, Topology } from '../../../explore/scenario/scenario.ts'
 import { topologyOf } from '../../../explore/scenario/topology.ts'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { TIMEOUT_FACTOR } from '../../../runner/chaos/system-under-test.ts'
-import { makeFolder } from '../../../runtime/disk/make-folder.ts'
+import { protectFolder } from '../../../runtime/disk/protect-folder.ts'
 import { formatAddress } from '../../../runtime/net/addresses/address-text.ts'
+import { pathExists } from '../../../runtime/disk/io-error.ts'
 
 /** Every process builds the topology for itself, so all must make the choices of the same seed. */
 export const SEED = 1
@@ -33,7 +33,7 @@ function pathOf({ configuration }: Layout): string {
 }
 
 export function readCluster(layout: Layout, { name }: Scenario): ClusterFile {
-  if (!existsSync(pathOf(layout)))
+  if (!pathExists(pathOf(layout)))
     throw new UsageError(
       'no-configuration',
       `${layout.directory} has no cluster of ${name}. Start one with petrel up ${name}, or use another --directory.`,
@@ -48,7 +48,7 @@ export function readCluster(layout: Layout, { name }: Scenario): ClusterFile {
 
 export function writeCluster(layout: Layout, cluster: ClusterFile): void {
   const peers = Object.entries(cluster.peers).map(([id, at]) => [id, formatAddress(at)])
-  makeFolder(layout.configuration)
+  protectFolder(layout.configuration)
   writeJson(pathOf(layout), { ...cluster, peers: Object.fromEntries(peers) })
 }
 

@@ -1,7 +1,7 @@
 import { SYSTEM_NAMES } from '../../../systems/index.ts'
 import { programsOf } from '../../../explore/plan/programs.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { loadCatalogue } from '../../../runner/project/catalogue.ts'
 import { sendConsoleToStderr } from '../../../runner/terminal/output.ts'
 import { unknownName } from '../../../runner/terminal/suggest.ts'

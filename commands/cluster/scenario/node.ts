@@ -1,5 +1,5 @@
 import { dataDirectoryOf } from '../../../systems/cluster/layout.ts'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { ExitCode } from '../../../runner/terminal/exit-code.ts'
 import { warn } from '../../../runner/terminal/output.ts'
 import { plainJson } from '../../../runner/terminal/plain-json.ts'
@@ -41,10 +41,11 @@ export async function scenarioNodeCommand(
     dataDirectory: dataDirectoryOf(layout, spec.id),
     ...(spec.disk && { firstDisk: spec.disk }),
     ...(tap && { tap }),
+    insecure: options.insecure,
     log,
     onNote: (note, detail) => log.info({ note, detail: plainJson(detail) }, note),
   }
-  const end = await runNode(host, options.metrics)
+  const end = await runNode(host, options.metrics, options.allowedHosts)
   if (end.how !== 'exit') return exitCodeAfter(spec.id, end)
   warn(`${spec.id} exited: ${end.reason}`)
   return ExitCode.pass

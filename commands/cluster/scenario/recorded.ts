@@ -1,6 +1,6 @@
 /** Records the servers of a user's scenario under `petrel up`, and recreates them for `petrel replay`. */
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { type Catalogue, findScenario } from '../../../runner/project/catalogue.ts'
 import type { InputTap } from '../../../runtime/host/incarnation/input-tap.ts'
 import { recordTo } from '../../../runtime/recording/record-to.ts'

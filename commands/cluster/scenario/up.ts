@@ -6,7 +6,7 @@ import { ProcessCluster } from '../../../systems/cluster/process-cluster.ts'
 import { folderFor } from '../../../systems/cluster/server-wishes.ts'
 import { planAddresses } from '../../../systems/cluster/setup/plan-addresses.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { ExitCode } from '../../../runner/terminal/exit-code.ts'
 import { aborted, listenForInterruption } from '../../../runner/terminal/interruption.ts'
 import { endWithoutReaders, print, warn } from '../../../runner/terminal/output.ts'
@@ -96,6 +96,7 @@ async function supervise(
     restarts: options.restart,
     more: () => [
       ...(options.config === undefined ? [] : ['--config', resolve(options.config)]),
+      ...(options.insecure === true ? ['--insecure'] : []),
       ...(options.record === undefined ? [] : ['--record', resolve(options.record)]),
     ],
     onChange: (change) => {

@@ -1,11 +1,11 @@
 import { existsSync, renameSync, rmSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
 import { diskFolderOf, writeDisk } from '../../../runtime/host/data/disk-image.ts'
 import { syncWayToNow } from '../../../runtime/disk/durable.ts'
-import { makeFolder } from '../../../runtime/disk/make-folder.ts'
+import { protectFolder } from '../../../runtime/disk/protect-folder.ts'
 import { formatAddress } from '../../../runtime/net/addresses/address-text.ts'
 import type { Members, System } from '../system/system.ts'
 import { configuredHere, NODE_NAME, type ServerConfiguration } from '../configuration.ts'
@@ -134,11 +134,11 @@ function checkAddressUnused(places: Readonly<Record<NodeId, Address>>, node: Nod
 function writeNewDisk(layout: Layout, system: System, node: NodeId, founders: readonly NodeId[]): void {
   const staging = join(layout.directory, `${node}.new`)
   rmSync(staging, { recursive: true, force: true })
-  makeFolder(staging)
+  protectFolder(staging)
   writeDisk(staging, system.disk(node))
   writeFounders(staging, founders)
   labelNewData(layout, staging)
-  makeFolder(layout.data)
+  protectFolder(layout.data)
   renameSync(staging, dataDirectoryOf(layout, node))
   syncWayToNow(dataDirectoryOf(layout, node))
 }

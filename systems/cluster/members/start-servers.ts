@@ -1,4 +1,5 @@
-import { UsageError } from '../../../explore/usage-error.ts'
+import { refuseExposure } from '../../../runtime/host/host-machine.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Millis, NodeId } from '../../../sim/machine/machine.ts'
 import type { AnySystem, System } from '../system/system.ts'
 import { configuredHere, readServer, serversHere } from '../configuration.ts'
@@ -32,7 +33,7 @@ export function startableHere(
   let last: unknown
   for (const server of among) {
     try {
-      serverOptions(layout, system, server, options)
+      refuseExposure(serverOptions(layout, system, server, options))
       servers.push(server)
     } catch (error) {
       if (!(error instanceof UsageError) || error.code !== 'no-disk') throw error

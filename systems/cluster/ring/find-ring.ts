@@ -1,10 +1,10 @@
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
 import type { Socket } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import type { ShownEvent } from '../../../nodes/dht/messages/requests.ts'
 import { replaceDurably } from '../../../runtime/disk/durable.ts'
-import { makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
+import { protectDataDirectory } from '../../../runtime/host/data/disk-image.ts'
 import type { HostOptions } from '../../../runtime/host/host-machine.ts'
 import type { Log } from '../../../runtime/log/log.ts'
 import { addressOfUrl } from '../../../runtime/net/addresses/node-url.ts'
@@ -17,6 +17,7 @@ import type { OpenSystem } from '../system/system.ts'
 import { ask, operatorFetch } from './ring-nodes.ts'
 import { MEMBER } from '../../../runtime/tls/node-certificates.ts'
 import { FOUNDER_FILE, hasRun } from '../first-start.ts'
+import { pathExists } from '../../../runtime/disk/io-error.ts'
 
 const SEEDS_FILE = 'seeds'
 /** How long to listen for connections from ring members, which redial a lost peer at least once a second. */
@@ -36,13 +37,15 @@ export interface RingSearch {
   readonly keyFile: string
   /** The URLs of the other configured nodes. Undefined for a standalone node. */
   readonly configured: readonly string[] | undefined
+  /** Whether the node may create a ring if it finds none. A standalone node needs `--new-cluster` for that. */
+  readonly mayCreate: boolean
   readonly log: Log
 }
 
 /** The members that `findRing` found. They are stored so that an interrupted rejoin cannot create a ring either. */
 export function rememberedSeeds(dataDirectory: string): readonly string[] {
   const file = join(dataDirectory, SEEDS_FILE)
-  return existsSync(file)
+  return pathExists(file)
     ? readFileSync(file, 'utf8')
         .split(/\s+/)
         .filter((url) => addressOfUrl(url) !== undefined)
@@ -58,7 +61,7 @@ export async function findRing(search: RingSearch): Promise<boolean> {
   const { system, server, configured = [], log } = search
   const { dataDirectory } = server
   if (hasRun(system, dataDirectory) || rememberedSeeds(dataDirectory).length > 0) return false
-  const isFounder = existsSync(join(dataDirectory, FOUNDER_FILE))
+  const isFounder = pathExists(join(dataDirectory, FOUNDER_FILE))
   const candidates = new Set(configured)
   const stopListening = await listenForCallers(search, candidates)
   try {
@@ -81,7 +84,9 @@ export async function findRing(search: RingSearch): Promise<boolean> {
       }
       // A 404 counts as a response: it comes from a gateway, which is not part of the ring.
       const silent = urls.filter((_, index) => replies[index]?.status !== 200 && replies[index]?.status !== 404)
-      if (isFounder || (isLate && silent.length === 0 && urls.length === candidates.size)) return false
+      const isAlone = isLate && silent.length === 0 && urls.length === candidates.size
+      if (isAlone && !search.mayCreate) throw noRingError(dataDirectory)
+      if (isFounder || isAlone) return false
       if (isLate && !hasWarned)
         log.warn(
           { warning: 'no-data' },
@@ -95,6 +100,13 @@ export async function findRing(search: RingSearch): Promise<boolean> {
   }
 }
 
+function noRingError(dataDirectory: string): UsageError {
+  return new UsageError(
+    'no-ring',
+    `${dataDirectory} has no data, and no member of a cluster has called. To create a cluster, pass --new-cluster for this one start. To join one, or to return after losing a disk, pass --seeds.`,
+  )
+}
+
 function rejoin(
   { server: { self, dataDirectory }, configured, log }: RingSearch,
   seeds: readonly string[],
@@ -105,7 +117,7 @@ function rejoin(
       'other-cluster',
       `The ring of ${seeds[0]} expects a member at ${self}. Pass --seeds ${seeds[0]} to join it, or create the new ring at another address.`,
     )
-  if (!existsSync(dataDirectory)) makePrivateFolder(dataDirectory)
+  protectDataDirectory(dataDirectory)
   replaceDurably(join(dataDirectory, SEEDS_FILE), `${seeds.join('\n')}\n`)
   log.warn(
     { warning: 'no-data' },
@@ -118,7 +130,7 @@ async function listenForCallers(
   { system, server, keyFile, log }: RingSearch,
   callers: Set<string>,
 ): Promise<() => Promise<void>> {
-  const lacksKey = system.scheme === 'https' && !existsSync(keyFile)
+  const lacksKey = system.scheme === 'https' && !pathExists(keyFile)
   const transport = system.scheme === 'https' && !lacksKey ? nodeTransport({ url: server.self, keyFile, log }) : tcp
   const maxCallers = callers.size + MAX_CALLERS
   const sockets = new Set<Socket>()

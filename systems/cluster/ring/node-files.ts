@@ -1,5 +1,5 @@
-import { existsSync, readdirSync, rmSync } from 'node:fs'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { readdirSync, rmSync } from 'node:fs'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
 import { formatAddress } from '../../../runtime/net/addresses/address-text.ts'
 import { nodeUrl } from '../../../runtime/net/addresses/node-url.ts'
@@ -8,6 +8,7 @@ import { NODE_NAME, type OpenNodeConfiguration, readOpenNode, serversHere } from
 import { configurationFile, type Layout } from '../layout.ts'
 import { isFree } from '../setup/plan-addresses.ts'
 import { writeJson } from '../setup/write-json.ts'
+import { pathExists } from '../../../runtime/disk/io-error.ts'
 
 /** Reads the configuration of every ring node in this directory. */
 export function nodesHere(layout: Layout, system: OpenSystem): readonly OpenNodeConfiguration[] {
@@ -55,7 +56,7 @@ export function writeNodeFile(layout: Layout, file: OpenNodeConfiguration): void
 
 /** Skips the names of departed nodes too, because their data directories still exist. */
 function nextName({ data }: Layout, nodes: readonly OpenNodeConfiguration[]): NodeId {
-  const names = [...nodes.map(({ node }) => node), ...(existsSync(data) ? readdirSync(data) : [])]
+  const names = [...nodes.map(({ node }) => node), ...(pathExists(data) ? readdirSync(data) : [])]
   const numbers = names.map((node) => Number(/^n(\d+)$/.exec(node)?.[1] ?? 0))
   return `n${Math.max(...numbers) + 1}`
 }

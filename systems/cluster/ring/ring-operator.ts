@@ -29,6 +29,8 @@ export interface RingOperatorOptions {
   readonly isOfDirectory?: boolean
   /** Updates the files after a removal. Default: deletes the node's configuration, if it has one here. */
   readonly forget?: (file: OpenNodeConfiguration | undefined) => void
+  /** Removes a dead node although only dead nodes may hold some writes. */
+  readonly force?: boolean
   /** The command that starts the nodes. Default: `petrel up`. */
   readonly startCommand?: string
 }
@@ -284,6 +286,7 @@ export class RingOperator {
   }
 
   private async removeFromRing({ uri, nodeId }: Named): Promise<void> {
+    const { force = false } = this.options
     const isLeaving = await this.requestLeave(uri)
     const other = (await this.fetchMembers(uri)).find((one) => one.uri !== uri && !one.isSuspected)
     const wait = isLeaving ? 'the node is still handing over its data' : 'the other nodes have not removed it yet'
@@ -296,7 +299,8 @@ export class RingOperator {
         if (isOut) return !isLeaving || (await ask(this.fetch, uri, '/ring')) === undefined
         if (isLeaving) return false
         // This is rejected until the node is suspected.
-        const reply = await ask(this.fetch, other?.uri ?? uri, '/events', { type: 'REMOVE', nodeId })
+        const reply = await ask(this.fetch, other?.uri ?? uri, '/events', { type: 'REMOVE', nodeId, force })
+        if (reply?.status === 409) throw new NotDone(`${reasonIn(reply)}, with --force`)
         if (reply !== undefined && reply.status !== 200) reason = reasonIn(reply)
         else this.mayHaveChanged = true
         return false

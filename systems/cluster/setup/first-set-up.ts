@@ -2,12 +2,11 @@ import { existsSync, readdirSync, renameSync, rmdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { quoted } from '../../../reports/text/quoted.ts'
 import { syncWayToNow } from '../../../runtime/disk/durable.ts'
-import { makeFolder } from '../../../runtime/disk/make-folder.ts'
+import { entriesOf, protectFolder } from '../../../runtime/disk/protect-folder.ts'
 import { labelFileOf, readLabel } from '../../../runtime/host/data/cluster-files.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Layout } from '../layout.ts'
 import { type AnySystem, hasBackupFiles } from '../system/system.ts'
-import { isFromPlainSetup } from './released-remains.ts'
 import { writeJson } from './write-json.ts'
 
 export type SetUpKind = 'setup' | 'restore'
@@ -18,7 +17,7 @@ export function stagingOf({ directory }: Layout): string {
 }
 
 export function hasFiles(folder: string): boolean {
-  return existsSync(folder) && readdirSync(folder).length > 0
+  return entriesOf(folder).length > 0
 }
 
 /** Whether the directory has neither configuration nor data, apart from the remains of a first setup that was killed. */
@@ -40,7 +39,7 @@ export function setUpAtomically(
   const parametersFile = pendingFileOf(layout, kind)
   try {
     discard(layout)
-    makeFolder(layout.configuration)
+    protectFolder(layout.configuration)
     writeJson(parametersFile, parameters)
     write({ ...layout, parametersFile })
     renameSync(parametersFile, layout.parametersFile)
@@ -62,7 +61,7 @@ export function refuseUnfinishedRestore(layout: Layout, system: AnySystem): void
       'unfinished-restore',
       `A restore into ${layout.directory} did not finish. Repeat it with ${restore}. To start an empty cluster instead, delete that directory.`,
     )
-  if (!hasBackupFiles(system) || isFromPlainSetup(stagingOf(layout), system)) return
+  if (!hasBackupFiles(system)) return
   throw new UsageError(
     'unfinished-restore',
     `A setup or restore in ${layout.directory} did not finish. Repeat a restore with ${restore}. To repeat a setup, delete that directory first.`,
@@ -74,7 +73,7 @@ function unfinishedKind(layout: Layout): SetUpKind | 'unrecorded' | undefined {
   if (hasOtherData(layout)) return undefined
   const pending = (['restore', 'setup'] as const).find((kind) => existsSync(pendingFileOf(layout, kind)))
   // A failed setup or restore of release 0.3.0 left the cluster id and the staged disks.
-  const hasOnlyId = readdirSync(layout.configuration).every((name) => name === 'cluster.id')
+  const hasOnlyId = entriesOf(layout.configuration).every((name) => name === 'cluster.id')
   return pending ?? (hasOnlyId && existsSync(stagingOf(layout)) && !hasFiles(layout.data) ? 'unrecorded' : undefined)
 }
 
@@ -82,7 +81,7 @@ function unfinishedKind(layout: Layout): SetUpKind | 'unrecorded' | undefined {
 function hasOtherData({ data, idFile }: Layout): boolean {
   const ownId = readLabel(idFile)?.id
   const isOwn = (name: string): boolean => ownId !== undefined && readLabel(labelFileOf(join(data, name)))?.id === ownId
-  return hasFiles(data) && !readdirSync(data).every(isOwn)
+  return hasFiles(data) && !entriesOf(data).every(isOwn)
 }
 
 function pendingFileOf({ parametersFile }: Layout, kind: SetUpKind): string {

@@ -1,11 +1,12 @@
-import { existsSync, readdirSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { UsageError } from '../../../explore/usage-error.ts'
-import { MOST_CONFIGURATION_BYTES, readText } from '../../../runner/project/read-text.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
+import { MOST_CONFIGURATION_BYTES, readText } from '../../../runtime/text/read-text.ts'
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import type { ServerConfiguration } from '../configuration.ts'
 import { dataDirectoryOf, type Layout } from '../layout.ts'
 import { writeJson } from './write-json.ts'
+import { pathExists } from '../../../runtime/disk/io-error.ts'
 
 /**
  * Records the cluster's initial servers (its founders) beside each disk. They are the membership until the log has a
@@ -19,15 +20,16 @@ export function writeFounders(dataDirectory: string, founders: readonly NodeId[]
 }
 
 export function hasFounders(dataDirectory: string): boolean {
-  return existsSync(join(dataDirectory, FILE))
+  return pathExists(join(dataDirectory, FILE))
 }
 
 /** Undefined if the file does not exist. */
 function readFounders(dataDirectory: string): readonly NodeId[] | undefined {
   const file = join(dataDirectory, FILE)
-  if (!existsSync(file)) return undefined
+  if (!pathExists(file)) return undefined
+  const text = readText(file, MOST_CONFIGURATION_BYTES)
   try {
-    const { founders } = JSON.parse(readText(file, MOST_CONFIGURATION_BYTES)) as {
+    const { founders } = JSON.parse(text) as {
       readonly founders: readonly NodeId[]
     }
     if (Array.isArray(founders) && founders.every((id) => typeof id === 'string')) return founders
@@ -47,7 +49,7 @@ export function foundersHere({ data }: Pick<Layout, 'data'>): readonly NodeId[] 
 }
 
 export function serversWithData({ data }: Pick<Layout, 'data'>): readonly NodeId[] {
-  if (!existsSync(data)) return []
+  if (!pathExists(data)) return []
   return readdirSync(data, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? [one.name] : []))
 }
 

@@ -1,6 +1,6 @@
 import { createServer } from 'node:net'
-import { UsageError } from '../../../explore/usage-error.ts'
-import { MOST_CONFIGURATION_BYTES, readText } from '../../../runner/project/read-text.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
+import { MOST_CONFIGURATION_BYTES, readText } from '../../../runtime/text/read-text.ts'
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
 import { parseAddress } from '../../../runtime/net/addresses/address-text.ts'
 import { NODE_NAME } from '../configuration.ts'

@@ -1,12 +1,13 @@
 import { existsSync, renameSync, rmSync } from 'node:fs'
 import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { DEFAULT_TOKENS } from '../../../nodes/deployments/ring.ts'
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
 import { syncWayToNow, writeDurably } from '../../../runtime/disk/durable.ts'
 import { writeDisk, hasDisk } from '../../../runtime/host/data/disk-image.ts'
-import { makeFolder, makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
+import { makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
+import { protectFolder } from '../../../runtime/disk/protect-folder.ts'
 import { formatAddress } from '../../../runtime/net/addresses/address-text.ts'
 import { nodeUrl } from '../../../runtime/net/addresses/node-url.ts'
 import type { AnySystem, DeployedSystem, OpenSystem } from '../system/system.ts'
@@ -33,6 +34,10 @@ export interface SetUpOptions {
   readonly force?: boolean
   /** Enables mutual TLS. A cluster that has it keeps it. */
   readonly tls?: boolean | undefined
+  /** Lets nodes beyond loopback run without TLS, and serve HTTP without a credential. */
+  readonly insecure?: boolean | undefined
+  /** Whether the nodes already keep their data in volumes of containers, which the directory does not show. */
+  readonly hasVolumes?: boolean | undefined
   /** The initial disk of each server, when a backup is restored. */
   readonly disks?: ReadonlyMap<NodeId, ReadonlyMap<string, Uint8Array>> | undefined
 }
@@ -86,7 +91,7 @@ function setUpAgain(
   const before = system.membership === 'fixed' ? setUpBefore(layout, system) : undefined
   if (before !== undefined && system.membership === 'fixed') refuseOtherServers(layout, system, before, servers)
   if (options.force !== true) refuseExisting(layout, system)
-  if (options.tls === true) refuseRenaming(layout, plain)
+  if (options.tls === true) refuseRenaming(layout, plain, options)
   if (system.membership === 'open') refuseMovedRing(layout, system, options.addresses)
   // A ring without voters needs no initial disks, so its configuration alone shows that it exists.
   const isNew =
@@ -95,16 +100,17 @@ function setUpAgain(
       : !hasFiles(layout.data) && (system.electorate !== undefined || !isSetUp(layout))
   if (isNew) writeDisks(layout, system, options)
   else if (!isSetUp(layout)) chooseClusterId(layout)
-  makePrivateFolder(layout.data)
+  protectFolder(layout.data)
   writeConfiguration(layout, system, options, clients, before?.founders ?? servers)
 }
 
-function refuseRenaming(layout: Layout, system: AnySystem): void {
+function refuseRenaming(layout: Layout, system: AnySystem, { hasVolumes }: SetUpOptions): void {
   if (system.membership === 'fixed' || system.scheme === 'https' || usesTls(layout)) return
-  if (!serversWithData(layout).some((id) => hasRun(system, dataDirectoryOf(layout, id)))) return
+  const hasRunHere = serversWithData(layout).some((id) => hasRun(system, dataDirectoryOf(layout, id)))
+  if (!hasRunHere && hasVolumes !== true) return
   throw new UsageError(
     'no-tls',
-    `Cannot enable TLS in ${layout.directory}: the ring identifies its nodes by their http:// URLs. Set up a new cluster in another --directory and copy the data.`,
+    `Cannot enable TLS in ${layout.directory}: the ring identifies its nodes by their http:// URLs. Restore a backup into another --directory, or pass --insecure to keep the ring open to anyone who reaches it.`,
   )
 }
 
@@ -169,7 +175,7 @@ export function writeInitialDisks(
   const servers = Object.keys(addresses)
   const staging = stagingOf(layout)
   rmSync(staging, { recursive: true, force: true })
-  makePrivateFolder(staging)
+  protectFolder(staging)
   for (const id of servers) {
     const folder = join(staging, id)
     makePrivateFolder(folder)
@@ -211,8 +217,8 @@ function writeConfiguration(
   clients: readonly NodeId[],
   founders: readonly NodeId[],
 ): void {
-  const { addresses, tls = false, tokens = DEFAULT_TOKENS } = options
-  makeFolder(layout.configuration)
+  const { addresses, tls = false, insecure = false, tokens = DEFAULT_TOKENS } = options
+  protectFolder(layout.configuration)
   if (tls || (system.membership === 'open' && system.access !== undefined)) createClusterKey(layout.keyFile)
   const servers = Object.fromEntries(Object.entries(addresses).map(([id, at]) => [id, formatAddress(at)]))
   const settingsOf =
@@ -230,11 +236,18 @@ function writeConfiguration(
   for (const node of clients) writeJson(configurationFile(layout, node), { system: system.name, node, servers })
   if (!existsSync(layout.parametersFile)) {
     writeJson(layout.parametersFile, parametersOf(system, options))
-  } else if (tls) writeJson(layout.parametersFile, { ...rawParameters(layout), TLS: true })
+  } else if (tls || insecure) {
+    const { INSECURE: _, ...kept } = rawParameters(layout)
+    writeJson(layout.parametersFile, { ...kept, ...accessParameters(options) })
+  }
 }
 
-function parametersOf(system: AnySystem, { parameters, tls = false }: SetUpOptions): object {
-  return { ...system.defaultParameters, ...parameters, ...(tls && { TLS: true }) }
+function parametersOf(system: AnySystem, options: SetUpOptions): object {
+  return { ...system.defaultParameters, ...options.parameters, ...accessParameters(options) }
+}
+
+function accessParameters({ tls = false, insecure = false }: SetUpOptions): object {
+  return { ...(tls && { TLS: true }), ...(insecure && { INSECURE: true }) }
 }
 
 /** Returns a function that builds a ring node's settings. The first node creates the ring and is everyone's seed. */

@@ -1,6 +1,4 @@
 import type { IncomingMessage } from 'node:http'
-import type { RAFT_REVISION } from '../../../nodes/deployments/raft-kv.ts'
-import type { RingRevision } from '../../../nodes/deployments/ring.ts'
 import type { Address, AnyMachine, Millis, NodeId, PlainData, Tagged } from '../../../sim/machine/machine.ts'
 import type { Protocol, Schema } from '../../../sim/machine/protocol.ts'
 import type { NodeScheme } from '../../../runtime/net/addresses/node-url.ts'
@@ -20,8 +18,6 @@ export interface ServerConfiguration<Parameters> {
   /** The servers with a configured address, if they differ from `servers`. */
   readonly known?: readonly NodeId[]
   readonly parameters: Parameters
-  /** Lets a recording replay with the rules that its release had. */
-  readonly revision?: typeof RAFT_REVISION
   /** The id of a planted bug. */
   readonly bug?: string | undefined
 }
@@ -80,8 +76,6 @@ export interface OpenNodeConfiguration<Parameters> {
   /** The node's name in the cluster directory, for systems that show it. */
   readonly name?: NodeId | undefined
   readonly role?: NodeRole | undefined
-  /** Lets a recording replay with the protocol features that its release had. Absent in the earliest recordings. */
-  readonly revision?: RingRevision
 }
 
 /** A `worker` only stores data, a `gateway` only serves clients, and a `hybrid` does both. */

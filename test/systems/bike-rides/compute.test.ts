@@ -15,12 +15,10 @@ function trips(day: string, from: number, to: number, ...seconds: readonly strin
     .join('')
 }
 
-async function computed(
-  files: Readonly<Record<string, string>>,
-  ...flags: readonly string[]
-): Promise<ComputedAnswers> {
-  const request = { spelling: {}, flags: new Set(flags), signal: new AbortController().signal }
-  return bikeRidesSystem().compute(temporaryFolder(files), request)
+/** The files are small, so one invalid row is a large share. */
+function computed(files: Readonly<Record<string, string>>, flag = 'weather_next_day'): Promise<ComputedAnswers> {
+  const reading = { flags: new Set([flag]), maxRejectedPercent: 100 }
+  return bikeRidesSystem().compute(temporaryFolder(files), { reading, signal: new AbortController().signal })
 }
 
 const toronto = {
@@ -39,7 +37,7 @@ const montreal = {
     trips('2016-06-30', 1, 9, '7'),
 }
 
-test('rain_duration averages trips on days with over 30 mm of rain, and shifts weather dates by default', async () => {
+test('rain_duration averages trips on days with over 30 mm of rain, and shifts weather dates as told', async () => {
   const { answers, read } = await computed({ ...toronto, ...montreal })
   expect(answers['rain_duration']).toEqual([
     ['2016-02-29', '10.0'],
@@ -122,8 +120,7 @@ test('rainfall of 30.0001 mm counts as above the 30 mm threshold', async () => {
 test('settings change the queries and the column names', async () => {
   const system = bikeRidesSystem({ farKm: '10', rainMm: '31', years: '2015,2016' })
   const { answers } = await system.compute(temporaryFolder(montreal), {
-    spelling: {},
-    flags: new Set(),
+    reading: { flags: new Set(['weather_next_day']), maxRejectedPercent: 100 },
     signal: new AbortController().signal,
   })
   expect(answers).toMatchObject({ far_stations: [['Farther', '11.119']], rain_duration: [] })

@@ -44,7 +44,8 @@ test.each([
   const { run } = clientBeside(await started(await site(system, 1)))
   const [unusedPort] = await reservePorts(1)
   for (const request of requests.split(',')) {
-    const { status, stdout, stderr } = await run(`${request} --address 127.0.0.1:${unusedPort} --timeout 1s`)
+    const timeout = request === 'certificate' ? '' : ' --timeout 1s'
+    const { status, stdout, stderr } = await run(`${request} --address 127.0.0.1:${unusedPort}${timeout}`)
     // The default cluster runs, so a request that reached it would succeed or fail for another reason.
     const explanation = expect.stringMatching(`:${unusedPort}|--address does not apply|pass it with --key`)
     expect({ request, output: stdout + stderr }).toEqual({ request, output: explanation })

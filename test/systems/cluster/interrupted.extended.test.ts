@@ -62,8 +62,8 @@ function leaveAsReleased(directory: string): void {
 }
 
 test.each([
-  ['raft-kv', [], 0],
-  ['dht-kv', [], 0],
+  ['raft-kv', [], 64],
+  ['dht-kv', [], 64],
   ['distrisearch', [], 0],
   ['raft-kv', ['--restore', 'backup'], 64],
   ['dht-kv', ['--restore', 'backup'], 64],

@@ -1,7 +1,6 @@
 import { readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { acceptedNames } from '../../../systems/cluster/host-names.ts'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { fetchOnce } from '../../support/fetch-once.ts'
 import { reservePorts } from '../../support/ports.ts'
@@ -61,10 +60,4 @@ test('the steps of a pipeline work, and both ways to compute count the rows that
     expect(stderr).toMatch(/Rows of query_4.csv with no birthdate: (\d+) of \1\./)
     expect(stderr).not.toContain('no item_name')
   }
-})
-
-test('beyond loopback, host names are restricted only if they are listed', () => {
-  const listen = [{ host: '0.0.0.0', port: 80 }]
-  expect(acceptedNames(listen, undefined)).toEqual({})
-  expect(acceptedNames(listen, ['n1']).names).toEqual(['localhost', '127.0.0.1', '[::1]', 'n1'])
 })

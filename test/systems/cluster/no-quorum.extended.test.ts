@@ -76,7 +76,8 @@ const CLUSTERS: readonly Cluster[] = [
       (line) => `client distrisearch ${line}`,
     ),
     rows: [
-      ['put bird.txt new.txt', UNKNOWN],
+      // An upload first reads whether its path is taken.
+      ['put bird.txt new.txt', NO_EFFECT],
       ['get uploads/bird.txt copy.txt consistency=strong', NO_EFFECT],
       ['search petrel consistency=strong', NO_EFFECT, 'may not wait'],
       ['delete uploads/bird.txt', UNKNOWN],
@@ -85,8 +86,9 @@ const CLUSTERS: readonly Cluster[] = [
       ['publish uploads', UNKNOWN],
       ['unpublish uploads', UNKNOWN],
       ['users', NO_EFFECT, 'may not wait'],
-      ['add-user reader', UNKNOWN],
-      ['password reader', UNKNOWN],
+      // These have time for the node's answer that its first read has failed.
+      ['add-user reader', NO_EFFECT],
+      ['password reader', NO_EFFECT],
       ['login reader', NO_EFFECT],
       ['remove-user reader', UNKNOWN],
       ['logout', NO_EFFECT, 'may not wait'],

@@ -40,8 +40,10 @@ test('a backup can be verified although the cluster id is damaged', async () => 
   await cluster.start('n1')
   const file = join(cluster.directory, 'backup')
   await cluster.petrel('client', 'backup', file)
-  writeFileSync(layoutOf(cluster.directory).idFile, '')
-  expect(await cluster.petrel('client', 'verify', file)).toMatchObject({ status: 0 })
+  const folder = temporaryFolder()
+  await petrelInProcess(folder, ['setup', 'raft-kv'])
+  writeFileSync(layoutOf(join(folder, 'petrel-data/raft-kv')).idFile, '')
+  expect(await petrelInProcess(folder, ['client', 'raft-kv', 'verify', file])).toMatchObject({ status: 0 })
 })
 
 test('status fails and names the other cluster, while the majority still serves requests', async () => {

@@ -37,13 +37,14 @@ test(
     expect(whole.status).toBe(0)
 
     const branch = (...options: readonly string[]): Outcome => petrel(folder, ['replay', recording, ...options])
-    const continuations = [0, 1].map(() => branch('--branch', 'end', '--runs', '3', '--json'))
+    // Each recording differs, and the median of only a few runs can have too few successes for a verdict.
+    const continuations = [0, 1].map(() => branch('--branch', 'end', '--json'))
     const [one, other] = continuations.map(({ stdout }) => JSON.parse(stdout) as { readonly traceHash: string })
-    expect(one).toMatchObject({
+    expect(one, `${continuations[0]!.stdout}`).toMatchObject({
       command: 'replay',
       scenario: 'raft-kv',
       verdict: 'ok',
-      runs: 3,
+      runs: 20,
       branch: { missing: [] },
     })
     expect(one!.traceHash).toBe(other!.traceHash)

@@ -106,6 +106,7 @@ test('a standalone first node that lost its disk needs the cluster key, and rejo
     findRing({
       system: distriSearchSystem,
       server: optionsOf({ data }),
+      mayCreate: true,
       keyFile,
       configured: undefined,
       log: silentLog,

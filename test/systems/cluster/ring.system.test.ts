@@ -154,7 +154,7 @@ describe('petrel node dht-kv', () => {
     const [port, other] = await reservePorts(2)
     const node = (...words: readonly string[]): ReturnType<typeof petrel> =>
       petrel(folder, ['node', 'dht-kv', ...words])
-    const first = running(['node', 'dht-kv', '--port', String(port), '--data', 'disk'], folder)
+    const first = running(['node', 'dht-kv', '--port', String(port), '--data', 'disk', '--new-cluster'], folder)
     await first.says(/"msg":"ring settled"/)
     expect(node('--port', String(other), '--data', 'disk')).toMatchObject({ status: 69 })
     expect(node('--port', String(port))).toMatchObject({
@@ -177,7 +177,7 @@ describe('petrel node dht-kv', () => {
     await node.says(new RegExp(`has not joined a ring yet: no seed has responded at ${seed}. `))
     const body = JSON.stringify({ type: 'GET', key: 'k' })
     expect((await fetchOnce(`http://127.0.0.1:${port}`, { method: 'POST', body })).status).toBe(503)
-    const first = running(['node', 'dht-kv', '--port', String(dead), '--data', 'first'], folder)
+    const first = running(['node', 'dht-kv', '--port', String(dead), '--data', 'first', '--new-cluster'], folder)
     await node.says(/"msg":"ring settled"/)
     for (const one of [node, first]) one.signal('SIGINT')
     expect([await node.closed, await first.closed]).toEqual([0, 0])

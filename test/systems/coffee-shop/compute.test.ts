@@ -6,14 +6,17 @@ import { madeItems, madeTransactions, madeUsers } from '../../../nodes/coffee-sh
 import { csvLine } from '../../../nodes/tables/csv.ts'
 import type { MadeTable } from '../../../nodes/tables/made-table.ts'
 import { compute } from '../../../systems/coffee-shop/compute.ts'
-import { randomStream } from '../../../sim/random/random.ts'
+import { independentStream } from '../../../sim/random/random.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
 type Files = Readonly<Record<string, string>>
 
+/** The files are small, so one invalid row is a large share, and two files can have the same rows by chance. */
+const LENIENT = { maxRejectedPercent: 100, allowsIdenticalFiles: true }
+
 /** The text of all query results for these files. */
 async function answersOf(files: Files, top = 1): Promise<string> {
-  const { tally } = await compute(temporaryFolder(files))
+  const { tally } = await compute(temporaryFolder(files), LENIENT)
   const answers = tally.answers(top)
   return ANSWER_NAMES.map((name) => `${name}\n${answerText(name, answers[name])}`).join('\n')
 }
@@ -91,7 +94,7 @@ Mill,,1
 
   test('count rejected rows by cause and report the first location', async () => {
     const folder = temporaryFolder({ ...CATALOGUES, 'transactions.csv': SALES, 'transaction_items.csv': ITEMS })
-    const { read } = await compute(folder)
+    const { read } = await compute(folder, LENIENT)
     expect(read.get('transactions')).toMatchObject({ rows: 13 })
     expect([...read.get('transactions')!.refused]).toEqual([
       [
@@ -110,7 +113,7 @@ describe('rejects input when', () => {
     [
       'every row of a file has an unsupported date format',
       { 'transactions.csv': SALES, 'transactions_2.csv': header + rows },
-      /transactions_2\.csv, line 2 \("45658\.29"\): created_at is not a valid time\. All 12 rows are invalid/,
+      /transactions_2\.csv, line 2 \("45658\.29"\): created_at is not a valid time\. Invalid rows in this file: 12 of 12/,
     ],
     [
       'no row of an entity can be read',
@@ -126,13 +129,13 @@ describe('rejects input when', () => {
     const folder = temporaryFolder(
       'stores.csv' in files ? files : { ...CATALOGUES, 'transaction_items.csv': ITEMS, ...files },
     )
-    await expect(compute(folder)).rejects.toThrow(expectedError)
+    await expect(compute(folder, { maxRejectedPercent: 50 })).rejects.toThrow(expectedError)
   })
 })
 
 test('the answers do not depend on how rows are spread over files, on their order, nor on how files are saved', async () => {
   const plan = { month: '2024-06', transactions: 150, users: 12 }
-  const stream = () => randomStream(7, 'sales')
+  const stream = () => independentStream(7, 'sales')
   const tables: readonly (readonly [string, MadeTable])[] = [
     ['transactions', madeTransactions(plan, stream())],
     ['transaction_items', madeItems(plan, stream())],
@@ -151,7 +154,7 @@ test('the answers do not depend on how rows are spread over files, on their orde
 
   await fc.assert(
     fc.asyncProperty(fc.nat(), fc.integer({ min: 1, max: 5 }), async (seed, count) => {
-      const random = randomStream(seed, 'spread')
+      const random = independentStream(seed, 'spread')
       const files: Record<string, string> = {}
       for (const { name, columns, rows } of whole) {
         const order = columns.map((_, place) => place).sort(() => random.float() - 0.5)

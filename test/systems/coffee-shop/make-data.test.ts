@@ -21,12 +21,12 @@ test('generates data with a known digest for seed 1, and different data for seed
   await makeData({ folder: other, transactions: 1000, seed: 2 })
   expect(Object.fromEntries(written)).toEqual({
     transactions: 1000,
-    transaction_items: 2036,
+    transaction_items: 2029,
     users: 50,
     menu_items: 8,
     stores: 10,
   })
-  expect(digestOf(one)).toBe('068e6a71d12ac7e1fe5f9192547f0187ad492a6aaa1f0bbeb68490c29bb07c62')
+  expect(digestOf(one)).toBe('df8e2ed6a239320a6c9a6c06ee05a612278391972cbe365fd7c1ee25d8e88361')
   expect(digestOf(other)).not.toBe(digestOf(one))
 })
 
@@ -59,6 +59,13 @@ test('generates invalid rows, ties and values on both sides of every boundary', 
   const [best, second] = tally.answers(2).query_2_quantity
   expect([best![1], second![1]]).toEqual(['Latte', 'Cappuccino'])
   expect(second![2]).toBe(best![2])
+})
+
+test.each([1, 230, 1000, 2000])('every file of %i transactions is accepted without options', async (transactions) => {
+  const folder = temporaryFolder()
+  const written = await makeData({ folder, transactions, seed: 1 })
+  await expect(compute(folder)).resolves.toBeDefined()
+  expect(written.get('transactions')).toBe(transactions)
 })
 
 test('refuses to write into a non-empty folder', async () => {

@@ -78,10 +78,10 @@ test.runIf(RUNS_ALL)('distrisearch indexes folders, is backed up under load, and
 })
 
 test.runIf(RUNS_ALL)(
-  'raft-kv with TLS is recovered from one volume, and a file in a container is no backup',
+  'raft-kv without TLS is recovered from one volume, and a file in a container is no backup',
   LONG,
   async () => {
-    const site = await deploy('raft-kv', '--nodes', '3', '--tls')
+    const site = await deploy('raft-kv', '--nodes', '3', '--insecure')
     await STORES['raft-kv'](site).write('gull')
     const inside = (file: string) => site.compose('exec', '-T', 'n1', 'petrel', 'client', 'raft-kv', 'backup', file)
     await expect(inside('kv.backup')).rejects.toThrow(/Run this command on the host.*EACCES/s)
@@ -104,8 +104,8 @@ test.runIf(RUNS_ALL)(
   },
 )
 
-test.runIf(RUNS_ALL)('dht-kv with TLS is backed up from the host', LONG, async () => {
-  const site = await deploy('dht-kv', '--tls')
+test.runIf(RUNS_ALL)('dht-kv without TLS is backed up from the host', LONG, async () => {
+  const site = await deploy('dht-kv', '--insecure')
   await site.petrel('client', 'set', 'bird', 'petrel')
   expect(await site.petrel('client', 'backup', 'kv.backup')).toContain('verified backup of 1 key')
 })

@@ -34,13 +34,13 @@ const PREPARATIONS: readonly (readonly [command: RegExp, preparations: readonly 
   ],
   // While a ring forms, it may answer "try again". A reader takes longer than that to open another terminal.
   [/client dht-kv set/, ['until petrel client dht-kv set probe 1; do sleep 1; done']],
-  [/get laptop/, [`${SEARCH} put notes.txt birds/petrel.pdf`]],
+  [/get n1\//, [`${SEARCH} put notes.txt birds/petrel.pdf`]],
   [
     /--seeds https:..10.0.0.1:8080 --folder/,
     [
       'mkdir Reports',
       'cp petrel-data/distrisearch/configuration/access.key .',
-      'petrel node distrisearch --host https://10.0.0.1:8080 --key access.key --data first-host',
+      'petrel node distrisearch --host https://10.0.0.1:8080 --key access.key --data first-host --new-cluster',
     ],
   ],
   [

@@ -171,3 +171,15 @@ test.each(['raft-kv', 'dht-kv'])('only a restored %s gets empty disks for a late
   expect(await setUp(folder, `${system} --nodes 1 --force`)).toBe(restored)
   expect(await setUp(temporaryFolder(), `${system} --nodes 1`)).not.toContain('restore')
 })
+
+test('a ring in containers without TLS does not get it by a repeated setup, which would rename its members', async () => {
+  const folder = temporaryFolder()
+  await setUp(folder, 'dht-kv --insecure')
+  const parametersFile = join(folder, 'configuration', 'params.json')
+  const { INSECURE: _choice, ...asInEarlierReleases } = JSON.parse(readFileSync(parametersFile, 'utf8'))
+  writeFileSync(parametersFile, JSON.stringify(asInEarlierReleases))
+  const repeated = await petrelInProcess(folder, 'setup dht-kv --compose --directory . --force'.split(' '))
+  expect(repeated).toMatchObject({ status: 64, stderr: expect.stringContaining('--insecure') })
+  expect(existsSync(join(folder, 'configuration', 'access.key'))).toBe(false)
+  await setUp(folder, 'dht-kv --force --insecure')
+})

@@ -1,7 +1,9 @@
 /** Writes to the three stores in containers, and checks what they hold. */
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { expect } from 'vitest'
+import { clusterFetch } from '../../../runtime/tls/node-fetch.ts'
 import { searchAccess } from '../../../systems/distrisearch/access/operator.ts'
 import { resourceId } from '../../../systems/distrisearch/files/resource-id.ts'
 import { fetchOnce } from '../../support/fetch-once.ts'
@@ -18,15 +20,20 @@ export interface Store {
 const valueIn = async (response: Response) => ((await response.json()) as { value?: string }).value
 
 export const STORES = {
-  'raft-kv': ({ address }: Deployed): Store => {
+  'raft-kv': ({ address, directory }: Deployed): Store => {
+    // The projects of 0.9 have neither a token nor a key.
+    const tokenFile = join(directory, 'configuration/api.token')
+    const headers = existsSync(tokenFile) ? { authorization: `Bearer ${readFileSync(tokenFile, 'utf8').trim()}` } : {}
     const urlOf = (key: string): string => `http://${address}/api/value?key=${key}`
     return {
-      write: (key) => fetchOnce(urlOf(key), { method: 'PUT', body: JSON.stringify({ value: key }) }),
-      read: (key) => fetchOnce(urlOf(key)).then(valueIn),
+      write: (key) => fetchOnce(urlOf(key), { method: 'PUT', headers, body: JSON.stringify({ value: key }) }),
+      read: (key) => fetchOnce(urlOf(key), { headers }).then(valueIn),
     }
   },
-  'dht-kv': ({ address }: Deployed): Store => {
-    const ask = (request: object) => fetchOnce(`http://${address}`, { method: 'POST', body: JSON.stringify(request) })
+  'dht-kv': ({ address, directory }: Deployed): Store => {
+    const keyFile = join(directory, 'configuration/access.key')
+    const [scheme, send] = existsSync(keyFile) ? ['https', clusterFetch(keyFile)] : ['http', fetchOnce]
+    const ask = (request: object) => send(`${scheme}://${address}`, { method: 'POST', body: JSON.stringify(request) })
     return {
       write: (key) => ask({ type: 'PUT', key, value: key }),
       read: (key) => ask({ type: 'GET', key }).then(valueIn),

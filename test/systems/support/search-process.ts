@@ -24,7 +24,8 @@ export async function searchProcess(folder: string, seeds: readonly SearchProces
   const url = `https://127.0.0.1:${port}`
   const keyFile = seeds[0]?.keyFile ?? join(folder, String(port), 'access.key')
   const words = ['--port', String(port), '--data', join(folder, String(port)), '--metrics', '127.0.0.1:0']
-  const joining = seeds.length === 0 ? [] : ['--seeds', seeds.map((seed) => seed.url).join(','), '--key', keyFile]
+  const joining =
+    seeds.length === 0 ? ['--new-cluster'] : ['--seeds', seeds.map((seed) => seed.url).join(','), '--key', keyFile]
   const node = running(['node', 'distrisearch', ...words, ...joining], folder)
   const placeIn = (text: string): string | undefined => /"serving":"([\d.:]+)"/.exec(text)?.[1]
   await expect.poll(() => placeIn(node.text()), { timeout: 60_000 }).toBeDefined()

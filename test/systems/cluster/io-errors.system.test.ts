@@ -1,0 +1,45 @@
+import { existsSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { petrelInProcess } from '../../cli/support/in-process.ts'
+import { until } from '../../runtime/host/support/hosted.ts'
+import { temporaryFolder } from '../../support/temp-folder.ts'
+import { running, setUpFolder } from './support/running.ts'
+
+function failing(path: string) {
+  const switchFile = join(temporaryFolder(), 'failing')
+  const preload = `--require ${join(import.meta.dirname, 'support', 'failing-file.cjs')}`
+  return {
+    environment: { NODE_OPTIONS: preload, FAILING_PATH: path, FAILING_SWITCH: switchFile },
+    begin: () => writeFileSync(switchFile, ''),
+    end: () => rmSync(switchFile),
+    hasFailed: () => existsSync(`${switchFile}.log`),
+  }
+}
+
+test('a server whose lock could not be read serves again without an operator', async () => {
+  const folder = await setUpFolder(1)
+  const errors = failing('n1/lock')
+  const up = running(['up', 'raft-kv', '--directory', folder], undefined, errors.environment)
+  await up.says(/leads in term/)
+  errors.begin()
+  await until(errors.hasFailed)
+  errors.end()
+  const write = await petrelInProcess(folder, ['client', 'raft-kv', 'set', 'bird', 'petrel', '--directory', folder])
+  expect(write.status).toBe(0)
+  expect(up.text()).not.toMatch(/another process|stays down/)
+})
+
+test.each(['n1/founders.json', 'n1/cluster.id', 'n1/disk', 'n1/lock', 'params.json'])(
+  'an I/O error on %s at the start gives the exit code that is retried, and blames neither the data nor Petrel',
+  async (path) => {
+    const folder = await setUpFolder(1)
+    const errors = failing(path)
+    if (path.endsWith('lock')) writeFileSync(join(folder, 'data', path), '')
+    errors.begin()
+    const node = running(['node', 'raft-kv', 'n1', '--directory', folder], undefined, errors.environment)
+    expect(await node.closed).toBe(70)
+    expect(node.text()).toContain('could not use its disk, and can be started again')
+    expect(node.text()).not.toMatch(/damaged|bug in Petrel/)
+  },
+)
