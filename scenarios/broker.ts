@@ -119,5 +119,5 @@ export const broker: Scenario = {
     ...brokerSightings,
   ],
   evidence: 0.6,
-  real: { socketRules: true, looksInside: true },
+  real: { looksInside: true },
 }

@@ -159,5 +159,4 @@ export const chord: Scenario = {
     ...chordSightings,
   ],
   evidence: 120 / 240,
-  real: { socketRules: true },
 }

@@ -13,9 +13,8 @@ export interface ConfiguredNode extends NodeSpec {
   readonly options: object
 }
 
-/** Tokens before version 7 have no socket rules, and keep the varied settings that they were recorded with. */
-export function hasDeployedSettings({ settings, choose }: Pick<ScenarioInput, 'settings' | 'choose'>): boolean {
-  return settings.socketRules === true && choose('settings', SETTINGS) === 'deployed'
+export function hasDeployedSettings({ choose }: Pick<ScenarioInput, 'choose'>): boolean {
+  return choose('settings', SETTINGS) === 'deployed'
 }
 
 /**

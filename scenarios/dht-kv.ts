@@ -8,7 +8,7 @@ import type {
   Topology,
 } from '../explore/scenario/scenario.ts'
 import { DHT_KV_PROTOCOL, DHT_PARAMETERS, dhtKvOptions } from '../nodes/deployments/dht-kv.ts'
-import { DEFAULT_TOKENS, majorityQuorums, RING_LIMITS, RING_REVISION, ringPeers } from '../nodes/deployments/ring.ts'
+import { DEFAULT_TOKENS, majorityQuorums, RING_LIMITS, ringPeers } from '../nodes/deployments/ring.ts'
 import { scaleTime } from '../nodes/deployments/scale-time.ts'
 import { dhtBugs, dhtNodeWithBug } from '../nodes/dht/bugs/index.ts'
 import { dhtClient, type DhtOperation, type Wish } from '../nodes/dht/client.ts'
@@ -89,7 +89,7 @@ function workload(
   choose: ScenarioInput['choose'],
 ): readonly Omit<PlannedOperation, 'id' | 'client'>[] {
   const { durationMs, nodes } = settings
-  const actions = hasDeployedSettings({ settings, choose }) ? DEPLOYED_CHANGES : VARIED_CHANGES
+  const actions = hasDeployedSettings({ choose }) ? DEPLOYED_CHANGES : VARIED_CHANGES
   const spacingMs = (durationMs * LAST_OPERATION_AT) / count
   const writeShare = random.pick(WRITE_SHARES)
   const keys = KEYS.slice(0, random.pick(KEY_COUNTS))
@@ -135,7 +135,6 @@ function deployedOptions({ settings, choose, timeoutFactor = 1 }: ScenarioInput,
     seeds: deployedSeeds(id, serversOf(settings), choose),
     tokens: DEFAULT_TOKENS,
     parameters: { ...DHT_PARAMETERS, ...majorityQuorums(choose('quorums', QUORUMS).replicas) },
-    revision: RING_REVISION,
   })
   return scaleTime(options, TIME_SCALE * timeoutFactor)
 }
@@ -212,8 +211,12 @@ export function dhtKvTopology(
       ...servers.map(node),
       ...Array.from({ length: settings.clients }, (_, place) => client(place, operationsOf(operations, place))),
     ],
-    // A cluster of one or two nodes cannot lose any.
-    faults: { lostForGood: lossOf(choose) === 'a disk' && settings.nodes > 2 ? 1 : 0 },
+    faults: {
+      // A cluster of one or two nodes cannot lose any.
+      lostForGood: lossOf(choose) === 'a disk' && settings.nodes > 2 ? 1 : 0,
+      // The varied runs use datagrams, which no deployment does, so that any message can be lost.
+      ...(!isDeployed && { without: ['fragment-loss'] }),
+    },
     spawn: (index) => client(settings.clients + index, lateOperations(settings.operations + settings.clients, index)),
   }
 }
@@ -238,7 +241,7 @@ function adjustPlan(plan: AdjustablePlan, seed: number): AdjustablePlan {
   const { settings } = plan
   if (!Object.entries(DEFAULTS).every(([name, size]) => settings[name as keyof Settings] === size)) return plan
   const choose = chooserOf(seed)
-  if (!hasDeployedSettings({ settings, choose })) return withHandoverRaces(plan, seed)
+  if (!hasDeployedSettings({ choose })) return withHandoverRaces(plan, seed)
   return withRemovedNode(plan, seed, serversOf(settings), choose('quorums', QUORUMS).replicas)
 }
 
@@ -279,5 +282,5 @@ export const dhtKv: Scenario = {
   ],
   evidence: 0.6,
   nodeWords: dhtNodeWords,
-  real: { socketRules: true, looksInside: true },
+  real: { looksInside: true },
 }

@@ -28,7 +28,6 @@ const withMarkersInOrder = defineScenario({
   client: ({ servers, operations, timeoutFactor }) => snapshotClient(servers, operations, timeoutFactor * TIMEOUT_MS),
   operation: () => ({ action: 'snapshot' }),
   calmAt: CALM_AT,
-  real: { socketRules: true },
   bugs: describeBugs(snapshotBugs),
   faults: {
     cutsForGood: false,

@@ -14,7 +14,7 @@ import { deployedTopology, distriSearchDeployed } from './distrisearch-deployed.
 const NODES = 5
 /** By then every node has joined, and the ring has settled. */
 const OUTAGE_AT_MS = 5_000
-/** Files stop changing this long before the outage, so that each has reached all its replicas. */
+/** Uploads stop this long before the outage, so that each has reached all its replicas. */
 const QUIET_MS = 1_000
 /** Longer than a client keeps trying, so that an operation cannot simply outlast the outage. */
 const MIN_OUTAGE_MS = 4_000
@@ -23,7 +23,7 @@ const RECORD_SHARE = 0.5
 /** Turns some operations on files into operations on access records, such as accounts and revoked tokens. */
 function withRecords(input: SearchInput, random: Random): SearchInput {
   if (!('file' in input)) return input
-  if (!random.chance(RECORD_SHARE)) return input.action === 'download' ? { ...input, acceptsLiveCopy: true } : input
+  if (!random.chance(RECORD_SHARE)) return input
   const file = `${ACCESS_NODE}/${input.file}`
   // A real node numbers its writes of records too, so that it can repeat them.
   return input.action === 'download' ? { ...input, file } : { ...input, file, isNumbered: true }
@@ -53,12 +53,17 @@ function withTwoDown(plan: AdjustablePlan, random: Random): AdjustablePlan {
   return { ...plan, faults, operations: operations.map(adjust) }
 }
 
+/** A new chunk needs two of its three replicas, so around the outage files are only read and deleted. */
+function withoutChunks(input: SearchInput): SearchInput {
+  if (!('isNumbered' in input) || isOfSystem(nameOf(input.file))) return input
+  // A real node numbers its deletions, so that it can repeat them.
+  return input.action === 'delete' ? { ...input, isNumbered: true } : { action: 'download', file: input.file }
+}
+
 function inputAround(input: SearchInput, atMs: number, outageEndMs: number): OutageInput {
   if ('node' in input) return { action: 'search', isThorough: true }
   if (atMs < OUTAGE_AT_MS - QUIET_MS) return input
-  // A write of a file needs two of its three replicas, so files are only read from here on.
-  const writesFile = 'isNumbered' in input && !isOfSystem(nameOf(input.file))
-  const adjusted: SearchInput = writesFile ? { action: 'download', file: input.file, acceptsLiveCopy: true } : input
+  const adjusted = withoutChunks(input)
   return atMs > OUTAGE_AT_MS && atMs < outageEndMs ? { ...adjusted, isInOutage: true } : adjusted
 }
 

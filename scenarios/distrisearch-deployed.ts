@@ -6,21 +6,19 @@ import {
   searchGatewayOptions,
   searchNodeOptions,
 } from '../nodes/deployments/distrisearch.ts'
-import { DEFAULT_TOKENS, majorityQuorums, RING_REVISION, ringPeers } from '../nodes/deployments/ring.ts'
+import { DEFAULT_TOKENS, majorityQuorums, ringPeers } from '../nodes/deployments/ring.ts'
 import { scaleTime } from '../nodes/deployments/scale-time.ts'
 import { foundedDisks } from '../nodes/dht/membership/founding.ts'
 import { LEFT_RING } from '../nodes/dht/membership/join-and-leave.ts'
 import { searchNodeWithBug } from '../nodes/distrisearch/bugs/index.ts'
 import { searchGateway } from '../nodes/distrisearch/gateway/gateway.ts'
 import type { SearchNodeConfiguration } from '../nodes/distrisearch/node.ts'
-import { BREAKER_PROPERTY } from '../nodes/distrisearch/properties/breakers.ts'
 import { recoverability } from '../nodes/raft/properties/invariants.ts'
 import { formatServer } from '../nodes/raft/storage/persistence.ts'
 import { embedFiles } from '../sim/machine/embed.ts'
 import type { NodeId } from '../sim/machine/machine.ts'
 import { type ConfiguredNode, deployedSeeds } from './deployed.ts'
-import { distriSearchHealing } from './distrisearch-healing.ts'
-import { RINGS, SEARCH_DEPLOYMENT, searchClients, VOTERS } from './distrisearch.ts'
+import { distriSearch, RINGS, SEARCH_DEPLOYMENT, searchClients, searchScenario, VOTERS } from './distrisearch.ts'
 
 /** A node is then suspected after 1 s, which the properties assume. */
 const TIME_SCALE = 0.2
@@ -40,7 +38,7 @@ export function deployedTopology(input: ScenarioInput, replicas: readonly number
   const node = (id: NodeId): ConfiguredNode => {
     const seeds = deployedSeeds(id, servers, choose)
     const role = workers.has(id) ? 'worker' : 'hybrid'
-    const given = { self: id, seeds, tokens: DEFAULT_TOKENS, parameters, voters, revision: RING_REVISION } as const
+    const given = { self: id, seeds, tokens: DEFAULT_TOKENS, parameters, voters }
     const options = scaled(searchNodeOptions({ ...given, role, computer: 'host', name: id }), factor)
     const disk = new Map([
       ...embedFiles('storage', disks.get(id) ?? new Map()),
@@ -49,10 +47,7 @@ export function deployedTopology(input: ScenarioInput, replicas: readonly number
     const machine: NodeSpec['machine'] = () => searchNodeWithBug({ ...options, bug: settings.bug })
     return { id, role: 'server', options, machine, disk, peers: ringPeers(id, seeds, voters) }
   }
-  const gatewayOptions = scaleTime(
-    searchGatewayOptions({ seeds: servers, parameters, revision: RING_REVISION }),
-    factor,
-  )
+  const gatewayOptions = scaleTime(searchGatewayOptions({ seeds: servers, parameters }), factor)
   const gateway: ConfiguredNode = {
     id: GATEWAY,
     role: GATEWAY,
@@ -86,18 +81,18 @@ const recoversUnlessLeft: AlwaysProperty = {
 
 /** DistriSearch with the settings of its real processes, five times as fast. */
 export const distriSearchDeployed: Scenario = {
-  ...distriSearchHealing,
+  ...distriSearch,
   name: 'distrisearch-deployed',
   about: 'distrisearch with its deployed settings and transports, a gateway, and one to five replicas',
+  defaults: { ...distriSearch.defaults, operations: 90 },
   // The planted bugs are measured in the other scenarios.
   bugs: [],
+  // The deployed failover begins only after the faults have ended, so none can be aimed at it.
+  faults: searchScenario.faults,
   maxRecoveryMs: MAX_RECOVERY_MS,
   topology: (input) => deployedTopology(input),
   properties: (settings) => [
-    // The model of the circuit breakers assumes that a search has one round.
-    ...distriSearchHealing
-      .properties(settings)
-      .filter(({ name }) => ![BREAKER_PROPERTY, recoverability.name].includes(name)),
+    ...distriSearch.properties(settings).filter(({ name }) => name !== recoverability.name),
     recoversUnlessLeft,
   ],
 }

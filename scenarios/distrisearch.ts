@@ -1,6 +1,6 @@
 import { ofPart } from '../checks/of-part.ts'
-import type { Property } from '../checks/property.ts'
 import type {
+  AdjustablePlan,
   NodeSpec,
   PlannedOperation,
   Scenario,
@@ -9,8 +9,8 @@ import type {
   Topology,
 } from '../explore/scenario/scenario.ts'
 import { clientsServedIn } from '../nodes/clients-served.ts'
-import { SEARCH_PROTOCOL } from '../nodes/deployments/distrisearch.ts'
-import { RING_LIMITS, ringPeers } from '../nodes/deployments/ring.ts'
+import { SEARCH_PARAMETERS, SEARCH_PROTOCOL } from '../nodes/deployments/distrisearch.ts'
+import { majorityQuorums, RING_LIMITS, ringPeers } from '../nodes/deployments/ring.ts'
 import type { DhtOptions } from '../nodes/dht/state/dht.ts'
 import { foundedDisks } from '../nodes/dht/membership/founding.ts'
 import { dhtInvariants } from '../nodes/dht/properties/invariants.ts'
@@ -21,7 +21,6 @@ import { searchBugs, searchNodeWithBug } from '../nodes/distrisearch/bugs/index.
 import { searchClient } from '../nodes/distrisearch/client/client.ts'
 import { PIECE_BYTES, type SearchInput, type SearchOperation } from '../nodes/distrisearch/client/operations.ts'
 import { distriSearchProtocol } from '../nodes/distrisearch/messages/protocol.ts'
-import type { SearchNodeConfiguration } from '../nodes/distrisearch/node.ts'
 import { heedsLatest } from '../nodes/distrisearch/properties/heeds-latest.ts'
 import { indexFollows } from '../nodes/distrisearch/properties/index-follows.ts'
 import {
@@ -32,11 +31,11 @@ import {
 } from '../nodes/distrisearch/properties/sees-files.ts'
 import { searchSightings } from '../nodes/distrisearch/properties/sightings.ts'
 import type { SearchNodeState } from '../nodes/distrisearch/state/state.ts'
-import { raftInvariants, recoverability } from '../nodes/raft/properties/invariants.ts'
-import { leaderCommits, leaderKnown } from '../nodes/raft/properties/liveness.ts'
+import { raftInvariants } from '../nodes/raft/properties/invariants.ts'
+import type { RaftState } from '../nodes/raft/state/state.ts'
 import { formatServer } from '../nodes/raft/storage/persistence.ts'
 import { embedFiles } from '../sim/machine/embed.ts'
-import type { NodeId, Random } from '../sim/machine/machine.ts'
+import type { Millis, NodeId, Random } from '../sim/machine/machine.ts'
 import type { Protocol, Transport } from '../sim/machine/protocol.ts'
 import type { Deployment } from '../sim/sockets/deployment.ts'
 import { hasDeployedSettings } from './deployed.ts'
@@ -45,19 +44,20 @@ import { suspicionProperties } from '../nodes/dht/properties/suspicion.ts'
 import { statusProperties } from '../nodes/distrisearch/properties/statuses.ts'
 import { breakersFollowAnswers } from '../nodes/distrisearch/properties/breakers.ts'
 import { catchesUpFirst, catchUpEnds } from '../nodes/distrisearch/properties/catches-up.ts'
-import { recoveryBugs } from '../nodes/distrisearch/bugs/recovery.ts'
+import { evictedNodeReturns, healingProperties } from '../nodes/distrisearch/properties/healing.ts'
+import { searchesRankAsOneIndex } from '../nodes/distrisearch/properties/one-ranking.ts'
+import { independentStream } from '../sim/random/random.ts'
+import { withFoundersReplaced, withLongOutage } from './plans/healing.ts'
 import { searchNodeWords } from './summaries/distrisearch.ts'
-import { SETTLED_AFTER_MS, withRecoverySearches } from './plans/recovery-searches.ts'
+import { SETTLED_AFTER_MS, withBriefOutages, withVariedSearches } from './plans/recovery-searches.ts'
 
 export const CALM_AT = 0.36
 const RETRY_AFTER_MS = [40, 120]
 const SUSPECT_AFTER_MS = 1_000
-export const STATUS_PROPERTIES: readonly Property[] = statusProperties(SUSPECT_AFTER_MS)
-const RAFT_PROPERTIES: readonly Property[] = [...raftInvariants, leaderKnown, leaderCommits]
-/** The names of the properties that assume one Raft group for the whole run. */
-export const FIXED_VOTER_PROPERTIES: ReadonlySet<string> = new Set(
-  RAFT_PROPERTIES.map(({ name }) => name).filter((name) => name !== recoverability.name),
-)
+/** A node is down after 3 s of silence, so its copies are replaced after about 4 s, unless failover is turned off. */
+const REPLACE_AFTER_MS = [1_000, 1_000, Infinity]
+/** Five roster intervals, after which `status` fails. */
+const HEARD_WITHIN_MS = 2_500
 const FILES = ['birch.txt', 'trees/cedar.txt', 'trees/old/daisy.txt']
 /** The fraction of operations that change a client's own files, and the fraction of those that are deletes. */
 const WRITE_SHARES = [0.3, 0.6]
@@ -70,7 +70,7 @@ const LAST_CHANGE_AT = 0.4
 const STAYING = 3
 /** Operations stop at this fraction of the run, so that replicas can converge. */
 const LAST_OPERATION_AT = 0.56
-/** The nodes that replicate the registry. They never leave. */
+/** The nodes that replicate the registry at first. */
 export const VOTERS = 3
 export const RINGS = Array.from({ length: 256 }, (_, ring) => ring)
 
@@ -112,23 +112,27 @@ function fileOf(random: Random, client: number): string {
 
 export const SEARCH_DEPLOYMENT: Deployment = { namesAreAddresses: true, limits: RING_LIMITS }
 
-type Features = Pick<
-  SearchNodeConfiguration,
-  'catchesUp' | 'ranksGlobally' | 'phiThreshold' | 'computer' | 'replaceAfterMs' | 'keepsDownTimes'
-> &
-  Pick<SearchNodeConfiguration['control'], 'followsMembers'>
+interface Variation {
+  readonly replicas?: number
+  /** Default: no failover. */
+  readonly replaceAfterMs?: Millis
+  readonly computer?: string
+}
 
-export function searchTopology(input: ScenarioInput, { followsMembers = false, ...features }: Features = {}): Topology {
+export function searchTopology(input: ScenarioInput, variation: Variation = {}): Topology {
+  const { replicas = SEARCH_PARAMETERS.REPLICAS, replaceAfterMs = Infinity, computer } = variation
+  const quorums = majorityQuorums(replicas)
   const { settings, choose, timeoutFactor = 1 } = input
   const servers = Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`)
   const tokens = choose('tokens', [1, 2, 3])
   const storage: Partial<DhtOptions> = {
     // If founders leave, a node must be able to find the ring through their successors.
-    seeds: followsMembers ? servers : servers.slice(0, 2),
+    seeds: servers,
     exitsWhenGone: false,
-    // Tokens before version 7 were recorded without it.
-    keepsQuorumOnLeave: settings.socketRules === true,
     tokens,
+    replicas,
+    writeQuorum: quorums.WRITE_QUORUM,
+    readQuorum: quorums.READ_QUORUM,
     gossipEveryMs: timeoutFactor * choose('gossip every', [200, 400]),
     suspectAfterMs: timeoutFactor * SUSPECT_AFTER_MS,
     choresEveryMs: choose('chores every', [100, 250]),
@@ -147,10 +151,10 @@ export function searchTopology(input: ScenarioInput, { followsMembers = false, .
   const disks = foundedDisks(first, tokens, choose('ring', RINGS))
   const voters = servers.slice(0, VOTERS)
   const shared = {
-    ...features,
+    computer,
+    replaceAfterMs: timeoutFactor * replaceAfterMs,
     control: {
       voters,
-      followsMembers,
       heartbeatMs: timeoutFactor * 150,
       electionTimeoutMs: [timeoutFactor * 300, timeoutFactor * 600],
       serverTimeoutMs: timeoutFactor * 300,
@@ -180,8 +184,9 @@ export function searchTopology(input: ScenarioInput, { followsMembers = false, .
     protocol: searchProtocolOf(input, choose('transport of contents', ['datagram', 'stream'] as const)),
     deployment: SEARCH_DEPLOYMENT,
     nodes: [...servers.map(node), ...clients],
-    // A registry with one or two voters cannot lose any.
-    faults: { lostForGood: voters.length > 2 ? 1 : 0 },
+    // One or two voters, or replicas, cannot lose any.
+    // Some runs gossip in datagrams, which no deployment does, so that any message can be lost.
+    faults: { lostForGood: voters.length > 2 && replicas > 2 ? 1 : 0, without: ['fragment-loss'] },
     spawn,
   }
 }
@@ -239,21 +244,29 @@ const SEEN_IN_STORAGE: ReadonlySet<string> = new Set([
   'a member left',
 ])
 
-/** Clients store, search and download files while nodes join and leave. */
-export const distriSearch: Scenario = {
-  name: 'distrisearch',
-  about: 'Replicated file store with full-text search, while nodes join and leave',
-  defaults: { nodes: 6, clients: 3, operations: 120, durationMs: 15_000 },
+/** Raft's invariants assume one group, so they follow the initial voters until other voters succeed them. */
+function initialRaftState({ control }: SearchNodeState): RaftState | undefined {
+  return control.succession === undefined ? (control.server ?? undefined) : undefined
+}
+
+const MOMENTS: readonly string[] = [
+  // DistriSearch has strict quorums, so no node stands in for another.
+  ...dhtMoments.filter((moment) => moment !== 'stands in').map((moment) => `storage/${moment}`),
+  'coordinates',
+  'refuses a stale coordinator',
+  'voters changed',
+]
+
+/** What all scenarios of DistriSearch share: clients store, search and download files while nodes join and leave. */
+export const searchScenario: Omit<Scenario, 'name' | 'about' | 'defaults' | 'topology'> = {
   network: { latencyMs: [1, 10], loss: 0.01, duplication: 0.01 },
   calmAt: CALM_AT,
-  bugs: describeBugs(searchBugs),
   workload,
-  topology: searchTopology,
   faults: {
     quorumRole: 'server',
     emptyDiskRoles: ['server', 'client'],
     oldDiskRoles: ['client'],
-    moments: [...dhtMoments.map((moment) => `storage/${moment}`), 'coordinates', 'refuses a stale coordinator'],
+    moments: MOMENTS,
     leads: 'control/became leader',
   },
   properties: ({ durationMs }) => [
@@ -270,14 +283,19 @@ export const distriSearch: Scenario = {
         ...fileSightings,
       ],
     ),
-    ...ofPart((state: SearchNodeState) => state.control.server ?? undefined, RAFT_PROPERTIES),
+    ...ofPart(initialRaftState, raftInvariants),
     heedsLatest,
-    ...STATUS_PROPERTIES,
+    ...statusProperties(SUSPECT_AFTER_MS),
     breakersFollowAnswers(SUSPECT_AFTER_MS, Math.min(...RETRY_AFTER_MS)),
     searchesAreTrue,
     downloadsAreWhole,
     filesAreKept,
     indexFollows,
+    catchesUpFirst,
+    catchUpEnds,
+    ...healingProperties(HEARD_WITHIN_MS),
+    finalSearchesAreComplete(durationMs * CALM_AT + SETTLED_AFTER_MS),
+    searchesRankAsOneIndex(durationMs * CALM_AT),
     clientsServedIn({
       calmAtMs: durationMs * CALM_AT,
       settlesWithinMs: 1_500,
@@ -292,24 +310,35 @@ export const distriSearch: Scenario = {
   nodeWords: searchNodeWords,
   // The full-text index lives outside the machine state.
   hiddenState: true,
-  real: { socketRules: true },
 }
 
-export const AS_DEPLOYED = { catchesUp: true, phiThreshold: 8 } as const
+type Adjustment = (plan: AdjustablePlan, random: Random) => AdjustablePlan
 
-/** Adds what deployed nodes do: they catch up after an absence, and rate each other by phi-accrual detection. */
-export const distriSearchRecovery: Scenario = {
-  ...distriSearch,
-  name: 'distrisearch-recovery',
-  about: 'Replicated file store whose nodes catch up after a restart before they answer searches',
-  bugs: describeBugs(recoveryBugs),
-  adjustPlan: withRecoverySearches,
-  topology: (input) => searchTopology(input, AS_DEPLOYED),
-  properties: (settings) => [
-    // The status checks assume a fixed timeout.
-    ...distriSearch.properties(settings).filter((property) => !STATUS_PROPERTIES.includes(property)),
-    catchesUpFirst,
-    catchUpEnds,
-    finalSearchesAreComplete(settings.durationMs * CALM_AT + SETTLED_AFTER_MS),
-  ],
+/** What a run is aimed at. Random faults seldom reach catching up, failover or the change of all voters. */
+const AIMS: readonly (readonly Adjustment[])[] = [
+  [],
+  [],
+  [],
+  [withFoundersReplaced],
+  [withBriefOutages],
+  [withLongOutage],
+  [withFoundersReplaced, withLongOutage],
+]
+
+function adjustPlan(plan: AdjustablePlan, seed: number): AdjustablePlan {
+  const random = independentStream(seed, 'aim')
+  const adjustments = [...random.pick(AIMS), withVariedSearches]
+  return adjustments.reduce((adjusted, adjust) => adjust(adjusted, random), plan)
+}
+
+export const distriSearch: Scenario = {
+  ...searchScenario,
+  name: 'distrisearch',
+  about: 'Replicated file store with full-text search, while nodes join, leave, fail and are replaced',
+  defaults: { nodes: 6, clients: 3, operations: 120, durationMs: 20_000 },
+  bugs: describeBugs(searchBugs),
+  faults: { ...searchScenario.faults, moments: [...MOMENTS, 'replaces the copies of a node'] },
+  topology: (input) => searchTopology(input, { replaceAfterMs: input.choose('replace after', REPLACE_AFTER_MS) }),
+  adjustPlan,
+  properties: (settings) => [...searchScenario.properties(settings), evictedNodeReturns],
 }

@@ -155,5 +155,4 @@ export const monitor: Scenario = {
     ...monitorSightings,
   ],
   evidence: 0.5,
-  real: { socketRules: true },
 }

@@ -50,7 +50,6 @@ const withoutRegister = defineScenario({
     ...exclusionSightings,
   ],
   evidence: 0.3,
-  real: { socketRules: true },
 })
 
 /** A Ricart-Agrawala lock around a register that rejects stale fencing tokens. */

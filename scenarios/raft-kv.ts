@@ -6,6 +6,7 @@ import type { Address, NodeId, PlainData, Random } from '../sim/machine/machine.
 import { linearizable } from '../checks/linearizability/linearizable.ts'
 import type {
   AdjustablePlan,
+  FaultMenu,
   NodeSpec,
   PlannedOperation,
   Scenario,
@@ -16,7 +17,6 @@ import type {
 import { dictionary, type DictionaryCommand } from '../nodes/dictionary/dictionary.ts'
 import {
   RAFT_PARAMETERS,
-  RAFT_REVISION,
   raftKvClientTimes,
   type RaftKvClientTimes,
   type RaftKvOptions,
@@ -44,7 +44,7 @@ import { raftMoments } from '../nodes/raft/properties/moments.ts'
 import { raftSightings } from '../nodes/raft/properties/sightings.ts'
 import type { Dictionary } from '../nodes/dictionary/dictionary.ts'
 import { raftKvGoingOn } from './raft-kv-going-on.ts'
-import { type BugOption, describeBugs } from '../nodes/planted-bug.ts'
+import { type BugDescription, type BugOption, describeBugs } from '../nodes/planted-bug.ts'
 import { sessionOrder } from '../nodes/raft/properties/session-order.ts'
 import { reportedRaftBugs } from './reported-bugs/raft.ts'
 import { plantReportedBug } from './reported-bugs/reported-bug.ts'
@@ -69,6 +69,18 @@ const LATE_EVERY_MS = 50
 
 /** The deployed heartbeat then has the interval of the varied runs. */
 const TIME_SCALE = 2 / 3
+/** In some deployed runs, one value in this many is longer than an IP packet. */
+const LONG_VALUE_EVERY = 25
+const LONG_VALUE_BYTES = 2_000
+
+/** This bug is in the deployed protocol, and not in a machine. */
+const largeDatagrams: BugDescription = {
+  id: 'large-datagrams',
+  about: 'Servers send entries in datagrams of any size, so a network that drops IP fragments stops the log',
+  violates: 'clients are served in the calm',
+  rarity: 'common',
+}
+
 /** A run has too few entries for the deployed snapshots, so half of the deployed runs take them at a 25th of that. */
 const DEPLOYED_SNAPSHOTS = [{}, { snapshotAfterEntries: 40, snapshotTrailingEntries: 4 }]
 
@@ -141,12 +153,13 @@ interface RunSettings {
   readonly clientTimes: RaftKvClientTimes
   readonly readsFrom: 'leader' | 'any server'
   readonly clientTransport: 'datagram' | 'stream'
+  readonly serverTransport: 'datagram' | 'stream'
 }
 
 function deployedSettings({ settings, choose, timeoutFactor = 1 }: ScenarioInput): RunSettings {
   const factor = TIME_SCALE * timeoutFactor
   const members = { servers: firstMembers(settings, choose), known: serversOf(settings) }
-  const options = scaleTime(raftKvOptions({ ...members, parameters: RAFT_PARAMETERS, revision: RAFT_REVISION }), factor)
+  const options = scaleTime(raftKvOptions({ ...members, parameters: RAFT_PARAMETERS }), factor)
   return {
     options: {
       ...options,
@@ -157,6 +170,7 @@ function deployedSettings({ settings, choose, timeoutFactor = 1 }: ScenarioInput
     clientTimes: scaleTime(raftKvClientTimes(RAFT_PARAMETERS), factor),
     readsFrom: 'leader',
     clientTransport: 'stream',
+    serverTransport: settings.bug === largeDatagrams.id ? 'datagram' : 'stream',
   }
 }
 
@@ -167,7 +181,7 @@ function variedSettings({ settings, choose, timeless = false, timeoutFactor = 1 
   const checksLeader = !timeless && !isPlainRaft(settings, choose)
   return {
     options: {
-      ...raftKvOptions({ ...members, parameters: RAFT_PARAMETERS, revision: RAFT_REVISION }),
+      ...raftKvOptions({ ...members, parameters: RAFT_PARAMETERS }),
       minServers: MIN_MEMBERS,
       ...timesOf(timeoutFactor),
       // Logs are short under model checking.
@@ -188,12 +202,13 @@ function variedSettings({ settings, choose, timeless = false, timeoutFactor = 1 
     },
     readsFrom: choose('reads from', ['leader', 'any server'] as const),
     clientTransport: choose('client transport', ['datagram', 'datagram', 'datagram', 'stream'] as const),
+    serverTransport: 'datagram',
   }
 }
 
 /** Raft as in the paper, without PreVote or CheckQuorum. It need not stay live under a permanent one-way partition. */
 function isPlainRaft(settings: Settings, choose: ScenarioInput['choose']): boolean {
-  if (hasDeployedSettings({ settings, choose }) || changesMembers(settings.nodes, choose)) return false
+  if (hasDeployedSettings({ choose }) || changesMembers(settings.nodes, choose)) return false
   return choose('leader checks', ['both', 'none']) === 'none'
 }
 
@@ -220,7 +235,7 @@ export function raftKvTopology(input: ScenarioInput, changed?: (server: NodeId) 
       }),
   })
   // Under `petrel chaos`, which slows the clocks, every node has the real address of every other.
-  const givesAddresses = settings.socketRules === true && timeoutFactor === 1
+  const givesAddresses = timeoutFactor === 1
   // Deployed founders are configured only with each other, and learn the addresses of later servers from the log.
   const founders = givesAddresses && hasDeployedSettings(input) ? run.options.servers : []
   const configuration = { ...run.options, bug: settings.bug }
@@ -228,18 +243,16 @@ export function raftKvTopology(input: ScenarioInput, changed?: (server: NodeId) 
     const own = founders.includes(id) ? { ...configuration, known: founders } : configuration
     return server(id, changed === undefined ? own : { ...own, ...changed(id) })
   }
-  const planned = founders.length > 0 ? operations.map(withAddress) : operations
+  const addressed = founders.length > 0 ? operations.map(withAddress) : operations
+  const hasLongValues = hasDeployedSettings(input) && choose('long values', [false, true])
+  const planned = hasLongValues ? addressed.map(withLongValue) : addressed
   return {
-    protocol: raftKvProtocol(run.clientTransport),
+    protocol: raftKvProtocol(run.clientTransport, run.serverTransport),
     nodes: [
       ...servers.map(serverOf),
       ...Array.from({ length: settings.clients }, (_, place) => client(place, operationsOf(planned, place))),
     ],
-    // The cluster can shrink to any three members, which tolerate only one loss.
-    ...(changesMembers(settings.nodes, choose) ? { faults: { lostForGood: 1 } } : {}),
-    // In plain Raft, a server that never learns of its removal, or that its addition was undone, disrupts the cluster
-    // with elections forever.
-    ...(isPlainRaft(settings, choose) ? { faults: { partialCutsForGood: false, memberChanges: ['transfer'] } } : {}),
+    faults: faultsOf(input),
     changeMembers: ({ index, change, node }) => {
       // A new server is configured with the addresses of all earlier ones, but they learn its address from the log.
       const earlier = serversOf({ ...settings, nodes: settings.nodes + index })
@@ -258,6 +271,25 @@ export function raftKvTopology(input: ScenarioInput, changed?: (server: NodeId) 
     },
     spawn: (index) => client(settings.clients + index, lateOperations(settings, index)),
   }
+}
+
+function faultsOf(input: ScenarioInput): Partial<FaultMenu> {
+  const { settings, choose } = input
+  return {
+    // The varied runs send everything in datagrams, which no deployment does, so that any message can be lost.
+    ...(!hasDeployedSettings(input) && { without: ['fragment-loss'] }),
+    // The cluster can shrink to any three members, which tolerate only one loss.
+    ...(changesMembers(settings.nodes, choose) && { lostForGood: 1 }),
+    // In plain Raft, a server that never learns of its removal, or that its addition was undone, disrupts the cluster
+    // with elections forever.
+    ...(isPlainRaft(settings, choose) && { partialCutsForGood: false, memberChanges: ['transfer'] }),
+  }
+}
+
+function withLongValue(operation: PlannedOperation): PlannedOperation {
+  const input = operation.input as DictionaryCommand
+  if (input.action !== 'set' || operation.id % LONG_VALUE_EVERY !== 0) return operation
+  return { ...operation, input: { ...input, value: input.value.padEnd(LONG_VALUE_BYTES, '.') } }
 }
 
 /** Each server has a host of its own. */
@@ -288,7 +320,7 @@ function changesFor(
 function adjustPlan(plan: AdjustablePlan, seed: number): AdjustablePlan {
   const { settings } = plan
   const choose = chooserOf(seed)
-  if (!hasDeployedSettings({ settings, choose }) || !changesMembers(settings.nodes, choose)) return plan
+  if (!hasDeployedSettings({ choose }) || !changesMembers(settings.nodes, choose)) return plan
   return withMissedChange(plan, seed, firstMembers(settings, choose), `n${settings.nodes}`)
 }
 
@@ -353,7 +385,7 @@ export const raftKv: Scenario = {
   network: { latencyMs: [1, 10], loss: 0.01, duplication: 0.01 },
   calmAt: CALM_AT,
   system: 'raft',
-  bugs: describeBugs([...raftBugs, ...reportedRaftBugs]),
+  bugs: describeBugs([...raftBugs, ...reportedRaftBugs, largeDatagrams]),
   controls: raftControls.map(({ id, about, nodes }) => ({
     id,
     about,
@@ -389,5 +421,5 @@ export const raftKv: Scenario = {
   ],
   // In 40% of runs, fewer than 250 operations succeed. A threshold near the median would fail short sweeps by chance.
   evidence: 0.5,
-  real: { socketRules: true, model: dictionaryModel.name, concerns: (input) => !isClusterChange(input as object) },
+  real: { model: dictionaryModel.name, concerns: (input) => !isClusterChange(input as object) },
 }

@@ -30,7 +30,6 @@ export const replicatedData: Scenario = defineScenario({
   about: 'CRDTs: a counter, a register and a set that replicas update independently and merge',
   defaults: { nodes: 3, clients: 3, operations: 135, durationMs: 15_000 },
   protocol: replicaProtocol,
-  real: { socketRules: true },
   server: ({ servers, bug, timeoutFactor }) =>
     replicaWithBug({ replicas: servers, gossipEveryMs: timeoutFactor * GOSSIP_EVERY_MS, bug }),
   client: ({ servers, operations, settings, timeoutFactor }) =>

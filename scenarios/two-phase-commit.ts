@@ -73,7 +73,7 @@ const withoutCoordinator = defineScenario({
   ],
   evidence: 0.3,
   // Each transfer locks two of twelve accounts. With more clients, most transfers abort.
-  real: { socketRules: true, clients: 2 },
+  real: { clients: 2 },
 })
 
 /** Transfers between accounts on different nodes. */

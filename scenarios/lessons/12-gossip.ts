@@ -37,7 +37,7 @@ export const lesson: Lesson = {
       'hashes are compared': { ...copies, repairEveryMs: 500 },
     },
     keys: Array.from({ length: 60 }, (_, place) => `name${place + 1}`),
-    operations: [{ client: 0, atMs: 200, input: { action: 'put', key: 'kate', value: 'any', isBlind: true } }],
+    operations: [{ client: 0, atMs: 200, input: { action: 'put', key: 'kate', value: 'any', isBlind: false } }],
     faults: [
       {
         id: 1,

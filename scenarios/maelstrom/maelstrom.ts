@@ -6,7 +6,7 @@ import type {
   Settings,
   Topology,
 } from '../../explore/scenario/scenario.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { maelstromClient } from '../../nodes/maelstrom/client.ts'
 import { COORDINATOR, coordinator } from '../../nodes/maelstrom/coordinator.ts'
 import type { Body } from '../../nodes/maelstrom/messages.ts'

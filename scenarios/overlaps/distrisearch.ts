@@ -5,11 +5,9 @@ import { sha256Of } from '../../nodes/distrisearch/files/version.ts'
 import type { FileRequest } from '../../nodes/distrisearch/messages/requests.ts'
 import { catchesUpAfterSilence } from '../../nodes/distrisearch/properties/catches-up.ts'
 import { searchState } from '../../nodes/distrisearch/properties/search-state.ts'
-import { checkpointsAreCuts } from '../../nodes/distrisearch/properties/sees-files.ts'
-import { checkpointSightings } from '../../nodes/distrisearch/properties/sightings.ts'
 import type { Millis, Random, Tagged } from '../../sim/machine/machine.ts'
 import { distriSearchCheckpoints, withAdministrator } from '../distrisearch-checkpoints.ts'
-import { AS_DEPLOYED, CALM_AT, distriSearchRecovery, searchTopology } from '../distrisearch.ts'
+import { CALM_AT, searchTopology } from '../distrisearch.ts'
 import { SILENCE_MS, withLongAbsence, withSearchBurst } from '../plans/long-absence.ts'
 import { withDashboard } from './dashboard.ts'
 import { storageOverlaps } from './dht-kv.ts'
@@ -79,7 +77,7 @@ const OVERLAPS: readonly Property[] = [
   ...storageOverlaps((node) => searchState(node)?.storage),
   overlap(
     'a checkpoint was recorded while its node caught up',
-    ({ checkpoints, catchUp }) => checkpoints.recordings.size > 0 && catchUp?.isDone === false,
+    ({ checkpoints, catchUp }) => checkpoints.recordings.size > 0 && !catchUp.isDone,
   ),
   overlap(
     'a checkpoint was read during a ring change',
@@ -93,10 +91,10 @@ const OVERLAPS: readonly Property[] = [
     'a search ran during a ring change',
     ({ searches, storage }) => searches.size > 0 && storage.inForce.length > 1,
   ),
-  overlap('a node caught up during a ring change', ({ catchUp }) => catchUp?.endedDuringChange === true),
+  overlap('a node caught up during a ring change', ({ catchUp }) => catchUp.endedDuringChange === true),
 ]
 
-/** Checkpoints and catching up together, as in a deployment, with slow disks and transfers of a few chunks at a time. */
+/** Checkpoints and catching up together, with slow disks and transfers of a few chunks at a time. */
 export const distriSearchOverlaps: Scenario = {
   ...distriSearchCheckpoints,
   name: 'distrisearch-overlaps',
@@ -110,7 +108,7 @@ export const distriSearchOverlaps: Scenario = {
       return hasProse ? { ...one, input: { ...(one.input as object), prose: random.pick(PROSE) } } : one
     }),
   topology: (input) => {
-    const topology = searchTopology(withChoices(input, CHOICES), { ...AS_DEPLOYED, computer: 'host' })
+    const topology = searchTopology(withChoices(input, CHOICES), { computer: 'host' })
     const servers = serversOf(input.settings)
     const searched = withSearchBurst(topology, servers, input.settings.durationMs * CALM_AT)
     return withDashboard(withAdministrator(input, searched), servers, (random, id, upMs) =>
@@ -122,10 +120,8 @@ export const distriSearchOverlaps: Scenario = {
     return withSlowDisks(withDecay(withLongAbsence(plan, seed, servers), seed), seed, servers, MAX_SYNC_MS)
   },
   properties: (settings) => [
-    ...distriSearchRecovery.properties(settings),
+    ...distriSearchCheckpoints.properties(settings),
     catchesUpAfterSilence(SILENCE_MS),
-    checkpointsAreCuts,
-    ...checkpointSightings,
     ...OVERLAPS,
   ],
 }

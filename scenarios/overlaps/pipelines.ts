@@ -103,6 +103,7 @@ function overlapsScenario<Input extends { readonly seed: number; readonly [field
     bugs: [],
     tablesOf: (input) => withSpoiltRows(trial.tablesOf(input), input.seed),
     tune,
+    failsSessions: true,
   })
   return {
     ...scenario,

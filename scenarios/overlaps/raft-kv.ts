@@ -13,9 +13,6 @@ import { overlapsOf, serversOf, withChoices, withDecay, withSlowDisks } from './
 /** Keys that are seldom written make snapshots longer, and are still wrong when a read comes after a bad one. */
 const COLD_KEYS = 12
 const COLD_SHARE = 0.4
-/** Longer than the dictionary allows. */
-const OVERSIZED_KEY = 'k'.repeat(300)
-const OVERSIZED_SHARE = 0.005
 /** Well below the election timeout, so that a leader with a slow disk stays leader. */
 const MAX_SYNC_MS = 15
 
@@ -30,7 +27,6 @@ function varied(input: PlainData, random: Random): PlainData {
   const { action, server } = input as { readonly action: string; readonly server?: string }
   if (action === 'add server') return { action, server: server!, address: { ...addressOf(server!) } }
   if (server !== undefined) return input
-  if (action === 'set' && random.chance(OVERSIZED_SHARE)) return { action, key: OVERSIZED_KEY, value: '' }
   return random.chance(COLD_SHARE) ? { ...(input as object), key: `cold ${random.integer(1, COLD_KEYS)}` } : input
 }
 

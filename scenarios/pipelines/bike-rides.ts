@@ -6,7 +6,7 @@ import { bikeRidesTally } from '../../nodes/bike-rides/tally.ts'
 import { gatewayBugs, pipelineBugs } from '../../nodes/pipeline/bugs/index.ts'
 import type { ClientTable } from '../../nodes/pipeline/client/uploads.ts'
 import { clientTable } from '../../nodes/pipeline/trial/plain-computation.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import { pipelineScenario, type PipelineTrial } from './pipeline-scenario.ts'
 
 type MadeRides = {
@@ -22,7 +22,7 @@ type MadeRides = {
 export function tablesOf({ seed, cities, trips: count, tripsFirst }: MadeRides): readonly ClientTable[] {
   const tables = [weather, stations, trips].map((entity) => {
     const made = cities.map((city) => ({
-      ...madeCity(city, count, randomStream(seed, city))[entity.name]!,
+      ...madeCity(city, count, independentStream(seed, city))[entity.name]!,
       given: { city },
     }))
     return clientTable(entity, made)

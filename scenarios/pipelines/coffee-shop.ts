@@ -3,7 +3,7 @@ import { coffeeShopPipeline } from '../../nodes/coffee-shop/pipeline.ts'
 import { Tally } from '../../nodes/coffee-shop/tally.ts'
 import { madeTables } from '../../nodes/coffee-shop/trial/made-tables.ts'
 import { pipelineBugs } from '../../nodes/pipeline/bugs/index.ts'
-import { randomStream } from '../../sim/random/random.ts'
+import { independentStream } from '../../sim/random/random.ts'
 import { pipelineScenario, type PipelineTrial } from './pipeline-scenario.ts'
 
 type Sales = Readonly<Parameters<typeof madeTables>[0] & { seed: number }>
@@ -23,7 +23,7 @@ export const coffeeShopTrial: Omit<PipelineTrial<Sales>, 'name' | 'about' | 'bug
       cataloguesLast: random.chance(0.5),
     }
   },
-  tablesOf: ({ seed, ...sales }) => madeTables(sales, (name) => randomStream(seed, name)),
+  tablesOf: ({ seed, ...sales }) => madeTables(sales, (name) => independentStream(seed, name)),
 }
 
 /** The coffee shop's pipeline. */

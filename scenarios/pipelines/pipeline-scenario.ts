@@ -19,6 +19,7 @@ import { PLAIN_WORKER, type Scale, scaledPipeline, stagesOf, workersOf } from '.
 import { type PipelineBug, pipelineWorkerWithBug, pipelineGatewayWithBug } from '../../nodes/pipeline/bugs/index.ts'
 import { allSent, gatewayLost, pipelineProperties, brokerLost } from '../../nodes/pipeline/checks/properties.ts'
 import { pipelineClient } from '../../nodes/pipeline/client/client.ts'
+import { isWorthRetrying, MAX_SESSIONS_PER_UPLOAD } from '../../nodes/pipeline/client/retries.ts'
 import { batchesOf, type ClientTable, type Upload } from '../../nodes/pipeline/client/uploads.ts'
 import type { Pipeline } from '../../nodes/pipeline/declaration/pipeline.ts'
 import { pipelineProtocol } from '../../nodes/pipeline/gateway/protocol.ts'
@@ -62,6 +63,8 @@ export interface PipelineTrial<Input> extends Pick<Scenario, 'name' | 'about'> {
   readonly losesBroker?: boolean
   /** Whether a second copy of a worker may be started, as if the first were wrongly considered dead. */
   readonly copiesWorkers?: boolean
+  /** Whether `tune` makes sessions fail on purpose. Clients then upload again after any failure, as a user would. */
+  readonly failsSessions?: boolean
   /** Overrides options of the workers and the gateway, and of the broker. */
   readonly tune?: (input: ScenarioInput) => Tuning
 }
@@ -97,7 +100,7 @@ export function pipelineScenario<Input extends { readonly [field: string]: Plain
     evidence: 0.5,
     nodeWords: pipelineNodeWords,
     explainTrace: (trace, violation, view) => explainTrace(planOf(trial.pipeline(1)), trace, violation, view!),
-    real: { socketRules: true, looksInside: true, clientsFinish: allSent, operations: 60, broker: BROKER },
+    real: { looksInside: true, clientsFinish: allSent, operations: 60, broker: BROKER },
   }
 }
 
@@ -157,7 +160,10 @@ function gatewayRole({ losesGateway }: Pick<PipelineTrial<never>, 'losesGateway'
 
 function clientsOf<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): readonly NodeSpec[] {
   const { settings, operations, choose, timeoutFactor = 1 } = input
-  const options = { gateway: GATEWAY, window: 4, askEveryMs: timeoutFactor * 150, attempts: 1_000 }
+  // A further attempt that the real client would not make could hide a failed session.
+  const patience =
+    trial.failsSessions === true ? { attempts: 1_000 } : { attempts: MAX_SESSIONS_PER_UPLOAD, retries: isWorthRetrying }
+  const options = { gateway: GATEWAY, window: 4, askEveryMs: timeoutFactor * 150, ...patience }
   const rowsPerBatch = choose('rows of a client', [8, 40])
   return Array.from({ length: settings.clients }, (_, place): NodeSpec => {
     const own = operations.filter(({ client }) => client === place)

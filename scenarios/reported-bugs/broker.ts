@@ -1,11 +1,19 @@
 import type { BrokerMessage } from '../../nodes/broker/messages.ts'
 import type { BrokerState } from '../../nodes/broker/state/state.ts'
+import type { Disk } from '../../sim/machine/machine.ts'
 import type { ReportedBug } from './reported-bug.ts'
 import { ForwardingContext } from '../../nodes/forwarding-context.ts'
 
 class NeverUnblocking extends ForwardingContext<BrokerMessage, never> {
   override send(to: string, message: BrokerMessage): void {
     if (message.type !== 'connection.unblocked') super.send(to, message)
+  }
+}
+
+/** Skips the writes by which recovery stores the journal's last records again. The broker itself only appends. */
+class TrustingPageCache extends ForwardingContext<BrokerMessage, never> {
+  override get disk(): Disk {
+    return Object.create(super.disk, { write: { value: () => undefined } }) as Disk
   }
 }
 
@@ -26,6 +34,14 @@ export const reportedBrokerBugs: readonly ReportedBug<BrokerState, BrokerMessage
       }
       handle()
     },
+  },
+  {
+    id: 'redb-450',
+    source: 'https://github.com/cberner/redb/issues/450',
+    about: 'After a failed sync, recovery syncs the last records of the log without writing them again',
+    violates: 'no confirmed message is lost',
+    rarity: 'rare',
+    startContext: (ctx) => new TrustingPageCache(ctx),
   },
   {
     id: 'rabbitmq-362',

@@ -35,7 +35,7 @@ export const reportedDhtBugs: readonly ReportedBug<DhtState, DhtMessage>[] = [
           if (isSuspected(state.heartbeats, id, ctx.now, AWAY_AFTER_MS)) agreed.add(id)
       handle()
       // The reported system keeps nothing of a collected tombstone.
-      state.collected?.clear()
+      state.collected.clear()
     },
   },
 ]

@@ -18,6 +18,8 @@ export interface ReportedBug<State, Message extends Tagged> extends BugDescripti
   /** The address of the report. */
   readonly source: string
   readonly intercept?: (event: InterceptedEvent<State, Message>) => void
+  /** Replaces the context in which the machine starts. */
+  readonly startContext?: (ctx: Context<Message, never>) => Context<Message, never>
   readonly afterStart?: (state: State) => void
 }
 
@@ -29,11 +31,11 @@ export function plantReportedBug<State extends object, Message extends Tagged, T
 ): Machine<State, Message, Timer> {
   const bug = bugs.find((one) => one.id === id)
   if (bug === undefined) return machine
-  const { afterStart, intercept = ({ handle }) => handle() } = bug
+  const { startContext, afterStart, intercept = ({ handle }) => handle() } = bug
   return {
     ...machine,
     start: (ctx) => {
-      const state = machine.start(ctx)
+      const state = machine.start(startContext?.(ctx) ?? ctx)
       afterStart?.(state)
       return state
     },

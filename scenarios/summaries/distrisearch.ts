@@ -14,7 +14,7 @@ function serverWords({ storage, files, control, searches, catchUp }: SearchNodeS
   const work = [
     ...(storage.standing === 'member' ? [] : [storage.standing === 'idle' ? 'not in the ring' : storage.standing]),
     ...(control.server?.role === 'leader' ? ['leader'] : []),
-    ...(catchUp?.isDone === false ? ['catching up'] : []),
+    ...(catchUp.isDone ? [] : ['catching up']),
     ...(searches.size === 0 ? [] : [counted(searches.size, 'search', 'searches')]),
   ]
   const indexed = `${counted(files.size, 'file')} indexed`

@@ -53,7 +53,7 @@ describe('chord', () => {
 describe('an invariant catches a node that wrongly drops its copy of a value, even if the value survives', () => {
   test.each([
     ['CH09', 1, 'n1 had said that it holds c2.1, and has come back without it'],
-    ['CH10', 1, 'n1 has dropped c2.1, which has 2 of 3 copies elsewhere'],
+    ['CH10', 1, 'n2 has dropped c1.1, which has 2 of 3 copies elsewhere'],
     ['CH11', 1, 'n1 has dropped c2.1, which has 2 of 3 copies elsewhere'],
     ['CH12', 179, 'n5 has dropped c1.2, which has 2 of 3 copies elsewhere'],
   ])('%s', (bug, seed, summary) => {

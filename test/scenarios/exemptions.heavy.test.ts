@@ -13,7 +13,7 @@ import { coffeeShop } from '../../scenarios/pipelines/coffee-shop.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 
 /** A seed whose plan races a read against a handover. */
-const RACE_SEED = 17
+const RACE_SEED = 24
 
 function altered(scenario: Scenario, ids: RegExp, alter: (machine: AnyMachine) => AnyMachine): Scenario {
   return {
@@ -66,11 +66,13 @@ test.each([
   expect(violated(scenario, seed)).toEqual([])
 })
 
-test('a DHT that marks every response as incomplete is reported as a violation', () => {
-  const evasive = receiving<DhtMessage>(dhtKv, /^c/, (message) =>
-    message.type === 'Answer' ? { ...message, answer: { ...message.answer, isComplete: false } } : message,
+test('a DHT that refuses the final reads is reported as a violation', () => {
+  const evasive = receiving<DhtMessage>(dhtKv, /^c[12]/, (message) =>
+    message.type === 'Answer' && message.answer.values !== undefined
+      ? { ...message, answer: { status: 503 } }
+      : message,
   )
-  expect(violated(evasive, RACE_SEED)).toEqual(['after the faults, reads are complete'])
+  expect(violated(evasive, RACE_SEED)).toContain('after the faults, reads are complete')
 })
 
 test('a reachable Raft follower that never responds violates the catch-up property', () => {

@@ -159,7 +159,7 @@ describe('DistriSearch', () => {
   test('a circuit breaker that never opens is reported', () => {
     const closed: Mutation = (onMessage) => (state: SearchNodeState, ctx, from, message) => {
       state.circuits.clear()
-      if (message.type !== 'Look') onMessage(state, ctx, from, message)
+      if (message.type !== 'Count') onMessage(state, ctx, from, message)
     }
     expect(report(distriSearch, BREAKERS, closed, [], { nodes: 3 })).toMatch(/wrongly uses/)
   })

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest'
+import { PIECE_BYTES } from '../../nodes/distrisearch/client/operations.ts'
+import { withChoices } from '../../scenarios/overlaps/overlap.ts'
 import { sometimes } from '../../checks/property.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { executeRun } from '../../explore/run/run.ts'
@@ -46,9 +48,19 @@ test('a file is indexed although its first read after a restart fails', async ()
     return storage.tally.lostValues > [...storage.items.values()].filter(({ isLost }) => isLost).length
   })
   const properties = [...scenario.properties(scenario.defaults), readFailedOnce]
-  // This happens once in hundreds of runs, and the seed was found without the socket rules.
-  const plan = planRun(scenario, 0x302, { ...scenario.defaults, socketRules: false })
-  const result = executeRun({ ...scenario, properties: () => properties }, plan)
+  const drawn = planRun(scenario, 1, scenario.defaults)
+  const topology: typeof scenario.topology = (input) =>
+    scenario.topology(withChoices(input, { 'values in files above': [PIECE_BYTES - 1] }))
+  // Random plans have this once in hundreds of runs, so nodes restart again and again on disks that fail at times.
+  const faults = Array.from({ length: 30 }, (_, index) => {
+    const restart = { node: `n${1 + (index % 5)}`, atMs: drawn.calmAtMs * (0.4 + index / 60), restartAfterMs: 5 }
+    return [
+      { ...restart, id: 2 * index + 1, kind: 'kill' },
+      { ...restart, id: 2 * index + 2, kind: 'disk-error', probability: 0.1, forMs: 6 },
+    ] as const
+  }).flat()
+  const plan = { ...drawn, faults }
+  const result = executeRun({ ...scenario, topology, properties: () => properties }, plan)
   expect(result.sometimes[readFailedOnce.name]).toBeGreaterThan(0)
   expect(result.violations).toEqual([])
 })

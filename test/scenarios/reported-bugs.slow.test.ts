@@ -28,13 +28,13 @@ describe('a leader that refuses writes after an interrupted transfer', () => {
   const settings = { ...raftKv.defaults, bug }
 
   test('is found by the aftermath of a seed whose default run passes', () => {
-    const run = (strategy: 'default' | 'aftermath') => executeRun(raftKv, planRun(raftKv, 90, settings, { strategy }))
+    const run = (strategy: 'default' | 'aftermath') => executeRun(raftKv, planRun(raftKv, 94, settings, { strategy }))
     expect([run('default').verdict, run('aftermath').verdict]).toEqual(['ok', 'violated'])
   })
 
   test.each([
-    ['whose clients fail only a few times', 529, 'default'],
-    ['in which a late transfer moves the role', 152, 'churn'],
+    ['whose clients fail only a few times', 2_003, 'default'],
+    ['in which a late transfer moves the role', 435, 'churn'],
   ] as const)('fails a run %s', (_what, seed, strategy) => {
     expect(executeRun(raftKv, planRun(raftKv, seed, settings, { strategy })).verdict).toBe('violated')
   })

@@ -55,7 +55,7 @@ export function searchCluster(
     const server = (id: string): NodeSpec => ({
       id,
       role: 'server',
-      machine: () => searchNodeWithBug({ storage, control, rosterEveryMs: 300, catchesUp: true, bug }),
+      machine: () => searchNodeWithBug({ storage, control, rosterEveryMs: 300, bug }),
       disk: new Map([...embedFiles('storage', disks.get(id)!), ...embedFiles('control', formatServer(id))]),
     })
     const client = (entry: string, index: number): NodeSpec => {
@@ -89,7 +89,9 @@ function eventWords({ kind, label, body, message: number }: TraceEvent): string 
   }
   const message = number === undefined ? undefined : (body as SearchNodeMessage)
   switch (message?.type) {
-    case 'Look':
+    case 'Count':
+      return 'how many files have the word?'
+    case 'Rank':
       return 'any hits?'
     case 'storage/Store':
       return withFile('store', [message.message.item])

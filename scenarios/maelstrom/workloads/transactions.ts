@@ -1,7 +1,7 @@
 import { isolated } from '../../../checks/transactions/check-transactions.ts'
 import type { MicroOperation, Transaction } from '../../../checks/transactions/history/transaction.ts'
 import { type IsolationLevel, isolationLevel } from '../../../checks/transactions/levels/levels.ts'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Dialogue } from '../../../nodes/maelstrom/client.ts'
 import type { PlainData } from '../../../sim/machine/machine.ts'
 import { ANY, arrayOf } from '../../../nodes/maelstrom/schema.ts'

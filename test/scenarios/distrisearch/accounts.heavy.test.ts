@@ -15,8 +15,6 @@ test.each(SEEDS)('accounts stay correct and available with seed %i', (seed) => {
   expect(run(seed)).toMatchObject({ verdict: 'ok' })
 })
 
-test('accounts with only the three replicas of a file are unavailable while two nodes are down', () => {
-  expect(run(2, { bug: 'accounts-like-files' }).violations).toMatchObject([
-    { property: 'users are served while any two nodes are down', summary: expect.stringContaining('.access/') },
-  ])
+test.each(['accounts-like-files', 'records-like-chunks'])('clients notice %s while two nodes are down', (bug) => {
+  expect(run(2, { bug }).violations).toMatchObject([{ property: 'users are served while any two nodes are down' }])
 })

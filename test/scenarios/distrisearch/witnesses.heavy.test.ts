@@ -6,22 +6,25 @@ import { EXTENDED, sample } from '../../support/extended.ts'
 
 /** For each planted bug: a seed that exposes it, and the violated property. Without the bug, the same seed passes. */
 const WITNESSES = [
-  ['as-published-clock', 4, 'a search finds the files as they are'],
+  ['as-published-clock', 9, 'a search finds the files as they are'],
   ['as-published-content', 1, 'a download gives the file as it is, and whole'],
-  ['as-published-events', 63, 'a search finds the files as they are'],
-  ['files-named-again', 12, 'all replicas are equal'],
-  ['forgotten-token', 3, 'nobody heeds a coordinator that was replaced'],
-  ['unfenced', 106, 'nobody heeds a coordinator that was replaced'],
+  ['as-published-events', 3, 'every replica finds what it holds'],
+  ['files-named-again', 16, 'all replicas are equal'],
+  ['forgotten-token', 2, 'nobody heeds a coordinator that was replaced'],
+  ['unfenced', 15, 'nobody heeds a coordinator that was replaced'],
+  ['always-skipped', 1, 'after the faults, searches are complete and correct at every level'],
+  ['answers-before-catch-up', 52, 'a restarted node catches up before it answers searches'],
+  ['never-complete', 1, 'after the faults, searches are complete and correct at every level'],
+  ['fixed-voters', 4, 'the voters are members'],
+  ['no-failover', 7, 'the copies of a lost node are replaced'],
+  ['no-return', 1, 'a node that returns is a member again'],
 ] as const
 
 describe('planted bugs of DistriSearch', () => {
-  for (const [bug, seed, property] of sample(WITNESSES, 1)) {
+  for (const [bug, seed, property] of sample(WITNESSES, 3)) {
     test(`${bug} violates "${property}"`, () => {
       const run = (settings: object) =>
-        executeRun(
-          distriSearch,
-          planRun(distriSearch, seed, { ...distriSearch.defaults, ...settings }, { strategy: 'mixed' }),
-        )
+        executeRun(distriSearch, planRun(distriSearch, seed, { ...distriSearch.defaults, ...settings }))
       expect(run({ bug }).violations.map((violation) => violation.property)).toContain(property)
       if (EXTENDED) expect(run({}).verdict).toBe('ok')
     })

@@ -8,7 +8,7 @@ import { sized } from '../../support/extended.ts'
 
 const SEEDS = Array.from({ length: 30 }, (_, seed) => seed + 1)
 /** Saves searching for the bugs that the first seeds miss. */
-const LATE_WITNESSES: Readonly<Record<string, number[]>> = { P01: [29], P03: [5], P10: [3] }
+const LATE_WITNESSES: Readonly<Record<string, number[]>> = { P01: [29], P03: [13, 18], P10: [3] }
 
 const run = (seed: number, bug?: string): RunResult =>
   executeRun(

@@ -165,6 +165,17 @@ export const WITNESSES: Record<string, Witness> = {
   },
   // The workers ask for some redeliveries by themselves.
   'pulsar-100': { ...publishing, faults: [] },
+  // The records of the failed sync stay readable, and later ones are confirmed on top of them.
+  'redb-450': {
+    ...publishing,
+    // A batch fills whole pages, which no later write touches.
+    operations: repeat(40, 200, () => ({ action: 'publish', route: 'task', messages: 2, bytes: 3_000 })),
+    faults: [
+      { kind: 'disk-error', node: 'broker', atMs: 1_000, forMs: 2_000, probability: 0.15, restartAfterMs: 20 },
+      { kind: 'power-loss', node: 'broker', atMs: 3_500, restartAfterMs: 20 },
+      cut('broker', ['w1', 'w2', 'w3'], 500, 3_200),
+    ],
+  },
   'rabbitmq-362': { ...publishing, faults: [{ kind: 'disk-full', node: 'broker', atMs: 5_000, forMs: 500 }] },
   'rabbitmq-11228': {
     ...publishing,
