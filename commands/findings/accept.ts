@@ -1,6 +1,7 @@
 import { relative } from 'node:path'
 import { readEntry } from '../../explore/run/known-entries.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import type { RenamedEntry } from '../../explore/result.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { printable } from '../../reports/text/text.ts'
 import { listRecords, type SavedCheck } from '../../runner/project/check-records.ts'
 import { reportsFolder } from '../../runner/project/saved-page.ts'
@@ -17,6 +18,7 @@ interface Request {
   readonly definedIn: string
   readonly found: readonly string[]
   readonly gone: readonly string[]
+  readonly renamed?: readonly RenamedEntry[]
   readonly problems: readonly string[]
   /** What the user should know about the result. */
   readonly remarks: readonly string[]
@@ -70,20 +72,27 @@ function requestOfScenario(records: readonly SweepRecord[]): Request {
     ? ['the sweep ended at a failure, so there may be others. Run it again.']
     : kept.map((entry) => `kept "${entry}", because the sweep did not repeat that run.`)
   const problems = records.flatMap(({ problem }) => problem ?? [])
-  return { name, definedIn, found: all('found'), gone, problems, remarks }
+  const renamed = records.flatMap((record) => record.renamed ?? [])
+  return { name, definedIn, found: all('found'), gone, renamed, problems, remarks }
 }
 
-function apply({ name, definedIn, found, gone }: Request): Change | undefined {
+function apply({ name, definedIn, found, gone, renamed = [] }: Request): Change | undefined {
   const { path, file } = baselinePlaceOf(definedIn)
   const baseline = readBaseline(path)
   const before = entriesOf(baseline, file, name)
-  const candidates = [...new Set([...before.filter((entry) => !gone.includes(entry)), ...found])]
+  const kept = before.filter((entry) => !gone.includes(entry)).flatMap((entry) => currentFormsOf(entry, renamed))
+  const candidates = [...new Set([...kept, ...found])]
   const entries = candidates.filter((_, index) => !isRedundant(index, candidates))
   const added = entries.filter((entry) => !before.includes(entry))
   const removed = before.filter((entry) => !entries.includes(entry))
   if (added.length + removed.length === 0) return undefined
   writeReport('The baseline', path, baselineText({ ...baseline, [file]: { ...baseline[file], [name]: entries } }))
   return { baseline: relative('', path), check: name, added, removed }
+}
+
+function currentFormsOf(entry: string, renamed: readonly RenamedEntry[]): readonly string[] {
+  const forms = renamed.filter(({ from }) => from === entry).map(({ to }) => to)
+  return forms.length > 0 ? forms : [entry]
 }
 
 /** A fingerprint needs one entry: the first, unless that is only for a secondary failure and a later one is not. */

@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Fixtures } from '../../service-checks/journeys/format/journey.ts'
 import type { Exchange } from '../../service-checks/journeys/import/exchange.ts'
-import { groupBy } from '../../service-checks/search/data/lists.ts'
 import {
   type CaptureEvent,
   type DumpedSchema,
@@ -15,6 +14,7 @@ import {
   SUFFIXES,
 } from '../../service-checks/agent/recorder/protocol.ts'
 import { type RowLine, RowReader } from '../../service-checks/agent/recorder/row-files.ts'
+import { groupBy } from '../../sim/machine/group-by.ts'
 
 export interface RecordedExchange extends Exchange {
   /** True if the target lacks the path at which the server has its tRPC router. */

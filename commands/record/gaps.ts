@@ -2,8 +2,9 @@
 import { relative } from 'node:path'
 import { plural } from '../../reports/text/words.ts'
 import { LIMITS } from '../../service-checks/journeys/format/journey.ts'
-import { groupBy, unique } from '../../service-checks/search/data/lists.ts'
+import { unique } from '../../service-checks/search/data/lists.ts'
 import type { DumpFailure, Omission, Problem } from '../../service-checks/agent/recorder/protocol.ts'
+import { groupBy } from '../../sim/machine/group-by.ts'
 
 type ProblemOf<Kind> = Extract<Problem, { kind: Kind }>
 
@@ -30,7 +31,7 @@ const OMISSIONS: Readonly<Record<Omission, (count: number) => string>> = {
 }
 
 const REMEDIES: Readonly<Record<DumpFailure, string>> = {
-  login: 'Pass its address and password as --database URL.',
+  login: 'Put its URL, with the password, in an environment variable or a .env file.',
   lock: 'A test keeps a table locked while it sends requests. Commit first, or create the rows in "setup".',
   size: 'Record against a smaller database, or pass --no-fixtures and create the rows in "setup".',
   other: 'Pass another address as --database URL, or pass --no-fixtures and create the rows in "setup".',

@@ -1,11 +1,13 @@
-/** Writes a recording's journeys, and leaves the files alone whose journeys are the same as before. */
+/** Writes a recording's journeys, and leaves the files alone whose journeys are the same as before or have been edited. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
+import { isAsRecorded, withChecksum } from '../../service-checks/journeys/format/checksum.ts'
 import { type Journey, LIMITS } from '../../service-checks/journeys/format/journey.ts'
-import { decodedText, readLimitedFile } from '../../service-checks/journeys/format/limited-file.ts'
+import { readLimitedFile } from '../../service-checks/journeys/format/limited-file.ts'
 import { parseJourney } from '../../service-checks/journeys/format/read.ts'
 import {
+  isTableAsRecorded,
   shareTables,
   TABLE_FILE,
   TableReader,
@@ -13,6 +15,7 @@ import {
 } from '../../service-checks/journeys/format/shared-tables.ts'
 import { journeyText } from '../../service-checks/journeys/format/write.ts'
 import { fileStemOf, identityOf } from '../../service-checks/journeys/import/identity.ts'
+import { decodeDocument } from '../../sim/encoding/text.ts'
 
 export interface Saved {
   readonly written: number
@@ -20,6 +23,8 @@ export interface Saved {
   readonly removed: number
   /** The earlier journeys that an incomplete recording did not repeat. */
   readonly kept: number
+  /** The files that the recording did not repeat, and that may have been edited. */
+  readonly edited: readonly string[]
   /** Why each of the journeys that exceed a limit was left out. */
   readonly rejected: readonly string[]
 }
@@ -36,12 +41,12 @@ export function saveJourneys(
   const earlier = identitiesOf(folder, existing, recording)
   const { stored, files } = shareTables(journeys)
   if (files.size > 0) mkdirSync(join(folder, TABLES_FOLDER), { recursive: true })
-  for (const [path, text] of files) writeFileSync(join(folder, path), text)
+  for (const [path, text] of files) if (!existsSync(join(folder, path))) writeFileSync(join(folder, path), text)
   const tables = new TableReader()
   const rejected: string[] = []
   const fresh = new Map<string, { stem: string; text: string }>()
   for (const [index, journey] of journeys.entries()) {
-    const [stem, text] = [fileStemOf(journey), journeyText(stored[index]!)]
+    const [stem, text] = [fileStemOf(journey), journeyText(withChecksum(stored[index]!))]
     try {
       if (Buffer.byteLength(text) > LIMITS.fileBytes) throw new UsageError('too-large', `${stem} is too large.`)
       const identity = identityOf(parseJourney(text, join(folder, stem), tables))
@@ -52,7 +57,9 @@ export function saveJourneys(
     }
   }
 
-  const outdated = [...earlier].filter(([, identity]) => !fresh.has(identity)).map(([name]) => name)
+  const notRepeated = [...earlier].filter(([, identity]) => !fresh.has(identity)).map(([name]) => name)
+  const edited = notRepeated.filter((name) => !isAsRecorded(JSON.parse(readTextOf(folder, name))))
+  const outdated = notRepeated.filter((name) => !edited.includes(name))
   // After an incomplete recording, a journey that looks outdated may belong to a test that was not reached.
   const taken = new Set(existing.filter((name) => !isComplete || !outdated.includes(name)))
   const identities = new Set(earlier.values())
@@ -72,8 +79,14 @@ export function saveJourneys(
     unchanged,
     removed: removed.length,
     kept: isComplete ? 0 : outdated.length,
+    edited,
     rejected,
   }
+}
+
+/** A file that is no journey may be in any encoding, and must not stop the recording. */
+function readTextOf(folder: string, name: string): string {
+  return decodeDocument(readFileSync(join(folder, name)))
 }
 
 /** By the names of the files. One that is no valid journey of this recording belongs to the user. */
@@ -96,14 +109,16 @@ function identitiesOf(folder: string, names: readonly string[], recording: strin
   return identities
 }
 
-/** Keeps each file of rows that any journey mentions, even one of another recording or one that has a mistake. */
+/** Keeps each file of rows that any journey mentions, even one of another recording, and each that has been edited. */
 function removeUnusedTables(folder: string): void {
   const tablesFolder = join(folder, TABLES_FOLDER)
   if (!existsSync(tablesFolder)) return
-  let unused = readdirSync(tablesFolder).filter((name) => TABLE_FILE.test(name))
+  let unused = readdirSync(tablesFolder).filter(
+    (name) => TABLE_FILE.test(name) && isTableAsRecorded(name, readTextOf(tablesFolder, name)),
+  )
   for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
     if (!name.endsWith('.json') || unused.length === 0) continue
-    const text = decodedText(readFileSync(join(folder, name)))
+    const text = readTextOf(folder, name)
     unused = unused.filter((file) => !text.includes(file))
   }
   for (const name of unused) rmSync(join(tablesFolder, name))

@@ -7,6 +7,7 @@ import { parse } from 'dotenv'
 import type { PasswordHasher } from '../../service-checks/journeys/import/secrets/password-hashes.ts'
 import type { CommittedSource } from '../../service-checks/journeys/import/secrets/secret.ts'
 import type { Variables } from '../../sim/process/secret-variables.ts'
+import { SCRYPT_FILE_HASHER } from './scrypt-file-hasher.ts'
 
 interface Bcrypt {
   compareSync(password: string, hash: string): boolean
@@ -64,6 +65,7 @@ export function passwordHashers(folder: string): PasswordHasher[] {
       matches: (hash, password) => argon2().verify(hash, password),
       rehash: (_hash, password) => argon2().hash(password),
     },
+    SCRYPT_FILE_HASHER,
   ]
   return hashers.filter((hasher) => hasher !== undefined)
 }

@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { safe } from '../../reports/text/text.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { warn } from '../../runner/terminal/output.ts'
@@ -7,7 +7,7 @@ import { styleFor } from '../../runner/terminal/style-for.ts'
 import { DATABASE_KINDS } from '../../service-checks/journeys/format/journey.ts'
 import { readHar } from '../../service-checks/journeys/import/har-file.ts'
 import { slugOf } from '../../service-checks/journeys/import/identity.ts'
-import { groupBy, unique } from '../../service-checks/search/data/lists.ts'
+import { unique } from '../../service-checks/search/data/lists.ts'
 import { isLoopback, parseDatabaseUrl, STORES } from '../../stores/databases/stores.ts'
 import type { Variables } from '../../sim/process/secret-variables.ts'
 import { type DatabaseAddress, hasFixtures } from '../../service-checks/agent/recorder/protocol.ts'
@@ -18,6 +18,7 @@ import type { RecordOptions } from './record-options.ts'
 import { type Capture, captureCommand } from './run-command.ts'
 import { saveRecording } from './save.ts'
 import { withTrpcPath } from './trpc-path.ts'
+import { groupBy } from '../../sim/machine/group-by.ts'
 
 /** Later arguments vary, and may be secret. */
 const WORDS_IN_NAME = 3
@@ -46,6 +47,11 @@ export function databasesOf({ database, allowRemoteDatabase, fixtures }: RecordO
       throw new UsageError(
         'bad-option',
         `--database needs a ${schemes.slice(0, -1).join(', ')} or ${schemes.at(-1)} URL with one host and the name of a database.`,
+      )
+    if (address.password !== undefined)
+      throw new UsageError(
+        'bad-option',
+        '--database has a password, which other users can see in the process list. Leave it out here, and put the whole URL in an environment variable or a .env file.',
       )
     if (!isLoopback(address.host) && allowRemoteDatabase !== true)
       throw new UsageError('bad-option', remoteText(address.host))

@@ -22,7 +22,8 @@ export async function saveRecording(
   const source = committedSource(project, folder)
   const imported = await journeysOf({ ...recording, keep, mask, source, hashers: passwordHashers(project) })
   const { journeys, overLimit } = imported
-  const { written, unchanged, removed, kept, rejected } = saveJourneys(folder, recording.name, journeys, isComplete)
+  const saved = saveJourneys(folder, recording.name, journeys, isComplete)
+  const { written, unchanged, removed, kept, edited, rejected } = saved
   const requests = journeys.flatMap((journey) => journey.requests)
   const routes = unique(requests.map(routeNameOf))
   say(
@@ -32,6 +33,8 @@ export async function saveRecording(
     say(
       `kept ${plural(kept, 'earlier journey')} of this recording, because the command failed or was interrupted. Delete those that are outdated.`,
     )
+  if (edited.length > 0)
+    say(`kept ${listed(edited)}, which may have been edited since it was recorded. Delete what is outdated.`)
   if (overLimit > 0)
     say(`left out ${plural(overLimit, 'request')}: a journey has at most ${LIMITS.requestsPerJourney}.`)
   for (const reason of rejected) say(`left out a journey: ${reason}`)
@@ -58,6 +61,7 @@ function secretMessages(imported: Imported): string[] {
     unmaskable,
     unknownSignatures,
     hiddenTables,
+    carriedFields,
   } = imported
   const about = (names: readonly string[], message: (list: string) => string): string[] =>
     names.length === 0 ? [] : [message(listed(names))]
@@ -84,6 +88,11 @@ function secretMessages(imported: Imported): string[] {
     ...about(
       maskedColumns,
       (list) => `replaced values of ${list} with stand-ins. If they are test data, pass --keep FIELD.`,
+    ),
+    ...about(
+      carriedFields,
+      (list) =>
+        `replaced the tokens in ${list}, which an earlier test had received. If the service refuses them in the check, pass --keep FIELD.`,
     ),
     ...about(namedFields, (list) => `kept the credentials in ${list} as test data. If one is real, pass --mask FIELD.`),
     ...about(

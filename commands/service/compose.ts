@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { isMap } from 'yaml'
-import { readText } from '../../runner/project/read-text.ts'
+import { readText } from '../../runtime/text/read-text.ts'
 import { readYamlDocument } from './package-file.ts'
 import { expand, type Variables } from './variables.ts'
 

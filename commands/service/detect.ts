@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, join, posix, relative, resolve, sep } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { isInside, Place } from '../../nodejs/helpers/place.ts'
 import { resolveFile } from '../../nodejs/modules/resolve-file.ts'
 import { type NodeProgramOptions, readEnvFile } from '../../nodejs/program-options.ts'

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Command } from './scripts.ts'
 
 const TYPED_CONFIGS = ['next.config.ts', 'next.config.mts']

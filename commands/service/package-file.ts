@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type Document, parseDocument } from 'yaml'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { isInPackage } from '../../nodejs/modules/resolve-file.ts'
-import { readText } from '../../runner/project/read-text.ts'
+import { readText } from '../../runtime/text/read-text.ts'
 
 /** The fields of package.json that `petrel init` reads. */
 export interface PackageFile {

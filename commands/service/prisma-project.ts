@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { type Datasource, datasourceOf } from '../../nodejs/builtins/addons/prisma/datasource.ts'
-import { readText } from '../../runner/project/read-text.ts'
+import { readText } from '../../runtime/text/read-text.ts'
 import { readPackage } from './package-file.ts'
 
 /** What a project's Prisma files say about its database. */

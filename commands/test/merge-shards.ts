@@ -1,7 +1,7 @@
 /** Joins the results of `petrel test --shard` into the report of the whole check. */
 import { isDeepStrictEqual } from 'node:util'
 import type { SuiteOutcome } from '../../service-checks/results/suite-results.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { Secrets } from '../../reports/activity/secrets.ts'
 import { checkComplete, parseShardFile } from '../../runner/sweep/shard-file.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
@@ -64,6 +64,7 @@ function joinChecks(paths: readonly string[]): FinishedCheck {
     outcome: {
       ...worst!,
       laterCalls: unique(outcomes.flatMap(({ laterCalls = [] }) => laterCalls)),
+      withheldCalls: unique(outcomes.flatMap(({ withheldCalls = [] }) => withheldCalls)),
       skippedPairs: outcomes.reduce((sum, { skippedPairs = 0 }) => sum + skippedPairs, 0),
       withoutSiblings: unique(outcomes.flatMap(({ withoutSiblings = [] }) => withoutSiblings)).sort(),
       droppedIndexes: distinct(outcomes.flatMap(({ droppedIndexes = [] }) => droppedIndexes)),

@@ -138,6 +138,7 @@ function repeatCommand(
     ...(options.name === DEFAULT_NAME ? [] : ['--name', options.name]),
     ...(options.allowRemoteDatabase === true ? ['--allow-remote-database'] : []),
     ...(options.thorough === true ? ['--thorough'] : []),
+    ...(options.rerun === true ? ['--rerun'] : []),
     ...(options.rerun === false ? ['--no-rerun'] : []),
     '--',
     ...command,

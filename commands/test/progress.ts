@@ -104,7 +104,7 @@ export class SuiteProgress implements Progress {
 
   announceRerun(reason: RerunReason, skippedFiles: number): void {
     this.say(RERUN_REASONS[reason] + (skippedFiles === 0 ? '' : `, skipping ${plural(skippedFiles, 'test file')}`))
-    this.say('this repeats every other program in the command, whose calls Petrel cannot see. --no-rerun forbids that')
+    this.say('this repeats the whole command. --no-rerun forbids that')
   }
 
   /** A terminal has the estimate in its progress line. */

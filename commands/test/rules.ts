@@ -1,11 +1,12 @@
 /** Reads the options that findings offer, such as `ignore`, from a file that the project may have. */
 import { existsSync, readFileSync } from 'node:fs'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { withAccepted } from '../../service-checks/search/baseline.ts'
 import { OPERATIONS_FIELDS } from '../../service-checks/search/options.ts'
 import { aFlag, aText, listOf, mustPass, record } from '../../sim/validation/checked.ts'
 import { RULE_NAMES, type SuiteRules } from '../../service-checks/in-suite/check/options.ts'
 import type { TestOptions } from './test-options.ts'
+import { decodeInput } from '../../sim/encoding/text.ts'
 
 export const RULES_FILE = 'petrel-test.json'
 
@@ -31,7 +32,7 @@ function explainSyntaxError(text: string, { message }: Error): string {
 
 function readRules(): SuiteRules {
   if (!existsSync(RULES_FILE)) return {}
-  const text = readFileSync(RULES_FILE, 'utf8').replace(/^\uFEFF/, '')
+  const text = decodeInput(readFileSync(RULES_FILE), RULES_FILE)
   let rules: unknown
   try {
     rules = JSON.parse(text)

@@ -1,7 +1,7 @@
 /** Runs the user's command once, with an agent in each of its processes. */
 import type { ChildProcess } from 'node:child_process'
 import { constants } from 'node:os'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import { Checker } from '../../service-checks/in-suite/check/checker.ts'
 import { prepareEnvironment } from '../../service-checks/agent/environment.ts'
@@ -12,8 +12,13 @@ import type { TestOptions } from './test-options.ts'
 
 export interface SuiteRun
   extends
-    Pick<Hub, 'hasCalledOutside' | 'fileResults' | 'laterCalls' | 'failedTests' | 'unsupportedPackages'>,
-    Ending {}
+    Pick<
+      Hub,
+      'hasCalledOutside' | 'fileResults' | 'laterCalls' | 'withheldCalls' | 'failedTests' | 'unsupportedPackages'
+    >,
+    Ending {
+  readonly otherPrograms: readonly string[]
+}
 
 export interface Ending {
   readonly exitCode: number
@@ -58,8 +63,10 @@ export async function runSuite(command: readonly string[], options: RunOptions):
       return checker.watcher
     })
     const ending = await supervise(start(command, environment.variables), hub.processes, options)
-    const { hasCalledOutside, fileResults, laterCalls, failedTests, unsupportedPackages } = hub
-    return { ...ending, hasCalledOutside, fileResults, laterCalls, failedTests, unsupportedPackages }
+    const { fileResults, failedTests, unsupportedPackages } = hub
+    const { hasCalledOutside, laterCalls, withheldCalls } = hub
+    const effects = { hasCalledOutside, laterCalls, withheldCalls, otherPrograms: environment.listOtherPrograms() }
+    return { ...ending, ...effects, fileResults, failedTests, unsupportedPackages }
   } finally {
     for (const reason of await hub.close())
       warn(`could not remove a copy of the database (${reason}). The next run removes it.`)

@@ -17,7 +17,7 @@ export interface TestOptions {
   readonly outputFile?: string
   readonly failOn?: Severity
   readonly timeBudget?: number
-  /** False if the command may run only once. */
+  /** False if the command may run only once. True if it may run again although Petrel cannot watch all its programs. */
   readonly rerun?: boolean
   readonly name: string
   readonly allowRemoteDatabase?: boolean
@@ -59,6 +59,7 @@ export function addTest(program: Command): Command {
       'Start no more trials after this time, e.g. 5m',
       parseDuration('--time-budget', 24 * HOUR_MS),
     )
+    .option('--rerun', 'Allow further runs of a command that has other programs than a test runner')
     .option('--no-rerun', 'Run the command only once, even if routes then stay unchecked')
     .option('--name <name>', 'Name of the check in reports and in the baseline', DEFAULT_NAME)
     .option('--allow-remote-database', 'Also make copies on a server that is not on a loopback address')

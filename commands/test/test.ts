@@ -2,7 +2,7 @@ import { existsSync, realpathSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
 import type { SuiteOutcome } from '../../service-checks/results/suite-results.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { checkOutputFile } from '../../runner/terminal/output-file.ts'
 import { Ledger } from '../../service-checks/in-suite/check/ledger.ts'
@@ -10,6 +10,7 @@ import { isExcluded, type SuiteRules } from '../../service-checks/in-suite/check
 import { matchesPattern } from '../../service-checks/in-suite/check/route-patterns.ts'
 import { belongsToShard } from '../../service-checks/in-suite/check/shards.ts'
 import { type RouteCosts, TimeBudget } from '../../service-checks/in-suite/check/time-budget.ts'
+import { findOthersInCommand } from '../../service-checks/agent/programs/commands.ts'
 import { CacheFile } from './cache-file.ts'
 import { EXIT_CODES, isPartial, publishReport } from './outputs.ts'
 import { SuiteProgress } from './progress.ts'
@@ -131,6 +132,16 @@ function listenForSignals(): AbortSignal {
   return controller.signal
 }
 
+function findRerunObstacle(
+  { rerun }: TestOptions,
+  { hasCalledOutside }: SuiteRun,
+  otherPrograms: ReadonlySet<string>,
+): SuiteOutcome['rerunPreventedBy'] {
+  if (rerun === false) return 'option'
+  if (hasCalledOutside) return 'outside calls'
+  return rerun === undefined && otherPrograms.size > 0 ? 'other programs' : undefined
+}
+
 async function runUntilDecided(
   command: readonly string[],
   options: TestOptions &
@@ -143,6 +154,7 @@ async function runUntilDecided(
   const reruns = new Reruns(options.onlyFiles)
   const runs: SuiteRun[] = []
   let rerunPreventedBy: SuiteOutcome['rerunPreventedBy']
+  const otherPrograms = new Set(findOthersInCommand(command, process.env['PATH'] ?? ''))
   let plainRun: Ending | undefined
   progress.say('running the tests')
   while (!signal.aborted) {
@@ -161,8 +173,10 @@ async function runUntilDecided(
       unfinishedFiles: canCheckMore ? ledger.unfinishedFiles : new Set(),
     })
     if (reason === undefined || signal.aborted) break
-    if (options.rerun === false || run.hasCalledOutside) {
-      rerunPreventedBy = options.rerun === false ? 'option' : 'outside calls'
+    for (const program of run.otherPrograms) otherPrograms.add(program)
+    const obstacle = findRerunObstacle(options, run, otherPrograms)
+    if (obstacle !== undefined) {
+      rerunPreventedBy = obstacle
       break
     }
     progress.announceRerun(reason, reruns.skippedFiles.length)
@@ -178,6 +192,8 @@ async function runUntilDecided(
   const hasFailed = status === 'failed' || status === 'undecided'
   if (hasFailed && options.verbose !== true) process.stderr.write(output)
   const unsupported = runs.flatMap((run) => run.unsupportedPackages)
+  const listCalls = (kind: 'laterCalls' | 'withheldCalls'): string[] =>
+    [...new Set(runs.flatMap((run) => [...run[kind]]))].map((call) => ledger.secrets.redact(call))
   return {
     status,
     exitCode,
@@ -188,12 +204,14 @@ async function runUntilDecided(
     requests: ledger.requests,
     testFiles: runs[0]!.fileResults.size,
     rerunPreventedBy,
+    unwatchedPrograms: Array.from(otherPrograms, (program) => ledger.secrets.redact(program)),
     skippedSearches: ledger.repeatedSearches.skipped.size,
     skippedPairs: ledger.skippedPairs,
     withoutSiblings: ledger.routesWithoutSiblingRace.map((route) => ledger.secrets.redact(route)),
     droppedIndexes: [...ledger.droppedIndexes.values()],
     wasStuck: runs.some((run) => run.wasStuck),
-    laterCalls: [...new Set(runs.flatMap((run) => [...run.laterCalls]))].map((call) => ledger.secrets.redact(call)),
+    laterCalls: listCalls('laterCalls'),
+    withheldCalls: listCalls('withheldCalls'),
     unmatchedPatterns: findUnmatchedPatterns(ledger.rules, ledger.seenRoutes),
   }
 }

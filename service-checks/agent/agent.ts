@@ -14,6 +14,7 @@ import { HUB_OBSERVER, release } from './held-requests.ts'
 import { trackInputs } from './inputs/tracker.ts'
 import { refuseRequest, reportUnsupported } from './packages/unsupported.ts'
 import { type AnyFunction, nextTick } from './native.ts'
+import { watchPrograms } from './programs/processes.ts'
 import { watchNodeTests } from './runners/node-test.ts'
 import { continueTest } from './runners/test-phases.ts'
 import { allowSkippingAllFiles } from './runners/vitest.ts'
@@ -36,6 +37,7 @@ export function start(settings: AgentSettings): void {
   state.skippedFiles = settings.skippedFiles ?? []
   state.onlyFiles = settings.onlyFiles
   state.isParallel = settings.isParallel === true
+  watchPrograms(settings.programsFolder)
   if (settings.cacheRoot !== undefined) trackInputs(settings.cacheRoot, settings.preloadOption)
   installTrialClock(globalThis)
   captureRequests(HUB_OBSERVER, settings.preloadOption, {
@@ -46,6 +48,7 @@ export function start(settings: AgentSettings): void {
     sandboxCreated: installTrialClock,
   })
   watchNodeTests()
+  process.prependListener('beforeExit', () => (state.isAmongTests = false))
   allowSkippingAllFiles()
   watchSockets(settings)
   watchTimers()
@@ -76,6 +79,8 @@ function receive(message: HubMessage): void {
       return aimAt(message.aim)
     case 'end hold':
       return releaseHold()
+    case 'port of suite':
+      return void state.portsOfSuite.add(message.port)
     case 'goodbye':
       hasHubFinished = true
   }

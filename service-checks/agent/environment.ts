@@ -1,5 +1,5 @@
 /** Makes every Node process of a command load an agent: that of `petrel test` or that of `petrel record`. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, delimiter, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -13,7 +13,10 @@ export interface AgentEnvironment<Settings> {
   remove(): void
 }
 
-export type SuiteEnvironment = AgentEnvironment<AgentSettings> & Pick<AgentSettings, 'hubPath'>
+export interface SuiteEnvironment extends AgentEnvironment<AgentSettings>, Pick<AgentSettings, 'hubPath'> {
+  /** Returns the programs that have run, apart from test runners and their launchers. */
+  listOtherPrograms(): readonly string[]
+}
 
 /** Made by bundle.mjs. */
 const AGENT_FILES = { test: 'agent.cjs', record: 'recorder.cjs' }
@@ -60,13 +63,19 @@ exec "$(PATH=$rest command -v node || echo ${shellLiteral(process.execPath)})" "
 `
 }
 
-export function prepareEnvironment(options: Omit<AgentSettings, 'hubPath' | 'preloadOption'>): SuiteEnvironment {
+export function prepareEnvironment(
+  options: Omit<AgentSettings, 'hubPath' | 'preloadOption' | 'programsFolder'>,
+): SuiteEnvironment {
   const settingsOf = (folder: string, preloadOption: string): AgentSettings => {
     const hubPath = IS_WINDOWS ? `\\\\.\\pipe\\${basename(folder)}` : join(folder, 'hub')
-    return { ...options, hubPath, preloadOption }
+    return { ...options, hubPath, preloadOption, programsFolder: join(folder, 'programs') }
   }
   const environment = prepareAgent('test', settingsOf, options.isParallel === true)
-  return { ...environment, hubPath: environment.settings.hubPath }
+  const { hubPath, programsFolder } = environment.settings
+  mkdirSync(programsFolder)
+  const readNames = (file: string): string[] =>
+    readFileSync(join(programsFolder, file), 'utf8').split('\n').slice(0, -1)
+  return { ...environment, hubPath, listOtherPrograms: () => readdirSync(programsFolder).flatMap(readNames).sort() }
 }
 
 /** `settingsOf` is given a temporary folder that only its owner can open. */

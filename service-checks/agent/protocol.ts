@@ -1,6 +1,8 @@
 /** What `petrel test` (the hub) and the agent in each process of a suite send each other, as lines of JSON. */
-import type { DataLibrary, StoreKind } from '../results/finding-cause.ts'
-import type { Obstacle, UnsupportedPackage } from '../results/suite-results.ts'
+import type { DataLibrary } from '../results/finding-cause.ts'
+import type { StoreKind } from '../../stores/contract/statements.ts'
+import type { UnsupportedPackage } from '../results/suite-results.ts'
+import type { Obstacle } from '../../stores/contract/obstacle.ts'
 import type { SqliteDump } from '../../stores/databases/sqlite/dump.ts'
 import type { HttpHeaders } from '../../sim/protocols/http.ts'
 import type { StepRequest } from '../../sim/protocols/steps.ts'
@@ -15,6 +17,8 @@ export interface AgentSettings {
   readonly hubPath: string
   /** The part of NODE_OPTIONS that loads the agent. */
   readonly preloadOption: string
+  /** The files in this folder name the programs that are not part of the tests, one on each line. */
+  readonly programsFolder: string
   readonly allowsRemoteDatabase: boolean
   /** The test files that this run does not need, as absolute paths. */
   readonly skippedFiles?: readonly string[]
@@ -250,6 +254,8 @@ export interface AgentCaller {
 }
 
 export type HubMessage =
+  /** A process of the suite listens on this port. */
+  | { readonly type: 'port of suite'; readonly port: number }
   | { readonly type: 'call'; readonly id: number; readonly method: keyof AgentMethods; readonly argument: unknown }
   | { readonly type: 'data'; readonly socket: number; readonly bytes: Base64 }
   | { readonly type: 'end' | 'reset'; readonly socket: number }
@@ -283,7 +289,13 @@ export type AgentMessage =
   | { readonly type: 'test failed'; readonly name: string }
   | { readonly type: 'unsupported package'; readonly unsupported: UnsupportedPackage }
   /** A call outside any request, after this thread has had trials. `requestLine` is empty unless it is HTTP. */
-  | { readonly type: 'later call'; readonly peer: Peer; readonly requestLine: string }
+  | {
+      readonly type: 'later call'
+      readonly socket: number
+      readonly peer: Peer
+      readonly requestLine: string
+      readonly isWithheld: boolean
+    }
   | { readonly type: 'answered'; readonly captured: CapturedRequest }
   | { readonly type: 'mock call'; readonly call: MockCall }
   | { readonly type: 'upgrade'; readonly path: string }

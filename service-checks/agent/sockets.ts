@@ -6,6 +6,7 @@ import { SSL_REFUSAL, SSL_REQUEST } from '../../stores/databases/postgres/startu
 import { isLoopback } from '../../stores/databases/stores.ts'
 import type { Side } from '../../sim/protocols/decoder.ts'
 import { type AgentSettings, fromBase64, type HubMessage, type Peer, toBase64 } from './protocol.ts'
+import { mayFlushBuffer } from './buffered-calls.ts'
 import { isConnected, keepAlive, send } from './channel.ts'
 import { tracedFrames } from './frames.ts'
 import { inputsHashedBy } from './hashed-inputs.ts'
@@ -200,6 +201,7 @@ class SocketTap {
       return void proceed()
     }
     if (this.peer === undefined) this.recognise('client', bytes())
+    if (state.hasHadTrials && !this.isDetached && !isFenced(target)) this.inspectLaterCall(bytes)
     if (this.isDetached || isFenced(target)) {
       // The provider takes a kept connection for idle, and may close it in the middle of the trial's call.
       if (!this.isDetached && this.peer!.protocol === 'http') this.leaveServer()
@@ -218,7 +220,6 @@ class SocketTap {
       send({ type: 'calls in background' })
     }
     state.hasNewRequests ||= this.peer!.protocol === 'http'
-    if (state.hasHadTrials && isBackground(this.origin) && !isWithinSuite(target)) this.reportLaterCall(bytes())
     if (this.origin !== undefined) {
       providers.add(nameOf(target))
       this.report('client', bytes())
@@ -242,10 +243,17 @@ class SocketTap {
     return origins.run(this.origin, proceed)
   }
 
-  private reportLaterCall(bytes: Buffer): void {
+  /** Reports a call outside any request. The hub answers in place of the server if the call may have data of trials. */
+  private inspectLaterCall(readBytes: () => Buffer): void {
+    const { id: socket, origin, target } = this
+    if (!isBackground(origin) || isWithinSuite(target)) return
     const peer = this.peer!
+    const bytes = readBytes()
     const requestLine = peer.protocol === 'http' ? readRequestLine(bytes) : ''
-    if (requestLine !== undefined) send({ type: 'later call', peer, requestLine })
+    if (requestLine === undefined) return
+    const isWithheld = peer.protocol === 'http' && mayFlushBuffer(bytes, target, origin)
+    send({ type: 'later call', socket, peer, requestLine, isWithheld })
+    if (isWithheld) this.leaveServer()
   }
 
   private report(side: Side, bytes: Buffer): void {

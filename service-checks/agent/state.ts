@@ -1,6 +1,6 @@
 /** What the parts of the agent share. There is one agent in each thread. */
 import { AsyncLocalStorage } from 'node:async_hooks'
-import type { Obstacle } from '../results/suite-results.ts'
+import type { Obstacle } from '../../stores/contract/obstacle.ts'
 import type { DeclaredRoute, OriginId } from './protocol.ts'
 import type { AnyFunction } from './native.ts'
 
@@ -30,6 +30,10 @@ interface AgentState {
   /** True once something other than a current request has called a server outside this process, as a heartbeat does. */
   callsInBackground: boolean
   readonly listeningPorts: Set<number>
+  /** The ports on which any process of the suite has listened. */
+  readonly portsOfSuite: Set<number>
+  /** True while a test or one of its hooks runs. False in the final teardown, in which an application shuts down. */
+  isAmongTests: boolean
   /** Counts the requests of the tests. */
   begunRequests: number
   /** True if this thread has received or sent a request since the body of a test last ended. */
@@ -46,6 +50,8 @@ export const state: AgentState = {
   obstacle: undefined,
   callsInBackground: false,
   listeningPorts: new Set(),
+  portsOfSuite: new Set(),
+  isAmongTests: false,
   begunRequests: 0,
   hasNewRequests: false,
   hasHadTrials: false,

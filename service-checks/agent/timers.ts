@@ -1,8 +1,10 @@
 /** Stops the suite's timers while trials run, and runs the timers of a trial without waiting for them. */
 import { createHook } from 'node:async_hooks'
 import type { Frame } from './protocol.ts'
+import { runAsJob } from './buffered-calls.ts'
 import { isOwnFile, nearFrames } from './frames.ts'
 import { leaveOutOfDurations, MOCHA_RUNNABLE } from './runners/mocha.ts'
+import { currentBody } from './runners/test-phases.ts'
 import * as native from './native.ts'
 import { isBackground, isInTrial, type Origin, origins, state } from './state.ts'
 import { suiteClock } from './suite-clock.ts'
@@ -107,6 +109,8 @@ function adopt(timer: Timeout): void {
  */
 function keepIntervalToSuiteClock(interval: Timeout): void {
   const { _onTimeout: callback, _idleTimeout: periodMs } = interval
+  // A test's own interval polls for a result.
+  const isJob = currentBody() === undefined
   let dueMs = suiteClock.nowMs() + periodMs
   interval._onTimeout = (...parameters) => {
     const keepsRealTime = periodMs < MIN_TIMEOUT_MS && !state.callsInBackground
@@ -114,7 +118,8 @@ function keepIntervalToSuiteClock(interval: Timeout): void {
     interval._repeat = waitMs ?? periodMs
     if (state.isChecking || waitMs !== undefined) return
     dueMs = suiteClock.nowMs() + periodMs
-    callback.apply(interval, parameters)
+    if (isJob) runAsJob(() => callback.apply(interval, parameters))
+    else callback.apply(interval, parameters)
   }
 }
 

@@ -1,7 +1,7 @@
 /** The result of a check of operations or routes. Its verdict, its baseline and every output follow from it. */
 import type { JourneysResult, UncheckedReason } from './journey-results.ts'
 import type { OperationsResult, UnknownReason } from './operation-results.ts'
-import type { Obstacle } from './suite-results.ts'
+import type { Obstacle } from '../../stores/contract/obstacle.ts'
 import type { VerdictName } from '../../checks/verdict.ts'
 
 /** How far a route was checked. One that has findings may have gaps too. */
@@ -55,6 +55,10 @@ export interface CheckResult {
   readonly routes: readonly RouteResult[]
   readonly operations: OperationsResult
   readonly journeys?: JourneysResult | undefined
+}
+
+declare module '../../explore/scenario/directed-search.ts' {
+  interface SearchResult extends CheckResult {}
 }
 
 export interface CheckParts extends Omit<CheckResult, 'routes'> {

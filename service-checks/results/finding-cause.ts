@@ -1,42 +1,8 @@
-/** Why a finding happens and how to fix it, as plain data. `reports/operations` turns it into sentences. */
-
-export type StoreKind = 'postgres' | 'mysql' | 'mongodb' | 'redis'
-
-/** Only `petrel test` sees the statements of SQLite. */
-export type StatementStore = StoreKind | 'sqlite'
+/** Why a finding happens and how to fix it, as plain data. `service-checks/reports/operations` turns it into sentences. */
+import type { ReplySummary, Statement, StatementStore } from '../../stores/contract/statements.ts'
+import type { SourceLocation } from '../../checks/verdict.ts'
 
 export type DataLibrary = 'prisma' | 'drizzle' | 'typeorm' | 'sequelize' | 'knex' | 'mongoose'
-
-/** What the text of a request to a database says. Whatever is not one plain statement on one table is `other`. */
-export interface Statement {
-  readonly store: StatementStore
-  readonly verb: 'read' | 'insert' | 'update' | 'delete' | 'commit' | 'rollback' | 'other'
-  /** For SQL: the statement with its parameters filled in, and without the lists of columns that it reads or inserts. */
-  readonly text?: string | undefined
-  /** The columns of its condition. Undefined unless that consists only of comparisons of a column with one value. */
-  readonly matches?: readonly string[] | undefined
-  /** The further columns that this condition requires to be null. */
-  readonly matchesNull?: readonly string[] | undefined
-  /** The column that the statement's condition compares with a list of values, as with `IN`. */
-  readonly matchesList?: string | undefined
-  /** The columns that it sets to a value which does not depend on their present one. */
-  readonly overwrites?: readonly string[] | undefined
-  readonly isLocking?: boolean | undefined
-  /** True if its result is computed from rows, as with `count` or `max`. */
-  readonly isAggregate?: boolean | undefined
-}
-
-/** A line of the application. `file` is relative to the project. */
-export interface SourceLocation {
-  readonly file: string
-  readonly line: number
-  /** The text of the line. */
-  readonly code?: string | undefined
-  /** The lines around it, and its own indentation, for a code frame. */
-  readonly before?: readonly string[] | undefined
-  readonly after?: readonly string[] | undefined
-  readonly indent?: string | undefined
-}
 
 /**
  * - `stale read`, `other write`, `relying write`: a read, the write that it missed, and what was done on its basis.
@@ -83,14 +49,7 @@ export interface CauseStep {
   readonly job?: { readonly queue: string; readonly name: string } | undefined
   /** Where the timeline has it. `position` counts equal requests in that event. Undefined if it was never sent. */
   readonly sent?: { readonly node: string; readonly event: number; readonly position: number } | undefined
-  /** What the server answered. `rows` is the number of rows that a read returned. */
-  readonly reply?: {
-    readonly text: string
-    readonly rows?: number | undefined
-    readonly errorCode?: string | undefined
-    /** Set if the server has reported success without any effect. */
-    readonly outcome?: 'no rows' | 'rolled back' | undefined
-  }
+  readonly reply?: ReplySummary
 }
 
 export interface ColumnValue {
@@ -102,12 +61,6 @@ export interface ColumnValue {
 export interface UniqueIndex {
   readonly columns: readonly string[]
   readonly where: readonly ColumnValue[]
-}
-
-/** A unique index that the application has created, and that the tests have dropped since. */
-export interface DroppedIndex {
-  readonly table: string
-  readonly columns: readonly string[]
 }
 
 /** What is known about the data of a stale read. */

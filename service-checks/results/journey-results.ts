@@ -1,4 +1,4 @@
-/** What `checkJourneys` covers, as plain data. `reports/journeys` turns it into sentences. */
+/** What `checkJourneys` covers, as plain data. `service-checks/reports/journeys` turns it into sentences. */
 
 /** The most likely reason why a request no longer gets its recorded status. */
 export type MismatchCause =

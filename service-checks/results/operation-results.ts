@@ -1,9 +1,11 @@
 /**
- * What `checkOperations` finds, as plain data. `reports/operations` turns it into sentences. A path names data as the
+ * What `checkOperations` finds, as plain data. `service-checks/reports/operations` turns it into sentences. A path names data as the
  * options do: `orders`, `orders.status` or `bank/POST /charges`.
  */
 import type { Guess } from './excuses.ts'
-import type { Cause, Damage, DroppedIndex, Remedy, SourceLocation } from './finding-cause.ts'
+import type { Cause, Damage, Remedy } from './finding-cause.ts'
+import type { SourceLocation } from '../../checks/verdict.ts'
+import type { DroppedIndex } from '../../stores/contract/statements.ts'
 import type { FindingJourney } from './journey-results.ts'
 
 /** The kinds of finding, worst first. */
@@ -302,11 +304,6 @@ export function needsFault({ kind }: { readonly kind: TrialKind }): boolean {
   return kind !== 'serial' && !RACE_KINDS.has(kind)
 }
 
-/** Every failure fails its check, except a warning that `failOn` lets pass. */
-export function failsCheck(finding: OperationFinding | undefined): boolean {
-  return finding?.failsCheck !== false
-}
-
 /** A finding as every output has it, with its credentials masked. */
 export interface ReportedFinding extends OperationFinding {
   /** One sentence, such as `pay fails, but part of its effect remains`. */
@@ -327,6 +324,14 @@ export interface RecordedFinding extends ReportedFinding {
   readonly fixes: readonly string[]
   /** Its part of the terminal report. */
   readonly text: string
+}
+
+declare module '../../checks/verdict.ts' {
+  interface Finding extends OperationFinding {}
+}
+
+declare module '../../explore/result.ts' {
+  interface FindingRecord extends RecordedFinding {}
 }
 
 /**

@@ -133,6 +133,10 @@ export class ScriptRun implements Director {
     this.outside.add(call)
   }
 
+  maskName(name: string): string {
+    return this.traffic.maskName(name)
+  }
+
   sent(flow: Flow, segment: Segment): void {
     this.lastActiveUs = this.world.nowUs
     this.traffic.sent(flow, segment)
@@ -189,7 +193,7 @@ export class ScriptRun implements Director {
   private reachedFile(id: string, path: string, verb: string): void {
     const node = this.world.node(id)
     const line = this.script?.role === 'locate' ? this.world.io?.locators.get(id)?.() : undefined
-    this.reached(fileStep(this.services.nameOf(node), node, this.world.secrets.mask(path), line, verb))?.()
+    this.reached(fileStep(this.services.nameOf(node), node, this.traffic.maskName(path), line, verb))?.()
   }
 
   /** Called when the test body begins to sleep, which is a point at which a fault can hit any service. */

@@ -1,6 +1,6 @@
 import type { ClusterView, HistoryProperty } from '../../checks/property.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { globalScopeOf } from '../../nodejs/host/own-globals.ts'
 import { specOf } from '../../nodejs/program-options.ts'
 import { toMs } from './duration.ts'

@@ -8,7 +8,7 @@ import type { World } from '../../sim/world.ts'
 import type { ServicePlan } from './service-plan.ts'
 import { lastOutput } from './failures.ts'
 import { BODY_OBJECTS_ADVICE } from '../../explore/scenario/async-nodes.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 
 /** A program that runs for this long without listening is taken for a worker. */
 const PORTLESS_AFTER_US = 3_000_000

@@ -23,6 +23,7 @@ import type { ServiceRequest } from './types.ts'
 import { PREFACE } from '../../sim/protocols/http2.ts'
 import { http2Steps } from '../../sim/protocols/http2-steps.ts'
 import { type Http2Requests, http2Requests } from './http2-requests.ts'
+import { StepSecrets } from './step-secrets.ts'
 
 /** A request as it was sent. */
 export interface Call extends StepRequest {
@@ -142,6 +143,7 @@ export class Traffic {
   private readonly callsToAws: AwsCall[] = []
   private awsEvents = 0
   private readonly acceptedMails: AcceptedMail[] = []
+  private readonly stepSecrets = new StepSecrets()
   /** The steps at which the run has faults to inject, as `from to key`. */
   private readonly expected = new Set<string>()
   private readonly decoded: (readonly [Omit<ServiceRequest, 'status'>, Connection, index: number])[] = []
@@ -153,13 +155,20 @@ export class Traffic {
 
   /** Older tokens name some steps by a less specific key. If a token has such a step, the run uses that key too. */
   expectStep(id: string): void {
+    this.stepSecrets.expect(id)
     this.expected.add(id.replace(/[<>]([^\s+]+)\+?/, ' $1'))
+  }
+
+  /** The name of a step, or of its file, without secrets. */
+  maskName(name: string): string {
+    return this.stepSecrets.mask(this.world.secrets.mask(name))
   }
 
   sent(flow: Flow, segment: Segment): void {
     const { bytes } = segment
     const connection = this.connectionOf(flow)
     const isResponse = flow.from.id < 0
+    if (!isResponse) this.stepSecrets.learn(connection, bytes)
     if (isResponse && isDecoded(connection)) this.undecoded.push([connection, 'server', bytes])
     this.chooseReader(connection, flow, bytes)
     if (!isResponse && connection.decoder !== undefined) connection.sentBytes.push(bytes)
@@ -308,13 +317,12 @@ export class Traffic {
   private callOf(given: StepRequest, { client, from, to }: Link, { bytes, cause }: Segment): Call {
     const { formerKey, former = formerKey === undefined ? undefined : { ...given, key: formerKey } } = given
     const isRenamed =
-      former === undefined ||
-      (this.hasNamedSteps && !this.expected.has(`${from} ${to} ${this.world.secrets.mask(former.key)}`))
+      former === undefined || (this.hasNamedSteps && !this.expected.has(`${from} ${to} ${this.maskName(former.key)}`))
     const request = isRenamed ? given : former
     const events = [this.lastInputEvent.get(client) ?? 0, cause] as const
     const call = { bytes, events, source: this.world.io?.lastSource, ...request }
-    call.key = this.world.secrets.mask(request.key)
-    if (request.name !== undefined) call.name = this.world.secrets.mask(request.name)
+    call.key = this.maskName(request.key)
+    if (request.name !== undefined) call.name = this.maskName(request.name)
     this.calls.set(given, call)
     return call
   }

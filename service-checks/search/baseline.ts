@@ -1,9 +1,10 @@
 /** The baseline: findings that `petrel accept` has accepted. Its entries are those of the option `known`. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join, relative, sep } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { Place } from '../../nodejs/helpers/place.ts'
 import { isTree } from './data/values.ts'
+import { decodeInput } from '../../sim/encoding/text.ts'
 
 export const BASELINE_FILE = 'petrel-baseline.json'
 
@@ -25,7 +26,7 @@ export function readBaseline(path: string): Baseline {
   }
   let document: unknown
   try {
-    document = JSON.parse(readFileSync(path, 'utf8').replace(/^\uFEFF/, ''))
+    document = JSON.parse(decodeInput(readFileSync(path), path))
   } catch (error) {
     refuse(`is not JSON in UTF-8 (${(error as Error).message.replaceAll(/\p{Cc}/gu, ' ')})`, error)
   }

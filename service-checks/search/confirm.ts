@@ -3,7 +3,7 @@ import { DAMAGES } from '../results/finding-cause.ts'
 import { differsOnlyInTimes } from '../../sim/encoding/time-cells.ts'
 import type { Evidence } from './data/executor.ts'
 import { SECOND_MS } from './data/instants.ts'
-import { distinct, groupBy, unique } from './data/lists.ts'
+import { distinct, unique } from './data/lists.ts'
 import type { Masks } from './data/masks.ts'
 import type { Spec } from './data/spec.ts'
 import {
@@ -39,6 +39,7 @@ import { type Knowledge, masksOf } from './learn/learn.ts'
 import { lateSingle, pairsBySecond, serialPairs } from './learn/serial-trials.ts'
 import { aroundJob } from './plan/jobs.ts'
 import { type Planning, unlessStopped, type Worlds } from './run/worlds.ts'
+import { groupBy } from '../../sim/machine/group-by.ts'
 
 const RANDOM_UUID = /^[\da-f]{8}-[\da-f]{4}-[47][\da-f]{3}-[\da-f]{4}-[\da-f]{12}$/i
 

@@ -2,7 +2,7 @@
 import type { OperationFinding } from '../results/operation-results.ts'
 import type { DirectedRuns, ScriptPlan, SearchControl } from '../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { describeCheck } from '../reports/operations/check-text.ts'
+import { CHECK_RESULTS } from '../reports/operations/check-results.ts'
 import { toMs } from '../script/duration.ts'
 import type { ScriptRun } from '../script/script-run.ts'
 import { scriptScenario } from '../script/script-scenario.ts'
@@ -42,7 +42,7 @@ export function operationsScenario(name: string, setup: OperationsSetup<unknown>
     about: `A check of the operations ${Object.keys(setup.operations).join(', ')}`,
     search: {
       start: (seed, control) => search(spec, seed, control),
-      describe: describeCheck,
+      results: CHECK_RESULTS,
       isFinite: true,
       definedIn: testFile,
       timeBudgetMs: setup.timeBudget === undefined ? undefined : toMs(setup.timeBudget),

@@ -8,7 +8,7 @@ import { isHttpHead } from '../script/candidates.ts'
 import type { ScriptRun } from '../script/script-run.ts'
 import { accessOf, type Step } from '../script/step.ts'
 import { TEST_NODE } from '../script/test-node.ts'
-import { groupBy, unique } from '../search/data/lists.ts'
+import { unique } from '../search/data/lists.ts'
 import { OBSERVED } from '../search/data/paths.ts'
 import {
   type CallResult,
@@ -26,6 +26,7 @@ import type { PreparedWorld } from './prepared-world.ts'
 import { responseOf, within } from './call.ts'
 import { holdsCoveredBy, type TimedStep } from '../search/run/covered-holds.ts'
 import { isLong, type Rounds } from './rounds.ts'
+import { groupBy } from '../../sim/machine/group-by.ts'
 
 /** Bounds the memory that a service with a busy loop can take. */
 const MAX_STEPS = 20_000

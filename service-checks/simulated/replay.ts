@@ -2,7 +2,7 @@
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Evidence, Executor } from '../search/data/executor.ts'
 import type { Excuses } from '../search/data/masks.ts'
 import { serviceOf } from '../search/data/paths.ts'

@@ -1,4 +1,4 @@
-import type { Statement } from '../../service-checks/results/finding-cause.ts'
+import type { Statement } from './statements.ts'
 import { STEP_EFFECTS, type StepRequest } from '../../sim/protocols/steps.ts'
 import { passes, type RowAccess } from './row-filters.ts'
 import type { CommitHold, StoredRow } from './service-provider.ts'

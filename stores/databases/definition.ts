@@ -1,5 +1,5 @@
 /** What Petrel must know about a kind of database. "Adding a store" in contributing/stores.md lists the steps. */
-import type { StoreKind } from '../../service-checks/results/finding-cause.ts'
+import type { StoreKind } from '../contract/statements.ts'
 import type { Side } from '../../sim/protocols/decoder.ts'
 import type { StepReader } from '../../sim/protocols/steps.ts'
 import type { Fixture, StoreQuery, StoreState } from '../contract/service-provider.ts'

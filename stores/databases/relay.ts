@@ -1,6 +1,6 @@
 /** What `petrel test` needs of a store: to relay a suite's connections, and to send its trials to a copy. */
-import type { CauseStep, DroppedIndex } from '../../service-checks/results/finding-cause.ts'
-import { MAX_DATABASE_MIB, Obstructed } from '../../service-checks/results/suite-results.ts'
+import type { ReplySummary, DroppedIndex } from '../contract/statements.ts'
+import { MAX_DATABASE_MIB, Obstructed } from '../contract/obstacle.ts'
 import type { ChangeTracker } from '../contract/service-provider.ts'
 import type { StepRequest } from '../../sim/protocols/steps.ts'
 import type { TableImage } from './data/table-copy.ts'
@@ -40,7 +40,7 @@ export interface RelayedRequest {
   refuse?(): Promise<Buffer>
   /** What the client gets instead of a reply that is lost. */
   withError(reply: Buffer): Buffer
-  summarize(reply: Buffer): CauseStep['reply']
+  summarize(reply: Buffer): ReplySummary | undefined
 }
 
 /** One connection of the suite. */

@@ -1,4 +1,4 @@
-import type { StoreKind } from '../../service-checks/results/finding-cause.ts'
+import type { StoreKind } from '../contract/statements.ts'
 import { addressOf, isLoopback } from './addresses.ts'
 import type { DatabaseAddress, LoginReader, StoreDefinition } from './definition.ts'
 import { MONGODB } from './mongodb/definition.ts'

@@ -12,12 +12,13 @@ import {
 } from '../../sim/protocols/amqp/frames.ts'
 import { METHODS } from '../../sim/protocols/amqp/methods.ts'
 import { type Field, fieldOf } from '../../sim/protocols/amqp/values.ts'
-import { concat, type Decoder } from '../../sim/protocols/decoder.ts'
+import { type Decoder } from '../../sim/protocols/decoder.ts'
 import { type Baseline, canRestore, restore } from './baseline.ts'
 import { Channel, type Send } from './channel.ts'
 import { AmqpError, notModelled } from './errors.ts'
 import { Model, type ModelTimer } from './model.ts'
 import type { AmqpQueue } from './queue-options.ts'
+import { concatBytes } from '../../sim/encoding/bytes.ts'
 
 export type ServerTimer =
   | ModelTimer
@@ -257,7 +258,7 @@ export class Server {
   private sender(peer: Peer, channel: number): Send {
     return (method, fields, content) => {
       const contents = content === undefined ? [] : [encodeContent(channel, content, peer.frameBytes)]
-      this.write(peer, concat([encodeMethod(channel, method, fields), ...contents]))
+      this.write(peer, concatBytes([encodeMethod(channel, method, fields), ...contents]))
     }
   }
 

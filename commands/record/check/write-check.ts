@@ -1,7 +1,7 @@
 /** Writes the check for a recording's journeys, if the project has none. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { quoted } from '../../../reports/text/quoted.ts'
 import { FieldRules } from '../../../service-checks/journeys/import/secrets/field-rules.ts'
 import { detect, type Detected, NoEntryFile } from '../../service/detect.ts'

@@ -7,6 +7,7 @@ import type { Dump, DumpOrder } from './dumper.ts'
 import { type DatabaseAddress, type DumpedSchema, type DumpFailure, SUFFIXES } from './protocol.ts'
 import { RowWriter } from './row-files.ts'
 import { SharedFolder } from './shared-folder.ts'
+import { escapeRegExp } from '../../../sim/encoding/regexp.ts'
 
 /** To drop or copy a database, PostgreSQL waits five seconds for the other connections to end. */
 const IDLE_MS = 2000
@@ -86,7 +87,9 @@ async function saveSchema(
   const name = kind + SUFFIXES.schema
   const saved = JSON.parse(folder.read(name) ?? 'null') as DumpedSchema | null
   if (saved !== null && 'failure' in saved) return
-  const mentioned = tables.filter((table) => new RegExp(`[\\s."\`]${escaped(table)}[\\s"\`]`).test(saved?.text ?? ''))
+  const mentioned = tables.filter((table) =>
+    new RegExp(`[\\s."\`]${escapeRegExp(table)}[\\s"\`]`).test(saved?.text ?? ''),
+  )
   for (const table of [...mentioned, ...(saved?.tables ?? [])]) definedTables.add(`${kind} ${table}`)
   if (saved !== null && isDefined()) return
   schemaDumps++
@@ -96,10 +99,6 @@ async function saveSchema(
     (error: Error) => ({ ...head, failure: error.message }),
   )
   if (saved === null || 'text' in dumped) folder.write(name, JSON.stringify(dumped))
-}
-
-function escaped(text: string): string {
-  return text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&')
 }
 
 function failureOf(error: unknown): DumpFailure {

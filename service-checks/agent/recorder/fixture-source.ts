@@ -95,8 +95,7 @@ export class FixtureSource {
   }
 
   private completed(address: DatabaseAddress): DatabaseAddress {
-    const { databases, environments } = this.settings
-    return databases === undefined ? withPassword(address, [state.realm.process.env, ...environments]) : address
+    return withPassword(address, [state.realm.process.env, ...this.settings.environments])
   }
 }
 

@@ -3,8 +3,9 @@ import type { DatabaseAddress as StoreAddress } from '../../../stores/databases/
 import type { DatabaseKind } from '../../journeys/format/journey.ts'
 import type { Answer, Entry, Observer, Original } from '../entries/originals.ts'
 import { ownFramesOf, stackHolder } from '../frames.ts'
-import { origins, state } from '../state.ts'
+import { type Origin, origins, state } from '../state.ts'
 import type { ConnectionListener, Transaction } from './connections.ts'
+import type { KeyListener } from './derived-keys.ts'
 import { FixtureSource, hasSameRows, idsOf, type Snapshot } from './fixture-source.ts'
 import {
   type CaptureEvent,
@@ -39,6 +40,7 @@ interface OpenRequest {
   isConcurrent: boolean
   readonly transactions: Set<Transaction>
   readonly mocks: Map<object, RequestProblem>
+  readonly derivedKeys: string[]
 }
 
 /** Tests may replace the global clock later. */
@@ -48,7 +50,7 @@ const MIN_FAKED_MS = 5000
 /** The packages that hold the native engine of Prisma 6 and earlier. */
 const PRISMA_ENGINE = /prisma|query_engine/
 
-export class Recorder implements Observer, ConnectionListener {
+export class Recorder implements Observer, ConnectionListener, KeyListener {
   private readonly folder: SharedFolder
   private readonly fixtures: FixtureSource
   private readonly requests = new WeakMap<object, OpenRequest>()
@@ -83,6 +85,10 @@ export class Recorder implements Observer, ConnectionListener {
 
   sentMail(text: string): void {
     this.emit({ type: 'mail', sequence: this.count - 1, text })
+  }
+
+  derivedKey(origin: Origin, key: Buffer): void {
+    this.requests.get(origin)?.derivedKeys.push(key.toString('hex'))
   }
 
   /** The server may be in another process. */
@@ -137,6 +143,7 @@ export class Recorder implements Observer, ConnectionListener {
       isConcurrent: false,
       transactions: new Set(),
       mocks: new Map(),
+      derivedKeys: [],
     }
     original.onMockCall = (mock, name) => {
       // Tests silence the console, which changes no response.
@@ -189,6 +196,7 @@ export class Recorder implements Observer, ConnectionListener {
       rowsBefore: idsOf(before),
       hasNewRows: !hasSameRows(request.previous, before),
       isConcurrent: request.isConcurrent,
+      derivedKeys: request.derivedKeys,
       changedRows:
         wasAlone && !mayHaveMetJob(request) && before.size > 0 && after.size > 0 && !hasSameRows(after, before),
     }

@@ -2,6 +2,7 @@
 import { createHook } from 'node:async_hooks'
 import { isMainThread } from 'node:worker_threads'
 import { type Arguments, intercept, isThenable } from '../native.ts'
+import { noteOwnTests } from '../programs/processes.ts'
 import { bodyBegan, bodyEnded, endingBody, fileEnded, hookBegan, isSkippedFile, testFailed } from './test-phases.ts'
 
 interface NodeTest {
@@ -35,6 +36,7 @@ function watchTest(test: NodeTest, file: string | undefined): void {
     return proceed()
   })
   intercept(test, 'runInAsyncScope', (proceed, parameters) => {
+    if (test.hookType !== undefined || isBody()) noteOwnTests()
     if (test.hookType !== undefined) hookBegan(test.hookType, file)
     if (!isBody()) return proceed()
     bodyBegan(file)

@@ -6,6 +6,7 @@ import { origins, state } from '../state.ts'
 
 /** The names that the four runners have for the hooks before a test. */
 const SET_UP_HOOKS = new Set(['before', 'beforeAll', 'beforeEach'])
+const FINAL_HOOKS = new Set(['after', 'afterAll'])
 
 const waitingTests = new Map<number, () => void>()
 const poolsOfTests = new WeakSet<object>()
@@ -20,10 +21,12 @@ export function currentBody(): number | undefined {
 }
 
 export function hookBegan(name: string, file: string | undefined): void {
+  state.isAmongTests = runningBodies > 0 || !FINAL_HOOKS.has(name)
   if (runningBodies === 0) send({ type: 'test phase', phase: SET_UP_HOOKS.has(name) ? 'set-up' : 'none', file })
 }
 
 export function bodyBegan(file: string | undefined): void {
+  state.isAmongTests = true
   if (runningBodies++ === 0) begunBodies++
   send({ type: 'test phase', phase: 'body', file })
 }
@@ -31,6 +34,7 @@ export function bodyBegan(file: string | undefined): void {
 /** Notes that the body of a test has ended. Returns a promise if the runner must wait. */
 export function bodyEnded(): Promise<void> | undefined {
   runningBodies = Math.max(0, runningBodies - 1)
+  state.isAmongTests = runningBodies > 0
   if (runningBodies === 0) send({ type: 'test phase', phase: 'none', file: undefined })
   return runPostponedChecks()
 }
@@ -61,6 +65,8 @@ export async function runBody(file: string | undefined, body: () => unknown): Pr
     return await body()
   } finally {
     await bodyEnded()
+    // Vitest does not announce the afterEach hooks that follow.
+    state.isAmongTests = true
   }
 }
 

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Obstacle, Obstructed } from '../../results/suite-results.ts'
+import { type Obstacle, Obstructed } from '../../../stores/contract/obstacle.ts'
 import { newCopyName } from '../../../stores/databases/relaying/copy-names.ts'
 import { dumpOf } from '../../../stores/databases/sqlite/dump.ts'
 import { removeAbandonedFolders } from '../abandoned-folders.ts'

@@ -5,6 +5,7 @@
 import { promiseHooks } from 'node:v8'
 import { type AnyFunction, nextTick } from '../native.ts'
 import { type Origin, origins } from '../state.ts'
+import { deferred } from '../../../nodejs/helpers/deferred.ts'
 
 interface Hold {
   readonly origin: Origin | undefined
@@ -30,8 +31,8 @@ export function prepareHolds(): void {
 
 export function holdAtNextWait(origin: Origin | undefined): void {
   origins.run(undefined, () => {
-    let release!: () => void
-    const own: Hold = { origin, released: new Promise((resolve) => (release = resolve)), release, isInForce: false }
+    const { promise: released, resolve: release } = deferred()
+    const own: Hold = { origin, released, release, isInForce: false }
     const afterRounds = (left: number): void =>
       left === 0 ? void (own.isInForce = true) : void Promise.resolve().then(() => nextTick(afterRounds, left - 1))
     hold = own

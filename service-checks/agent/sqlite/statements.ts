@@ -1,5 +1,5 @@
 /** Runs a statement where it belongs, and reports it. It cannot wait for the hub, so the agent applies a trial's aim. */
-import { OTHER_DATABASE } from '../../results/suite-results.ts'
+import { OTHER_DATABASE } from '../../../stores/contract/obstacle.ts'
 import { sqlSteps } from '../../../stores/databases/sql/step-keys.ts'
 import type { StepRequest } from '../../../sim/protocols/steps.ts'
 import { SqliteText } from '../../../stores/databases/sqlite/text.ts'

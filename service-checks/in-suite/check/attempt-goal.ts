@@ -1,5 +1,5 @@
 /** Tries the rivals, clocks and states of a goal, until one of them can be searched. */
-import type { Obstacle } from '../../results/suite-results.ts'
+import type { Obstacle } from '../../../stores/contract/obstacle.ts'
 import { hasOverlapped, type SavedState } from '../hub/requests.ts'
 import type { Sendable } from '../trials/calls.ts'
 import { type Attempt, type AttemptOptions, type Clock, NOT_APPLICABLE, type SharedKnowledge } from './attempt.ts'

@@ -1,8 +1,8 @@
 /** The input and the result of an attempt, which checks one goal while its test waits. */
 import type { Secrets } from '../../../reports/activity/secrets.ts'
-import type { DroppedIndex } from '../../results/finding-cause.ts'
+import type { DroppedIndex } from '../../../stores/contract/statements.ts'
 import type { OperationsResult } from '../../results/operation-results.ts'
-import type { Obstacle } from '../../results/suite-results.ts'
+import type { Obstacle } from '../../../stores/contract/obstacle.ts'
 import type { SearchControl } from '../../../explore/scenario/directed-search.ts'
 import type { Spec } from '../../search/data/spec.ts'
 import type { SentRequest } from '../../search/data/trial.ts'

@@ -3,7 +3,7 @@
  * repair is shown, but leaves the verdict unknown.
  */
 import type { Symptom } from '../../results/operation-results.ts'
-import type { Obstacle } from '../../results/suite-results.ts'
+import type { Obstacle } from '../../../stores/contract/obstacle.ts'
 import { serviceOf } from '../../search/data/paths.ts'
 import { mentions } from '../../search/learn/profile.ts'
 import type { ConfirmedFinding, ObservedJob } from '../trials/executor.ts'

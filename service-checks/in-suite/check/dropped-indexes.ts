@@ -1,5 +1,5 @@
 /** Tests that drop a collection drop its indexes too, and trials then find duplicates that production rejects. */
-import type { DroppedIndex } from '../../results/finding-cause.ts'
+import type { DroppedIndex } from '../../../stores/contract/statements.ts'
 import type { OperationFinding } from '../../results/operation-results.ts'
 import { type Goal, listDatabases } from './goals.ts'
 

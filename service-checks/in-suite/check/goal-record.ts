@@ -1,4 +1,4 @@
-import type { Obstacle } from '../../results/suite-results.ts'
+import type { Obstacle } from '../../../stores/contract/obstacle.ts'
 import type { Attempt, CheckedAttempt } from './attempt.ts'
 
 /**

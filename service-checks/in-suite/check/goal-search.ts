@@ -1,6 +1,6 @@
 /** Searches one goal on copies of the databases, in one state and under one clock. */
 import type { OperationFinding, OperationsResult } from '../../results/operation-results.ts'
-import { type Obstacle, Obstructed } from '../../results/suite-results.ts'
+import { type Obstacle, Obstructed } from '../../../stores/contract/obstacle.ts'
 import { ID_RANGES, type Origin } from '../../search/data/masks.ts'
 import type { Spec } from '../../search/data/spec.ts'
 import type { TrialResult } from '../../search/data/trial.ts'

@@ -1,7 +1,7 @@
 /** What has been seen and checked, over all processes and runs of a suite. */
 import { relative, sep } from 'node:path'
-import type { DroppedIndex } from '../../results/finding-cause.ts'
-import type { Obstacle } from '../../results/suite-results.ts'
+import type { DroppedIndex } from '../../../stores/contract/statements.ts'
+import type { Obstacle } from '../../../stores/contract/obstacle.ts'
 import { Secrets } from '../../../reports/activity/secrets.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import { matchesRoute } from '../../journeys/format/routes.ts'

@@ -1,5 +1,5 @@
 /** Notices state in memory, which restoring the rows does not undo. The search would take it for randomness. */
-import { Obstructed } from '../../results/suite-results.ts'
+import { Obstructed } from '../../../stores/contract/obstacle.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import type { DataAccess } from '../../../stores/contract/data-access.ts'
 import type { TrialResult } from '../../search/data/trial.ts'

@@ -1,7 +1,7 @@
 /** Without `--thorough`, each route and each pair of routes is searched once. */
-import { groupBy } from '../../search/data/lists.ts'
 import type { ObservedRequest } from '../hub/requests.ts'
 import { type Goal, listRoutes } from './goals.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export class RepeatedSearches {
   /** The keys of the goals that were left out. */

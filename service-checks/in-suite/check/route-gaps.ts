@@ -1,7 +1,7 @@
 /** Says what has not been checked of a route. */
 import type { RouteGap } from '../../results/check-result.ts'
-import { failsCheck } from '../../results/operation-results.ts'
-import type { Obstacle } from '../../results/suite-results.ts'
+import { failsCheck } from '../../../checks/verdict.ts'
+import type { Obstacle } from '../../../stores/contract/obstacle.ts'
 import { gapsOf } from '../../search/explain/route-results.ts'
 import type { GoalRecord } from './goal-record.ts'
 import type { Hindsight } from './hindsight.ts'

@@ -1,5 +1,5 @@
 /** Decides when the goals of one process are attempted, in which order, and for how long. */
-import type { Obstacle } from '../../results/suite-results.ts'
+import type { Obstacle } from '../../../stores/contract/obstacle.ts'
 import type { SentRequest } from '../../search/data/trial.ts'
 import type { CacheMiss, Lookup, ResultCache } from './cache/result-cache.ts'
 import type { ObservedRequest } from '../hub/requests.ts'

@@ -1,9 +1,10 @@
 /** Divides the routes among CI jobs. Each job runs the whole suite, and checks only its own routes. */
 import { createHash } from 'node:crypto'
 import type { RouteCoverage, RouteGap } from '../../results/check-result.ts'
-import { distinct, groupBy } from '../../search/data/lists.ts'
+import { distinct } from '../../search/data/lists.ts'
 import type { CheckSummary } from './merge-attempts.ts'
 import type { Shard } from './options.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /**
  * Whether a shard checks the goal with these routes. Their names decide, because the jobs may meet the routes in

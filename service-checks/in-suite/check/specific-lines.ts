@@ -1,5 +1,5 @@
 /** Different bugs can end in one line, such as that of a function that writes an audit row. Their callers tell them apart. */
-import type { SourceLocation } from '../../results/finding-cause.ts'
+import type { SourceLocation } from '../../../checks/verdict.ts'
 import type { OperationFinding } from '../../results/operation-results.ts'
 import { findStepToFix } from '../../reports/operations/parts.ts'
 import { lineOf } from '../../search/run/sources.ts'

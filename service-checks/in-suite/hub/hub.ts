@@ -40,6 +40,8 @@ export class Hub {
   readonly unsupportedPackages: UnsupportedPackage[] = []
   /** The calls outside any request, by processes that have had trials. They may carry what the trials have buffered. */
   readonly laterCalls = new Set<string>()
+  /** The calls that may have flushed a buffer with data of trials, and that their servers did not get. */
+  readonly withheldCalls = new Set<string>()
   /** The requests of all processes whose effect is still being observed. */
   readonly runningRequests = new Set<{ readonly writtenByOthers: Set<SuiteDatabase> }>()
   private readonly servers = new Map<string, Promise<RelayedServer>>()
@@ -53,9 +55,15 @@ export class Hub {
       const process = new SuiteProcess(socket, async (link) => (await this.serverOf(link.peer)).relay(link))
       process.watcher = watcherFor(process)
       this.processes.add(process)
+      for (const port of this.listeningPorts) process.send({ type: 'port of suite', port })
       if (this.isPaused) process.send({ type: 'pause' })
     })
     await once(this.listener.listen(path), 'listening')
+  }
+
+  addListeningPort(port: number): void {
+    this.listeningPorts.add(port)
+    for (const process of this.processes) process.send({ type: 'port of suite', port })
   }
 
   get isPaused(): boolean {

@@ -1,13 +1,13 @@
 /** Follows the real connections of one process to anything but a relayed store. */
-import type { Obstacle } from '../../results/suite-results.ts'
+import type { Obstacle } from '../../../stores/contract/obstacle.ts'
 import { accessOfRequests } from '../../../stores/contract/data-access.ts'
 import { httpDecoder, type HttpMessage } from '../../../sim/protocols/http.ts'
 import { httpStep } from '../../../sim/protocols/http-steps.ts'
 import type { StepRequest } from '../../../sim/protocols/steps.ts'
 import { type AgentMessage, fromBase64, type Peer } from '../../agent/protocol.ts'
 import type { Hub } from './hub.ts'
-import { serviceNameOf } from './link.ts'
-import { addressOf, type RecordedCall, type Request, SEND_MAIL } from './providers.ts'
+import { type Link, serviceNameOf } from './link.ts'
+import { addressOf, type RecordedCall, type Request, type Response, SEND_MAIL } from './providers.ts'
 import type { TakenStep } from './requests.ts'
 import { isTelemetry } from './telemetry.ts'
 
@@ -30,9 +30,18 @@ interface Connection {
 /** Matches the path segments that may be shown. Any other part of a path may be an id, or the key of a webhook. */
 const PLAIN_SEGMENT = /^(?:[a-z_-]{0,15}|v\d)$/
 
+const EMPTY_SUCCESS: Response = {
+  type: 'response',
+  status: 200,
+  statusText: 'OK',
+  headers: [['content-type', 'application/json']],
+  body: Buffer.from('{}'),
+}
+
 export class OutsideCalls {
   private readonly hub: Hub
   private readonly connections = new Map<number, Connection>()
+  private readonly withheldSockets = new Set<number>()
 
   constructor(hub: Hub) {
     this.hub = hub
@@ -74,11 +83,24 @@ export class OutsideCalls {
       caller.obstacle ??= peer.obstacle ?? { kind: 'unknown protocol', subject: addressOf(peer) }
   }
 
-  calledLater({ peer, requestLine }: Extract<AgentMessage, { type: 'later call' }>): void {
-    if (this.hub.isWithinSuite(peer)) return
+  calledLater({ socket, peer, requestLine, isWithheld }: Extract<AgentMessage, { type: 'later call' }>): void {
+    if (isWithheld) this.withheldSockets.add(socket)
+    else if (this.hub.isWithinSuite(peer)) return
     const [method, target = ''] = requestLine.split(/[ ?]/)
     const segments = target.split('/').map((segment) => (PLAIN_SEGMENT.test(segment) ? segment : '*'))
-    this.hub.laterCalls.add(`${method} ${addressOf(peer)}${segments.join('/')}`.trim())
+    const calls = isWithheld ? this.hub.withheldCalls : this.hub.laterCalls
+    calls.add(`${method} ${addressOf(peer)}${segments.join('/')}`.trim())
+  }
+
+  isWithheld({ id }: Link): boolean {
+    return this.withheldSockets.has(id)
+  }
+
+  /** A withheld call succeeds, because a client would otherwise keep its buffer and try again. */
+  answerWithheld(link: Link, { method, path }: Request): Response | undefined {
+    if (!this.isWithheld(link)) return undefined
+    const kind = JSON.stringify([serviceNameOf(link.peer), httpStep(method, path).key])
+    return this.hub.recordedCalls.get(kind)?.response ?? EMPTY_SUCCESS
   }
 
   closed(socket: number): void {

@@ -1,6 +1,6 @@
 /** Records what outside systems answer to the tests, and answers the trials in their place. */
 import { STATUS_CODES } from 'node:http'
-import { Obstructed } from '../../results/suite-results.ts'
+import { Obstructed } from '../../../stores/contract/obstacle.ts'
 import type { Relay } from '../../../stores/databases/relay.ts'
 import { httpDecoder, type HttpMessage } from '../../../sim/protocols/http.ts'
 import { httpStep } from '../../../sim/protocols/http-steps.ts'

@@ -1,11 +1,11 @@
 /** A request of the tests, with what it did. */
-import type { Obstacle } from '../../results/suite-results.ts'
+import type { Obstacle } from '../../../stores/contract/obstacle.ts'
 import type { TableImage } from '../../../stores/databases/data/table-copy.ts'
 import type { DatabaseImage, SuiteDatabase } from '../../../stores/databases/relay.ts'
 import type { ChangedRow, Footprint } from '../../journeys/check/effects.ts'
 import { isDeclaredRead, PARAMETER, redirectOf, routeNameOf } from '../../journeys/format/routes.ts'
 import type { SeenRequest } from '../../journeys/rivals/boundaries.ts'
-import { groupBy, unique } from '../../search/data/lists.ts'
+import { unique } from '../../search/data/lists.ts'
 import { parsedIfJson } from '../../search/data/values.ts'
 import { defaultOutcome } from '../../search/run/calls.ts'
 import { differenceOf } from '../../../stores/contract/change-tracker.ts'
@@ -16,6 +16,7 @@ import { isWrite, type StepRequest, withoutIds } from '../../../sim/protocols/st
 import { type CapturedRequest, fromBase64, type HttpResponse } from '../../agent/protocol.ts'
 import type { Link } from './link.ts'
 import type { RecordedCall } from './providers.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export interface SavedDatabase {
   readonly service: string

@@ -1,6 +1,6 @@
 /** The SQLite databases of one process. Their statements have already run when the agent reports them. */
 import type { CauseStep } from '../../results/finding-cause.ts'
-import { Obstructed } from '../../results/suite-results.ts'
+import { Obstructed } from '../../../stores/contract/obstacle.ts'
 import { READS_EVERYTHING, WRITES_EVERYTHING } from '../../../stores/databases/data/access.ts'
 import type { DatabaseCopy, DatabaseImage, Relay, SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { Transactions } from '../../../stores/databases/sql/requests.ts'

@@ -1,6 +1,6 @@
 /** The hub's end of the connection to one agent. */
 import type { Socket } from 'node:net'
-import { type Obstacle, Obstructed } from '../../results/suite-results.ts'
+import { type Obstacle, Obstructed } from '../../../stores/contract/obstacle.ts'
 import type { Relay } from '../../../stores/databases/relay.ts'
 import {
   type AgentMessage,
@@ -177,7 +177,7 @@ export class SuiteProcess implements LinkOwner {
   private linkOf(socket: number, isNew: boolean): Link {
     const peer = this.peers.get(socket)!
     const standIn = async (link: Link): Promise<Relay> =>
-      standInFor(link, isNew, (...call) => this.trial?.findResponse?.(...call))
+      standInFor(link, isNew, (...call) => this.watcher.findResponse?.(...call) ?? this.trial?.findResponse?.(...call))
     if (!this.links.has(socket))
       this.links.set(socket, new Link(this, socket, peer, peer.isRelayed ? this.relayFor : standIn))
     return this.links.get(socket)!

@@ -1,12 +1,13 @@
 /** Lets the requests of one process run on the suite's own data, and notes what each does and what it has found there. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { type Obstacle, Obstructed } from '../../results/suite-results.ts'
+import { type Obstacle, Obstructed } from '../../../stores/contract/obstacle.ts'
 import { findChangedObject, type RelayedRequest, type SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import type { AgentMessage, CapturedRequest, OriginId } from '../../agent/protocol.ts'
 import type { Hub } from './hub.ts'
 import { accessOf, type Exchange, type Link, serviceNameOf } from './link.ts'
 import { type Caller, OutsideCalls } from './outside-calls.ts'
+import type { FindResponse } from './providers.ts'
 import { describeRequest, type ObservedRequest, routeOf, type SavedDatabase } from './requests.ts'
 import { SqliteDatabase } from './sqlite.ts'
 import { type Controller, obstacleOf, type SuiteProcess } from './suite-process.ts'
@@ -73,7 +74,7 @@ export class Watcher implements Controller {
     const { hub, outside, runner } = this
     switch (message.type) {
       case 'listening':
-        return void hub.listeningPorts.add(message.port)
+        return hub.addListeningPort(message.port)
       case 'calls in background':
         return void hub.backgroundCallers.add(this.process)
       case 'open':
@@ -119,8 +120,12 @@ export class Watcher implements Controller {
     if (origin?.isTrial === false && !staysInSuite) this.hub.hasUnknownEffects = true
   }
 
-  handle(exchange: Exchange): Promise<void> {
-    return this.hub.whileRelaying(this.process, () => this.relay(exchange))
+  readonly findResponse: FindResponse = (link, request) => this.outside.answerWithheld(link, request)
+
+  async handle(exchange: Exchange): Promise<void> {
+    const { link, request } = exchange
+    if (this.outside.isWithheld(link)) link.send(await request.execute({ usesCopy: false, fails: false }))
+    else await this.hub.whileRelaying(this.process, () => this.relay(exchange))
   }
 
   /** Throws unless trials can begin: nothing of the tests may be in progress, since it would continue on the copy. */

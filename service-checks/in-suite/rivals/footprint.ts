@@ -5,9 +5,9 @@
 import { isIP } from 'node:net'
 import type { ChangedRow } from '../../journeys/check/effects.ts'
 import { timeOf } from '../../search/data/instants.ts'
-import { groupBy } from '../../search/data/lists.ts'
 import { tableUsesOf } from '../../search/data/table-use.ts'
 import type { ObservedRequest } from '../hub/requests.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** The tables that a request uses, each as `service/table` in lower case. */
 export interface TableFootprint {

@@ -1,5 +1,5 @@
 /** The copies on which the trials of one state run. */
-import { Obstructed, OTHER_DATABASE } from '../../results/suite-results.ts'
+import { Obstructed, OTHER_DATABASE } from '../../../stores/contract/obstacle.ts'
 import type { Ageing, CopyTracker } from '../../../stores/databases/data/ageing.ts'
 import type { DatabaseCopy, SuiteDatabase } from '../../../stores/databases/relay.ts'
 import { ID_RANGES } from '../../search/data/masks.ts'

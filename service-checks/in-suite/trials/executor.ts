@@ -1,9 +1,9 @@
 /** Carries out the experiments of a search inside a running suite. A world is the same application on restored rows. */
 import { randomInt } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { SourceLocation } from '../../results/finding-cause.ts'
+import type { SourceLocation } from '../../../checks/verdict.ts'
 import type { Capability, OperationFinding } from '../../results/operation-results.ts'
-import { type Obstacle, Obstructed } from '../../results/suite-results.ts'
+import { type Obstacle, Obstructed } from '../../../stores/contract/obstacle.ts'
 import { findStepToFix } from '../../reports/operations/parts.ts'
 import type { StepRequest } from '../../../sim/protocols/steps.ts'
 import { judgeConfirmation } from '../../search/confirm.ts'

@@ -1,8 +1,9 @@
 /** What has passed between the application and its stores and providers in one trial. */
 import { relative, sep } from 'node:path'
-import type { CauseStep, SourceLocation } from '../../results/finding-cause.ts'
+import type { CauseStep } from '../../results/finding-cause.ts'
+import type { SourceLocation } from '../../../checks/verdict.ts'
 import type { JournalStep } from '../../search/data/journal.ts'
-import { groupBy, unique } from '../../search/data/lists.ts'
+import { unique } from '../../search/data/lists.ts'
 import type { Hit, SeenStep } from '../../search/data/trial.ts'
 import { describeReceived, joinReceived, type Received } from '../../search/run/fake-effects.ts'
 import { autocommitOf } from '../../search/run/observations.ts'
@@ -12,6 +13,7 @@ import { readMail } from '../../script/mail.ts'
 import type { StepRequest } from '../../../sim/protocols/steps.ts'
 import { accessOf, API, type Exchange } from '../hub/link.ts'
 import { type Frame, stepIdOf } from '../../agent/protocol.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export interface LoggedExchange extends Exchange {
   readonly step: StepRequest

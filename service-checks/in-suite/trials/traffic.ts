@@ -1,7 +1,7 @@
 /** Sends the statements of one trial to the copies, and holds or fails the step at which the trial aims. */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Crash } from '../../results/operation-results.ts'
-import type { Obstacle } from '../../results/suite-results.ts'
+import type { Obstacle } from '../../../stores/contract/obstacle.ts'
 import type { Execution } from '../../../stores/databases/relay.ts'
 import type { Trial } from '../../search/data/trial.ts'
 import { HOLDING_KINDS } from '../../search/run/calls.ts'
@@ -18,6 +18,7 @@ import { lineAt, type LogEntry, type LoggedExchange, TrialLog } from './log.ts'
 import { MockLog } from './mock-log.ts'
 import { StatementOrder } from './statement-order.ts'
 import { untilDoneOrBlocked } from './waiting.ts'
+import { deferred } from '../../../nodejs/helpers/deferred.ts'
 
 export interface Stage {
   readonly hub: Hub
@@ -39,12 +40,6 @@ interface TrialCall {
   readonly replayed: Set<RecordedCall>
 }
 
-/** A promise with its `resolve`. */
-class Signal {
-  fire!: () => void
-  readonly fired = new Promise<void>((resolve) => (this.fire = resolve))
-}
-
 let lastOriginId = 0
 
 export function peekNextOriginId(): number {
@@ -56,11 +51,11 @@ export class TrialTraffic implements Controller {
   readonly mocks = new MockLog(this.log)
   readonly crashes: Crash[] = []
   readonly obstacles: Obstacle[] = []
-  readonly holding = new Signal()
-  /** Fires when the second call of a race has taken its first step. */
-  readonly rivalBegan = new Signal()
-  /** Fires at the next crash. */
-  nextCrash = new Signal()
+  readonly holding = deferred()
+  /** Resolves when the second call of a race has taken its first step. */
+  readonly rivalBegan = deferred()
+  /** Resolves at the next crash. */
+  nextCrash = deferred()
   hit: LogEntry | undefined
   heldLink: Link | undefined
   isFollowUp = false
@@ -72,7 +67,7 @@ export class TrialTraffic implements Controller {
   /** By the id of their origin. */
   private readonly calls = new Map<number, TrialCall>()
   private readonly order = new StatementOrder()
-  private readonly released = new Signal()
+  private readonly released = deferred()
   /** The occurrences of the target that are still to pass. Negative once it has been hit. */
   private countdown: number
   /** A fault that aims at the start of a transaction hits its first statement. */
@@ -117,7 +112,7 @@ export class TrialTraffic implements Controller {
 
   release(): void {
     this.heldLink = undefined
-    this.released.fire()
+    this.released.resolve()
     if (this.aimsInProcess) this.stage.process.send({ type: 'end hold' })
   }
 
@@ -126,8 +121,8 @@ export class TrialTraffic implements Controller {
     if (message.type === 'mock call') this.mocks.add(message.call, this.callOf(message.call)?.index)
     if (message.type !== 'crash') return
     this.crashes.push(crashOf(API, message.message, message.frame && lineOf(lineAt(message.frame))))
-    this.nextCrash.fire()
-    this.nextCrash = new Signal()
+    this.nextCrash.resolve()
+    this.nextCrash = deferred()
   }
 
   obstructed(obstacle: Obstacle, exchange?: Exchange): void {
@@ -185,8 +180,8 @@ export class TrialTraffic implements Controller {
     if (isHit && holdsCommit === true)
       return await this.complete(exchange, { usesCopy: true, beforeCommit: () => this.hold(link) })
     if (isHit) await this.hold(link)
-    if (call === 1) this.rivalBegan.fire()
-    if (call === 1 && kind === 'race' && this.trial.target === undefined) await this.released.fired
+    if (call === 1) this.rivalBegan.resolve()
+    if (call === 1 && kind === 'race' && this.trial.target === undefined) await this.released.promise
     const complete = (): Promise<void> => this.complete(exchange, { usesCopy: true })
     const isOverlapping = kind === 'race' && this.calls.size === 2 && this.heldLink === undefined
     await (isOverlapping ? this.inTurn(link, complete) : complete())
@@ -199,7 +194,7 @@ export class TrialTraffic implements Controller {
     const response = isHit && !holds ? undefined : this.log.add(exchange, 'response', this.elapsedMs)
     exchange.reply = Buffer.alloc(0)
     this.stage.databases.touch()
-    if (exchange.call === 1) this.rivalBegan.fire()
+    if (exchange.call === 1) this.rivalBegan.resolve()
     if (!isHit) return
     this.hit = response ?? request
     this.countdown = -1
@@ -249,8 +244,8 @@ export class TrialTraffic implements Controller {
 
   private async hold(link: Link): Promise<void> {
     this.heldLink = link
-    this.holding.fire()
-    await this.released.fired
+    this.holding.resolve()
+    await this.released.promise
     this.heldLink = undefined
   }
 }

@@ -1,6 +1,6 @@
 /** Carries out one trial on the application of a running suite. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { Obstructed } from '../../results/suite-results.ts'
+import { Obstructed } from '../../../stores/contract/obstacle.ts'
 import type { Period } from '../../search/data/instants.ts'
 import type { Operation, Spec } from '../../search/data/spec.ts'
 import type {
@@ -230,7 +230,7 @@ export class SuiteTrial implements Caller {
       if (idleMs > STUCK_MS) traffic.refuseUnknownServers()
       return idleMs > (hasCrashed() ? afterCrashMs : HANG_MS) || isStranded(idleMs)
     }
-    const answerOrCrash = Promise.race([answer, traffic.nextCrash.fired])
+    const answerOrCrash = Promise.race([answer, traffic.nextCrash.promise])
     let rest = await this.wait({ until: answerOrCrash, isPatient: true, isEnough })
     if (traffic.crashes.length > crashes) rest ??= await this.wait({ until: answer, isEnough })
     if (rest !== undefined && isStranded(rest.idleMs)) throw new Obstructed('unrecorded call')
@@ -365,14 +365,14 @@ export class SuiteTrial implements Caller {
     const { traffic } = this
     const { operations, target, gapMs = 0 } = this.trial
     const calls = [this.call(operations[0]!)]
-    await Promise.race([traffic.holding.fired, calls[0]])
+    await Promise.race([traffic.holding.promise, calls[0]])
     // The target may follow the response.
     if (traffic.hit === undefined) await this.settle()
     traffic.disarm()
     if (operations.length > 1) {
       const ended = this.endsMs.length
       calls.push(this.call(operations[1]!))
-      const until = Promise.race([calls[1], ...(target === undefined ? [traffic.rivalBegan.fired] : [])])
+      const until = Promise.race([calls[1], ...(target === undefined ? [traffic.rivalBegan.promise] : [])])
       const isSpinning = (): boolean => traffic.log.mostRepeats(1) >= this.setting.usualRepeats + SPINNING_REPEATS
       const isEnough = (rest: Rest): boolean => this.isRivalStuck(rest, gapMs) || rest.idleMs > MAX_SILENCE_MS
       const rest = await this.wait({ until, isSpinning, isEnough })

@@ -1,5 +1,5 @@
 /** Decides from what a process does, and not from how long it takes, when it has nothing more to do. */
-import { Obstructed } from '../../results/suite-results.ts'
+import { Obstructed } from '../../../stores/contract/obstacle.ts'
 import type { Link } from '../hub/link.ts'
 import type { SuiteProcess } from '../hub/suite-process.ts'
 import type { AgentStatus } from '../../agent/protocol.ts'

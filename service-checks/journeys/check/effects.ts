@@ -1,5 +1,4 @@
 /** What requests do in one state, and which of them are worth racing. */
-import { groupBy } from '../../search/data/lists.ts'
 import { type DataAccess, mayTouch } from '../../../stores/contract/data-access.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
 import type { Message } from '../format/journey.ts'
@@ -7,6 +6,7 @@ import { fieldsNamingRows } from '../rivals/values.ts'
 import type { PlannedRequest } from './catalogue.ts'
 import type { Purpose } from './guessed-states.ts'
 import { type State, stateKey } from './survey.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A request that gets its expected answer and writes in a state. */
 export interface AvailableWrite {

@@ -1,6 +1,5 @@
 /** Tries requests in states where they were not recorded, and undoes each of them. */
 import type { JourneysResult } from '../../results/journey-results.ts'
-import { groupBy } from '../../search/data/lists.ts'
 import { HANG_MS } from '../../search/data/trial.ts'
 import { isOutOfTime } from '../../simulated/deadline.ts'
 import type { ScriptRun } from '../../script/script-run.ts'
@@ -24,6 +23,7 @@ import { quote, tablesOf } from './replay.ts'
 import { Unresolved } from './secrets.ts'
 import { outlineOf, shapeOf, type ExplorationPoint } from './survey.ts'
 import { type Checkpoint, WorldStores } from './stores.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export interface Exploration {
   /** False without a database, or if some store cannot be reset. */

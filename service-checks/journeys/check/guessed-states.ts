@@ -1,9 +1,10 @@
 /** Guesses states for the races that the recorded states do not offer: at a limit, of two users or rows, and of refusals. */
-import { groupBy, sortedBy } from '../../search/data/lists.ts'
+import { sortedBy } from '../../search/data/lists.ts'
 import { boundariesOf, writingRefusalsOf } from '../rivals/boundaries.ts'
 import { Lineage } from '../rivals/instances.ts'
 import type { PlannedRequest } from './catalogue.ts'
 import { outlineOf, type Played, type State, stateKey, type Survey } from './survey.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /**
  * Why two requests are raced. Each purpose is served once for each pair of routes.

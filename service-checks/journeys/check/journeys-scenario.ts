@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path'
 import { type Branching, type Facts, type SearchControl, startOf } from '../../../explore/scenario/directed-search.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { Place } from '../../../nodejs/helpers/place.ts'
-import { describeCheck } from '../../reports/operations/check-text.ts'
+import { CHECK_RESULTS } from '../../reports/operations/check-results.ts'
 import { EPOCH_MS } from '../../../sim/node/clock.ts'
 import { aFunction, aText, type Fields, fits, listOf, mustPass, oneOf } from '../../../sim/validation/checked.ts'
 import { withAccepted } from '../../search/baseline.ts'
@@ -20,7 +20,6 @@ import { withInlineFakes } from '../../script/fake-service.ts'
 import type { ScriptRun } from '../../script/script-run.ts'
 import { scriptScenario } from '../../script/script-scenario.ts'
 import type { Simulation } from '../../script/types.ts'
-import { isObject } from '../format/leaves.ts'
 import { readJourneys } from '../format/read.ts'
 import { TableReader } from '../format/shared-tables.ts'
 import { Catalogue } from './catalogue.ts'
@@ -36,6 +35,7 @@ import { selectedRoutes } from './selection.ts'
 import type { StateExperiment } from './state-check.ts'
 import { commonSpec, findingJourneyOf, stateSpec } from './state-spec.ts'
 import type { JourneysSetup } from './types.ts'
+import { isRecord } from '../../../sim/machine/records.ts'
 
 export const JOURNEYS_FIELDS: Readonly<Record<'required' | 'optional', Fields>> = {
   required: { services: OPERATIONS_FIELDS.required['services']!, journeys: aText },
@@ -47,7 +47,7 @@ export const JOURNEYS_FIELDS: Readonly<Record<'required' | 'optional', Fields>> 
     ),
     secrets: fits(
       'an object of strings',
-      (value) => isObject(value) && Object.values(value).every((secret) => typeof secret === 'string'),
+      (value) => isRecord(value) && Object.values(value).every((secret) => typeof secret === 'string'),
     ),
     signRequest: aFunction,
     retryable: listOf(aText),
@@ -107,7 +107,7 @@ export function journeysScenario(name: string, setup: JourneysSetup<unknown>, te
     sourceFiles: [...base.sourceFiles!, ...files.map(({ path }) => path), ...tables.paths],
     search: {
       start: startOf(search),
-      describe: describeCheck,
+      results: CHECK_RESULTS,
       isFinite: true,
       hasRoutes: true,
       definedIn: testFile,

@@ -4,10 +4,11 @@ import type * as yaml from 'yaml'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { unique } from '../../search/data/lists.ts'
 import { LIMITS } from '../format/journey.ts'
-import { isObject, percentDecoded } from '../format/leaves.ts'
+import { percentDecoded } from '../format/leaves.ts'
 import { readLimitedFile } from '../format/limited-file.ts'
 import { defaultRouteOf, matchesRoute, PARAMETER } from '../format/routes.ts'
 import type { Catalogue } from './catalogue.ts'
+import { isRecord } from '../../../sim/machine/records.ts'
 
 const METHODS = ['get', 'put', 'post', 'delete', 'patch']
 /** The combinations of a server's variables multiply. */
@@ -27,27 +28,27 @@ function parsedFile(path: string): unknown {
 
 function documentAt(path: string): Readonly<Record<string, unknown>> {
   const document = parsedFile(path)
-  if (isObject(document) && isObject(document['paths'])) return document
+  if (isRecord(document) && isRecord(document['paths'])) return document
   throw new UsageError('bad-option', `${path} is not an OpenAPI document: it has no "paths".`)
 }
 
 /** Follows the `$ref` of a path item, into this document or into another file. */
 function resolved(path: string, document: unknown, item: unknown): unknown {
-  if (!isObject(item) || typeof item['$ref'] !== 'string') return item
+  if (!isRecord(item) || typeof item['$ref'] !== 'string') return item
   const [file = '', pointer = ''] = item['$ref'].split('#')
   const keys = pointer.split('/').slice(1)
   const target = keys.reduce(
     (value, key) => Object(value)[percentDecoded(key).replaceAll('~1', '/').replaceAll('~0', '~')] as unknown,
     file === '' ? document : parsedFile(resolve(dirname(path), file)),
   )
-  if (isObject(target) && !('$ref' in target)) return target
+  if (isRecord(target) && !('$ref' in target)) return target
   throw new UsageError('bad-option', `${path} refers to ${item['$ref']}, which is no path item.`)
 }
 
 /** The URL of a server with each value that its variables can have. */
 function urlsOf(server: unknown): string[] {
   const { url, variables }: Record<string, unknown> = Object(server)
-  return Object.entries(isObject(variables) ? variables : {}).reduce(
+  return Object.entries(isRecord(variables) ? variables : {}).reduce(
     (urls, [name, variable]) => {
       const { default: usual, enum: choices }: Record<string, unknown> = Object(variable)
       const values = [usual, choices ?? []].flat()
@@ -67,7 +68,7 @@ export function unreachedRoutes(path: string, { entries }: Catalogue): string[] 
   const prefixes = ['', ...urls.map((url) => String(url ?? '').replace(/^[^/]*\/\/[^/]*|\/$/g, ''))]
   const operations = Object.entries(paths as object).flatMap(([template, given]) => {
     const item = resolved(path, document, given)
-    const methods = METHODS.filter((method) => isObject(item) && method in item)
+    const methods = METHODS.filter((method) => isRecord(item) && method in item)
     return methods.map((method) => ({ method: method.toUpperCase(), template }))
   })
   const reached = new Set(

@@ -2,7 +2,7 @@
  * Sends recorded writes twice at once, many in one world, to see which of them to check first. It knows nothing of
  * generated values, so it decides only the order of the search, and never a verdict.
  */
-import { groupBy, sortedBy } from '../../search/data/lists.ts'
+import { sortedBy } from '../../search/data/lists.ts'
 import { HANG_MS } from '../../search/data/trial.ts'
 import { isOutOfTime } from '../../simulated/deadline.ts'
 import type { ScriptRun } from '../../script/script-run.ts'
@@ -16,6 +16,7 @@ import { messageOrNothing } from './explore.ts'
 import { type Answer, Player, type Subject, WARM_UP_MS } from './player.ts'
 import type { Played, State, Survey } from './survey.ts'
 import { type Checkpoint, WorldStores } from './stores.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A recorded request in its own state. */
 export interface ScreenedWrite extends State {

@@ -1,4 +1,4 @@
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { unique } from '../../search/data/lists.ts'
 import { namesRoute } from '../format/routes.ts'
 import type { Catalogue } from './catalogue.ts'

@@ -1,5 +1,5 @@
 /** Chooses the states in which to try other requests, and those requests. Their number depends on the routes only. */
-import { groupBy, sortedBy, unique } from '../../search/data/lists.ts'
+import { sortedBy, unique } from '../../search/data/lists.ts'
 import { overlaps } from '../../search/learn/profile.ts'
 import { LIMITS } from '../format/journey.ts'
 import { isDeclaredRead } from '../format/routes.ts'
@@ -7,6 +7,7 @@ import { referencesOf } from '../format/references.ts'
 import { credentialsOf } from '../rivals/values.ts'
 import type { Catalogue, PlannedRequest, Entry } from './catalogue.ts'
 import type { Observation, Replay } from './replay.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A state: the fixture of a journey, and some of its requests. */
 export interface State {

@@ -1,8 +1,9 @@
 /** Divides journeys and their states among simulated worlds. */
-import { groupBy, sortedBy } from '../../search/data/lists.ts'
+import { sortedBy } from '../../search/data/lists.ts'
 import type { Catalogue } from './catalogue.ts'
 import { startMsOf } from './secrets.ts'
 import type { State } from './survey.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /**
  * The most journeys in one world. Smaller worlds can run in parallel, and keep their clocks close to those of their

@@ -124,8 +124,10 @@ export interface SecretDeclaration {
 
 export interface Journey {
   readonly version: number
-  /** Recording again under this name replaces the file. */
+  /** Recording again under this name replaces the file, unless it has been edited. */
   readonly recording?: string | undefined
+  /** A hash of the other fields as they were recorded, which shows later edits. */
+  readonly checksum?: string | undefined
   /** An ISO time, at which the simulated clocks start. */
   readonly recordedAt?: string | undefined
   readonly secrets?: Readonly<Record<string, SecretDeclaration>> | undefined

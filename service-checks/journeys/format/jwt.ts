@@ -1,7 +1,8 @@
 /** JSON Web Tokens with the algorithms whose signatures are deterministic, as everything in a simulation must be. */
 import { createHmac, sign } from 'node:crypto'
 import type { KeyEncoding, Row, TokenRecipe } from './journey.ts'
-import { isObject, parseJson } from './leaves.ts'
+import { parseJson } from './leaves.ts'
+import { isRecord } from '../../../sim/machine/records.ts'
 
 export const JWT = /eyJ[\w-]+\.[\w-]+\.[\w-]*/g
 export const JWT_ALGORITHM = /^(?:(HS|RS)(256|384|512)|EdDSA|Ed25519)$/
@@ -17,7 +18,7 @@ export function decodeJwt(token: string): Pick<TokenRecipe, 'header' | 'claims'>
   const parts = token.split('.')
   if (parts.length !== 3) return undefined
   const [header, claims] = parts.slice(0, 2).map((part) => parseJson(Buffer.from(part, 'base64url').toString()))
-  return isObject(header) && isObject(claims) && JWT_ALGORITHM.test(String(header['alg']))
+  return isRecord(header) && isRecord(claims) && JWT_ALGORITHM.test(String(header['alg']))
     ? { header, claims }
     : undefined
 }

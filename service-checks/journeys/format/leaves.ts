@@ -1,5 +1,6 @@
 /** Visits the values in JSON data, requests and fixtures. The name of a field counts as a value only if it has a reference. */
 import { type Fixtures, type FormFields, LIMITS, type Message } from './journey.ts'
+import { isRecord } from '../../../sim/machine/records.ts'
 
 export type Leaf = string | number
 
@@ -14,10 +15,6 @@ export interface Place {
 }
 
 export type LeafMapper = (value: Leaf, place: Place) => unknown
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-}
 
 export function mapValues<From, To>(
   record: Readonly<Record<string, From>>,
@@ -45,7 +42,7 @@ export function mapLeaves<Data>(data: Data, part: Place['part'], map: LeafMapper
   const visit = (value: unknown, name: string, keys: readonly string[]): unknown => {
     if (typeof value === 'string' || typeof value === 'number') return map(value, { part, name, keys })
     if (Array.isArray(value)) return value.map((item: unknown, index) => visit(item, name, [...keys, String(index)]))
-    if (!isObject(value)) return value
+    if (!isRecord(value)) return value
     const fields = Object.entries(value).map(([key, item]) => {
       const hasReference = part !== 'row' && key.includes('{{')
       // MongoDB's wrappers and operators, such as $oid, do not name their values.
@@ -60,7 +57,7 @@ export function mapLeaves<Data>(data: Data, part: Place['part'], map: LeafMapper
 /** Changes the names of fields, at any depth. `parent` is the name of the field that holds them. */
 export function mapNames<Data>(data: Data, map: (name: string, parent: string) => string, parent = ''): Data {
   if (Array.isArray(data)) return data.map((item: unknown) => mapNames(item, map, parent)) as Data
-  if (!isObject(data)) return data
+  if (!isRecord(data)) return data
   return Object.fromEntries(
     Object.entries(data).map(([name, item]) => [map(name, parent), mapNames(item, map, name)]),
   ) as Data

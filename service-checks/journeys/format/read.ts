@@ -26,10 +26,11 @@ import {
   SIGNATURE_ENCODINGS,
 } from './journey.ts'
 import { JWT_ALGORITHM } from './jwt.ts'
-import { isObject, isTooDeep, type LeafMapper, leavesOf, mapLeaves, mapMessage, mapNames, mapValues } from './leaves.ts'
+import { isTooDeep, type LeafMapper, leavesOf, mapLeaves, mapMessage, mapNames, mapValues } from './leaves.ts'
 import { readLimitedFile } from './limited-file.ts'
 import { escapeBraces, hasMalformedReference, referencesIn, SECRET, SOURCE_NAME } from './references.ts'
 import { ROW_RANGE, type StoredJourney, TableReader } from './shared-tables.ts'
+import { isRecord } from '../../../sim/machine/records.ts'
 
 export interface JourneyFile {
   /** The path within the folder of journeys. */
@@ -43,7 +44,7 @@ export const HEADER_NAME = /^[\w!#$%&'*+.^`|~-]+$/
 /** The levels of the file itself, around a body or a row. */
 const FILE_DEPTH = 6
 
-const anObject = fits('an object', isObject)
+const anObject = fits('an object', isRecord)
 
 function matching(pattern: RegExp, allowed: string): Check {
   return fits(allowed, (value) => typeof value === 'string' && pattern.test(value))
@@ -51,7 +52,7 @@ function matching(pattern: RegExp, allowed: string): Check {
 
 function objectOf(check: Check): Check {
   return (value) => {
-    if (!isObject(value)) return anObject(value)
+    if (!isRecord(value)) return anObject(value)
     for (const [key, item] of Object.entries(value)) {
       const mistake = check(item)
       if (mistake !== undefined) return { ...mistake, at: mistake.at === '' ? key : `${key}.${mistake.at}` }
@@ -66,7 +67,7 @@ const someBase64 = matching(/^[\w+/=-]*$/, 'base64')
 const someHeaders = fits(
   'an object of header names and single-line strings',
   (value) =>
-    isObject(value) &&
+    isRecord(value) &&
     Object.entries(value).every(
       ([name, text]) => HEADER_NAME.test(name) && typeof text === 'string' && !/[\r\n\0]/.test(text),
     ),
@@ -120,7 +121,7 @@ const REQUEST = record({
 
 const someRows = fits(
   'a row, or lines of a file such as "tables/users.jsonl:1-20"',
-  (value) => isObject(value) || (typeof value === 'string' && ROW_RANGE.test(value)),
+  (value) => isRecord(value) || (typeof value === 'string' && ROW_RANGE.test(value)),
 )
 
 const FIXTURE = record({
@@ -132,7 +133,7 @@ const TOKEN = record({
   required: {
     header: fits(
       'an object whose alg is HS256, HS384, HS512, RS256, RS384, RS512 or EdDSA',
-      (value) => isObject(value) && typeof value['alg'] === 'string' && JWT_ALGORITHM.test(value['alg']),
+      (value) => isRecord(value) && typeof value['alg'] === 'string' && JWT_ALGORITHM.test(value['alg']),
     ),
     claims: anObject,
     key: aText,
@@ -149,6 +150,7 @@ const JOURNEY = record({
   },
   optional: {
     recording: aText,
+    checksum: aText,
     recordedAt: fits(
       'a time in UTC between 2000 and 2099, such as 2026-01-31T12:00:00Z',
       (value) => typeof value === 'string' && /^20\d\d-\d\d-\d\dT[\d:.]+Z$/.test(value) && Date.parse(value) > 0,
@@ -167,13 +169,13 @@ export function parseJourney(text: string, name: string, tables: TableReader = n
   }
   let data: unknown
   try {
-    data = JSON.parse(text.replace(/^\uFEFF/, ''))
+    data = JSON.parse(text)
   } catch (error) {
     fail(`is not JSON: ${(error as Error).message}`)
   }
   if (isTooDeep(data, LIMITS.depth + FILE_DEPTH)) fail(`has data that is nested more than ${LIMITS.depth} levels deep.`)
-  if (isObject(data) && 'log' in data) fail('is a HAR file. Import it with petrel record --from.')
-  if (isObject(data) && typeof data['version'] === 'number' && data['version'] > JOURNEY_VERSION)
+  if (isRecord(data) && 'log' in data) fail('is a HAR file. Import it with petrel record --from.')
+  if (isRecord(data) && typeof data['version'] === 'number' && data['version'] > JOURNEY_VERSION)
     fail(
       `has format ${data['version']}, and this version of Petrel reads formats 1 and ${JOURNEY_VERSION}. Upgrade Petrel.`,
     )

@@ -1,6 +1,7 @@
 import { Parser } from 'htmlparser2'
-import { isObject, type Leaf, leavesOf, mapLeaves, parseJson, percentDecoded } from './leaves.ts'
+import { type Leaf, leavesOf, mapLeaves, parseJson, percentDecoded } from './leaves.ts'
 import { VALUE_PATH } from './references.ts'
+import { isRecord } from '../../../sim/machine/records.ts'
 
 export type HeaderList = readonly (readonly [name: string, value: string])[]
 
@@ -24,7 +25,7 @@ export function responseValues(headers: HeaderList, text: string): Map<string, L
 
 export function hasGraphqlErrors(text: string): boolean {
   const body = text.includes('"errors"') ? parseJson(text) : undefined
-  return isObject(body) && Array.isArray(body['errors']) && body['errors'][0]?.message !== undefined
+  return isRecord(body) && Array.isArray(body['errors']) && body['errors'][0]?.message !== undefined
 }
 
 function bodyValues(text: string): (readonly [string, Leaf])[] {

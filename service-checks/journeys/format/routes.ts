@@ -1,6 +1,8 @@
 import { type GraphqlOperation, operationIn } from './graphql.ts'
 import type { JourneyRequest, Message } from './journey.ts'
-import { isObject, parseJson } from './leaves.ts'
+import { parseJson } from './leaves.ts'
+import { wildcardSource } from '../../../sim/encoding/regexp.ts'
+import { isRecord } from '../../../sim/machine/records.ts'
 
 export const PARAMETER = ':id'
 
@@ -11,11 +13,11 @@ const FIXED_SEGMENT = /^[a-z_.-]{0,20}$/i
 export function graphqlOperationOf({ json, multipart }: Message): GraphqlOperation | undefined {
   const upload = multipart?.find(({ name }) => name === 'operations')?.text
   const [request] = [upload === undefined ? json : parseJson(upload)].flat() as unknown[]
-  if (!isObject(request)) return undefined
+  if (!isRecord(request)) return undefined
   const { query, operationName, extensions } = request
   if (typeof query !== 'string') {
     // Only the server knows whether a persisted query writes.
-    const isPersisted = isObject(extensions) && 'persistedQuery' in extensions && typeof operationName === 'string'
+    const isPersisted = isRecord(extensions) && 'persistedQuery' in extensions && typeof operationName === 'string'
     return isPersisted ? { isMutation: true, field: operationName } : undefined
   }
   return operationIn(query, operationName)
@@ -57,6 +59,5 @@ export function matchesRoute(path: string, route: string): boolean {
 
 /** Whether a pattern names a route. `*` stands for any text. */
 export function namesRoute(pattern: string, route: string): boolean {
-  const literals = pattern.split('*').map((text) => text.replaceAll(/[$()+.?[\\\]^{|}]/g, '\\$&'))
-  return new RegExp(`^${literals.join('.*')}$`).test(route)
+  return new RegExp(`^${wildcardSource(pattern)}$`).test(route)
 }

@@ -6,8 +6,9 @@ import { createHash } from 'node:crypto'
 import { dirname, resolve } from 'node:path'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { type Journey, LIMITS, type Row } from './journey.ts'
-import { isObject, mapValues, parseJson } from './leaves.ts'
+import { mapValues, parseJson } from './leaves.ts'
 import { readLimitedFile } from './limited-file.ts'
+import { isRecord } from '../../../sim/machine/records.ts'
 
 export const TABLES_FOLDER = 'tables'
 /** The names that a recording gives to the files in that folder. */
@@ -41,6 +42,15 @@ function textOf(row: Row): string {
   return rowTexts.get(row)!
 }
 
+function digestOf(text: string): string {
+  return createHash('sha256').update(text).digest('hex').slice(0, DIGEST_LENGTH)
+}
+
+/** Whether a file of rows still has the text after which it was named. Git may have converted its line endings. */
+export function isTableAsRecorded(name: string, text: string): boolean {
+  return name.endsWith(`-${digestOf(text.replaceAll('\r\n', '\n'))}.jsonl`)
+}
+
 /** `versions` has the table as each journey has it. */
 function sharedFileOf(table: string, versions: readonly (readonly Row[])[]): SharedFile | undefined {
   const uses = new Map<string, number>()
@@ -48,10 +58,9 @@ function sharedFileOf(table: string, versions: readonly (readonly Row[])[]): Sha
   const shared = [...uses].flatMap(([text, count]) => (count > 1 ? text : []))
   const text = `${shared.join('\n')}\n`
   if (text.length < MIN_SHARED_BYTES || Buffer.byteLength(text) > LIMITS.tableFileBytes) return undefined
-  const digest = createHash('sha256').update(text).digest('hex').slice(0, DIGEST_LENGTH)
   const name = table.replaceAll(/\W+/g, '-').slice(0, MAX_NAME_LENGTH)
   return {
-    path: `${TABLES_FOLDER}/${name}-${digest}.jsonl`,
+    path: `${TABLES_FOLDER}/${name}-${digestOf(text)}.jsonl`,
     text,
     lines: new Map(shared.map((row, at) => [row, at + 1])),
   }
@@ -142,7 +151,7 @@ function readRows(path: string, journeyPath: string): Row[] {
     .split('\n')
     .map((line, index) => {
       const row = parseJson(line)
-      if (isObject(row)) return row
+      if (isRecord(row)) return row
       throw new UsageError('bad-journey', `Line ${index + 1} of ${path} is not a JSON object.`)
     })
 }

@@ -1,5 +1,5 @@
-import { isObject } from './leaves.ts'
 import type { StoredJourney } from './shared-tables.ts'
+import { isRecord } from '../../../sim/machine/records.ts'
 
 const MAX_COLUMNS = 120
 
@@ -10,7 +10,7 @@ export function journeyText(journey: StoredJourney): string {
 
 function oneLine(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(oneLine).join(', ')}]`
-  if (!isObject(value)) return JSON.stringify(value)
+  if (!isRecord(value)) return JSON.stringify(value)
   const fields = Object.entries(value).map(([key, item]) => `${JSON.stringify(key)}: ${oneLine(item)}`)
   return fields.length === 0 ? '{}' : `{ ${fields.join(', ')} }`
 }

@@ -38,12 +38,14 @@ export interface Exchange {
   readonly recordedWith?: JourneyRequest['recordedWith']
   /** The messages that the service sent by SMTP from the start of this request to that of the next, with their headers. */
   readonly mails?: readonly string[] | undefined
+  /** The keys that the service derived with scrypt or PBKDF2 for this request, in hexadecimal. */
+  readonly derivedKeys?: readonly string[] | undefined
 }
 
 /** An exchange in the form of a journey, still with its recorded values. */
 export interface Draft extends Pick<
   Exchange,
-  'startedMs' | 'body' | 'pattern' | 'fixtures' | 'rowsBefore' | 'isFromSuite'
+  'startedMs' | 'body' | 'pattern' | 'fixtures' | 'rowsBefore' | 'isFromSuite' | 'derivedKeys'
 > {
   /** The time as the service saw it. */
   readonly clockMs: number
@@ -107,6 +109,7 @@ export async function draftOf(exchange: Exchange): Promise<Draft> {
     fixtures,
     rowsBefore,
     isFromSuite,
+    derivedKeys: exchange.derivedKeys,
     request: { ...message, status, redirect, hasErrors: hasErrors || undefined, changedRows, concurrent, recordedWith },
     values: new Map([...responseValues(responseHeaders, responseText), ...(await mailValues(mails))]),
   }

@@ -1,11 +1,11 @@
 /** Reads the requests to one API from a HAR file, as browsers and proxies export it. */
 import { meaningOf } from '../../../sim/secrets/policy.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
-import { groupBy } from '../../search/data/lists.ts'
 import { LIMITS } from '../format/journey.ts'
-import { isObject } from '../format/leaves.ts'
 import type { HeaderList } from '../format/response-values.ts'
 import type { Exchange } from './exchange.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
+import { isRecord } from '../../../sim/machine/records.ts'
 
 export type SkipReason = 'asset' | 'other host' | 'no response' | 'preflight' | 'large body' | 'missing body'
 
@@ -42,7 +42,7 @@ const CSRF_HEADER = /[cx]srf|verification/
 const FORM_BOUNDARY = 'petrel-har-boundary'
 
 function fieldsOf(value: unknown): Fields {
-  return isObject(value) ? value : {}
+  return isRecord(value) ? value : {}
 }
 
 function textOf(value: unknown): string {
@@ -95,7 +95,7 @@ export function parseHar(
   }
   let data: unknown
   try {
-    data = JSON.parse(text.replace(/^\uFEFF/, ''))
+    data = JSON.parse(text)
   } catch {
     // The parser's message quotes the file, which holds credentials.
     fail('is not JSON. If the export was interrupted, save it again.')

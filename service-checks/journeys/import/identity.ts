@@ -11,7 +11,7 @@ const GENERATED = [
   /eyJ[\w-]+\.[\w.-]+/g,
   /\b[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}\b|[\da-f]{16,}|\d{10,}/gi,
   /\b(?=[\w-]{0,99}\d)(?=[\w-]{0,99}[A-Z])(?=[\w-]{0,99}[a-z])[\w-]{20,}/g,
-  /\{\{secret\.JOURNEY_(?:SECRET|SIGNATURE)_\d+(?: \| url)?\}\}|(?<=JOURNEY_[A-Z]+_)\d+/g,
+  /\{\{secret\.JOURNEY_(?:SECRET|SIGNATURE|ADDRESS)_\d+(?: \| url)?\}\}|(?<=JOURNEY_[A-Z]+_)\d+/g,
   /(?<=(?:localhost|127\.0\.0\.1|\[::1?\]):)\d+/g,
 ]
 const COUNTER_NAME = /(?:^|_)id$|[a-z]Id$|^(?:sub|iat|nbf|exp)$/

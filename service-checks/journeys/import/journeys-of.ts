@@ -8,6 +8,7 @@ import { RowIndex } from './rows.ts'
 import { ConcealedRows } from './secrets/concealed-rows.ts'
 import { type FieldChoices, FieldRules } from './secrets/field-rules.ts'
 import { findSecrets } from './secrets/find-secrets.ts'
+import { concealForeignHashes } from './secrets/foreign-hashes.ts'
 import { type PasswordHasher, rehashPasswords } from './secrets/password-hashes.ts'
 import { type Review, reviewOf } from './secrets/review.ts'
 import type { CommittedSource } from './secrets/secret.ts'
@@ -37,6 +38,8 @@ export interface Imported extends Review {
   readonly unmaskable: readonly string[]
   /** The headers of accepted requests that are named as signatures, but that no known key and scheme explain. */
   readonly unknownSignatures: readonly string[]
+  /** The fields in which a stand-in has replaced a token of an earlier test. */
+  readonly carriedFields: readonly string[]
   /** The tables that row security has hidden from the recorder. */
   readonly hiddenTables: readonly string[]
 }
@@ -55,7 +58,8 @@ export async function journeysOf(recording: Recording): Promise<Imported> {
 
   const rows = new RowIndex(fixtures)
   const rules = new FieldRules(recording)
-  const found = findSecrets({ drafts, rows, initialRows, rules, source, keys }, environments)
+  const evidence = { drafts, groups: kept, rows, initialRows, rules, source, keys }
+  const found = await concealForeignHashes(evidence, findSecrets(evidence, environments), hashers)
   await rehashPasswords(found, drafts, rows, hashers)
   const table = new SecretTable(found.secrets, rules)
   const leaves = drafts.flatMap(({ request }) => leavesOf((map) => mapMessage(request, map)))
@@ -71,6 +75,11 @@ export async function journeysOf(recording: Recording): Promise<Imported> {
     ...reviewOf(journeys, found, environments, rules),
     overLimit: groups.flat().length - drafts.length,
     unusedPatterns: [...rules.unused],
+    carriedFields: unique(
+      [...found.origins.carried].flatMap(([token, field]) =>
+        found.secrets.get(token)?.standIn === undefined ? [] : field,
+      ),
+    ),
     unmaskable: found.origins.unmaskable,
     unknownSignatures: unique(unsigned.flatMap(({ request }) => Object.keys(request.headers ?? {}))).filter((header) =>
       SIGNATURE_HEADER.test(header),

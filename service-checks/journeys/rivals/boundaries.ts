@@ -1,6 +1,7 @@
 /** Finds the limits that a test has reached, and the refused requests that write. It needs only what requests did. */
-import { groupBy, sortedBy } from '../../search/data/lists.ts'
+import { sortedBy } from '../../search/data/lists.ts'
 import { overlaps } from '../../search/learn/profile.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A request of a test. Tables are named `service/table`. */
 export interface SeenRequest {

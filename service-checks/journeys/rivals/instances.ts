@@ -1,9 +1,10 @@
 /** Finds the requests of a test that made a request's user and its rows, to repeat them or to swap two users. */
-import { groupBy, sortedBy, unique } from '../../search/data/lists.ts'
+import { sortedBy, unique } from '../../search/data/lists.ts'
 import type { JourneyRequest } from '../format/journey.ts'
 import { referencesOf } from '../format/references.ts'
 import { isDeclaredRead } from '../format/routes.ts'
 import { credentialsOf, isCredential, namesIn } from './values.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export interface TestRequest {
   /** Its position in the test. */

@@ -1,7 +1,7 @@
 /** The result of one check of operations or journeys, from which JSON, JUnit, SARIF and annotations are made. */
 import type { RouteResult } from '../../results/check-result.ts'
 import type { Guess } from '../../results/excuses.ts'
-import type { SourceLocation } from '../../results/finding-cause.ts'
+import type { SourceLocation } from '../../../checks/verdict.ts'
 import type { RecordedFinding } from '../../results/operation-results.ts'
 import type { RouteCoverage } from '../../results/suite-results.ts'
 import type { VerdictName } from '../../../checks/verdict.ts'

@@ -1,5 +1,5 @@
 /** Findings as SARIF 2.1.0, in the subset that GitHub's code scanning reads. */
-import type { SourceLocation } from '../../results/finding-cause.ts'
+import type { SourceLocation } from '../../../checks/verdict.ts'
 import { OPERATION_CHECKS, type OperationCheck, type RecordedFinding } from '../../results/operation-results.ts'
 import { hex } from '../../../sim/events/run-record.ts'
 import { mixText } from '../../../sim/random/mix.ts'

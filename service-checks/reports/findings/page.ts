@@ -1,7 +1,7 @@
 /** The HTML report of a check: its routes, its findings, and what it left out. */
 import type { TrialKind } from '../../results/operation-results.ts'
 import { htmlFile } from '../../../reports/charts/html-file.ts'
-import { escapeMarkup } from '../../../reports/charts/markup.ts'
+import { escapeMarkup } from '../../../sim/encoding/markup.ts'
 import { adviceHtml, causeHtml, FINDING_STYLE, frameHtml } from '../operations/finding-html.ts'
 import { partsOf } from '../operations/parts.ts'
 import { patternOf } from '../operations/patterns.ts'

@@ -1,11 +1,7 @@
 import { type CheckResult, type CheckText, problemsOf, verdictOf } from '../../results/check-result.ts'
 import { DAMAGES } from '../../results/finding-cause.ts'
-import {
-  failsCheck,
-  OPERATION_CHECKS,
-  type OperationFinding,
-  type ReportedFinding,
-} from '../../results/operation-results.ts'
+import { OPERATION_CHECKS, type OperationFinding, type ReportedFinding } from '../../results/operation-results.ts'
+import { failsCheck } from '../../../checks/verdict.ts'
 import { differsOnlyInTimes } from '../../../sim/encoding/time-cells.ts'
 import type { RouteCoverage } from '../../results/suite-results.ts'
 import type { VerdictName, Violation } from '../../../checks/verdict.ts'
@@ -22,6 +18,7 @@ import { patternOf } from '../operations/patterns.ts'
 import { remediesFor } from '../operations/remedies.ts'
 import { narrowReplies } from '../operations/reply-columns.ts'
 import { plural } from '../../../reports/text/words.ts'
+import { withFindingView } from '../operations/finding-view.ts'
 
 /** A finding or another failure of a check, with its credentials masked. */
 export interface CheckFailure {
@@ -68,7 +65,7 @@ export function failureOfFinding(finding: OperationFinding, replay?: string, sec
 }
 
 export function failureOfStory(story: Story): CheckFailure {
-  const { violation, token, replay, reportPath } = readableStory(story)
+  const { violation, token, replay, reportPath } = readableStory(withFindingView(story))
   return { violation, token, replay, reportPath }
 }
 

@@ -1,5 +1,6 @@
 /** The terminal report of a check: errors, warnings, guesses, the table of routes and the totals. */
-import { failsCheck, type OperationFinding } from '../../results/operation-results.ts'
+import type { OperationFinding } from '../../results/operation-results.ts'
+import { failsCheck } from '../../../checks/verdict.ts'
 import { noteLines } from '../../../reports/coverage.ts'
 import { brokenJourneyNotes } from '../journeys/notes.ts'
 import { explanationLines, FINDING_COLUMNS, paragraphs, shown } from '../operations/finding-text.ts'

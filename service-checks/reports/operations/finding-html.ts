@@ -1,5 +1,5 @@
 /** The explanation of a finding in HTML, for the page of all findings and for its own timeline. */
-import { escapeMarkup } from '../../../reports/charts/markup.ts'
+import { escapeMarkup } from '../../../sim/encoding/markup.ts'
 import type { Cell, Lanes } from './lanes.ts'
 import { codeFrameOf, type FindingParts } from './parts.ts'
 import type { Fix } from './remedy-words.ts'

@@ -1,5 +1,5 @@
 /** Focuses the timeline of a finding on the steps that explain it. */
-import type { SourceLocation } from '../../results/finding-cause.ts'
+import type { SourceLocation } from '../../../checks/verdict.ts'
 import type { OperationFinding } from '../../results/operation-results.ts'
 import { lanesOf } from './lanes.ts'
 import { timelineStepOf } from './replies.ts'

@@ -1,5 +1,5 @@
 /** Lays out one finding for a terminal. */
-import type { SourceLocation } from '../../results/finding-cause.ts'
+import type { SourceLocation } from '../../../checks/verdict.ts'
 import type { Violation } from '../../../checks/verdict.ts'
 import type { Activity } from '../../../reports/activity/readable.ts'
 import { colours, PLAIN, type Style } from '../../../reports/text/style.ts'

@@ -1,5 +1,5 @@
 /** Words what is known about a unique index that cannot be offered as the fix. */
-import type { DroppedIndex } from '../../results/finding-cause.ts'
+import type { DroppedIndex } from '../../../stores/contract/statements.ts'
 import type { OperationFinding } from '../../results/operation-results.ts'
 import { isDuplicateInsert } from './patterns.ts'
 

@@ -1,5 +1,6 @@
 /** Words the fixes of a finding in the API of the library that has sent its statements. */
-import type { Remedy, StatementStore } from '../../results/finding-cause.ts'
+import type { Remedy } from '../../results/finding-cause.ts'
+import type { StatementStore } from '../../../stores/contract/statements.ts'
 import type { OperationFinding } from '../../results/operation-results.ts'
 import {
   type Condition,

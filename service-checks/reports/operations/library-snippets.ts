@@ -1,5 +1,6 @@
 /** The fixes in the API of each data library. `.ci/extended libraries` runs every snippet against its library. */
-import type { DataLibrary, StatementStore } from '../../results/finding-cause.ts'
+import type { DataLibrary } from '../../results/finding-cause.ts'
+import type { StatementStore } from '../../../stores/contract/statements.ts'
 
 /** The names for a snippet. Its free variables are the columns that find the row, `amount`, `changes`, and `row` for what was read. */
 export interface Target {

@@ -1,5 +1,5 @@
 /** Words why `petrel test` could not check a route, and the way out. */
-import { MAX_DATABASE_MIB, type Obstacle } from '../../results/suite-results.ts'
+import { MAX_DATABASE_MIB, type Obstacle } from '../../../stores/contract/obstacle.ts'
 
 const SIMULATE = 'Simulation can check it'
 

@@ -1,5 +1,6 @@
 /** Divides a finding into the parts that the terminal and the pages lay out. */
-import type { CauseRole, CauseStep, SourceLocation } from '../../results/finding-cause.ts'
+import type { CauseRole, CauseStep } from '../../results/finding-cause.ts'
+import type { SourceLocation } from '../../../checks/verdict.ts'
 import type { OperationFinding, Severity } from '../../results/operation-results.ts'
 import type { Violation } from '../../../checks/verdict.ts'
 import { type Comparison, comparisonOf } from './comparison.ts'

@@ -1,5 +1,6 @@
 /** Gives a finding the common name of its bug, if its steps show that bug. */
-import type { Cause, CauseRole, CauseStep, StatementStore } from '../../results/finding-cause.ts'
+import type { Cause, CauseRole, CauseStep } from '../../results/finding-cause.ts'
+import type { StatementStore } from '../../../stores/contract/statements.ts'
 import type { BugPattern, OperationFinding } from '../../results/operation-results.ts'
 
 type ErrorCodes = Readonly<Partial<Record<StatementStore, string>>>

@@ -1,5 +1,6 @@
 /** Words the fixes of a finding, with the names of the application's tables and columns. */
-import type { ColumnValue, Remedy, StatementStore } from '../../results/finding-cause.ts'
+import type { ColumnValue, Remedy } from '../../results/finding-cause.ts'
+import type { StatementStore } from '../../../stores/contract/statements.ts'
 
 /** One fix: what to do, a sketch of the statement, and what else it takes. */
 export interface Fix {

@@ -12,6 +12,7 @@ const NO_REQUESTS =
   "no request was seen. Petrel sees HTTP/1 servers, Fastify's inject, Hono, Next.js route files and tRPC callers, in Node.js."
 const RERUN_OBSTACLES = {
   'outside calls': 'it would repeat their outside calls',
+  'other programs': 'it would repeat other programs than a test runner. Pass --rerun if that is safe',
   option: '--no-rerun forbids that',
   'run limit': 'only three runs have trials. Check the remaining routes with --route',
 }
@@ -80,6 +81,12 @@ function listWarnings(outcome: SuiteOutcome): string[] {
     warnings.push('Trials disturbed a test through state in memory. The tests passed when they ran again.')
   if (rerunPreventedBy !== undefined)
     warnings.push(`A further run of the tests was needed, but ${RERUN_OBSTACLES[rerunPreventedBy]}.`)
+  const { unwatchedPrograms = [], withheldCalls = [] } = outcome
+  if (rerunPreventedBy === 'other programs') warnings.push(`Those programs are: ${unwatchedPrograms.join(', ')}.`)
+  if (withheldCalls.length > 0)
+    warnings.push(
+      `These calls were answered by Petrel and not sent, because they may hold what trials have buffered: ${withheldCalls.join(', ')}.`,
+    )
   if (laterCalls.length > 0)
     warnings.push(
       `After trials, these calls were made outside any request: ${laterCalls.join(', ')}. If they send what the application has buffered, that includes data of the trials.`,

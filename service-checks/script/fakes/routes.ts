@@ -1,5 +1,6 @@
 /** Answers requests from a table such as `{ 'POST /charges': { id: 'ch_1' } }`. */
 import { UsageError } from '../../../sim/validation/usage-error.ts'
+import { wildcardSource } from '../../../sim/encoding/regexp.ts'
 
 /** What the function of a route receives. */
 export interface FakeRequest {
@@ -68,11 +69,7 @@ function routeOf(text: string, reply: Route['reply']): Route {
       `httpFake(): a Response can be read only once. For ${text}, return it from a function.`,
     )
   if (typeof reply === 'number') checkStatus(reply)
-  const source = path
-    .replace(/\/$/, '')
-    .replaceAll(/[\\^$.+()[\]{}|]/g, '\\$&')
-    .replaceAll('*', '.*')
-    .replaceAll(PARAMETER, '([^/]+)')
+  const source = wildcardSource(path.replace(/\/$/, '')).replaceAll(PARAMETER, '([^/]+)')
   const names = Array.from(path.matchAll(PARAMETER), ([, name]) => name!)
   return { method: method?.toUpperCase(), pattern: new RegExp(`^${source}/?$`), names, reply }
 }

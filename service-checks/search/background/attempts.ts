@@ -1,5 +1,5 @@
 /** Finds the columns in which a job queue in SQL counts deliveries, by making it deliver a job a second time. */
-import { groupBy, unique } from '../data/lists.ts'
+import { unique } from '../data/lists.ts'
 import type { Excuse } from '../data/masks.ts'
 import { pathOf } from '../data/paths.ts'
 import type { Trial } from '../data/trial.ts'
@@ -8,6 +8,7 @@ import { claimsOf } from '../learn/jobs.ts'
 import { type Knowledge, masksOf } from '../learn/learn.ts'
 import { overlaps, shortName } from '../learn/profile.ts'
 import type { Planning, Worlds } from '../run/worlds.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** They outlast a lease of an hour, but not the half day after which queues archive their jobs. */
 const ROUNDS = 2

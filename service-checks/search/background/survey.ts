@@ -1,6 +1,6 @@
 /** Looks days ahead once, to find out whether a service has background work that the ordinary trials do not cover. */
 import type { Omission } from '../../results/operation-results.ts'
-import { distinct, groupBy } from '../data/lists.ts'
+import { distinct } from '../data/lists.ts'
 import { type Preparation, serialTrial, type TrialResult } from '../data/trial.ts'
 import { AFTER_SETUP_MS, succeeded } from '../learn/alone.ts'
 import { involvesReplicas, lateWrites, longTimersOf, occasionalWrites, roundOf } from '../learn/jobs.ts'
@@ -9,6 +9,7 @@ import { overlaps, Profile } from '../learn/profile.ts'
 import { jobRaces } from '../plan/jobs.ts'
 import { MAX_SKIP_MS, ROUNDS_FOR_A_DAY } from '../data/skips.ts'
 import type { Planning, Worlds } from '../run/worlds.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export interface Survey {
   /** The worlds in which to try background work. They pass through the rounds in which it was seen, and one more. */

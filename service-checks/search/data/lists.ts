@@ -23,17 +23,6 @@ export function distinct<Item>(items: readonly Item[]): Item[] {
   return [...new Map(items.map((item) => [JSON.stringify(item), item])).values()]
 }
 
-export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>()
-  for (const item of items) {
-    const key = keyOf(item)
-    const group = groups.get(key)
-    if (group === undefined) groups.set(key, [item])
-    else group.push(item)
-  }
-  return groups
-}
-
 /** Sorts by several numbers, of which the first that differs decides. Equal items keep their order. */
 export function sortedBy<Item>(items: readonly Item[], ranksOf: (item: Item) => readonly number[]): Item[] {
   const ranked = items.map((item) => ({ item, ranks: ranksOf(item) }))

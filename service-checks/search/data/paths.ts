@@ -1,6 +1,7 @@
 /** A path names data: `service/table`, then `.column` and the fields of a JSON value. */
 import type { Difference } from '../../results/operation-results.ts'
 import { isProgram, isReadReplica, type Spec } from './spec.ts'
+import { wildcardSource } from '../../../sim/encoding/regexp.ts'
 
 /** The table that holds the result of the user's `observe` function. */
 export const OBSERVED = 'observe'
@@ -66,12 +67,7 @@ export function isOrderStrict(path: string, { strict }: Pick<Spec, 'strict'>): b
 
 function matcherOf(entries: readonly string[], end: string): (path: string) => boolean {
   if (entries.length === 0) return () => false
-  const patterns = entries.map((entry) =>
-    entry
-      .replace(/^public\./, '')
-      .replaceAll(/[\\^$.+?()[\]{}|]/g, '\\$&')
-      .replaceAll('*', '.*'),
-  )
+  const patterns = entries.map((entry) => wildcardSource(entry.replace(/^public\./, '')))
   const pattern = new RegExp(`^(?:[^/]+/)?(?:${patterns.join('|')})${end}`, 'is')
   return (path) => pattern.test(path)
 }

@@ -3,11 +3,12 @@
  * entries that reports offer add the cause and the data, so that they do not accept the next bug.
  */
 import { omitQueueIndexes } from '../../reports/operations/queued-jobs.ts'
-import { groupBy, unique } from '../data/lists.ts'
+import { unique } from '../data/lists.ts'
 import { findMocksOfFile, pathOf, shortPath } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'
 import type { TrialResult } from '../data/trial.ts'
 import { type Anomaly, checkOf, idOf, namesIn } from '../judge/anomaly.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 type KnownSpec = Pick<Spec, 'operations' | 'services'>
 

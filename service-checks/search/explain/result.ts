@@ -1,6 +1,6 @@
 /** Sums up what a check has tried, and why it may have no verdict. */
 import type { OperationsResult, TrialCount, UnknownReason } from '../../results/operation-results.ts'
-import { distinct, groupBy, unique } from '../data/lists.ts'
+import { distinct, unique } from '../data/lists.ts'
 import { hasMissed, type TrialResult } from '../data/trial.ts'
 import { type Anomaly, checkOf, identityOf, idOf, namesIn } from '../judge/anomaly.ts'
 import type { Judgement } from '../judge/judge.ts'
@@ -9,6 +9,7 @@ import { wouldFail } from './finding.ts'
 import { describeGuess } from './guesses.ts'
 import { acceptingEntry } from './known.ts'
 import { type Checked, omissionsOf } from './omissions.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** The trials of a check after their anomalies have been confirmed or have vanished. */
 export interface Outcome extends Omit<Checked, 'excused'> {

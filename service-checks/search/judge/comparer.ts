@@ -1,6 +1,6 @@
 import type { Difference, ExcuseReason } from '../../results/operation-results.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
-import { groupBy, unique } from '../data/lists.ts'
+import { unique } from '../data/lists.ts'
 import { allOrigins, type Excuse, type Masks } from '../data/masks.ts'
 import { coveredBy, pathOf, responsePath, serviceOf } from '../data/paths.ts'
 import type { Rules } from '../data/spec.ts'
@@ -11,6 +11,7 @@ import { type Masked, Masker, OriginIndex } from './masker.ts'
 import { type ComparedRow, referenceDifferences } from './references.ts'
 import { changedColumns, closest, fingerprintOf, rowNameOf, shownColumn, withoutCommonRows } from './rows.ts'
 import { cellOf, isKept, isRefreshed, missedRefresh, type TimeUpdate, timeUpdatesOf } from './time-updates.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A difference, with what the comparison knows about it. */
 export interface FoundDifference extends Difference {

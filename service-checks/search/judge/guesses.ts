@@ -1,4 +1,4 @@
-/** Collects what the guesses of checks/excuses.ts have excused in a trial, and lets the user's options overrule them. */
+/** Collects what the guesses of service-checks/results/excuses.ts have excused in a trial, and lets the user's options overrule them. */
 import { type GuessId, isGuess } from '../../results/excuses.ts'
 import type { Difference, Symptom } from '../../results/operation-results.ts'
 import { coveredBy, namedBy, namesAspect, OUTCOME, pathOf, responsePath } from '../data/paths.ts'

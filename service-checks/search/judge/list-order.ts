@@ -1,8 +1,9 @@
 /** Compares the order of lists, which masked rows leave out. */
 import type { Difference } from '../../results/operation-results.ts'
-import { groupBy, minus } from '../data/lists.ts'
+import { minus } from '../data/lists.ts'
 import type { Masked } from './masker.ts'
 import { rowNameOf } from './rows.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 interface StoredList {
   readonly row: string

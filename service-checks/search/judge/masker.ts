@@ -1,12 +1,12 @@
 /** Replaces the generated parts of values, as far as twin runs have shown them to be generated. */
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
 import { type Instant, timeOf } from '../data/instants.ts'
-import { groupBy } from '../data/lists.ts'
 import { EARLIER_IDS, ID_RANGES, type Origin } from '../data/masks.ts'
 import { coveredBy, keysPath, namedBy } from '../data/paths.ts'
 import type { Rules } from '../data/spec.ts'
 import type { Changes } from '../data/trial.ts'
 import { decoded, forEachLeaf, isTree, type Leaf, QUANTITY, tokensOf } from '../data/values.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export const NEW = '<new>'
 export const TIME = '<time>'

@@ -1,11 +1,11 @@
 /** Under a fault, a request must call each mock as often as a serial run does that leaves the same data. */
-import { groupBy } from '../data/lists.ts'
 import { coveredBy } from '../data/paths.ts'
 import type { TrialResult } from '../data/trial.ts'
 import type { Anomaly } from './anomaly.ts'
 import type { FoundDifference } from './comparer.ts'
 import type { Match } from './expiry.ts'
 import type { SerialRuns } from './serial-runs.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** Judges a trial's calls to mocks. `equal` are the allowed serial runs that have the data of the trial. */
 export function judgeMockCalls(result: TrialResult, equal: readonly Match[], serial: SerialRuns): Anomaly | undefined {

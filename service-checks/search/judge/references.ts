@@ -1,7 +1,8 @@
 /** Compares states up to the renaming of new ids: each id must connect the same rows in both. */
 import type { Difference } from '../../results/operation-results.ts'
-import { groupBy, minus } from '../data/lists.ts'
+import { minus } from '../data/lists.ts'
 import type { Masked } from './masker.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A new or changed row, with only the columns that are compared. */
 export interface ComparedRow {

@@ -1,5 +1,4 @@
 /** Several replicas must not repeat what one replica does once. The serial runs are from worlds with one replica. */
-import { groupBy } from '../data/lists.ts'
 import { CALLS, MAILS, pathOf, serviceOf } from '../data/paths.ts'
 import type { Changes, TrialResult } from '../data/trial.ts'
 import { forEachLeaf, valuesIn } from '../data/values.ts'
@@ -7,6 +6,7 @@ import type { GuessedDifference, Ruling } from './anomaly.ts'
 import { type FoundDifference, numberIn } from './comparer.ts'
 import { REPLICA } from './masker.ts'
 import type { SerialRuns } from './serial-runs.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export function judgeReplicas(result: TrialResult, serial: SerialRuns): Ruling {
   const [label] = result.trial.operations

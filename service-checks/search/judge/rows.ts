@@ -2,9 +2,10 @@
 import type { Difference } from '../../results/operation-results.ts'
 import { mixText } from '../../../sim/random/mix.ts'
 import { instantLabel, isSameInstant } from '../data/instants.ts'
-import { groupBy, unique } from '../data/lists.ts'
+import { unique } from '../data/lists.ts'
 import { isTree } from '../data/values.ts'
 import { type Masked, TIME } from './masker.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** Bounds the quadratic search for the most similar row. */
 const MAX_PAIRING_CANDIDATES = 50

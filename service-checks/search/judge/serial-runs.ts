@@ -1,4 +1,4 @@
-import { groupBy, sortedBy } from '../data/lists.ts'
+import { sortedBy } from '../data/lists.ts'
 import type { Masks } from '../data/masks.ts'
 import { OBSERVED, pathOf } from '../data/paths.ts'
 import type { Rules, Spec } from '../data/spec.ts'
@@ -8,6 +8,7 @@ import { withoutDeclaredFailures } from './declared-failures.ts'
 import { ExpiryRule, type Match } from './expiry.ts'
 import { holdsTime } from './rows.ts'
 import { cellOf, type TimeUpdate } from './time-updates.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** The options that the judge needs. */
 export type JudgeSpec = Rules & Pick<Spec, 'operations' | 'settleMs' | 'fakes' | 'outcome'>

@@ -4,9 +4,9 @@
  */
 import type { Difference } from '../../results/operation-results.ts'
 import { SECOND_MS } from '../data/instants.ts'
-import { groupBy } from '../data/lists.ts'
 import type { Masked } from './masker.ts'
 import { rowNameOf, shownColumn } from './rows.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** One column with a time, in a row that a trial has updated. */
 export interface TimeUpdate<Row extends Masked = Masked> {

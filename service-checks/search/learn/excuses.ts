@@ -1,6 +1,6 @@
 /** Finds the data that changes for other reasons than the operations, from the serial runs. */
 import type { ExcuseReason } from '../../results/operation-results.ts'
-import { distinct, groupBy, unique } from '../data/lists.ts'
+import { distinct, unique } from '../data/lists.ts'
 import { type Excuse, type Excuses, NO_EXCUSES, type Origin } from '../data/masks.ts'
 import { OBSERVED, pathOf } from '../data/paths.ts'
 import type { TrialResult } from '../data/trial.ts'
@@ -11,6 +11,7 @@ import { classifyExpiringKeys } from './expiring-keys.ts'
 import { idCounters } from './id-counters.ts'
 import { isReferredTo, mirrorsAChange } from './main-effect.ts'
 import { mentions, type Profile } from './profile.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A trial with its retries and its follow-up lasts at most about this many times `settle` longer than a serial run. */
 const SETTLES_OF_DRIFT = 4

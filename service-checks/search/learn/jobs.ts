@@ -1,10 +1,11 @@
 /** Tells from the steps of serial runs what timers and workers do, whichever library runs them. */
 import { isWrite } from '../../../sim/protocols/steps.ts'
-import { groupBy, unique } from '../data/lists.ts'
+import { unique } from '../data/lists.ts'
 import { OBSERVED, pathOf } from '../data/paths.ts'
 import { LONG_TIMER_MS, type SeenStep, type TrialResult } from '../data/trial.ts'
 import type { Comparer, FoundDifference } from '../judge/comparer.ts'
 import type { Profile, ProfiledStep } from './profile.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** Whether the step has changed something, or may have because its receiver cannot tell. */
 export function isEffective(step: SeenStep): boolean {

@@ -1,12 +1,12 @@
 /** Finds the operations that leave something in the memory of a service, which a reset of the data does not undo. */
 import type { ResetCost } from '../../results/operation-results.ts'
-import { groupBy } from '../data/lists.ts'
 import { isProgram } from '../data/spec.ts'
 import type { Preparation, SeenStep, TrialResult } from '../data/trial.ts'
 import type { Reset, ResetCheck } from '../run/scheduler.ts'
 import type { Planning, Worlds } from '../run/worlds.ts'
 import type { Profile } from './profile.ts'
 import { AFTER_RESPONSE_MS } from './reset-check.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export type Memory = ProcessMemory & {
   /** The operations whose trials need a new world, because files cannot be reset. `kind` is about the others. */

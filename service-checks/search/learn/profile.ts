@@ -1,10 +1,11 @@
 import { isWrite } from '../../../sim/protocols/steps.ts'
 import type { TableSet } from '../../../stores/contract/data-access.ts'
 import { TEST_NODE } from '../../script/test-node.ts'
-import { groupBy, unique } from '../data/lists.ts'
+import { unique } from '../data/lists.ts'
 import { serviceOf } from '../data/paths.ts'
 import { isProgram, type Spec } from '../data/spec.ts'
 import type { SeenStep, Target, TrialResult } from '../data/trial.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** Tables as `service/table`. `service/` stands for any table of that service. */
 export type DataSet = readonly string[]

@@ -1,12 +1,13 @@
 /** Plans the trials of jobs that run without a call, or long after it. Each needs a world of its own. */
 import { isWrite } from '../../../sim/protocols/steps.ts'
-import { distinct, groupBy } from '../data/lists.ts'
+import { distinct } from '../data/lists.ts'
 import { lastJobStepOf, serialTrial, type Trial } from '../data/trial.ts'
 import { isEffective, roundOf } from '../learn/jobs.ts'
 import { type DataSet, overlaps, type Profile, type ProfiledStep } from '../learn/profile.ts'
 import { ERROR_STATUSES } from './faults.ts'
 import { holdMs, MAX_BACKGROUND_HOLD_MS } from './races.ts'
 import { isTried } from './steps.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** Steps of one process that are at most this far apart may belong to the same run of a job. */
 const MAX_JOB_PAUSE_MS = 4000

@@ -1,6 +1,6 @@
 /** Which steps of an operation are worth a trial. None of this depends on the other operations of a test. */
-import { groupBy } from '../data/lists.ts'
 import type { Profile, ProfiledStep } from '../learn/profile.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A step in a loop is tried at its first occurrences and its last one. */
 const MAX_OCCURRENCES = 4

@@ -6,10 +6,10 @@ import type { StoredRow } from '../../../stores/contract/service-provider.ts'
 import type { AnsweredRequest } from '../../script/traffic.ts'
 import type { ReceivedMail } from '../../script/types.ts'
 import { type Argument, argumentsOf, listArguments } from '../data/arguments.ts'
-import { groupBy } from '../data/lists.ts'
 import { MAILS } from '../data/paths.ts'
 import type { TableChanges, UncountedCall } from '../data/trial.ts'
 import { isUnrelatedCall } from './unrelated-calls.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** One effect on the outside system. `route` is its table, such as `POST /charges`. */
 export interface FakeEffect {

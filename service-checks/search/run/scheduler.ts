@@ -1,6 +1,6 @@
 /** Distributes trials over worlds, with the cheapest reset that makes each start like a new world. */
 import type { ResetCost } from '../../results/operation-results.ts'
-import { groupBy, unique } from '../data/lists.ts'
+import { unique } from '../data/lists.ts'
 import {
   type Experiment,
   type ExperimentResult,
@@ -10,6 +10,7 @@ import {
   type TrialResult,
 } from '../data/trial.ts'
 import type { Planning, Worlds } from './worlds.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** What happens before a trial, from the cheapest to the costliest. */
 export type Reset = 'data' | 'restart' | 'world'

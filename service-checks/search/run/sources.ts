@@ -1,11 +1,11 @@
 /** Chooses the line of the application that a report shows for a statement. */
 import { join } from 'node:path'
-import type { SourceLocation } from '../../results/finding-cause.ts'
+import type { SourceLocation } from '../../../checks/verdict.ts'
 import { readSourceLines } from '../../../nodejs/helpers/source-lines.ts'
 import { isPackageFrame, packageOfFrame } from '../../../sim/process/stack.ts'
 import { isWrite, type StepRequest } from '../../../sim/protocols/steps.ts'
 import type { StoreRequest } from '../../../stores/contract/data-access.ts'
-import { groupBy } from '../data/lists.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A longer line is generated code. */
 const MAX_CODE_LENGTH = 300

@@ -1,10 +1,11 @@
 import { unescape } from 'node:querystring'
-import { concat, textOf } from '../../../sim/protocols/decoder.ts'
+import { textOf } from '../../../sim/protocols/decoder.ts'
 import { headerOf, type HttpHeaders } from '../../../sim/protocols/http.ts'
 import type { AwsCall } from '../../script/aws-calls.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
-import { groupBy } from '../../search/data/lists.ts'
 import { type AwsRequest, bodyValue, type Contents } from './contents.ts'
+import { concatBytes } from '../../../sim/encoding/bytes.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 interface StoredObject {
   readonly bucket: string
@@ -34,7 +35,7 @@ function payloadOf({ headers, body }: AwsCall): Uint8Array {
   for (let at = 0; ;) {
     const start = framed.indexOf('\r\n', at) + 2
     const size = Number.parseInt(framed.toString('latin1', at, start), 16)
-    if (!(size > 0)) return concat(chunks)
+    if (!(size > 0)) return concatBytes(chunks)
     chunks.push(framed.subarray(start, start + size))
     at = start + size + 2
   }
@@ -91,7 +92,7 @@ export class Buckets implements Contents {
       }
       case 'CompleteMultipartUpload': {
         const parts = textsOf(body, 'PartNumber').flatMap((number) => this.parts.get(partName(number)) ?? [])
-        return put(concat(parts), this.uploadHeaders.get(name) ?? [])
+        return put(concatBytes(parts), this.uploadHeaders.get(name) ?? [])
       }
       case 'DeleteObject':
         return this.delete(bucket, key, call)

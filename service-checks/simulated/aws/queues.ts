@@ -1,9 +1,9 @@
 import { textOf } from '../../../sim/protocols/decoder.ts'
 import type { AwsCall } from '../../script/aws-calls.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
-import { groupBy } from '../../search/data/lists.ts'
 import { isTree, parsedIfJson } from '../../search/data/values.ts'
 import { type AwsRequest, bodyValue, type Contents } from './contents.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 

@@ -1,6 +1,6 @@
 /** Describes one MongoDB command for the explanation of a finding. */
 import type { Document } from 'bson'
-import type { Statement } from '../../../service-checks/results/finding-cause.ts'
+import type { Statement } from '../../contract/statements.ts'
 import type { StatementOutline } from '../../contract/data-access.ts'
 import { isDocument } from './filters.ts'
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { types } from 'node:util'
-import type { Statement } from '../../../service-checks/results/finding-cause.ts'
+import type { Statement } from '../../contract/statements.ts'
 import { textOf } from '../../../sim/protocols/decoder.ts'
 import { redisDecoder, type RedisValue } from '../../../sim/protocols/redis.ts'
 import { type StepReader, type StepRequest, withoutIds } from '../../../sim/protocols/steps.ts'

@@ -1,6 +1,6 @@
 /** What the requests of all relays share. */
-import type { CauseStep } from '../../../service-checks/results/finding-cause.ts'
-import { Obstructed } from '../../../service-checks/results/suite-results.ts'
+import type { ReplySummary } from '../../contract/statements.ts'
+import { Obstructed } from '../../contract/obstacle.ts'
 import type { RelayedRequest, SuiteDatabase } from '../relay.ts'
 import { NO_BYTES, type Wire } from './wire.ts'
 
@@ -32,7 +32,7 @@ export function countOf(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`
 }
 
-export function summaryOfRow(cells: readonly (readonly [name: string, formatted: string])[]): CauseStep['reply'] {
+export function summaryOfRow(cells: readonly (readonly [name: string, formatted: string])[]): ReplySummary | undefined {
   const shown = cells.map(([name, formatted]) => `${name}: ${formatted}`)
   return { text: `{ ${shown.join(', ')} }`, rows: 1 }
 }

@@ -1,6 +1,7 @@
 import type { Comparison } from '../../contract/row-filters.ts'
 import { parseDefinition, type Script } from './script.ts'
 import type { Dialect } from './tokens.ts'
+import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export interface Column {
   readonly name: string
@@ -59,12 +60,6 @@ export interface Routine {
   readonly body: string | null
 }
 
-function grouped<Item>(items: readonly Item[], keyOf: (item: Item) => string): ReadonlyMap<string, readonly Item[]> {
-  const groups = new Map<string, Item[]>()
-  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item])
-  return groups
-}
-
 /** The relations and routines that a connection can name. Lookups ignore case and the search path, and find all matches. */
 export class Catalog {
   readonly dialect: Dialect
@@ -77,10 +72,10 @@ export class Catalog {
   constructor(dialect: Dialect, relations: readonly Relation[], routines: readonly Routine[]) {
     this.dialect = dialect
     this.relations = new Map(relations.map((relation) => [relation.id, relation]))
-    this.byName = grouped(relations, ({ name }) => name.toLowerCase())
-    this.routines = grouped(routines, ({ name }) => name.toLowerCase())
+    this.byName = groupBy(relations, ({ name }) => name.toLowerCase())
+    this.routines = groupBy(routines, ({ name }) => name.toLowerCase())
     const references = relations.flatMap((child) => child.foreignKeys.map((key) => [child, key] as const))
-    this.referrers = grouped(references, ([, { parent }]) => parent)
+    this.referrers = groupBy(references, ([, { parent }]) => parent)
   }
 
   relationsNamed(path: readonly string[]): readonly Relation[] {

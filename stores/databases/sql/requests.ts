@@ -1,4 +1,4 @@
-import type { Statement } from '../../../service-checks/results/finding-cause.ts'
+import type { Statement } from '../../contract/statements.ts'
 import { type DataAccess, type StatementOutline, unionOf } from '../../contract/data-access.ts'
 import { accessTo, committing, type Filters, READS_EVERYTHING, uncommitted, WRITES_EVERYTHING } from '../data/access.ts'
 import type { Catalog } from './catalog.ts'

@@ -1,5 +1,5 @@
 /** Describes one SQL statement for the explanation of a finding. Where in doubt it says less, so that no remedy fits. */
-import type { Statement } from '../../../service-checks/results/finding-cause.ts'
+import type { Statement } from '../../contract/statements.ts'
 import type { Parameter } from './known-values.ts'
 import { parseRequest } from './script.ts'
 import {

@@ -1,5 +1,5 @@
 /** Reads SQLite's statements with the shared SQL reader. Like SQLite, its MySQL dialect has backquotes and `?`. */
-import type { Statement } from '../../../service-checks/results/finding-cause.ts'
+import type { Statement } from '../../contract/statements.ts'
 import type { StatementOutline } from '../../contract/data-access.ts'
 import { outlineSql } from '../sql/outline.ts'
 import { type Boundary, parseRequest } from '../sql/script.ts'

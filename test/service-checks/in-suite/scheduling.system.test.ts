@@ -1,4 +1,5 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { POSTGRES_BINS } from '../../support/databases.ts'
 import { EXTENDED } from '../../support/extended.ts'
@@ -41,7 +42,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
         'mails 1',
         'other',
       ])
-      expect(result.stderr).toContain('this repeats every other program in the command')
+      expect(result.stderr).toContain('this repeats the whole command')
     },
   )
 
@@ -60,7 +61,45 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     expect(await check('stub-in-body')).toMatchObject({ findings: [RACE], obstacles: [], outcome: { runs: 2 } })
   })
 
-  test.runIf(EXTENDED)('does not pass that route if a second run is forbidden', async () => {
+  test('does not repeat a package script that has another program, unless that is allowed', async () => {
+    const shop = await project(server())
+    const scripts = { pretest: 'cat package.json >> runs.log', test: `FLOW=stub-in-body node ${FILES[0]}` }
+    writeFileSync(join(shop.folder, 'package.json'), JSON.stringify({ scripts }))
+    const countRuns = () => readFileSync(join(shop.folder, 'runs.log'), 'utf8').match(/pretest/g)!.length
+    const outcome = { runs: 1, rerunPreventedBy: 'other programs', unwatchedPrograms: ['cat'] }
+    expect(await shop.check('', ['npm', 'test'])).toMatchObject({ code: 2, outcome })
+    expect(countRuns()).toBe(1)
+    expect(await shop.check('', ['npm', 'test'], ['--rerun'])).toMatchObject({ findings: [RACE], outcome: { runs: 2 } })
+  })
+
+  test('does not repeat a script that runs another program before the tests', async () => {
+    const shop = await project(server())
+    const script = `const { execSync, spawnSync } = require('node:child_process')
+      execSync('echo migrated >> runs.log')
+      process.exit(spawnSync('node', ['--test', '${FILES[0]}']).status)`
+    writeFileSync(join(shop.folder, 'run-tests.cjs'), script)
+    const result = await shop.check('', ['node', 'run-tests.cjs'], [], { FLOW: 'stub-in-body' })
+    const outcome = { runs: 1, rerunPreventedBy: 'other programs', unwatchedPrograms: ['run-tests.cjs'] }
+    expect(result).toMatchObject({ code: 2, outcome })
+    expect(readFileSync(join(shop.folder, 'runs.log'), 'utf8')).toBe('migrated\n')
+  })
+
+  test.each([
+    ['node -e "" && node --test', 1, ['node']],
+    ['node --test', 2, []],
+    ['node', 2, []],
+  ])('runs the package script `%s` on a failing file %i times', async (runner, runs, unwatchedPrograms) => {
+    const shop = await project(server())
+    const source = `require('node:test').test('starts a process, and fails', async () => {
+      await require('node:events').once(require('node:child_process').spawn(process.execPath, ['-e', ''], { env: {} }), 'exit')
+      throw new Error('wrong')
+    })`
+    writeFileSync(join(shop.folder, 'fails.cjs'), source)
+    writeFileSync(join(shop.folder, 'package.json'), JSON.stringify({ scripts: { test: `${runner} fails.cjs` } }))
+    expect((await shop.check('', ['npm', 'test'])).outcome).toMatchObject({ runs, unwatchedPrograms })
+  })
+
+  test.runIf(EXTENDED)('does not pass a route if its second run is forbidden', async () => {
     const outcome = { runs: 1, rerunPreventedBy: 'option' }
     expect(await check('stub-in-body', ['--no-rerun'])).toMatchObject({ code: 2, obstacles: ['other steps'], outcome })
   })

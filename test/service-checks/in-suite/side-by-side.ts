@@ -17,7 +17,11 @@ interface Options {
 const SERVER_OBJECTS: Record<string, (url: string) => Promise<unknown[]>> = {
   postgres: (url) => query(url, 'SELECT rolname FROM pg_roles UNION ALL SELECT datname FROM pg_database'),
   mysql: (url) => query(url, 'SELECT 1 FROM mysql.user UNION ALL SELECT 1 FROM information_schema.schemata'),
-  mongodb: async (url) => (await query<{ databases: [] }>(url, 'listDatabases', { $db: 'admin' })).databases,
+  mongodb: async (url) => {
+    // The server creates `config` by itself, shortly after it has begun to listen.
+    const options = { $db: 'admin', filter: { name: { $ne: 'config' } } }
+    return (await query<{ databases: [] }>(url, 'listDatabases', options)).databases
+  },
   redis: async (url) => (await query<string>(url, 'INFO keyspace')).match(/^db/gm) ?? [],
 }
 

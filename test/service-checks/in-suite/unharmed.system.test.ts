@@ -101,9 +101,11 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test leaves what a plain run
     expect(result.record.problems.join()).toMatch(/the role tenant_\w+ changed on the server/)
   })
 
-  test.runIf(EXTENDED)('except for a buffer, whose call is named without its key', async () => {
-    const { result } = await runSideBySide(server(), 'effects', 'buffer')
-    expect(result.outcome.laterCalls).toEqual([expect.stringMatching(/^POST 127.0.0.1:\d+\/v1\/meter\/\*$/)])
+  test.each(['buffer', 'timed-buffer'])('except for the flush of a %s, which is withheld', async (setUp) => {
+    const { result, plain, checked } = await runSideBySide(server(), 'effects', setUp)
+    expect(checked.calls).toEqual(plain.calls.filter((call) => !/meter|used/.test(call)))
+    expect(result.suite, `${result.stderr}`).toBe('passed')
+    expect(result.outcome.withheldCalls).toEqual([expect.stringMatching(/^POST 127.0.0.1:\d+\/v1\/meter\/\*$/)])
   })
 
   test.skipIf(MYSQL_BINS.length === 0)('on MySQL', async () => {

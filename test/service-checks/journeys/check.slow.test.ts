@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test, vi } from 'vitest'
-import { SweepMerge, sweepSeeds } from '../../../explore/sweep/sweep.ts'
+import { SweepMerge, sweepSeeds, type SweepTotals } from '../../../explore/sweep/sweep.ts'
 import { outsidePromises } from '../../../nodejs/host/microtasks.ts'
 import { type FiniteJob, finiteSweep } from '../../../runner/sweep/finite.ts'
 import { checkJourneys, defineJourneys, type JourneysResult, postgres } from '../../../runner/testing/index.ts'
@@ -12,6 +12,7 @@ import { EXTENDED } from '../../support/extended.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { paymentProject } from '../script/project.ts'
 import { reportOf, useVerboseReports } from '../script/support.ts'
+import type { SimulationSummary } from '../../../service-checks/results/simulation-summary.ts'
 
 type Options = Partial<Parameters<typeof checkJourneys>[0]>
 
@@ -112,7 +113,7 @@ describe.runIf(POSTGRES_BINS.length > 0)('checkJourneys', { timeout: 600_000 }, 
       },
       merge,
     )
-    const { verdict, coverage } = merge.totals()
+    const { verdict, coverage }: SweepTotals & { coverage?: SimulationSummary | undefined } = merge.totals()
     const routes = ['POST /orders/:id/refunds', 'POST /orders/:id/shipments']
     expect(verdict).toBe('unknown')
     expect(coverage!.operations!.unknown).toMatchObject([{ kind: 'stopped' }])

@@ -111,7 +111,7 @@ async function expectOnlyUsageErrors(text: fc.Arbitrary<string>, read: (text: st
 
 describe('a HAR file', () => {
   test('gives the API requests of a browser session', async () => {
-    const { exchanges, skipped } = parseHar(`\uFEFF${SESSION}`, 'a.har')
+    const { exchanges, skipped } = parseHar(SESSION, 'a.har')
     expect(skipped).toEqual(['asset', 'other host', 'preflight', 'no response'])
     expect((await imported(exchanges))[0]!.requests).toEqual([
       {

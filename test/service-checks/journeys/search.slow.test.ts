@@ -7,6 +7,7 @@ import { defineJourneys, type JourneysSetup, postgres } from '../../../runner/te
 import type { Task } from '../../../service-checks/journeys/check/search.ts'
 import { POSTGRES_BINS } from '../../support/databases.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
+import type { SimulationSummary } from '../../../service-checks/results/simulation-summary.ts'
 
 const SCHEMA = `CREATE TABLE notes (text text); CREATE TABLE redemptions (code text);
   CREATE TABLE pages (id int PRIMARY KEY, views int)`
@@ -22,7 +23,9 @@ interface Options extends Partial<JourneysSetup<unknown>> {
 }
 
 /** Checks one journey for each path. */
-async function check(paths: readonly string[], options: Options = {}): Promise<SweepTotals & { tasks: Task[] }> {
+type Checked = SweepTotals & { readonly coverage?: SimulationSummary | undefined; readonly tasks: Task[] }
+
+async function check(paths: readonly string[], options: Options = {}): Promise<Checked> {
   const { env, job, stopsAt, edit, ...setup } = options
   const fixtures = { postgres: { tables: { pages: [{ id: 1, views: 0 }] } } }
   const files = paths.map((path, index) => [

@@ -159,7 +159,6 @@ describe('in rows that were there beforehand', () => {
 
   test.each<[string, Row]>([
     ['a hash in JSON', { details: JSON.stringify({ password: scrypt }) }],
-    ['a hash with its salt', { password: `${sha256('salt').slice(0, 32)}:${sha256('a')}` }],
     ['a hash that names its algorithm', { token: `$argon2id$v=19$m=65536,t=3,p=4$${scrypt.slice(0, 40)}` }],
     ['a token next to its salt', { token: sha256('a'), salt: 'abcdef12' }],
     ['the hash of a token that is sent', { api_key: sha256(token) }],

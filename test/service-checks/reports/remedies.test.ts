@@ -1,11 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import type {
-  Cause,
-  CauseRole,
-  CauseStep,
-  ContestedData,
-  Statement,
-} from '../../../service-checks/results/finding-cause.ts'
+import type { Cause, CauseRole, CauseStep, ContestedData } from '../../../service-checks/results/finding-cause.ts'
+import type { Statement } from '../../../stores/contract/statements.ts'
 import type { OperationFinding, Symptom } from '../../../service-checks/results/operation-results.ts'
 import { laneLines, lanesOf } from '../../../service-checks/reports/operations/lanes.ts'
 import { describeFixes } from '../../../service-checks/reports/operations/library-fixes.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { Statement } from '../../../service-checks/results/finding-cause.ts'
+import type { Statement } from '../../../stores/contract/statements.ts'
 import { worstFirst } from '../../../service-checks/reports/findings/report.ts'
 import { violationOf } from '../../../service-checks/reports/operations/finding.ts'
 import type { JournalStep } from '../../../service-checks/search/data/journal.ts'

@@ -9,16 +9,13 @@ import {
   verdictOf,
 } from '../../../service-checks/results/check-result.ts'
 import type { OperationsResult, TrialCount } from '../../../service-checks/results/operation-results.ts'
-import { Coverage } from '../../../explore/coverage.ts'
-import { Tally } from '../../../explore/sweep/sweep.ts'
-import { checkAnnotations } from '../../../reports/documents/github.ts'
+import { checkAnnotations } from '../../../service-checks/reports/documents/check-documents.ts'
 import { reportPage } from '../../../service-checks/reports/findings/page.ts'
 import { checkReport } from '../../../service-checks/reports/findings/report.ts'
 import { reportText } from '../../../service-checks/reports/findings/text.ts'
 import { describeCheck } from '../../../service-checks/reports/operations/check-text.ts'
 import { PLAIN } from '../../../reports/text/style.ts'
 import { recordOf } from '../../../runner/project/check-records.ts'
-import { withTypedResult } from '../../../runner/sweep/former-shards.ts'
 import { checkResultOf } from '../../../service-checks/search/explain/route-results.ts'
 
 const STALE: RouteGap = { reason: 'does not replay' }
@@ -109,17 +106,4 @@ test('a gap in one shard is a gap of the whole check', () => {
     4,
     'unknown',
   ])
-})
-
-test('a shard of version 0.4 keeps its result and its unanswered calls', () => {
-  const { operations } = resultOf({})
-  const call = { host: 'bank', port: 443 }
-  const keys = [
-    ['complete'],
-    ['operations', JSON.stringify(operations)],
-    ['unanswered', 'alone', JSON.stringify(call), 1],
-  ]
-  const facts = Object.fromEntries(keys.map((key) => [key.join('\u001F'), 1]))
-  const summary = new Coverage(withTypedResult({ ...new Tally().part(1), facts }), undefined).summary()
-  expect([summary.operations, summary.undeclared]).toEqual([operations, [call]])
 })

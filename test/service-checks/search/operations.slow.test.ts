@@ -4,11 +4,11 @@ import { performance } from 'node:perf_hooks'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
-import { SweepMerge, type SweepRequest } from '../../../explore/sweep/sweep.ts'
+import { SweepMerge, type SweepRequest, type SweepTotals } from '../../../explore/sweep/sweep.ts'
 import { outsidePromises } from '../../../nodejs/host/microtasks.ts'
 import { finiteSweep } from '../../../runner/sweep/finite.ts'
 import { checkOperations, defineOperations, type SimulationSummary } from '../../../runner/testing/index.ts'
-import { partOf } from '../../../runner/vitest/simulate.ts'
+import { partOf } from '../../../explore/sweep/sweep.ts'
 import type { Experiment } from '../../../service-checks/search/data/trial.ts'
 import { reportOf, useTemporaryReports } from '../script/support.ts'
 
@@ -109,7 +109,7 @@ test('a search that is stopped reports its findings, and the trials that it has 
   const announced: string[] = []
   const job = { scenario, request: { settings: scenario.defaults }, range: { firstSeed: 1, runs: 1 }, parallel: 1, run }
   await finiteSweep({ ...job, isInterrupted: () => trialsBegun > 0, announce: (text) => announced.push(text) }, merge)
-  const { failures, coverage } = merge.totals()
+  const { failures, coverage } = totalsOf(merge)
   expect(announced).toEqual([expect.stringContaining('race: book || book')])
   expect(failures.map(({ violation }) => violation.finding!.id)).toEqual(['race: book || book'])
   expect(coverage!.operations!.unknown).toMatchObject([{ kind: 'stopped', untried: 2, operations: ['claim', 'book'] }])
@@ -138,7 +138,7 @@ async function withBudget(budgetMs: number, costMs: (experiment: Experiment) => 
   const merge = new SweepMerge(scenario, scenario.defaults)
   const job = { scenario, request: { settings: scenario.defaults }, range: { firstSeed: 1, runs: 1 }, parallel: 1, run }
   await finiteSweep({ ...job, isInterrupted: () => false, announce: () => {} }, merge)
-  return { ...merge.totals(), usedMs: nowMs }
+  return { ...totalsOf(merge), usedMs: nowMs }
 }
 
 test('a time budget includes confirming and reporting', async () => {
@@ -173,3 +173,7 @@ test.each<[RegExp, Parameters<typeof check>[0]]>([
 ])('a buggy service or invalid configuration fails with an explanation (case %#)', async (message, options) => {
   expect(await reportOf(check(options))).toMatch(message)
 })
+
+function totalsOf(merge: SweepMerge): SweepTotals & { readonly coverage?: SimulationSummary | undefined } {
+  return merge.totals()
+}

@@ -4,11 +4,11 @@ import type { HttpHeaders } from '../../../../sim/protocols/http.ts'
 import { listsMigrations } from '../../../../stores/databases/data/migration-tables.ts'
 import type { TableImage } from '../../../../stores/databases/data/table-copy.ts'
 import { fromBase64 } from '../../../agent/protocol.ts'
-import { groupBy } from '../../../search/data/lists.ts'
 import type { Goal } from '../goals.ts'
 import type { SavedState } from '../../hub/requests.ts'
 import type { Sendable } from '../../trials/calls.ts'
 import { type Masked, maskGenerated } from './generated-values.ts'
+import { groupBy } from '../../../../sim/machine/group-by.ts'
 
 /** These headers follow from the body or the connection. */
 const DERIVED_HEADERS = new Set(['content-length', 'date', 'etag', 'connection', 'keep-alive'])

@@ -2,13 +2,13 @@
 import { scryptSync } from 'node:crypto'
 import { toProjectPath } from '../../../agent/inputs/code-units.ts'
 import type { AgentCaller, Inputs, UsedInputs } from '../../../agent/protocol.ts'
-import { groupBy } from '../../../search/data/lists.ts'
 import type { Attempt } from '../attempt.ts'
 import { type Goal, listDatabases } from '../goals.ts'
 import { bodyOf } from '../../hub/requests.ts'
 import { FileHashes } from './file-hashes.ts'
 import { fingerprintGoal, hashText } from './fingerprint.ts'
 import { maskGenerated, maskTemporaryFolder } from './generated-values.ts'
+import { groupBy } from '../../../../sim/machine/group-by.ts'
 
 /** What the hub knows of a goal before any trial. Each field is a hash. */
 export interface Situation {

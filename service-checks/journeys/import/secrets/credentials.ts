@@ -15,7 +15,7 @@ import { FieldRules } from './field-rules.ts'
 import { looksRandom } from './opaque.ts'
 
 export interface Credential extends Mention {
-  readonly kind: 'password' | 'token' | 'provider key' | 'masked'
+  readonly kind: 'password' | 'token' | 'provider key' | 'masked' | 'address'
   /** True if the user has chosen to keep its field. */
   readonly isKept: boolean
 }
@@ -38,7 +38,7 @@ const CREDENTIAL_COLUMN = /(?:session|token)s?\.(?:_?id|value|key)$|(?:key|secre
 /** A hash that names its algorithm. */
 export const NAMED_HASH = /^\$[\w-]+\$.{20,}|^(?:pbkdf2|scrypt|sha\d+)\w*[$:].{20,}/i
 /** The bytes of a hash, perhaps with its salt: at least 16 in hexadecimal, or 20 in base64. No password looks so. */
-const BARE_HASH = /^(?:\\x|0x)?[\da-f]{32,}$|^[\w+/-]{27}=$|^[\w+/=.:$-]{40,}$/i
+export const BARE_HASH = /^(?:\\x|0x)?[\da-f]{32,}$|^[\w+/-]{27}=$|^[\w+/=.:$-]{40,}$/i
 /** A string of JSON, with the colon that makes it a name. */
 const JSON_STRING = /"([^"\\]*(?:\\.[^"\\]*)*)"(\s*:)?/g
 const LIST_ITEM = /"([^"\\]*(?:\\.[^"\\]*)*)"|[^{},"]+/g

@@ -5,10 +5,11 @@ import { decodeJwt } from '../../format/jwt.ts'
 import { leavesOf, mapMessage } from '../../format/leaves.ts'
 import { digestsOf } from '../digests.ts'
 import type { Draft } from '../exchange.ts'
-import { type Evidence, type Origins, originsOf } from './origins.ts'
+import type { Evidence } from './evidence.ts'
+import { type Origins, originsOf } from './origins.ts'
 import { type Reach, type ReplacedSecret, type Secret, SecretNames } from './secret.ts'
 import { type SignedRequest, SigningKeys } from './signing.ts'
-import { standInFor } from './stand-ins.ts'
+import { standInFor, standInForAddress } from './stand-ins.ts'
 import { keyVariablesOf, plainValuesOf, variableSecretsOf } from './variables.ts'
 
 /** Stands for a key that the recording did not see. */
@@ -79,7 +80,7 @@ function tokenSecretOf(
   const isRefused = origins.sent.get(token)!.every((status) => status === 401 || status === 403)
   const claims = JSON.stringify(jwt.claims)
   const holdsSecret = [...secrets.keys()].some((value) => value.length >= MIN_FOUND_LENGTH && claims.includes(value))
-  if (origins.toReplace.has(token) || holdsSecret)
+  if (origins.toReplace.has(token) || origins.carried.has(token) || holdsSecret)
     return { signedWith: { secret: isRefused ? WRONG_KEY : UNKNOWN_KEY } }
   return isRefused || origins.issued.has(token) ? undefined : { signedWith: { secret: UNKNOWN_KEY }, standIn: token }
 }
@@ -97,6 +98,10 @@ export function findSecrets(evidence: Evidence, environments: readonly Variables
   const names = new SecretNames()
   const standIns = new Set<string>()
   const addStandIn = (value: string): void => {
+    if (origins.toReplace.get(value) === 'address') {
+      const name = names.next('JOURNEY_ADDRESS')
+      return add({ name, value, isPassword: false, standIn: standInForAddress(value, name, standIns) })
+    }
     const isPassword = origins.toReplace.get(value) === 'password'
     const name = names.next(isPassword ? 'JOURNEY_PASSWORD' : 'JOURNEY_SECRET')
     add({ name, value, isPassword, standIn: standInFor(value, isPassword, name, standIns) })
@@ -121,18 +126,24 @@ export function findSecrets(evidence: Evidence, environments: readonly Variables
     const isHashed = digestsOf(token).some((digest) => rows.rowsWith(digest).length > 0)
     const signed = isHashed ? undefined : tokenSecretOf(token, origins, keys, secrets)
     if (signed !== undefined) add({ name: names.next('JOURNEY_TOKEN'), value: token, isPassword: false, ...signed })
-    else if (origins.toReplace.has(token)) addStandIn(token)
+    else if (origins.toReplace.has(token) || origins.carried.has(token)) addStandIn(token)
   }
 
-  // The session of an earlier test is sent as it was, but the check may have another key, or a stand-in for its id.
+  // The session of an earlier test is sent again, but the check may have another key, or a stand-in for its id.
   for (const cookie of new Set(drafts.flatMap(({ request }) => Object.values(request.cookies ?? {})))) {
     const signature = secrets.has(cookie) || origins.kept.has(cookie) ? undefined : keys.signatureOfCookie(cookie)
     if (signature !== undefined) add({ name: names.next('JOURNEY_SIGNATURE'), isPassword: false, ...signature })
   }
 
+  // A cookie whose signature is computed again is worthless without the key.
+  for (const value of origins.carried.keys())
+    if (!secrets.has(value) && keys.signatureOfCookie(value) === undefined) addStandIn(value)
+
   const newHashes = new Map<string, string>()
   for (const { value, standIn = value } of secrets.values())
-    for (const key of standIn !== value && origins.sent.has(value) ? [undefined, ...evidence.keys] : []) {
+    for (const key of standIn !== value && (origins.sent.has(value) || origins.carried.has(value))
+      ? [undefined, ...evidence.keys]
+      : []) {
       const replacements = digestsOf(standIn, key)
       for (const [index, digest] of digestsOf(value, key).entries())
         if (rows.rowsWith(digest).length > 0) newHashes.set(digest, replacements[index]!)

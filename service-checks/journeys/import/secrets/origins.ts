@@ -1,29 +1,20 @@
 /**
  * Decides by their origin which credentials may be real. Those are the ones that a client outside the suite has brought
- * with it, and those in rows that were there beforehand. What the suite or the service has made up is test data.
+ * with it, and those in rows that were there beforehand. What the suite has made up is test data. A token of the service may
+ * be valid elsewhere too, so a journey holds a reference or a stand-in for it.
  */
 import { isSecretName } from '../../../../sim/secrets/policy.ts'
 import type { Fixtures } from '../../format/journey.ts'
 import { leavesOf, mapMessage, percentDecoded } from '../../format/leaves.ts'
 import { digestsOf } from '../digests.ts'
 import type { Draft } from '../exchange.ts'
-import { cellsOf, distinctRows, type RowIndex, type TableRow } from '../rows.ts'
+import { cellsOf, distinctRows, type TableRow } from '../rows.ts'
+import { addressesIn } from './addresses.ts'
+import { findCarriedTokens, secretPartsOf } from './carried-tokens.ts'
 import { type Credential, credentialsAt } from './credentials.ts'
+import type { Evidence } from './evidence.ts'
 import { fieldOf, type FieldRules } from './field-rules.ts'
 import { opaqueWordsOf } from './opaque.ts'
-import type { CommittedSource } from './secret.ts'
-
-export interface Evidence {
-  /** In the order of time. */
-  readonly drafts: readonly Draft[]
-  /** Those of all fixtures. */
-  readonly rows: RowIndex
-  readonly initialRows: readonly Fixtures[]
-  readonly rules: FieldRules
-  readonly source: CommittedSource | undefined
-  /** The values of the variables with which a service may hash a token. */
-  readonly keys: readonly string[]
-}
 
 export interface Origins {
   /** By their values. */
@@ -32,6 +23,10 @@ export interface Origins {
   readonly sent: ReadonlyMap<string, readonly number[]>
   /** The credentials of requests that a response or a mail gave first. */
   readonly issued: ReadonlySet<string>
+  /** The tokens, or their secret parts, that one test got and another sent, each with the field that had it. */
+  readonly carried: ReadonlyMap<string, string>
+  /** The rows that may be real, because the suite has not written them. */
+  readonly foreignRows: readonly TableRow[]
   /** The credentials in rows, replaced or not. */
   readonly stored: readonly string[]
   /** The values of the fields that the user keeps. */
@@ -63,6 +58,7 @@ class Survey {
   readonly stored = new Set<string>()
   readonly kept = new Set<string>()
   readonly unmaskable = new Set<string>()
+  readonly foreignRows: TableRow[] = []
   /** The values that first appeared in a response. */
   private readonly answered = new Set<string>()
   /** The words that rows have under ordinary names too, as a schema has `string`. */
@@ -80,10 +76,18 @@ class Survey {
     else if (mayBeReal && !this.answered.has(value)) this.suspected.set(value, this.suspected.get(value) ?? kind)
   }
 
+  private addForeignRow(row: TableRow): void {
+    this.foreignRows.push(row)
+    for (const [leaf, place] of cellsOf(row)) {
+      if (typeof leaf !== 'string') continue
+      if (/^[a-z]{1,20}$/i.test(leaf) && !isSecretName(place.name)) this.storedWords.add(leaf)
+      const isLeftAlone = place.columnType === 'other' || this.rules.at(place) !== undefined
+      for (const address of isLeftAlone ? [] : addressesIn(leaf)) this.suspected.set(address, 'address')
+    }
+  }
+
   addRows(rows: readonly TableRow[], mayBeReal: boolean): void {
-    for (const row of mayBeReal ? rows : [])
-      for (const [leaf, { name }] of cellsOf(row))
-        if (typeof leaf === 'string' && /^[a-z]{1,20}$/i.test(leaf) && !isSecretName(name)) this.storedWords.add(leaf)
+    for (const row of mayBeReal ? rows : []) this.addForeignRow(row)
     for (const row of rows)
       for (const [leaf, place] of cellsOf(row)) {
         if (place.columnType === 'other' && this.rules.at(place) === 'mask') this.unmaskable.add(fieldOf(place))
@@ -113,7 +117,8 @@ class Survey {
   }
 }
 
-export function originsOf({ drafts, rows, initialRows, rules, source, keys }: Evidence): Origins {
+export function originsOf(evidence: Evidence): Origins {
+  const { drafts, rows, initialRows, rules, source, keys } = evidence
   const survey = new Survey(rules)
   const initial = distinctRows(initialRows)
   // A first fixture is read only when the service first uses its database, which may be after a login.
@@ -129,11 +134,14 @@ export function originsOf({ drafts, rows, initialRows, rules, source, keys }: Ev
   const later = rows.rows.filter(({ row }) => !initialSet.has(row))
   survey.addRows(later, !drafts.some(({ isFromSuite }) => isFromSuite))
 
-  const { certain, suspected, sent, issued, stored, kept, unmaskable } = survey
+  const { certain, suspected, sent, issued, stored, kept, unmaskable, foreignRows } = survey
   // The hash of a token that a request has is no credential, and it changes only together with that token.
   for (const token of suspected.size === 0 ? [] : sent.keys())
     for (const key of [undefined, ...keys]) for (const digest of digestsOf(token, key)) suspected.delete(digest)
   for (const value of source?.having([...suspected.keys()]) ?? []) suspected.delete(value)
   const toReplace = new Map([...suspected, ...certain].filter(([value]) => !kept.has(value)))
-  return { toReplace, sent, issued, stored: [...stored], kept, unmaskable: [...unmaskable] }
+  const carried = new Map<string, string>()
+  for (const [token, field] of findCarriedTokens(evidence, issued))
+    for (const part of secretPartsOf(token, evidence)) if (!kept.has(token)) carried.set(part, field)
+  return { toReplace, sent, issued, carried, foreignRows, stored: [...stored], kept, unmaskable: [...unmaskable] }
 }

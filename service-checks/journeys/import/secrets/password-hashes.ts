@@ -14,7 +14,7 @@ export interface PasswordHasher {
 }
 
 /** Hashing is slow by design. If no row shares a value with the request, all are tried only up to this many hashes. */
-const FEW_HASHES = 8
+export const FEW_HASHES = 8
 
 export async function rehashPasswords(
   { secrets, newHashes }: FoundSecrets,

@@ -62,3 +62,27 @@ export function standInFor(value: string, isPassword: boolean, name: string, tak
   taken.add(standIn)
   return standIn
 }
+
+/** The domain stays, because a service may check it. Addresses are often stored in lower case, so the new name is too. */
+export function standInForAddress(address: string, name: string, taken: Set<string>): string {
+  const at = address.indexOf('@')
+  const domain = address.slice(at)
+  for (let tries = 0; ; tries++) {
+    // A short name has few stand-ins, so it grows until one is unused.
+    const length = at + Math.floor(tries / MAX_TRIES)
+    const standIn = forPassword('a'.repeat(length), pickerFor(`${name} ${tries}`, length)) + domain
+    if (standIn === address || taken.has(standIn)) continue
+    taken.add(standIn)
+    return standIn
+  }
+}
+
+/** The algorithm and its parameters stay, and so does the last character of each part, which may hold padding bits. */
+export function standInForHash(hash: string, name: string): string {
+  const pick = pickerFor(name, hash.length)
+  return hash.replaceAll(/(?<=^|[$:x])[\w+/.-]{15,}(?=[\w+/.-])/g, (part, start: number) => {
+    const hexadecimal = /[A-F]/.test(part) ? '0123456789ABCDEF' : '0123456789abcdef'
+    const alphabet = /^[\da-f]+$/i.test(part) ? hexadecimal : ALPHABETS[0][1]
+    return Array.from(part, (character, at) => (character === '.' ? character : pick(alphabet, start + at))).join('')
+  })
+}

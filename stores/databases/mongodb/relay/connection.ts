@@ -1,6 +1,6 @@
 /** One connection of a suite. Each command names its database, so those of trials get the name of the copy. */
 import { type Document, Long } from 'bson'
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import { commandOf, mongodbDecoder, type MongodbMessage } from '../../../../sim/protocols/mongodb.ts'
 import type { ServerAddress } from '../../definition.ts'
 import type { Execution, Relay, RelayClient, RelayedRequest } from '../../relay.ts'

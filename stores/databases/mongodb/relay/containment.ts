@@ -1,6 +1,6 @@
 /** Decides whether a command of a trial stays within the database that it is sent to. */
 import type { Document } from 'bson'
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import { fieldsIn } from '../knowledge.ts'
 
 const READS = /^(?:find|count|distinct|aggregate|getMore|killCursors|listCollections|listIndexes|collStats|dbStats)$/

@@ -1,6 +1,6 @@
 /** A copy of a suite's database, on the same server. */
 import type { Document } from 'bson'
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import type { ChangeTracker, StoreQuery } from '../../../contract/service-provider.ts'
 import type { DatabaseCopy, DatabaseImage } from '../../relay.ts'
 import { hasNoLocalOwner, isFromThisMachine, newCopyName } from '../../relaying/copy-names.ts'

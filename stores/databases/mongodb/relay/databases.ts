@@ -1,7 +1,7 @@
 /** The databases that a suite uses on one server, and what its connections share. */
 import type { Document } from 'bson'
-import type { DroppedIndex } from '../../../../service-checks/results/finding-cause.ts'
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import type { DroppedIndex } from '../../../contract/statements.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 import { type DatabaseImage, refuseLargeDatabase, type Relay, type SuiteDatabase } from '../../relay.ts'
 import { Turns } from '../../relaying/turns.ts'

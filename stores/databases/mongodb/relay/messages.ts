@@ -1,6 +1,6 @@
 /** Edits messages in place. Decoding and encoding a document would change the order of numeric keys. */
 import { type Document, serialize } from 'bson'
-import type { CauseStep } from '../../../../service-checks/results/finding-cause.ts'
+import type { ReplySummary } from '../../../contract/statements.ts'
 import { batchOf, errorOf, mongodbDecoder, OP_MSG } from '../../../../sim/protocols/mongodb.ts'
 import { countOf, INJECTED_MESSAGE, summaryOfRow } from '../../relaying/requests.ts'
 
@@ -52,7 +52,7 @@ export function errorReply(requestId: number): Buffer {
   return bytes
 }
 
-export function summarize(bytes: Buffer): CauseStep['reply'] {
+export function summarize(bytes: Buffer): ReplySummary | undefined {
   const reply = mongodbDecoder().push('server', bytes)[0]?.document() ?? {}
   const error = errorOf(reply)
   if (error !== undefined) return { text: `ERROR ${error.code}: ${error.errmsg}`, errorCode: String(error.code) }

@@ -1,5 +1,5 @@
 /** One connection of a suite. Its session changes to the copy for the statements of trials, and so keeps its settings. */
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import { textOf } from '../../../../sim/protocols/decoder.ts'
 import { ERROR } from '../../../../sim/protocols/mysql.ts'
 import type { ServerAddress } from '../../definition.ts'

@@ -1,5 +1,5 @@
 /** MySQL lets any statement name any database. This points the SQL of a trial at the copy, or refuses it. */
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import { isName, isSymbol, type Span, spansOf, split, wordOf, words } from '../../sql/tokens.ts'
 
 export interface Names {

@@ -1,5 +1,5 @@
 /** A copy of a suite's database, on the same server. */
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import type { ChangeTracker, StoreQuery } from '../../../contract/service-provider.ts'
 import type { DatabaseAddress } from '../../definition.ts'
 import type { DatabaseCopy, DatabaseImage } from '../../relay.ts'

@@ -1,5 +1,5 @@
 /** Reads and writes the packets of a relayed connection. */
-import type { CauseStep } from '../../../../service-checks/results/finding-cause.ts'
+import type { ReplySummary } from '../../../contract/statements.ts'
 import { Decoder, textOf } from '../../../../sim/protocols/decoder.ts'
 import { columnOf, formatMysqlValue, rowOf } from '../../../../sim/protocols/mysql-values.ts'
 import { ERROR, mysqlPacket, type MysqlResponse } from '../../../../sim/protocols/mysql.ts'
@@ -51,7 +51,7 @@ export function withSql(body: Uint8Array, sql: string, replacement: string): Uin
   return isExact ? Buffer.concat([body.subarray(0, start), Buffer.from(replacement)]) : undefined
 }
 
-export function summarize({ results, error }: MysqlResponse, isBinary: boolean): CauseStep['reply'] {
+export function summarize({ results, error }: MysqlResponse, isBinary: boolean): ReplySummary | undefined {
   if (error !== undefined) return { text: `ERROR ${error.errno}: ${error.message}`, errorCode: String(error.errno) }
   const { rows = [], columns: definitions = [], affectedRows = 0 } = results[0] ?? {}
   if (results.length === 1 && rows.length + affectedRows === 0)

@@ -1,5 +1,5 @@
 /** What a copy lacks. Only the statements that may reach it are refused. */
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import type { Reach } from '../../sql/reach.ts'
 import type { SchemaObject } from '../schema-dump.ts'
 

@@ -1,5 +1,5 @@
 /** MySQL has no templates, so a copy is built from the definitions of the original. Events are left out. */
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 import { definitionOf, listObjects, type SchemaObject } from '../schema-dump.ts'
 import { containDefinition, type Names } from './containment.ts'

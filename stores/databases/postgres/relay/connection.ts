@@ -1,5 +1,5 @@
 /** One connection of a suite. It has a session on the suite's database, and in trials another on the copy. */
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import { textOf } from '../../../../sim/protocols/decoder.ts'
 import { Fields, postgresDecoder } from '../../../../sim/protocols/postgres.ts'
 import type { StepReader } from '../../../../sim/protocols/steps.ts'

@@ -1,6 +1,6 @@
 /** A database of the suite: reads it and copies it. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 import { type Connection, type DatabaseAddress, prepared, TIMEOUT_MS } from '../../definition.ts'
 import { type DatabaseImage, refuseLargeDatabase, type SuiteDatabase } from '../../relay.ts'

@@ -1,5 +1,5 @@
 /** Writes and reads messages of PostgreSQL's protocol. */
-import type { CauseStep } from '../../../../service-checks/results/finding-cause.ts'
+import type { ReplySummary } from '../../../contract/statements.ts'
 import { textOf } from '../../../../sim/protocols/decoder.ts'
 import {
   formatPostgresValue,
@@ -54,7 +54,7 @@ export function withError(reply: Buffer): Buffer {
     : encode([...messages.slice(0, result), INJECTED_ERROR, ...messages.filter(({ type }) => type === 'Z')])
 }
 
-export function summarize(reply: Buffer): CauseStep['reply'] {
+export function summarize(reply: Buffer): ReplySummary | undefined {
   const messages = decodeReply(reply)
   const all = (wanted: string): readonly Message[] => messages.filter(({ type }) => type === wanted)
   const [[error], [description], rows, [tag]] = [all('E'), all('T'), all('D'), all('C')]

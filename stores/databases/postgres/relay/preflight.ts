@@ -1,5 +1,5 @@
 /** Names what keeps Petrel from copying a database, before the server fails in less helpful words. */
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 import type { DatabaseAddress } from '../../definition.ts'
 import { quoted } from '../catalog.ts'

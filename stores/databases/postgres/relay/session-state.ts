@@ -1,7 +1,7 @@
 /** Asks the server what a session has set up, so that it does not matter which statement or function has done that. */
 import { isDeepStrictEqual } from 'node:util'
 import pg from 'pg'
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import { textOf } from '../../../../sim/protocols/decoder.ts'
 import { isSymbol, pathAt, spansOf, wordOf, words } from '../../sql/tokens.ts'
 import { quoted } from '../catalog.ts'

@@ -1,6 +1,6 @@
 /** One connection of a suite. Its session selects the copy for the commands of trials. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import { redisDecoder } from '../../../../sim/protocols/redis.ts'
 import type { StepReader } from '../../../../sim/protocols/steps.ts'
 import type { Execution, Relay, RelayClient, RelayedRequest } from '../../relay.ts'

@@ -1,6 +1,6 @@
 /** Decides what the commands of a trial become, so that they reach nothing but their own numbered database. */
 import { createHash } from 'node:crypto'
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import type { Words } from '../external/link.ts'
 import { ONE_COMMAND } from '../external/scripts.ts'
 

@@ -1,5 +1,5 @@
 /** A copy of a suite's keys, in a numbered database that was empty. */
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import type { ChangeTracker, StoreChanges, StoreQuery } from '../../../contract/service-provider.ts'
 import { type Connection, type DatabaseAddress, prepared } from '../../definition.ts'
 import type { DatabaseCopy, DatabaseImage } from '../../relay.ts'

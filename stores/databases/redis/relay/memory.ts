@@ -2,7 +2,7 @@
  * Checks that a copy fits into memory. All databases of a server share its `maxmemory`. Beyond that, it evicts the
  * user's keys or refuses the user's writes.
  */
-import { Obstructed } from '../../../../service-checks/results/suite-results.ts'
+import { Obstructed } from '../../../contract/obstacle.ts'
 import type { StoreQuery } from '../../../contract/service-provider.ts'
 
 /** Memory kept free for the buffers of further connections, and for what a trial adds. */

@@ -1,5 +1,5 @@
 /** Reads and writes the commands and replies of a relayed connection. */
-import type { CauseStep } from '../../../../service-checks/results/finding-cause.ts'
+import type { ReplySummary } from '../../../contract/statements.ts'
 import { redisDecoder, type RedisMessage, type RedisValue } from '../../../../sim/protocols/redis.ts'
 import { countOf, INJECTED_MESSAGE } from '../../relaying/requests.ts'
 import { type Frame, Framer } from '../../relaying/wire.ts'
@@ -32,7 +32,7 @@ export function withError(commands: readonly Command[], reply: Buffer): Buffer {
   return Buffer.concat(replies.map((one, at) => (isKept(one, at) ? one.bytes : INJECTED_ERROR)))
 }
 
-export function summarize(reply: Buffer): CauseStep['reply'] {
+export function summarize(reply: Buffer): ReplySummary | undefined {
   const value = redisDecoder().push('server', reply).at(-1)?.value
   if (value === undefined) return undefined
   if (value === null) return { text: 'nil', rows: 0 }
