@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
-import { UsageError } from '../explore/usage-error.ts'
+import { UsageError } from '../sim/validation/usage-error.ts'
 import { writeReportFile } from '../runner/project/report-files.ts'
 import { reportsFolder } from '../runner/project/saved-page.ts'
 import { ExitCode } from '../runner/terminal/exit-code.ts'

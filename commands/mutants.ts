@@ -6,7 +6,7 @@ import { isOver, type Oracle, type TrialProgress, UNBEGUN } from '../explore/mut
 import { mutantsProgress, type MutantsProgress, mutantsSummary } from '../reports/mutants.ts'
 import { mutantsDocument } from '../reports/documents/mutants-json.ts'
 import { type Catalogue, loadCatalogue } from '../runner/project/catalogue.ts'
-import { codeHash } from '../runner/project/code-hash.ts'
+import { codeHash } from '../runtime/installation/code-hash.ts'
 import { ExitCode } from '../runner/terminal/exit-code.ts'
 import { listenForInterruption } from '../runner/terminal/interruption.ts'
 import { measure } from '../runner/mutants/measure.ts'

@@ -1,4 +1,4 @@
-import { UsageError } from '../explore/usage-error.ts'
+import { UsageError } from '../sim/validation/usage-error.ts'
 import type { Address } from '../sim/machine/machine.ts'
 import { parseAddress } from '../runtime/net/addresses/address-text.ts'
 import { type Command, Option } from 'commander'

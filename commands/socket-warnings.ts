@@ -8,6 +8,6 @@ import { describeRefusal } from '../sim/delivery/refusals.ts'
 /** Simulates one run without faults, and warns of the messages that a deployment would refuse. */
 export function warnOfRefusals(scenario: Scenario): void {
   const plan = planRun(scenario, 1, scenario.defaults, { nemesis: [] })
-  const { refusals = [] } = executeRun(scenario, plan, { checkContentsEvery: 1 })
+  const { refusals = [] } = executeRun(scenario, plan, { wire: true, keepGoing: true })
   for (const refusal of refusals) warn(printable(`${scenario.name}: ${describeRefusal(refusal)}.`))
 }

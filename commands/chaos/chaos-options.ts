@@ -14,6 +14,8 @@ export type ChaosOptions = Omit<RunOptions, 'shard' | 'jobs' | 'config' | 'strat
   readonly record?: string
   /** The URL of a RabbitMQ server that replaces the scenario's broker. */
   readonly broker?: string
+  /** A file that holds that URL. */
+  readonly brokerFile?: string
   /** The command and arguments that restart RabbitMQ. */
   readonly restartBroker?: readonly string[]
   /** Tests complete nodes through their authenticated HTTPS API. */
@@ -69,6 +71,9 @@ export function addChaos(program: Command): Command {
     .option('--bug <id>', 'Enable a planted (deliberate) bug, or a harmless variant of the code (ids: see petrel list)')
     .option('--expect-fail', 'Exit with 0 if a failure is found, and with 1 if none is')
     .option('--broker <url>', "Use RabbitMQ instead of the scenario's broker, e.g. amqp://127.0.0.1:5672")
+    .addOption(
+      new Option('--broker-file <file>', 'Read the RabbitMQ URL from a file, if it has a password').conflicts('broker'),
+    )
     .option(
       '--restart-broker <program>',
       'Command that restarts RabbitMQ, run as an injected fault, e.g. "docker restart rabbitmq"',

@@ -1,7 +1,7 @@
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, relative, resolve } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { seedText } from '../../reports/text/words.ts'
 import { loadCatalogue } from '../../runner/project/catalogue.ts'

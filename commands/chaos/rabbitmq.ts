@@ -1,10 +1,10 @@
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { UnavailableError } from '../../runner/terminal/unavailable-error.ts'
 import { checkRabbitMq, type RabbitMqChoice } from '../../runner/chaos/rabbitmq/borrowed-broker.ts'
+import { type BrokerFlags, brokerUrlOfFlags } from '../pipeline/broker-url.ts'
 
-interface BrokerOptions {
-  readonly broker?: string | undefined
+interface BrokerOptions extends BrokerFlags {
   readonly restartBroker?: readonly string[] | undefined
   readonly record?: string | undefined
 }
@@ -12,8 +12,10 @@ interface BrokerOptions {
 /** The RabbitMQ selected with `--broker`, if any. Throws if the scenario has no broker or it is unreachable. */
 export async function brokerFor(
   { name, real }: Scenario,
-  { broker: url, restartBroker: restart, record }: BrokerOptions,
+  { restartBroker: restart, record, ...flags }: BrokerOptions,
 ): Promise<RabbitMqChoice | undefined> {
+  // PETREL_BROKER_URL is not read, because it names a deployment's broker, which must get no faults.
+  const url = brokerUrlOfFlags(flags, '--broker-file')
   if (url === undefined) {
     if (restart === undefined) return undefined
     throw new UsageError('no-broker', '--restart-broker requires --broker with the URL of RabbitMQ.')
@@ -29,7 +31,7 @@ export async function brokerFor(
   if (protocol !== 'amqp:' || host === '')
     throw new UsageError(
       'bad-broker',
-      '--broker needs an address without TLS, such as amqp://guest:guest@127.0.0.1:5672, because faults are injected through a proxy.',
+      '--broker needs an address without TLS, such as amqp://127.0.0.1:5672, because faults are injected through a proxy.',
     )
   try {
     await checkRabbitMq(url)

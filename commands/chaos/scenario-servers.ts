@@ -1,13 +1,13 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
 import { seedText } from '../../reports/text/words.ts'
 import { type Catalogue, configOf } from '../../runner/project/catalogue.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import { type ChaosRun, type ChaosRunRequest, runOnce } from '../../runner/chaos/run.ts'
 import { SpareProcesses } from '../../runner/chaos/servers/spare-processes.ts'
-import { makeFolder } from '../../runtime/disk/make-folder.ts'
+import { protectRecording } from '../../runtime/recording/record-to.ts'
 import { requestOf } from '../run/run-request.ts'
 import { warnOfRefusals } from '../socket-warnings.ts'
 import type { ChaosOptions } from './chaos-options.ts'
@@ -76,7 +76,7 @@ async function inFreePorts(request: ChaosRunRequest): Promise<ChaosRun> {
 function recordingOf({ record }: ChaosOptions, seed: number): string | undefined {
   if (record === undefined) return undefined
   const folder = join(resolve(record), `seed-${seedText(seed)}`)
-  makeFolder(resolve(record))
+  protectRecording(resolve(record))
   // Throws if another `petrel chaos` is using the folder.
   mkdirSync(folder)
   return folder

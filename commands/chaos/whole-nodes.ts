@@ -1,4 +1,4 @@
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { TROUBLES } from '../../systems/distrisearch/chaos/nodes/plan.ts'
 import { runOverHttps } from '../../systems/distrisearch/chaos/run.ts'

@@ -4,10 +4,10 @@ import { resourceLimits } from 'node:worker_threads'
 import { FormatError } from '../../checks/formats/lines.ts'
 import { detectFormat, HISTORY_FORMATS, historyParser, type HistoryFormat } from '../../checks/formats/parse.ts'
 import type { HistoryParser, Recording } from '../../checks/formats/recording.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { TextFault } from '../../runtime/text/fault.ts'
 import { fileBytes, STANDARD_INPUT as FROM_INPUT } from '../../runtime/text/file-bytes.ts'
-import { Utf8Reader } from '../../runtime/text/utf8.ts'
+import { ChunkDecoder } from '../../runtime/text/chunk-decoder.ts'
 
 /** A parsed history and its source. */
 export interface HistoryFile {
@@ -53,7 +53,7 @@ export const NOTHING_TO_JUDGE = 'empty-history'
 
 class Reading {
   private readonly name: string
-  private readonly text = new Utf8Reader('refused')
+  private readonly text = new ChunkDecoder('utf-8')
   private format: HistoryFormat | undefined
   private parser: HistoryParser | undefined
   /** The first characters, until there are enough of them to guess the format. */
@@ -66,12 +66,12 @@ class Reading {
   }
 
   push(chunk: Buffer): void {
-    this.take(this.text.push(chunk).toString())
+    this.take(this.text.push(chunk))
     refuseTooMany(this.text.linesRead)
   }
 
   end(): HistoryFile {
-    this.take(this.text.end().toString())
+    this.take(this.text.end())
     if (this.parser === undefined) this.begin()
     const recording = this.parser!.end()
     if (recording.operations.length === 0) {

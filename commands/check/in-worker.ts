@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Style } from '../../reports/text/style.ts'
 import type { CheckOptions, CheckOutcome } from './check-files.ts'
 

@@ -1,6 +1,6 @@
 /** Reads and checks histories in a worker thread, so that the main thread can still handle Ctrl-C. */
 import { parentPort, workerData } from 'node:worker_threads'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { enableCompileCache } from '../../runner/terminal/compile-cache.ts'
 import type { CheckAnswer, CheckWork } from './in-worker.ts'
 

@@ -24,7 +24,7 @@ export function addCorpus(program: Command): void {
       ).choices(['passes', 'fails']),
     )
     .option(
-      '--max-events, --most-events <count>',
+      '--max-events <count>',
       'Make petrel corpus run fail if this run takes more than this many events',
       parseCount('--max-events', 1, 1e9),
     )

@@ -3,14 +3,16 @@ import { corpusOutcome, type CorpusEntry, type CorpusOutcome } from '../../explo
 import type { RunResult } from '../../explore/result.ts'
 import { fingerprintOf } from '../../explore/run/fingerprint.ts'
 import { executeRun } from '../../explore/run/run.ts'
-import { readToken, TokenError, type TokenContent } from '../../explore/run/token.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { readToken } from '../../runner/tokens/token.ts'
+import { TokenError } from '../../runner/tokens/payload.ts'
+import type { TokenContent } from '../../explore/run/token-content.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { corpusDocument, corpusList, corpusReport, entryLines, type KeptRun } from '../../reports/corpus.ts'
 import { codeOf, findScenario, loadCatalogue, type Catalogue } from '../../runner/project/catalogue.ts'
 import { addToCorpus, badLine, corpusPath, readCorpus, type CorpusLine } from '../../runner/project/corpus-file.ts'
 import { describeChange } from '../../runner/project/dependencies.ts'
 import { ExitCode, worstExitCode } from '../../runner/terminal/exit-code.ts'
-import { tokenOf } from '../../runner/sweep/failures.ts'
+import { tokenOf } from '../../runner/sweep/project-tokens.ts'
 import { print, printJson, sendConsoleToStderr } from '../../runner/terminal/output.ts'
 import { ProgressLine } from '../../runner/terminal/progress.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
@@ -28,7 +30,7 @@ export interface CorpusOptions {
 export interface CorpusAddOptions extends CorpusOptions {
   readonly why?: string
   readonly expect?: CorpusEntry['expect']
-  readonly mostEvents?: number
+  readonly maxEvents?: number
 }
 
 /** Replays a token with the current code and adds the run to the corpus. Returns the exit code. */
@@ -65,7 +67,7 @@ function entryOf(
     code: codeOf(catalogue, scenario),
     expect: options.expect ?? (fingerprint === undefined ? 'passes' : 'fails'),
     ...(fingerprint === undefined ? {} : { fingerprint }),
-    ...(options.mostEvents === undefined ? {} : { mostEvents: options.mostEvents }),
+    ...(options.maxEvents === undefined ? {} : { mostEvents: options.maxEvents }),
   }
 }
 

@@ -1,10 +1,10 @@
 import { differenceOf, isSame, type ComparedRun } from '../../explore/causes/difference.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { differenceDocument, differenceReport } from '../../reports/difference.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
-import { tokenOf } from '../../runner/sweep/failures.ts'
+import { tokenOf } from '../../runner/sweep/project-tokens.ts'
 import { print, printJson, sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
 import { plainJson } from '../../runner/terminal/plain-json.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
@@ -72,9 +72,7 @@ function runOf({ scenario, content, token }: TokenRun): OpenRun {
 
 /** The unshrunk run of a seed, as `petrel run` would execute it with these settings. */
 function runOfSeed({ scenario, catalogue, content }: TokenRun, seed: number): OpenRun {
-  const { settings } = content.plan
-  // A token without the socket rules is compared with a run without them.
-  const plan = { ...planRun(scenario, seed, { socketRules: false, ...settings }), settings }
+  const plan = planRun(scenario, seed, content.plan.settings)
   const result = executeRun(scenario, plan, { ...MODE, wire: content.wire === true })
   return { token: tokenOf(catalogue, scenario, { plan, result, wire: content.wire }), plan, result }
 }

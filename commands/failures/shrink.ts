@@ -2,18 +2,18 @@ import { understood } from '../../explore/causes/understand.ts'
 import { fingerprintOf } from '../../explore/run/fingerprint.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import type { Failure, Shrunk } from '../../explore/result.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { failureReport } from '../../reports/failure/failure.ts'
 import { shrinkDocument } from '../../reports/documents/json.ts'
 import { storyOf } from '../../reports/failure/story.ts'
 import { codeOf } from '../../runner/project/catalogue.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
-import { tokenOf } from '../../runner/sweep/failures.ts'
+import { tokenOf } from '../../runner/sweep/project-tokens.ts'
 import { print, printJson, sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
 import { ProgressLine } from '../../runner/terminal/progress.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 import { openToken, shownToken, type TokenRun } from '../../runner/project/token-run.ts'
-import { petrelVersion } from '../../runner/project/version.ts'
+import { petrelVersion } from '../../runtime/installation/version.ts'
 import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { VANISHED, VANISHED_ADVICE } from '../../reports/divergence.ts'
 import type { Violation } from '../../checks/verdict.ts'
@@ -21,6 +21,7 @@ import { failureRecap } from '../../reports/failure/recap.ts'
 import { controlShrinking } from '../../runner/sweep/shrink-control.ts'
 import { WorkerPool } from '../../runner/sweep/worker-pool.ts'
 import { listenForInterruption } from '../../runner/terminal/interruption.ts'
+import { withFindingView } from '../../service-checks/reports/operations/finding-view.ts'
 
 export interface ShrinkOptions {
   readonly config?: string
@@ -56,7 +57,7 @@ export async function shrinkCommand(given: string, options: ShrinkOptions): Prom
   if (options.json === true) printJson(shrinkDocument(failure, shrunk, wallMs))
   else {
     const context = { wallMs, codeHash: codeOf(run.catalogue, run.scenario), version: petrelVersion() }
-    const story = storyOf({ ...failure, token: shownToken({ ...run, token: failure.token }) }, context)
+    const story = withFindingView(storyOf({ ...failure, token: shownToken({ ...run, token: failure.token }) }, context))
     const style = styleFor(process.stdout)
     print([failureReport(story, style), ...failureRecap(story, style)].join('\n'))
   }

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { PackageFile } from '../service/package-file.ts'
 import { frameworkOf } from './page/frameworks.ts'
 import { Project } from './page/project.ts'

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url'
 import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { print, printJson } from '../../runner/terminal/output.ts'
 import { ASYNC_SCENARIO } from './async-templates.ts'

@@ -56,8 +56,6 @@ export const register = defineScenario({
   name: 'register',
   about: 'A single-server register that must not lose acknowledged writes',
   protocol: messages,
-  // A message that real sockets would refuse is lost in simulation too.
-  real: { socketRules: true },
   defaults: { nodes: 1, clients: 3, operations: 60, durationMs: 5000 },
   server: ({ bug }) => registerServer({ skipsSync: bug === 'skips-sync' }),
   client: ({ servers, operations, timeoutFactor }) => workloadClient<Message, Input>({

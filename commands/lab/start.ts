@@ -1,6 +1,6 @@
 import { cpSync, existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { BUNDLED_LABS, labFolder, loadLab } from '../../runner/labs/load-lab.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'

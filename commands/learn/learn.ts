@@ -1,5 +1,5 @@
 import type { Lesson } from '../../explore/session/lesson.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { colours, columnsOf, type Style } from '../../reports/text/style.ts'
 import { wrap } from '../../reports/text/text.ts'
 import { findLesson, lessons } from '../../runner/project/lessons.ts'

@@ -6,6 +6,7 @@ import type { Decision } from '../../explore/session/session.ts'
 import type { PlainData } from '../../sim/machine/machine.ts'
 import { actionOf, dataWords, inputWords } from '../../reports/text/data.ts'
 import type { Question } from './prompt.ts'
+import { isRecord } from '../../sim/machine/records.ts'
 
 type Fields = { readonly [name: string]: PlainData }
 
@@ -24,6 +25,8 @@ export interface Asking {
   readonly playback: Playback
   /** The chosen node. */
   readonly node: string | undefined
+  /** Masks the credentials of the run. */
+  readonly redact: <Data>(data: Data) => Data
   readonly ask: (question: Question) => void
   readonly decide: (decision: Decision) => void
 }
@@ -37,7 +40,7 @@ export function operationQuestion(asking: Asking): Question | undefined {
   if (kinds.length === 0 || clientsOf(plan).length === 0) return undefined
   return {
     ask: 'Which operation should a client send?',
-    options: kinds.map(kindWords),
+    options: kinds.map((kind) => kindWords(kind, asking)),
     answered: (option = 0) => askForValues(asking, kinds[option]!, {}),
   }
 }
@@ -69,8 +72,8 @@ function kindsOf(inputs: readonly PlainData[]): readonly Kind[] {
   })
 }
 
-function kindWords({ inputs, fields = ['value'] }: Kind): string {
-  const [example] = inputs
+function kindWords({ inputs, fields = ['value'] }: Kind, { redact }: Asking): string {
+  const example = redact(inputs[0])
   const action = isRecord(example) ? actionOf(example) : undefined
   const name = isRecord(example) && action !== undefined ? String(example[action]) : 'an operation'
   return fields.length === 0 ? name : `${name}, with ${fields.join(' and ')}: such as ${inputWords(example)}`
@@ -84,7 +87,8 @@ function askForValues(asking: Asking, kind: Kind, chosen: Fields): void {
   const values = distinct(inputs.map((input) => (fields === undefined ? input : (input as Fields)[field])))
   asking.ask({
     ask: `${field}: type it, or choose one`,
-    options: values.map((value) => dataWords(value)),
+    // A value is masked with the name of its field, which may show that it is a credential.
+    options: values.map((value) => dataWords(asking.redact({ [field]: value })[field])),
     canType: true,
     answered: (option, text) => {
       const value = option === undefined ? typedValue(text, values) : values[option]
@@ -101,7 +105,7 @@ function askForClient(asking: Asking, input: PlainData): void {
   const decide = (option = 0): void => asking.decide({ kind: 'operation', client: clients[option]!, input })
   if (clients.length === 1) return decide()
   asking.ask({
-    ask: `Which client should send ${inputWords(input)} after its planned operations?`,
+    ask: `Which client should send ${inputWords(asking.redact(input))} after its planned operations?`,
     options: names,
     chosen: Math.max(0, node === undefined ? 0 : names.indexOf(node)),
     answered: decide,
@@ -140,8 +144,4 @@ function distinct(values: readonly PlainData[]): readonly PlainData[] {
     if (known.size === MAX_VALUES) break
   }
   return [...known.values()]
-}
-
-function isRecord(value: PlainData): value is Fields {
-  return typeof value === 'object' && value !== null && !(Symbol.iterator in value) && !ArrayBuffer.isView(value)
 }

@@ -367,6 +367,7 @@ export class Viewer {
       scenario: this.keeper.scenario,
       playback,
       node: frame.nodes[this.node]?.id,
+      redact: (data) => this.redact(data),
       ask: (next) => this.ask(next),
       decide: (decision) => this.decide([decision]),
     })

@@ -1,6 +1,6 @@
 import type { RunPlan } from '../../explore/result.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import type { Catalogue } from '../../runner/project/catalogue.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'

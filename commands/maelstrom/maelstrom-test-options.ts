@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { parseCount, parseNemesis, parseSeed } from '../../runner/terminal/arguments.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import { addLocalOptions, type RunOptions } from '../run/run-options.ts'

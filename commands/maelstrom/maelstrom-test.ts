@@ -1,6 +1,6 @@
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { executeRun } from '../../explore/run/run.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { safe } from '../../reports/text/text.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'

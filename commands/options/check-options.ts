@@ -1,6 +1,6 @@
 /** The form in which commands declare which options their requests take, and the check of a command line against it. */
 import type { OptionValues } from 'commander'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { warn } from '../../runner/terminal/output.ts'
 
 /** The long name of an option, such as `--address`. */
@@ -13,14 +13,12 @@ export interface CommandLine {
   readonly options: OptionValues
 }
 
-/** One thing that a command can be asked to do. An option that it neither takes nor ignores is refused. */
+/** One thing that a command can be asked to do. An option that it does not take is refused. */
 export interface Request {
   /** Completes the sentence "--option does not apply to". */
   readonly name: string
   readonly matches: (line: CommandLine) => boolean
   readonly takes: readonly Flag[]
-  /** Options that a release accepted without effect and without harm. They only get a warning, so that scripts still run. */
-  readonly ignores?: readonly Flag[]
   /** What to do instead of giving an option. */
   readonly advice?: Readonly<Record<Flag, string>>
 }
@@ -54,19 +52,15 @@ export function findRequest({ requests = [] }: OptionRules, line: CommandLine): 
 export function checkOptions(rules: OptionRules, line: CommandLine, given: readonly Flag[]): void {
   const { needs = {}, exceptions = [] } = rules
   const request = findRequest(rules, line)
-  const taken = given.filter((flag) => request === undefined || request.takes.includes(flag))
-  const others = given.filter((flag) => !taken.includes(flag))
-
-  const refused = others.find((flag) => request?.ignores?.includes(flag) !== true)
+  const refused = given.find((flag) => request?.takes.includes(flag) === false)
   if (request !== undefined && refused !== undefined) {
     const advice = request.advice?.[refused] ?? 'Remove it.'
     throw new UsageError('other-option', `${refused} does not apply to ${request.name}. ${advice}`)
   }
-  const incomplete = taken.find((flag) => needs[flag] !== undefined && !given.includes(needs[flag]))
+  const incomplete = given.find((flag) => needs[flag] !== undefined && !given.includes(needs[flag]))
   if (incomplete !== undefined) throw new UsageError('other-option', `${incomplete} needs ${needs[incomplete]}.`)
 
-  for (const flag of others) warnOfNoEffect(flag, `on ${request!.name}`, request!.advice?.[flag])
-  for (const flag of taken) {
+  for (const flag of given) {
     const exception = exceptions.find((one) => one.flags.includes(flag) && one.applies(line))
     if (exception !== undefined) warnOfNoEffect(flag, exception.circumstance)
   }

@@ -8,7 +8,7 @@ type Uses = Omit<Request, 'name' | 'matches'>
 
 /** What every request to a running cluster takes. */
 const ONLINE = flags('--directory --address --timeout --json')
-const PAGE = flags('--http --allowed-hosts')
+const PAGE = flags('--http --allowed-hosts --insecure')
 /** A ring serves its own page, and its clients have no configuration files. */
 const OF_RAFT_ONLY = [...PAGE, '--name']
 
@@ -21,10 +21,9 @@ function ofOtherActions(system: string, uses: Uses): Request {
 }
 
 const RAFT: readonly Request[] = [
-  ofAction('raft-kv', 'verify', { takes: ['--json'], ignores: flags('--directory --address --timeout --name') }),
+  ofAction('raft-kv', 'verify', { takes: ['--json'] }),
   ofAction('raft-kv', 'recover', {
     takes: flags('--directory --json'),
-    ignores: flags('--timeout --name'),
     advice: { '--address': "It reads a local disk, so run it on the server's host." },
   }),
   ofOtherActions('raft-kv', { takes: [...ONLINE, ...OF_RAFT_ONLY] }),
@@ -33,20 +32,19 @@ const RAFT: readonly Request[] = [
 const DHT: readonly Request[] = [
   ofAction('dht-kv', 'verify', {
     takes: ['--json'],
-    ignores: [...OF_RAFT_ONLY, ...flags('--directory --address --timeout')],
   }),
   ofAction('dht-kv', 'certificate', {
     takes: flags('--directory --json'),
-    ignores: [...OF_RAFT_ONLY, '--timeout'],
     advice: { '--address': "Pass --directory with a copy of that cluster's configuration." },
   }),
-  ofOtherActions('dht-kv', { takes: ONLINE, ignores: OF_RAFT_ONLY }),
+  ofAction('dht-kv', 'remove', { takes: [...ONLINE, '--force'] }),
+  ofAction('dht-kv', 'replace', { takes: [...ONLINE, '--force'] }),
+  ofOtherActions('dht-kv', { takes: ONLINE }),
 ]
 
 /** Here `--address` is that of the new node, so a key for the node at that address would select no cluster. */
 const SEARCH_JOIN: Uses = {
   takes: ONLINE,
-  ignores: OF_RAFT_ONLY,
   advice: { '--key': "It changes the cluster of --directory, with that directory's key." },
 }
 
@@ -57,29 +55,25 @@ function isSchedule({ words: [system, action, ...rest] }: CommandLine): boolean 
 const SEARCH: readonly Request[] = [
   ofAction('distrisearch', 'verify', {
     takes: ['--json'],
-    ignores: [...OF_RAFT_ONLY, ...flags('--directory --address --key --timeout')],
   }),
   ofAction('distrisearch', 'add', SEARCH_JOIN),
-  ofAction('distrisearch', 'replace', SEARCH_JOIN),
+  ofAction('distrisearch', 'replace', { ...SEARCH_JOIN, takes: [...ONLINE, '--force'] }),
+  ofAction('distrisearch', 'remove', { takes: [...ONLINE, '--key', '--force'] }),
   {
     name: 'a schedule of checkpoints',
     matches: isSchedule,
     takes: flags('--directory --address --key --json'),
-    ignores: [...OF_RAFT_ONLY, '--timeout'],
   },
-  ofOtherActions('distrisearch', { takes: [...ONLINE, '--key'], ignores: OF_RAFT_ONLY }),
+  ofOtherActions('distrisearch', { takes: [...ONLINE, '--key'] }),
 ]
 
 function ofPipeline({ name, top, flags: own = [] }: PipelineEntry): readonly Request[] {
   const session = [
-    ...flags('--data --results --decimals --dates'),
+    ...flags('--data --results --decimals --dates --max-rejected --allow-identical-files --time-zone'),
     ...(top === undefined ? [] : ['--top']),
     ...own.map(({ option }) => `--${option}`),
   ]
-  return [
-    ofAction(name, 'status', { takes: ONLINE, ignores: session }),
-    ofOtherActions(name, { takes: [...ONLINE, ...session] }),
-  ]
+  return [ofAction(name, 'status', { takes: ONLINE }), ofOtherActions(name, { takes: [...ONLINE, ...session] })]
 }
 
 export const CLIENT_RULES: OptionRules = {
@@ -88,7 +82,7 @@ export const CLIENT_RULES: OptionRules = {
     ...DHT,
     ...SEARCH,
     ...pipelines.flatMap(ofPipeline),
-    ofScenario(flags('--name --timeout --json')),
+    ofScenario(flags('--name --timeout --insecure --json')),
   ],
   needs: { '--allowed-hosts': '--http', '--key': '--address' },
 }

@@ -7,7 +7,7 @@ import { type CommandLine, type Flag, flags, type OptionRules, type Request } fr
 
 /** The options of a pipeline that `setup` and `up` share. */
 const DEPLOYMENT = flags(`
-  --directory --base-port --host --tls --workers --scale --max-clients --broker --broker-file
+  --directory --base-port --host --tls --insecure --workers --scale --max-clients --broker --broker-file
   --monitors --check-interval --ping-timeout --max-failed-checks --leader-timeout`)
 const RING = flags('--tokens --replicas')
 
@@ -35,7 +35,7 @@ function settingsOf({ settings = [] }: PipelineEntry): readonly Flag[] {
 const SETUP = flags('--compose --monitoring --force --json')
 const STORE_SETUP = [
   ...SETUP,
-  ...flags('--servers --clients --directory --host --base-port --addresses --tls --restore'),
+  ...flags('--servers --clients --directory --host --base-port --addresses --tls --insecure --restore'),
 ]
 
 export const SETUP_RULES: OptionRules = {
@@ -55,7 +55,7 @@ export const SETUP_RULES: OptionRules = {
 }
 
 const UP = flags('--no-restart --verbose')
-const STORE_UP = [...UP, ...flags('--nodes --directory --base-port --tls --bug --record')]
+const STORE_UP = [...UP, ...flags('--nodes --directory --base-port --tls --insecure --bug --record')]
 
 function ofStoreWithBackups(name: string, takes: readonly Flag[]): Request {
   return { ...ofSystem(name, takes), advice: { '--restore': `Run petrel setup ${name} --restore FILE first.` } }
@@ -67,16 +67,16 @@ export const UP_RULES: OptionRules = {
     ofStoreWithBackups('dht-kv', [...STORE_UP, ...RING]),
     ofSystem('distrisearch', [...STORE_UP, ...RING, ...flags('--folder --tls-cert --tls-key --restore')]),
     ...ofPipelines(UP),
-    ofScenario([...UP, ...flags('--nodes --base-port --bug --record')]),
+    ofScenario([...UP, ...flags('--nodes --base-port --insecure --bug --record')]),
   ],
 }
 
-const STORE_NODE = flags('--metrics --bug --record')
+const STORE_NODE = flags('--metrics --allowed-hosts --insecure --bug --record')
 /** A named node has these settings in its configuration file. */
-const STANDALONE = flags('--port --host --listen --seeds --tokens --replicas --parameters --data --key')
+const STANDALONE = flags('--port --host --listen --seeds --new-cluster --tokens --replicas --parameters --data --key')
 
 function ofRingNodes(system: string, own: readonly Flag[]): readonly Request[] {
-  const takes = [...STORE_NODE, '--allowed-hosts', ...own]
+  const takes = [...STORE_NODE, ...own]
   const isOfSystem = ({ words }: CommandLine): boolean => words[0] === system
   const omitName = 'Omit the name, or set the value in the configuration file.'
   return [
@@ -90,7 +90,6 @@ function ofRingNodes(system: string, own: readonly Flag[]): readonly Request[] {
       name: `a standalone node of ${system}`,
       matches: isOfSystem,
       takes: [...takes, ...STANDALONE],
-      ignores: ['--directory'],
       advice: { '--directory': 'Name a node of that directory, or choose the data folder with --data.' },
     },
   ]
@@ -101,8 +100,10 @@ export const NODE_RULES: OptionRules = {
     ofSystem('raft-kv', [...STORE_NODE, '--directory']),
     ...ofRingNodes('dht-kv', []),
     ...ofRingNodes('distrisearch', flags('--client-listen --tls-cert --tls-key --folder --role')),
-    ...pipelines.map(({ name }) => ofSystem(name, flags('--directory --metrics --broker --broker-file --containers'))),
-    ofScenario(['--metrics', '--record']),
+    ...pipelines.map(({ name }) =>
+      ofSystem(name, flags('--directory --metrics --allowed-hosts --insecure --broker --broker-file --containers')),
+    ),
+    ofScenario(flags('--metrics --allowed-hosts --insecure --record')),
   ],
   exceptions: [
     {

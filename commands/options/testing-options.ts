@@ -35,13 +35,11 @@ export const RUN_RULES: OptionRules = {
       name: 'model checking',
       matches: has('exhaustive'),
       takes: [...MODEL, ...COMMON_BOUNDS, ...STEP_BOUNDS],
-      ignores: flags('--all-failures --strategy --verbose --watch --routes'),
     },
     {
       name: 'a run in the viewer',
       matches: has('watch'),
       takes: [...ONE_RUN, '--watch'],
-      ignores: [...SWEEP, '--shard', '--routes'],
       advice: ADD_EXHAUSTIVE,
     },
     {
@@ -75,27 +73,23 @@ const REPLAYS: readonly Request[] = [
     name: 'a branch of a recording',
     matches: has('branch'),
     takes: [...REPLAY, ...PLAN, ...BRANCH, ...flags('--branch --machines --no-shrink')],
-    ignores: flags('--watch --bug'),
     advice: adviceFor(flags('--at --save --reporter'), 'Use --full or --json instead.'),
   },
   {
     name: 'a recording',
     matches: isRecording,
     takes: [...REPLAY, ...flags('--machines --at --reporter')],
-    ignores: flags('--watch --bug --no-shrink'),
     advice: { ...NEEDS_BRANCH, '--save': 'It applies only to tokens. Use --full, --at or --json.' },
   },
   {
     name: 'the replay of a seed',
     matches: isScenarioName,
     takes: [...REPLAY, ...VIEWS, ...PLAN, '--bug'],
-    ignores: [...BRANCH, '--machines', '--no-shrink'],
   },
   {
     name: 'a token, which already contains its settings',
     matches: () => true,
     takes: [...REPLAY, ...VIEWS],
-    ignores: flags('--machines --bug --no-shrink'),
     advice: NEEDS_BRANCH,
   },
 ]
@@ -139,7 +133,11 @@ export const CHAOS_RULES: OptionRules = {
       matches: has('https'),
       takes: [...CHAOS.filter((flag) => flag !== '--operations'), '--https'],
     },
-    { name: 'chaos testing', matches: () => true, takes: [...CHAOS, ...flags('--broker --restart-broker --record')] },
+    {
+      name: 'chaos testing',
+      matches: () => true,
+      takes: [...CHAOS, ...flags('--broker --broker-file --restart-broker --record')],
+    },
   ],
 }
 
@@ -149,7 +147,7 @@ const OF_PROCESSES = flags('--allow-remote-database --trpc-path --service')
 
 export const RECORD_RULES: OptionRules = {
   requests: [
-    { name: 'a HAR file', matches: has('from'), takes: [...RECORD, '--from', '--host'], ignores: OF_PROCESSES },
+    { name: 'a HAR file', matches: has('from'), takes: [...RECORD, '--from', '--host'] },
     {
       name: 'the recording of a command',
       matches: () => true,

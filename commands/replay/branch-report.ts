@@ -10,7 +10,7 @@ import { sweepSummary } from '../../reports/summary.ts'
 import { count, plural } from '../../reports/text/words.ts'
 import type { RecordingBranch } from '../../runner/branch/branch-recording.ts'
 import type { NodeMoment } from '../../runner/branch/moment.ts'
-import { petrelVersion } from '../../runner/project/version.ts'
+import { petrelVersion } from '../../runtime/installation/version.ts'
 
 /** A distinct failure and its representative run. */
 export interface BranchFailure {

@@ -1,12 +1,11 @@
-import { setImmediate as nextTick } from 'node:timers/promises'
 import { executeRun } from '../../explore/run/run.ts'
 import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
 import { shrinkAmong } from '../../explore/shrinking/shrink.ts'
-import { plansOf, SweepMerge, sweepSeeds, type RawFailure, type SweepRequest } from '../../explore/sweep/sweep.ts'
+import { plansOf, type RawFailure, type SweepRequest, type SweepTotals } from '../../explore/sweep/sweep.ts'
 import { understood } from '../../explore/causes/understand.ts'
 import { progressLine } from '../../reports/progress.ts'
 import { seedText } from '../../reports/text/words.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { findScenario, loadCatalogue } from '../../runner/project/catalogue.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { listenForInterruption } from '../../runner/terminal/interruption.ts'
@@ -20,6 +19,10 @@ import type { BranchOptions } from './branch-options.ts'
 import { branchDocument, branchReport, type BranchFailure, type BranchOutcome } from './branch-report.ts'
 import { otherCodeWords } from './replay-recording.ts'
 import { rangeOf } from '../run/run-request.ts'
+import { passTotalsOf } from '../../explore/sweep/later-passes.ts'
+import { isDiverged } from '../../reports/divergence.ts'
+import { InProcessRunner } from '../../runner/sweep/in-process.ts'
+import { sweep } from '../../runner/sweep/sweep.ts'
 
 const DEFAULT_RUNS = 20
 /** Shrinking takes seconds per failure, so further failures are reported unshrunk. */
@@ -57,6 +60,7 @@ export async function branchCommand(directory: string, isFolder: boolean, option
     warn('interrupted; the results are partial.')
     return ExitCode.interrupted
   }
+  if (isDiverged(outcome.summary)) return ExitCode.diverged
   const { verdict } = outcome.summary
   return { ok: ExitCode.pass, violated: ExitCode.violated, unknown: ExitCode.unknown }[verdict]
 }
@@ -82,17 +86,26 @@ async function outcomeOf(
     ...options,
     runs: options.runs ?? (options.seed === undefined ? DEFAULT_RUNS : 1),
   })
-  const merge = new SweepMerge(scenario, settings, options.nemesis)
   const progress = new ProgressLine()
-  for (let run = 0; run < runs && !signal.aborted; run++) {
-    merge.add(sweepSeeds(scenario, request, firstSeed + run, 1))
-    progress.draw((style, columns) =>
-      progressLine({ ...lineOf(merge), plannedRuns: runs, elapsedMs: performance.now() - startedMs }, style, columns),
-    )
-    await nextTick()
-  }
-  const { diverged: _diverged, ...totals } = merge.totals()
-  const wallMs = Math.round(performance.now() - startedMs)
+  const [pass] = await sweep({
+    scenario,
+    request,
+    range: { firstSeed, runs },
+    // No worker could load the scenario of a branch.
+    openRunner: () => new InProcessRunner(scenario, undefined),
+    signal,
+    onProgress: (soFar) =>
+      progress.draw((style, columns) =>
+        progressLine(
+          { ...lineOf(soFar()), plannedRuns: runs, elapsedMs: performance.now() - startedMs },
+          style,
+          columns,
+        ),
+      ),
+  })
+  const { strategy, merge, wallMs } = pass!
+  const { diverged, ...totals } = merge.totals()
+  const passes = [passTotalsOf(strategy, { ...totals, diverged }, wallMs)]
   const failures = totals.failures.map((raw, place) => {
     progress.draw(() => `shrinking: ${place} of ${totals.failures.length} done`)
     const isShrunk = options.shrink !== false && place < MAX_SHRUNK && !signal.aborted
@@ -102,12 +115,22 @@ async function outcomeOf(
   return {
     branch,
     failures,
-    summary: { ...totals, neverSeen: [], wallMs, failures: failures.map(({ failure }) => failure) },
+    summary: {
+      ...totals,
+      neverSeen: [],
+      wallMs,
+      passes,
+      failures: failures.map(({ failure }) => failure),
+      ...(diverged.length > 0 && { diverged }),
+    },
   }
 }
 
-function lineOf(merge: SweepMerge): Pick<Parameters<typeof progressLine>[0], 'runs' | 'faults' | 'failures'> {
-  const { runs, faults, failures } = merge.totals()
+function lineOf({
+  runs,
+  faults,
+  failures,
+}: SweepTotals): Pick<Parameters<typeof progressLine>[0], 'runs' | 'faults' | 'failures'> {
   return { runs, failures, faults: Object.values(faults).reduce((sum, count) => sum + count, 0) }
 }
 

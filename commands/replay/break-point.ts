@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import { worldOf } from '../../explore/run/run.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { fullTrace } from '../../reports/trace/full-trace.ts'
 import { colours, COLUMNS } from '../../reports/text/style.ts'
 import { moment } from '../../reports/text/words.ts'

@@ -1,4 +1,4 @@
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { loadCatalogue, type Catalogue } from '../../runner/project/catalogue.ts'
 import { isOfChaos, recordedConfig, recordedServer } from '../../runner/chaos/servers/recorded.ts'
 import { loadUserModule } from '../../runner/project/load-user-code.ts'

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { dataWords, detailWords } from '../../reports/text/data.ts'
 import { COLUMNS } from '../../reports/text/style.ts'
 import { count, plural } from '../../reports/text/words.ts'

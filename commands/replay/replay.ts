@@ -3,9 +3,10 @@ import { metItsFaults } from '../../explore/run/corpus.ts'
 import { hasFingerprint } from '../../explore/run/fingerprint.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import type { RunResult } from '../../explore/result.ts'
-import { changedDatabases, divergedWithin } from '../../explore/run/token.ts'
+import { changedDatabases } from '../../runner/tokens/token.ts'
+import { divergedWithin } from '../../explore/run/token-content.ts'
 import { firstDifference, handlerOf } from '../../explore/sweep/verify.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import { failureReport } from '../../reports/failure/failure.ts'
 import { fullTrace } from '../../reports/trace/full-trace.ts'
@@ -25,6 +26,7 @@ import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { VANISHED, VANISHED_ADVICE } from '../../reports/divergence.ts'
 import { withBaseline } from '../../explore/causes/baseline.ts'
 import { savedPageInstead } from '../../runner/project/saved-page.ts'
+import { redactorOf } from '../../reports/activity/readable.ts'
 import { outputLines } from '../../reports/activity/terminal.ts'
 import { failureRecap } from '../../reports/failure/recap.ts'
 
@@ -146,7 +148,8 @@ function divergence(
       { seed, traceHash, contents },
       { seed, traceHash: result.traceHash, contents: result.contents! },
     )
-    if (event !== undefined) return { within: [event, event], handler: handlerOf(result.trace!.events[event - 1]) }
+    if (event !== undefined)
+      return { within: [event, event], handler: redactorOf(result.trace)(handlerOf(result.trace!.events[event - 1])) }
   }
   return {
     within: same ? undefined : divergedWithin(content.checkpoints, result.checkpoints, result.events),

@@ -7,8 +7,8 @@ import { shrinkAmong } from '../../explore/shrinking/shrink.ts'
 import type { ModelFailure } from '../../reports/exhaustive/report.ts'
 import { type Catalogue, codeOf } from '../../runner/project/catalogue.ts'
 import { shownToken } from '../../runner/project/token-run.ts'
-import { petrelVersion } from '../../runner/project/version.ts'
-import { tokenOf } from '../../runner/sweep/failures.ts'
+import { petrelVersion } from '../../runtime/installation/version.ts'
+import { tokenOf } from '../../runner/sweep/project-tokens.ts'
 
 /** A counterexample has few faults and operations to begin with, so it needs a small part of a sweep's shrinking. */
 const MAX_REPLAYS = 600

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
-import { UsageError } from '../../explore/usage-error.ts'
-import { isNestedTooDeep, MOST_CONFIGURATION_BYTES, readText } from '../../runner/project/read-text.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
+import { isNestedTooDeep, MOST_CONFIGURATION_BYTES, readText } from '../../runtime/text/read-text.ts'
 import type { PlainData } from '../../sim/machine/machine.ts'
 
 /** Each operation multiplies the runs of a model check, so no search finishes with more. */
@@ -11,7 +11,7 @@ const EXAMPLE = `'[{"action":"put","key":"x","value":"1"},{"action":"get","key":
 export function readWorkload(given: string): readonly PlainData[] {
   const isInline = given.trimStart().startsWith('[')
   if (!isInline && !existsSync(given)) throw badWorkload(`there is no file ${given}`)
-  const text = isInline ? given : readText(given, MOST_CONFIGURATION_BYTES).replace(/^\uFEFF/, '')
+  const text = isInline ? given : readText(given, MOST_CONFIGURATION_BYTES)
   if (text.includes('\0')) throw badWorkload(`${given} is not encoded as UTF-8`)
   if (isNestedTooDeep(text)) throw badWorkload('it is nested too deeply')
   const inputs = parseJson(text)

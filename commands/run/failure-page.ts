@@ -3,15 +3,16 @@ import { storyOf } from '../../reports/failure/story.ts'
 import { codeOf, type Catalogue } from '../../runner/project/catalogue.ts'
 import { recipesFrom } from '../../runner/project/report-files.ts'
 import { shownToken } from '../../runner/project/token-run.ts'
-import { petrelVersion } from '../../runner/project/version.ts'
+import { petrelVersion } from '../../runtime/installation/version.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import { writeReport } from '../../runner/terminal/output-file.ts'
 import { saying } from '../../runner/terminal/progress.ts'
 import { runPage } from '../report/page.ts'
-import type { ScenarioOutcome } from './scenario-outcome.ts'
+import type { ScenarioOutcome } from '../../runner/sweep/outcome.ts'
 import { reportPage } from '../../service-checks/reports/findings/page.ts'
 import { failurePage } from '../../reports/run-page/page.ts'
 import { operationsReportOf, outcomeOnPage, storiesOf } from './operations-report.ts'
+import { withFindingView } from '../../service-checks/reports/operations/finding-view.ts'
 
 /** Writes the HTML report of the first failure. `petrel report` can render the others from their tokens. */
 export function writeFailurePage(catalogue: Catalogue, outcomes: readonly ScenarioOutcome[], path: string): void {
@@ -19,7 +20,7 @@ export function writeFailurePage(catalogue: Catalogue, outcomes: readonly Scenar
   if (outcome?.part.check !== undefined) {
     const findings = storiesOf(catalogue, outcome, path)
     for (const story of findings)
-      writeReport('--html', story.reportPath!, [...failurePage(outcome.scenario, story)].join(''))
+      writeReport('--html', story.reportPath!, [...failurePage(outcome.scenario, withFindingView(story))].join(''))
     writeReport(
       '--html',
       path,

@@ -1,23 +1,22 @@
 import { availableParallelism } from 'node:os'
-import { SweepMerge } from '../../explore/sweep/sweep.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { SweepMerge, type SweepPart, type SweepRequest } from '../../explore/sweep/sweep.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import { codeOf, findScenario, loadCatalogue, type Catalogue } from '../../runner/project/catalogue.ts'
 import { listenForInterruption } from '../../runner/terminal/interruption.ts'
 import { sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
 import { ProgressLine } from '../../runner/terminal/progress.ts'
 import { localRunners } from '../../runner/sweep/worker-pool.ts'
-import { parseShardFile, readShards, type ScenarioShard, type ShardFile } from '../../runner/sweep/shard-file.ts'
+import { parseShardFile, readShards, type ShardFile, type ShardPass } from '../../runner/sweep/shard-file.ts'
 import { warnOfNoEffect } from '../options/check-options.ts'
 import type { RunOptions } from './run-options.ts'
-import type { ScenarioOutcome } from './scenario-outcome.ts'
+import type { ScenarioOutcome } from '../../runner/sweep/outcome.ts'
 import { shardOf } from './run-request.ts'
 import { checkOutputFile } from '../../runner/terminal/output-file.ts'
 import { reportRun } from './run-reports.ts'
 import { outcomeOf } from './run-scenario.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import type { FinishedPass } from '../../runner/sweep/sweep.ts'
-import { endsSweep, LATER_PASSES, type LaterPass } from '../../explore/sweep/later-passes.ts'
-import { cutsSweepShort } from '../../explore/sweep/raw-failures.ts'
+import type { SweepPass } from '../../runner/sweep/sweep.ts'
+import { endsSweep, LATER_PASSES, stopsPass } from '../../explore/sweep/later-passes.ts'
 
 export type MergeOptions = Pick<
   RunOptions,
@@ -66,7 +65,7 @@ function warnOfSweepOptions({ jobs, shrink, config }: MergeOptions): void {
   if (config !== undefined) warnOfNoEffect('--config', circumstance)
 }
 
-/** Merges a scenario's parts in seed order. Shards run in parallel, so the slowest determines the elapsed time. */
+/** Merges a scenario's parts in seed order. */
 function mergeScenario(catalogue: Catalogue, files: readonly ShardFile[], index: number) {
   const { scenario: name, code, order: request } = files[0]!.shard.scenarios[index]!
   const scenario = findScenario(catalogue, name)
@@ -75,47 +74,43 @@ function mergeScenario(catalogue: Catalogue, files: readonly ShardFile[], index:
     warn(
       `the shards ran ${name} with code ${code}, but the current code is ${here}. Failures are counted but not shrunk. Merge with the original code to get tokens that reproduce them.`,
     )
-  const merge = new SweepMerge(scenario, request.settings, request.nemesis)
-  for (const file of files) {
-    const entry = file.shard.scenarios[index]!
-    const bailed = cutsSweepShort(entry.part.failures, request.bail)
-    if (scenario.search?.isFinite === true) checkFinished(file, entry)
-    else checkRange(file, entry, bailed)
-    merge.add(entry.part)
-    // A single process would also have stopped here.
-    if (bailed) break
-  }
-  const wallMs = Math.max(...files.map(({ shard }) => shard.scenarios[index]!.wallMs))
-  const later: FinishedPass[] = []
-  for (const pass of LATER_PASSES) {
+  const passes = [mergeFirstPass(scenario, files, index)]
+  for (const { strategy } of LATER_PASSES) {
     // A single process would not have started another pass after a failure.
-    if (endsSweep((later.at(-1)?.merge ?? merge).part(), request)) break
-    const merged = mergeLaterPass(scenario, pass, files, index)
-    if (merged !== undefined) later.push(merged)
+    if (endsSweep(passes.at(-1)!.merge.part(), request)) break
+    const laterOfShards = files.flatMap(({ shard }) => shard.scenarios[index]!.passes.slice(1))
+    // A shard may have run out of time during this pass, which the summary then says.
+    const ofShards = laterOfShards.filter((pass) => pass.strategy === strategy)
+    if (ofShards.length > 0) passes.push(mergePass(scenario, request, ofShards))
   }
-  return { scenario, request, passes: { merge, wallMs, later }, isOwnCode: code === here }
+  return { scenario, request, passes, isOwnCode: code === here }
 }
 
-/** A shard may have run out of time during this pass, which the summary then says. */
-function mergeLaterPass(
-  scenario: Scenario,
-  pass: LaterPass,
-  files: readonly ShardFile[],
-  index: number,
-): FinishedPass | undefined {
-  const { settings, bail } = files[0]!.shard.scenarios[index]!.order
-  const passes = files.flatMap(({ shard }) => shard.scenarios[index]![pass.field] ?? [])
-  if (passes.length === 0) return undefined
-  const merge = new SweepMerge(scenario, settings)
-  for (const { part } of passes) {
-    merge.add(part)
-    if (cutsSweepShort(part.failures, bail)) break
+function mergeFirstPass(scenario: Scenario, files: readonly ShardFile[], index: number): SweepPass {
+  const request = files[0]!.shard.scenarios[index]!.order
+  const ofShards = files.map(({ shard }) => shard.scenarios[index]!.passes[0]!)
+  for (const [place, { part }] of ofShards.entries()) {
+    const bailed = stopsPass(part, request)
+    if (scenario.search?.isFinite === true) checkFinished(files[place]!, scenario.name, part)
+    else checkRange(files[place]!, scenario.name, part, bailed)
+    if (bailed) break
   }
-  return { pass, merge, wallMs: Math.max(...passes.map(({ wallMs }) => wallMs)) }
+  return mergePass(scenario, request, ofShards)
+}
+
+/** Shards run in parallel, so the slowest determines the elapsed time. */
+function mergePass(scenario: Scenario, request: SweepRequest, ofShards: readonly ShardPass[]): SweepPass {
+  const merge = new SweepMerge(scenario, request.settings, request.nemesis)
+  for (const { part } of ofShards) {
+    merge.add(part)
+    // A single process would also have stopped here.
+    if (stopsPass(part, request)) break
+  }
+  return { strategy: ofShards[0]!.strategy, merge, wallMs: Math.max(...ofShards.map(({ wallMs }) => wallMs)) }
 }
 
 /** A check of operations decides its own number of runs, and says at its end what it has left untried. */
-function checkFinished({ path }: ShardFile, { scenario, part }: ScenarioShard): void {
+function checkFinished({ path }: ShardFile, scenario: string, part: SweepPart): void {
   if (part.failures.length > 0 || part.check !== undefined) return
   throw new UsageError(
     'shards-missing',
@@ -124,7 +119,7 @@ function checkFinished({ path }: ShardFile, { scenario, part }: ScenarioShard): 
 }
 
 /** Throws unless the shard ran its assigned seeds. */
-function checkRange({ path, shard }: ShardFile, { scenario, part }: ScenarioShard, bailed: boolean): void {
+function checkRange({ path, shard }: ShardFile, scenario: string, part: SweepPart, bailed: boolean): void {
   const wanted = shardOf({ firstSeed: shard.firstSeed, runs: shard.runs ?? Infinity }, shard)
   const begins = part.firstSeed === wanted.firstSeed || part.runs === 0
   if (begins && (part.runs === wanted.runs || (bailed && part.runs <= wanted.runs))) return

@@ -5,7 +5,7 @@ import { type CheckReport, simulatedReport, worstFirst } from '../../service-che
 import { type Catalogue, configOption } from '../../runner/project/catalogue.ts'
 import { recordOfSweep } from '../../runner/project/check-records.ts'
 import { recipesFrom, savedToken, tokenForPeople } from '../../runner/project/report-files.ts'
-import type { ScenarioOutcome } from './scenario-outcome.ts'
+import type { ScenarioOutcome } from '../../runner/sweep/outcome.ts'
 
 /** For a check of operations that has a result. */
 export function operationsReportOf(

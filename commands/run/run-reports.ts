@@ -25,14 +25,13 @@ import type { ShardRecord } from '../../runner/sweep/shard-file.ts'
 import type { SweepRange } from '../../runner/sweep/sweep.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 import { shownToken } from '../../runner/project/token-run.ts'
-import { petrelVersion } from '../../runner/project/version.ts'
+import { petrelVersion } from '../../runtime/installation/version.ts'
 import type { Reporter, RunOptions } from './run-options.ts'
-import type { ScenarioOutcome } from './scenario-outcome.ts'
+import type { ScenarioOutcome } from '../../runner/sweep/outcome.ts'
 import { reportText } from '../../service-checks/reports/findings/text.ts'
 import { sarifDocument } from '../../service-checks/reports/documents/sarif.ts'
 import { saveRecord, sourceOfScenario } from '../../runner/project/check-records.ts'
 import { operationsReportOf, outcomeOnPage, recordOfOutcome, storiesOf, withFindings } from './operations-report.ts'
-import { isLaterStrategy } from '../../explore/strategies/names.ts'
 import { failureRecap } from '../../reports/failure/recap.ts'
 
 /** The number of distinct failures per scenario that get a full report. The summary lists the rest. */
@@ -143,8 +142,13 @@ function jsonDocument(
   outcomes: readonly ScenarioOutcome[],
   shard: ReportOptions['shard'],
 ): object {
-  const diverged = outcomes.flatMap(({ scenario, diverged: all }) =>
-    all.map(({ seed, event, handler }) => ({ scenario: scenario.name, seed: seedText(seed), event, handler })),
+  const diverged = outcomes.flatMap(({ scenario, summary }) =>
+    (summary.diverged ?? []).map(({ seed, event, handler }) => ({
+      scenario: scenario.name,
+      seed: seedText(seed),
+      event,
+      handler,
+    })),
   )
   const token = outcomes.length === 1 ? outcomes[0]!.token : undefined
   return {
@@ -165,13 +169,11 @@ function shardRecord(
     of,
     firstSeed,
     runs: Number.isFinite(runs) ? runs : null,
-    scenarios: outcomes.map(({ scenario, request, part, laterPasses, summary }) => ({
+    scenarios: outcomes.map(({ scenario, request, passes }) => ({
       scenario: scenario.name,
       code: codeOf(catalogue, scenario),
       order: request,
-      wallMs: summary.wallMs,
-      part,
-      ...laterPasses,
+      passes: passes.map(({ strategy, merge, wallMs }) => ({ strategy, part: merge.part(), wallMs })),
     })),
   }
 }
@@ -234,14 +236,12 @@ function terminalReport(
 
 const MAX_DIVERGED = 10
 
-function divergenceLines(
-  catalogue: Catalogue,
-  { diverged, scenario, request, summary }: ScenarioOutcome,
-): readonly string[] {
+function divergenceLines(catalogue: Catalogue, { scenario, summary }: ScenarioOutcome): readonly string[] {
+  const { diverged = [], passes } = summary
   if (diverged.length === 0) return []
   const config = configOption(catalogue, scenario)
-  const lastPass = summary.fourthPass ?? summary.thirdPass ?? summary.secondPass ?? request
-  const strategy = isLaterStrategy(lastPass.strategy) ? ` --strategy ${lastPass.strategy}` : ''
+  const lastPass = passes.at(-1)!
+  const strategy = lastPass.strategy === 'default' ? '' : ` --strategy ${lastPass.strategy}`
   const lines = diverged
     .slice(0, MAX_DIVERGED)
     .map(

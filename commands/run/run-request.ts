@@ -1,7 +1,7 @@
 import { plantedIds, settingsWithBug } from '../../explore/scenario/planted.ts'
 import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
 import type { SweepRequest } from '../../explore/sweep/sweep.ts'
-import { UsageError } from '../../explore/usage-error.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Shard } from '../../runner/terminal/arguments.ts'
 import { findScenario, type Catalogue } from '../../runner/project/catalogue.ts'
 import { warn } from '../../runner/terminal/output.ts'

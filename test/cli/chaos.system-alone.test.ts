@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { entriesOf } from '../../runtime/disk/protect-folder.ts'
 import { ROOT } from '../support/compiler.ts'
 import { temporaryFolder } from '../support/temp-folder.ts'
 import { petrelInProcess } from './support/in-process.ts'
@@ -32,13 +33,13 @@ test('chaos runs a plan against real processes, and keeps only the history and a
   expect(replayed).toMatchObject({ status: 0, stdout: expect.stringContaining('NO DIVERGENCE') })
   for (const server of ['n1', 'n2', 'n3']) expect(replayed.stdout).toContain(`  ${server} since `)
   const server = join(folder, 'recording', 'seed-0x3', 'n1')
-  const segment = join(server, readdirSync(server)[0]!)
+  const segment = join(server, entriesOf(server)[0]!)
   const bytes = readFileSync(segment)
   bytes[bytes.length >> 1]! ^= 0x10
   writeFileSync(segment, bytes)
   expect(await petrelInProcess(folder, ['replay', 'recording'])).toMatchObject({
     status: 64,
-    stderr: expect.stringContaining(readdirSync(server)[0]!),
+    stderr: expect.stringContaining(entriesOf(server)[0]!),
   })
   truncateSync(segment, bytes.length - 1)
   expect(await petrelInProcess(folder, ['replay', 'recording'])).toMatchObject({

@@ -5,14 +5,14 @@ import { sharedFolder, temporaryFolder, writeFiles } from '../support/temp-folde
 import { petrel, petrelJson } from './support/petrel.ts'
 
 const folder = sharedFolder()
-const DATA = ['data', 'coffee-shop', '--transactions', '500', '--out', 'sales']
+const DATA = ['data', 'coffee-shop', '--transactions', '2000', '--out', 'sales']
 const COMPUTE = ['compute', 'coffee-shop', '--data', 'sales', '--results', 'answers']
 
 test('generates data and computes results from it', () => {
   const made = petrelJson(folder, DATA)
-  expect(made).toMatchObject({ schema: 1, command: 'data', written: { transactions: 500, stores: 10 } })
+  expect(made).toMatchObject({ schema: 1, command: 'data', written: { transactions: 2000, stores: 10 } })
   const { status, stdout, stderr } = petrel(folder, COMPUTE)
-  expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
+  expect({ status, stderr }).toEqual({ status: 0, stderr: expect.stringMatching(/^petrel: Rows .* no birthdate.*\n$/) })
   expect(stdout).toMatch(/^read +8 {2}menu_items$/m)
   expect(stdout).toMatch(
     /^refused .* transactions: created_at is not a valid time; first at sales.transactions.*, line \d+/m,
@@ -33,7 +33,7 @@ test('the JSON report accounts for every row', () => {
   const { read, refused, notRead, written } = petrelJson(folder, [...COMPUTE, '--top', '3'])
   const lost = refused.filter(({ entity }: { entity: string }) => entity === 'transactions')
   const rows = lost.reduce((sum: number, one: { rows: number }) => sum + one.rows, 0)
-  expect(read.transactions + rows).toBe(500)
+  expect(read.transactions + rows).toBe(2000)
   expect({ notRead, products: written.query_2_profit }).toEqual({ notRead: [], products: 72 })
 })
 
@@ -47,7 +47,7 @@ test('unused tables are reported and do not change the results', () => {
   })
   expect(petrelJson(folder, COMPUTE)).toEqual({
     ...before,
-    warnings: [expect.stringContaining('vouchers.csv')],
+    warnings: [expect.stringContaining('vouchers.csv'), ...before.warnings],
     notRead: [join('sales', 'vouchers.csv')],
   })
 })
@@ -59,6 +59,10 @@ test.each([
   [['compute', 'coffee-shop', '--data', 'nowhere', '--results', 'x'], /There is no folder nowhere/],
   [['compute', 'coffee-shop', '--data', '.', '--results', 'notes.md'], /--results notes\.md cannot be created/],
   [['compute', 'coffee-shop', '--data', '.', '--results', 'x', '--top', 'all'], /--top all: expected an integer/],
+  [
+    ['compute', 'coffee-shop', '--data', '.', '--results', 'x', '--time-zone', 'Mars'],
+    /--time-zone Mars: expected a zone/,
+  ],
   [['compute', 'coffee-shop', '--data', '.'], /required option '--results/],
 ])('invalid input gets an error message and exit code 64: %j', (args, expectedError) => {
   const own = temporaryFolder({ 'notes.md': 'mine' })

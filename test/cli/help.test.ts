@@ -37,7 +37,6 @@ test.each(createProgram().commands.map((command) => command.name()))('%s --help 
 test.each([
   ['fleet work', '--redis-timeout', '--patience', '2s', { patience: 2000 }],
   ['fleet run', '--redis-timeout', '--patience', '2s', { patience: 2000 }],
-  ['corpus add token', '--max-events', '--most-events', '7', { mostEvents: 7 }],
   ['setup raft-kv', '--nodes', '--servers', '3', { servers: 3 }],
 ])('%s accepts both %s and %s', (command, alias, original, value, expected) => {
   for (const flag of [`${alias} `, `${alias}=`, `${original} `])

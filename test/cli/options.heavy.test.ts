@@ -46,13 +46,16 @@ const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     ...STORES.flatMap((system) => [`${system} verify file`, `${system} get key`]),
     'raft-kv recover n1 file',
     'dht-kv certificate',
+    'dht-kv remove',
+    'dht-kv replace',
+    'distrisearch remove',
     ...['add', 'replace n1', 'checkpoint folder every=1h'].map((request) => `distrisearch ${request}`),
     ...PIPELINES.flatMap((system) => [system, `${system} status`]),
     'own {}',
   ],
 }
 
-const VALUES: Readonly<Record<string, string>> = { '--nemesis': 'kill', '--shard': '1/2' }
+const VALUES: Readonly<Record<string, string>> = { '--nemesis': 'kill', '--shard': '1/2', '--time-zone': 'UTC' }
 
 function wordsOf({ long, required, argChoices, flags }: Option): string {
   if (!required) return long!
@@ -73,7 +76,7 @@ test('the table names only options that exist, and some request takes each optio
   for (const [path, { requests = [], needs = {}, exceptions = [] }] of Object.entries(OPTION_RULES)) {
     const own = COMMANDS.get(path)!.options.map(({ long }) => long!)
     const taken = requests.flatMap(({ takes }) => takes)
-    const named = [...taken, ...requests.flatMap(({ ignores = [] }) => ignores), ...Object.entries(needs).flat()]
+    const named = [...taken, ...Object.entries(needs).flat()]
     const unknown = [
       ...named.filter((flag) => !own.includes(flag)),
       ...exceptions.flatMap(({ flags }) => flags).filter((flag) => !existing.has(flag)),
@@ -92,7 +95,7 @@ describe.each(Object.entries(OPTION_RULES).filter(([, { requests }]) => requests
     expect(reached.sort()).toEqual(rules.requests!.map(({ name }) => name).sort())
   })
 
-  test.each(lines)('%s takes each option, warns of it or refuses it, as declared', (line) => {
+  test.each(lines)('%s takes or refuses each option, as declared', (line) => {
     const request = requestOf(path, tryLine(line).started!)!
     for (const option of options) {
       const flag = option.long!
@@ -100,8 +103,7 @@ describe.each(Object.entries(OPTION_RULES).filter(([, { requests }]) => requests
       const { outcome, message, started } = tryLine([line, ...[option, needed ?? []].flat().map(wordsOf)].join(' '))
       // Such an option selects another request, as --exhaustive does.
       if (started !== undefined && requestOf(path, started) !== request) continue
-      const ignored = request.ignores?.includes(flag) === true ? 'warned' : 'refused'
-      const expected = request.takes.includes(flag) ? 'taken' : ignored
+      const expected = request.takes.includes(flag) ? 'taken' : 'refused'
       expect({ flag, outcome, message }).toMatchObject({ flag, outcome: expected })
       expect(started === undefined).toBe(outcome === 'refused')
     }
@@ -118,19 +120,19 @@ test.each([
   ['node dht-kv --tls-cert file', '--tls-cert does not apply'],
   ['up dht-kv --restore file', 'Run petrel setup dht-kv --restore FILE first'],
   ['replay failure.token --runs 3', 'It requires a scenario name, or a recording with --branch'],
+  ['client dht-kv get key --name c2', '--name does not apply'],
+  ['client coffee-shop status --data sales', '--data does not apply'],
+  ['client distrisearch checkpoint folder every=1h --timeout 2s', '--timeout does not apply'],
+  ['node dht-kv --directory ring', '--directory does not apply'],
+  ['run --exhaustive --strategy uniform', '--strategy does not apply'],
+  ['run --watch --html page.html', '--html does not apply'],
+  ['replay failure.token --bug R14', '--bug does not apply'],
 ])('%s is refused', (line, message) => {
   expect(tryLine(line)).toMatchObject({ outcome: 'refused', message: expect.stringContaining(message) })
 })
 
 test.each([
-  ['client dht-kv get key --name c2', '--name'],
-  ['client coffee-shop status --data sales', '--data'],
-  ['client distrisearch checkpoint folder every=1h --timeout 2s', '--timeout'],
-  ['node dht-kv --directory ring', '--directory'],
   ['node coffee-shop supervisor --containers project --broker-file file', '--broker-file'],
-  ['run --exhaustive --strategy uniform', '--strategy'],
-  ['run --watch --html page.html', '--html'],
-  ['replay failure.token --bug R14', '--bug'],
   ['replay failure.token --watch --save file', '--save'],
   ['replay failure.token --at 3 --save file', '--save'],
   ['replay failure.token --at 3 --reporter mermaid', '--reporter'],

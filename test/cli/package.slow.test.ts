@@ -42,7 +42,7 @@ test('the package has the code hashes of the clone, so that both replay a token 
   const installed = temporaryFolder()
   for (const path of ['package.json', ...shipped().filter(isScript)]) cpSync(join(ROOT, path), join(installed, path))
   symlinkSync(join(ROOT, 'node_modules'), join(installed, 'node_modules'))
-  const script = `import { codeHash } from './dist/runner/project/code-hash.js'
+  const script = `import { codeHash } from './dist/runtime/installation/code-hash.js'
     import { recordedCodeHash } from './dist/runtime/recording/code.js'
     console.log(codeHash(), recordedCodeHash())`
   const hashesIn = (cwd: string) =>

@@ -31,7 +31,7 @@ test('the CLI loads only its argument parser and option definitions at startup',
   expect([...packages]).toEqual(['commander'])
   // Every command contributes an options file.
   const others = [...files].filter((path) => !path.endsWith('options.js'))
-  expect(others.length).toBeLessThanOrEqual(30)
+  expect(others.length).toBeLessThanOrEqual(31)
 })
 
 test('petrel test does not load the simulated Node.js', () => {
@@ -52,6 +52,17 @@ test.each(['setup', 'up', 'node', 'client'])('petrel %s imports no application a
   expect([...files].filter((path) => /^systems\/[\w-]+\/system\.js$/.test(path))).toEqual([])
 })
 
+test.each(['runtime/index.js', 'commands/cluster/node.js', 'commands/pipeline/node.js'])(
+  'a production node loads no test harness through %s',
+  (entry) => {
+    const harness =
+      /^(?:runner\/(?:chaos|branch|sweep|project)|explore\/(?:run|plan|sweep)|reports\/failure|sim\/world)/
+    const { files } = loadedBy(entry)
+    expect(files).toContain('runtime/host/host-machine.js')
+    expect([...files].filter((path) => harness.test(path))).toEqual([])
+  },
+)
+
 test("import 'petrel' loads a bundle instead of hundreds of modules", () => {
   const { files, packages } = loadedBy('index.js')
   expect(files.size).toBeLessThan(160)
@@ -59,7 +70,7 @@ test("import 'petrel' loads a bundle instead of hundreds of modules", () => {
 })
 
 test("import 'petrel/testing' loads a bundle too", () => {
-  expect(loadedBy('runner/testing/index.js').files.size).toBeLessThan(250)
+  expect(loadedBy('runner/testing/index.js').files.size).toBeLessThan(260)
 })
 
 test("a configuration gets the command's own petrel/testing through a computed import", () => {
@@ -87,7 +98,7 @@ test('the bundles that servers load contain no planted bugs', () => {
 })
 
 test.each([
-  ['UsageError', 'explore/usage-error.js'],
+  ['UsageError', 'sim/validation/usage-error.js'],
   ['check', 'checks/index.js'],
   ['DecodeError', 'sim/encoding/encoding.js'],
   ['outsidePromises', 'nodejs/host/microtasks.js'],

@@ -1,7 +1,7 @@
 /** Finds the page that `ng build` writes. */
 import { posix } from 'node:path'
 import { parse } from 'jsonc-parser'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Project } from './project.ts'
 
 interface BuildTarget {

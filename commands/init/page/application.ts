@@ -1,7 +1,7 @@
 /** Decides where the page comes from, and what answers it: the real server, the msw handlers, or else a stand-in. */
 import { existsSync } from 'node:fs'
 import { join, relative, resolve, sep } from 'node:path'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { Place } from '../../../nodejs/helpers/place.ts'
 import { isSecretName } from '../../../sim/secrets/policy.ts'
 import { type Detected, detectFor } from '../../service/detect.ts'

@@ -1,7 +1,7 @@
 /** What `petrel init --page` knows about a project. */
 import { readdirSync } from 'node:fs'
 import { join, posix } from 'node:path'
-import { readText } from '../../../runner/project/read-text.ts'
+import { readText } from '../../../runtime/text/read-text.ts'
 import type { PackageFile } from '../../service/package-file.ts'
 
 /** Folders of packages, build output and tools. */

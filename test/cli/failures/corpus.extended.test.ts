@@ -73,7 +73,7 @@ describe('the corpus', () => {
 
   test('fails when a run exceeds its event limit', () => {
     const folder = freshProject()
-    petrel(folder, ['corpus', 'add', passing, '--most-events', '10'])
+    petrel(folder, ['corpus', 'add', passing, '--max-events', '10'])
     expect(petrel(folder, ['corpus', 'run'])).toMatchObject({ status: 1, stdout: expect.stringContaining('TOO LONG') })
   })
 

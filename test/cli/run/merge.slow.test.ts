@@ -58,7 +58,11 @@ describe('the shards of a sweep', { timeout: 120_000 }, () => {
     ['one is given twice', () => ['1.json', '2.json', '2.json'], /2\.json and 2\.json overlap: both are shard 2\/3/],
     [
       'one ended early',
-      () => ['1.json', '2.json', edited('early.json', '3.json', ({ shard }) => (shard.scenarios[0].part.runs -= 1))],
+      () => [
+        '1.json',
+        '2.json',
+        edited('early.json', '3.json', ({ shard }) => (shard.scenarios[0].passes[0].part.runs -= 1)),
+      ],
       /early\.json ended early: it has 13 of its 14 runs of register/,
     ],
     [
@@ -93,8 +97,8 @@ describe('the shards of a sweep', { timeout: 120_000 }, () => {
     ],
     [
       'a file is damaged',
-      () => [edited('damaged.json', '1.json', ({ shard }) => (shard.scenarios[0].part.traceHash = 'x'))],
-      /damaged\.json is not the output of petrel run --json \(shard\.scenarios\.0\.part\.traceHash: /,
+      () => [edited('damaged.json', '1.json', ({ shard }) => (shard.scenarios[0].passes[0].part.traceHash = 'x'))],
+      /damaged\.json is not the output of petrel run --json \(shard\.scenarios\.0\.passes\.0\.part\.traceHash: /,
     ],
     ['a file is not JSON', () => ['petrel.config.ts'], /petrel\.config\.ts is not JSON/],
     ['a file does not exist', () => ['none.json'], /none\.json can't be read/],

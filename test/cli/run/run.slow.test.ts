@@ -156,9 +156,17 @@ test('--verify reports non-determinism with the handler and exit code 3', { time
   expect(petrel(folder, [...verify, '--reporter', 'github']).stdout).toMatch(/^::error title=dice%3A not deterministic/)
 })
 
-test('an ordinary sweep runs one seed twice and warns about non-determinism', () => {
+test.each(['1', '99', '100'])('a sweep of %s runs repeats its first seed, and exits with 3 if that differs', (runs) => {
+  const { status, stdout } = petrel(randomProject(), ['run', '--runs', runs])
+  expect(stdout).toMatch(/^NOT DETERMINISTIC[^]*seed 0x1 differs at event #\d+[^]*--verify\n[^]*NOT DETERMINISTIC dice/)
+  expect(stdout).not.toContain('PASS')
+  expect(status).toBe(3)
+})
+
+test('shards that do not repeat are merged into exit code 3', () => {
   const folder = randomProject()
-  const { status, stdout } = petrel(folder, ['run', '--runs', '100'])
-  expect(stdout).toMatch(/^NOT DETERMINISTIC[^]*seed 0x1 differs at event #\d+[^]*--verify\n[^]*PASS dice/)
-  expect(status).toBe(0)
+  const files = ['1.json', '2.json']
+  for (const [index, file] of files.entries())
+    petrel(folder, ['run', '--runs', '4', '--shard', `${index + 1}/2`, '--json', '--output-file', file])
+  expect(petrel(folder, ['merge', ...files]).status).toBe(3)
 })

@@ -43,7 +43,7 @@ export function randomProject(): string {
         },
       }
       export default defineConfig({ scenarios: [defineScenario({
-        name: 'dice', about: 'not deterministic', protocol: protocol({ ask: { transport: 'datagram' }, answer: { transport: 'datagram' } }),
+        name: 'dice', about: 'not deterministic', protocol: protocol({ ask: { transport: 'datagram', open: true }, answer: { transport: 'datagram' } }),
         server: () => server,
         client: ({ servers, operations }) => workloadClient({
           operations, servers, timeoutMs: 20, request: ({ id }) => ({ type: 'ask', id }),

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
-import { UsageError } from '../../../explore/usage-error.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { readHistoryFile } from '../../../commands/check/history-file.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
@@ -35,9 +35,6 @@ test('decompresses gzip regardless of the file name', async () => {
 })
 
 test.each([
-  ['UTF-16 with a byte-order mark', Buffer.from(`\uFEFF${GOOD}`, 'utf16le')],
-  ['UTF-16 without a byte-order mark', Buffer.from(GOOD, 'utf16le')],
-  ['big-endian UTF-16', Buffer.from(`\uFEFF${GOOD}`, 'utf16le').swap16()],
   ['UTF-8 with a byte-order mark', Buffer.from(`\uFEFF${GOOD}`)],
   ['CRLF line endings', Buffer.from(GOOD.replaceAll('\n', '\r\n'))],
 ])('reads %s', async (_, content) => {
@@ -72,6 +69,8 @@ describe('reports a clear error for', () => {
     ],
     ['invalid UTF-8', faulty, /line 4: invalid UTF-8/],
     ['invalid UTF-8 late in the file', far, /line 40004: invalid UTF-8/],
+    ['UTF-16', Buffer.from(`\uFEFF${GOOD}`, 'utf16le'), /line 1: invalid UTF-8\..* UTF-16, save it as UTF-8/],
+    ['UTF-16 without a mark', Buffer.from(GOOD, 'utf16le'), /line 1: found a zero byte.* UTF-16, save it as UTF-8/],
     ['a picture', Uint8Array.of(0x89, 0x50, 0x4e, 0x47, 13, 10, 26, 10), /line 1: invalid UTF-8/],
     ['a zero byte', `${GOOD}\0\n`, /line 4: found a zero byte: the file is binary/],
     ['a truncated gzip file', gzipSync(GOOD).subarray(0, 40), /Cannot decompress .* with gzip: unexpected end of file/],

@@ -54,6 +54,19 @@ test('the viewer shows and finds the requests of programs, with credentials mask
   expect(text.match(/.*LEAK.*/g)).toBeNull()
 })
 
+test('the viewer masks credentials in the operations that it offers', async () => {
+  const { scenario, plan } = charges('LEAK-key')
+  const screens = await outsidePromises(() => {
+    const viewer = new Viewer('charges', { scenario } as Keeper, plan)
+    return ['o', 'enter'].map((key) => {
+      viewer.press(key)
+      return viewer.draw({ columns: 200, rows: 40 }, PLAIN).join('\n')
+    })
+  })
+  expect(screens).toEqual([expect.stringContaining('Which operation'), expect.stringContaining('apiKey: type it')])
+  expect(screens.join('\n').match(/.*LEAK.*/g)).toBeNull()
+})
+
 test('a diff masks the credentials of both runs', async () => {
   const runs = ['LEAK-one', 'LEAK-other'].map(charges)
   const [a, b] = await outsidePromises(() =>

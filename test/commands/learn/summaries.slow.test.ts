@@ -11,8 +11,7 @@ import { temporaryFolder } from '../../support/temp-folder.ts'
 /** The screen in the middle of a short run without faults. */
 function screenOf(scenario: Scenario, event: number, keys = '', size = { columns: 120, rows: 40 }): string {
   const catalogue = { scenarios: [scenario], defaults: [], configPath: undefined, files: [] }
-  // Without the socket rules, no seed has the deployed settings and their other node names.
-  const settings = { ...scenario.defaults, durationMs: 2_000, socketRules: false }
+  const settings = { ...scenario.defaults, durationMs: 2_000 }
   const plan = planRun(scenario, 7, settings, { nemesis: [] })
   const viewer = new Viewer(scenario.name, new Keeper(catalogue, scenario, temporaryFolder()), plan)
   viewer.session.goTo(event)
@@ -33,7 +32,7 @@ test('a small terminal has room for the nodes of a pipeline and for its properti
 })
 
 test('a long delay stays apart from the name of its timer', () => {
-  expect(screenOf(coffeeShop, 20, 'j'.repeat(40))).toMatch(/in [\d.]+ minutes +w1 timer idle/)
+  expect(screenOf(coffeeShop, 20, 'j'.repeat(40))).toMatch(/in [\d.]+ minutes +worker-1 timer idle/)
 })
 
 test('DistriSearch shows files and the leader, and counts the properties that hold', () => {

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { problemTexts } from '../../../commands/record/gaps.ts'
+import { databasesOf } from '../../../commands/record/record.ts'
 import { type Capture, captureCommand } from '../../../commands/record/run-command.ts'
 import { installInto } from '../../cli/support/projects.ts'
 import { PASSWORD, project, sql, startPetrel } from '../../service-checks/in-suite/support.ts'
@@ -29,6 +30,22 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel record', { timeout: 300_000 
     expect(result.capture.exitCode).toBe(0)
     return result.capture
   }
+
+  test('logs in to a given database with the password of a variable', async () => {
+    const { url } = await project(server())
+    vi.stubEnv('ENCODED_ADDRESS', Buffer.from(url).toString('hex'))
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const database = [url.replace(`:${PASSWORD}@`, '@')]
+    const databases = databasesOf({ output: 'journeys', fixtures: true, database })
+    const problemsWith = async (variables: Record<string, string>) => {
+      const order = { databases, allowsRemote: false, environments: [variables], needsSchema: false }
+      const command = [process.execPath, '--no-warnings', HABITS, 'raw-request']
+      const { capture: seen } = await captureCommand(command, order, async (all) => all)
+      return seen.problems.map(({ kind }) => kind)
+    }
+    expect(await problemsWith({})).toContain('unreadable database')
+    expect(await problemsWith({ ANY_NAME: url })).toEqual([])
+  })
 
   test("captures what was sent, and counts the requests that are not the tests' or have no end", async () => {
     const habits = [

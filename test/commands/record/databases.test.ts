@@ -29,6 +29,13 @@ test.each(['mongodb+srv://user:hunter22@db.example/app', 'postgres://user:hunter
   },
 )
 
+test('a URL with a password is refused without repeating it', () => {
+  expect(() => databasesOf(options('postgres://app:hunter22@localhost/app'))).toThrow(
+    /^--database has a password(?!.*hunter22)/,
+  )
+  expect(databasesOf(options('postgres://app@localhost/app'))).toMatchObject([{ user: 'app' }])
+})
+
 test('a connection gets the password that is configured for its server and user', () => {
   const address = parseDatabaseUrl('postgres://app@127.0.0.1/app_test_2')!
   const variables = {

@@ -23,6 +23,26 @@ test.each([
   expect(readdirSync(folder)).toHaveLength(files)
 })
 
+test.each<[string, (text: string) => string, boolean]>([
+  ['edited', (text) => text.replace('"a"', '"mine"'), true],
+  ['written without a checksum', (text) => JSON.stringify({ ...JSON.parse(text), checksum: undefined }), true],
+  [
+    'only formatted',
+    (text) => `\ufeff${JSON.stringify(JSON.parse(text), undefined, 4).replaceAll('\n', '\r\n')}`,
+    false,
+  ],
+])('a journey that was %s is kept by the next recording unless it is as recorded', (_, change, survives) => {
+  const folder = temporaryFolder()
+  saveJourneys(folder, 'tests', [journey('a')], true)
+  const [name] = readdirSync(folder)
+  const changed = change(readFileSync(join(folder, name!), 'utf8'))
+  writeFileSync(join(folder, name!), changed)
+  const { edited } = saveJourneys(folder, 'tests', [journey('b')], true)
+  const texts = readdirSync(folder).map((file) => readFileSync(join(folder, file), 'utf8'))
+  expect([texts.includes(changed), edited]).toEqual([survives, survives ? [name] : []])
+  expect(texts).toContainEqual(expect.stringContaining('"b"'))
+})
+
 describe('the rows that journeys share', () => {
   const towns = Array.from({ length: 500 }, (_, id) => ({ id, name: `Town ${id}` }))
   const withRows = (title: string, rows: readonly Row[]): Journey => ({
@@ -87,6 +107,16 @@ describe('the rows that journeys share', () => {
     rmSync(join(folder, 'mine.json'))
     saveJourneys(folder, 'tests', [journey('a')], true)
     expect(readdirSync(folder)).toHaveLength(1)
+  })
+
+  test('are neither overwritten nor removed once they have been edited', () => {
+    const folder = temporaryFolder()
+    saveJourneys(folder, 'tests', [renaming(1), renaming(2)], true)
+    const file = join(folder, 'tables', readdirSync(join(folder, 'tables'))[0]!)
+    writeFileSync(file, readFileSync(file, 'utf8').replace('Town 7', 'Mine'))
+    saveJourneys(folder, 'tests', [renaming(1), renaming(2)], true)
+    saveJourneys(folder, 'tests', [journey('a')], true)
+    expect(readFileSync(file, 'utf8')).toContain('Mine')
   })
 
   test('are missed with their cause, and the next recording replaces their journeys', () => {
