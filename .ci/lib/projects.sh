@@ -33,6 +33,19 @@ sqlite_suites() { # sqlite_suites NODE_VERSION: petrel test with the drivers of 
     tests "petrel test on SQLite with Node $1" test/service-checks/in-suite/{stores,unharmed}.system.test.ts -t 'on SQLite'
 }
 
+released_package() { # builds the latest release once, for the tests of an upgrade
+  [ -z "${PETREL_TEST_RELEASED_PACKAGE:-}" ] || return 0
+  local release=75094801 folder=$work/release
+  if ! git -C "$root" cat-file -e "$release" 2>/dev/null; then
+    skip 'the upgrade from 0.9 (needs the history of the repository)'
+    return 1
+  fi
+  mkdir -p "$folder"
+  git -C "$root" archive "$release" | tar -C "$folder" -x
+  step 'build release 0.9' 900 npm ci --silent --prefer-offline --prefix "$folder" || return
+  export PETREL_TEST_RELEASED_PACKAGE=$folder
+}
+
 containers() { # the generated Compose projects, on a private engine
   if ! unshare --net --mount --pid --fork true 2>/dev/null; then
     skip 'the systems in containers (needs root, and the right to create namespaces)'
@@ -45,6 +58,16 @@ containers() { # the generated Compose projects, on a private engine
   step 'the systems in containers' 3600 env "PATH=$work/compose/bin:$PATH" "PETREL_TEST_PACKAGE=$user/node_modules/petrel" \
     bash "$root/.ci/lib/container-engine.sh" "$work" \
     node "$root/node_modules/vitest/vitest.mjs" run --root "$root" --reporter=verbose --project extended test/systems/compose || true
+}
+
+power_losses() { # each system on an ext4 image, whose mounts end with their private namespace
+  if ! unshare --mount true 2>/dev/null || [ ! -w /dev/loop-control ]; then
+    skip 'power losses on ext4 (needs root, and loop devices)'
+    return 0
+  fi
+  command -v mkfs.ext4 >/dev/null || from_debian e2fsprogs || return 0
+  PETREL_TEST_MOUNTS=1 run_tests 'power losses on ext4' unshare --mount \
+    node "$root/node_modules/vitest/vitest.mjs" run --root "$root" --project extended test/systems/power-loss
 }
 
 aws_examples() {

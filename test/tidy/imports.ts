@@ -19,17 +19,13 @@ const SHARED_RULES = [
   'sim/sockets',
 ]
 
-/** Available to code that uses real sockets and disks: all lower layers except the simulator itself. */
+/** Available to the real host. A production node runs it, so it has neither the simulator nor a test harness. */
 const REAL_WORLD = [
   'runtime',
-  'runner',
-  'reports',
-  'scenarios',
   'nodes',
-  'explore',
-  'checks',
-  'index.ts',
+  'checks/judges/differences.ts',
   'sim/validation/duration.ts',
+  'sim/validation/nearest.ts',
   'sim/validation/usage-error.ts',
   ...SHARED_DATA,
   ...SHARED_RULES,
@@ -47,9 +43,13 @@ const SEARCH = ['service-checks/script', 'service-checks/search']
 
 /** What every part of `service-checks` may import, and the given places. */
 function serviceCheck(places: readonly string[]): Permission {
-  const reports = ['reports/journeys', 'reports/operations', 'reports/activity/secrets.ts']
+  const reports = [
+    'service-checks/reports/journeys',
+    'service-checks/reports/operations',
+    'reports/activity/secrets.ts',
+  ]
   return {
-    project: [...places, ...reports, 'stores/contract', 'explore', 'checks', 'sim'],
+    project: [...places, ...reports, 'service-checks/results', 'stores/contract', 'explore', 'checks', 'sim'],
     packages: ['@0no-co/graphql.web', 'bson', 'cron-parser', 'dotenv', 'fflate', 'htmlparser2', 'postal-mime', 'yaml'],
     node: true,
   }
@@ -108,16 +108,41 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
     ],
     node: true,
   },
+  'service-checks/results': {
+    project: ['service-checks/results', 'stores/contract', 'explore', 'checks'],
+    packages: [],
+  },
+  'service-checks/reports': {
+    project: [
+      'service-checks/reports',
+      'service-checks/results',
+      'stores/contract',
+      'reports',
+      'explore',
+      'checks',
+      'sim',
+    ],
+    packages: [],
+  },
   'service-checks/script': serviceCheck(['nodejs', 'service-checks/script']),
   'service-checks/search': serviceCheck(['nodejs/helpers', ...SEARCH]),
   'service-checks/simulated': serviceCheck(['nodejs', ...SEARCH, 'service-checks/simulated']),
   'service-checks/journeys': serviceCheck(['nodejs', ...SEARCH, 'service-checks/simulated', 'service-checks/journeys']),
   'service-checks/agent': {
-    project: ['service-checks/agent', 'service-checks/journeys', 'stores', 'checks', 'sim'],
+    project: [
+      'service-checks/agent',
+      'service-checks/journeys',
+      'service-checks/results',
+      'nodejs/helpers',
+      'stores',
+      'checks',
+      'sim',
+    ],
     packages: ['acorn'],
     node: true,
   },
   'service-checks/in-suite': serviceCheck([
+    'nodejs/helpers',
     ...SEARCH,
     'stores',
     'service-checks/journeys',
@@ -141,10 +166,12 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
   runner: {
     project: [
       'runner',
+      'runtime',
       'stores',
       'service-checks',
       'nodejs',
       'reports',
+      'nodes/broker',
       'scenarios',
       'explore',
       'checks',
@@ -152,16 +179,17 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'index.ts',
       'api',
     ],
-    packages: ['acorn', 'bullmq', 'chalk', 'fast-check', 'ignore', 'ioredis', 'jiti', 'vitest', 'zod'],
+    packages: ['acorn', 'bullmq', 'chalk', 'fast-check', 'fflate', 'ignore', 'ioredis', 'jiti', 'vitest', 'zod'],
     node: true,
   },
   runtime: {
-    project: REAL_WORLD,
+    // A recording stores the hash of the code that made it.
+    project: [...REAL_WORLD, 'sim/process/own-folders.ts', 'nodejs/modules/user-files.ts'],
     packages: ['asn1js', 'pino', 'pkijs', 'prom-client', 'rabbitmq-client', 'undici', 'zod'],
     node: true,
   },
   systems: {
-    project: ['systems', ...REAL_WORLD],
+    project: ['systems', 'runner', 'reports', 'scenarios', 'explore', 'checks', 'index.ts', ...REAL_WORLD],
     packages: [
       '@opentelemetry/api',
       'chardet',

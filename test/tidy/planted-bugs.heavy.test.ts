@@ -23,7 +23,7 @@ function chainsToBugs(entries: readonly string[]): readonly string[] {
 test('machines, applications and the commands that start servers import no planted bug', () => {
   const files = projectFiles(['nodes', 'apps', 'commands/cluster', 'commands/pipeline'], /\.ts$/)
   expect(files).toContain('nodes/raft/server.ts')
-  expect(chainsToBugs(['cli.ts', 'runtime/index.ts', ...files.filter((path) => !isBugModule(path))])).toEqual([])
+  expect(chainsToBugs(['cli.ts', 'runner/runtime/index.ts', ...files.filter((path) => !isBugModule(path))])).toEqual([])
 })
 
 test('a scenario does import its planted bugs', () => {

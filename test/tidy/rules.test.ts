@@ -26,6 +26,12 @@ describe('forbidden imports', () => {
     ['nodes/raft/state/log.ts', "import type { Scenario } from '../../../explore/scenario/scenario.ts'"],
     ['reports/documents/json.ts', "import { writeFileSync } from 'node:fs'"],
     ['runtime/vitest.ts', "import { World } from '../sim/world.ts'"],
+    ['runtime/host/host.ts', "import { chaosRun } from '../../runner/chaos/run.ts'"],
+    ['runtime/host/host.ts', "import type { Scenario } from '../../explore/scenario/scenario.ts'"],
+    ['runtime/host/host.ts', "import { plural } from '../../reports/text/words.ts'"],
+    ['checks/verdict.ts', "import type { CheckResult } from '../service-checks/results/check-result.ts'"],
+    ['explore/result.ts', "import type { CheckResult } from '../service-checks/results/check-result.ts'"],
+    ['reports/summary.ts', "import { describeCheck } from '../service-checks/reports/operations/check-text.ts'"],
     ['examples/counter/counter.ts', "import type { Machine } from '../../sim/machine/machine.ts'"],
   ])('flags %s: %s', (path, text) => {
     expect(forbiddenImports(parse(path, text))).toHaveLength(1)
@@ -34,7 +40,7 @@ describe('forbidden imports', () => {
   test.each([
     ['sim/world.ts', "import seedrandom from 'seedrandom'; import type { Plain } from './machine/machine.ts'"],
     ['nodes/raft/state/log.ts', "import { invariant } from '../../../sim/machine/machine.ts'; import { z } from 'zod'"],
-    ['runtime/pool.ts', "import { Worker } from 'node:worker_threads'; import '../explore/sweep/sweep.ts'"],
+    ['runner/pool.ts', "import { Worker } from 'node:worker_threads'; import '../explore/sweep/sweep.ts'"],
     ['sim/world.ts', "// import '../checks/index.ts'\nconst text = \"import '../checks/index.ts'\""],
   ])('allows %s: %s', (path, text) => {
     expect(forbiddenImports(parse(path, text))).toEqual([])
