@@ -20,8 +20,9 @@ export function addressOf(store: StoreDefinition, text: string): DatabaseAddress
     host: unescape(url.hostname).replace(/^\[(.*)\]$/, '$1'),
     port: Number(url.port || store.port),
     database: unescape(url.pathname.slice(1)) || (store.defaultDatabase ?? ''),
-    user: unescape(url.username) || undefined,
-    password: unescape(url.password) || undefined,
+    // PostgreSQL's clients also take the login from the parameters, and prefer those.
+    user: url.searchParams.get('user') || unescape(url.username) || undefined,
+    password: url.searchParams.get('password') || unescape(url.password) || undefined,
     authSource: url.searchParams.get('authSource') ?? undefined,
     usesTls: asksForTls || store.tlsSchemes?.includes(scheme) === true,
   }

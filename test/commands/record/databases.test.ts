@@ -29,11 +29,13 @@ test.each(['mongodb+srv://user:hunter22@db.example/app', 'postgres://user:hunter
   },
 )
 
-test('a URL with a password is refused without repeating it', () => {
-  expect(() => databasesOf(options('postgres://app:hunter22@localhost/app'))).toThrow(
-    /^--database has a password(?!.*hunter22)/,
-  )
-  expect(databasesOf(options('postgres://app@localhost/app'))).toMatchObject([{ user: 'app' }])
+test.each([
+  ['postgres://app:hunter22@localhost/app', 'postgres://app@localhost/app'],
+  ['postgres://localhost/app?user=app&password=hunter22', 'postgres://localhost/app?user=app'],
+])('the password of %s is refused as an argument, and taken from a variable', (url, withoutPassword) => {
+  expect(() => databasesOf(options(url))).toThrow(/^--database has a password(?!.*hunter22)/)
+  const [address] = databasesOf(options(withoutPassword))!
+  expect(withPassword(address!, [{ DATABASE_URL: url }])).toMatchObject({ user: 'app', password: 'hunter22' })
 })
 
 test('a connection gets the password that is configured for its server and user', () => {
