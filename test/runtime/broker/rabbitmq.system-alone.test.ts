@@ -3,7 +3,7 @@ import type { BrokerReply } from '../../../nodes/broker/messages.ts'
 import { rabbitMq, withDefaultUser } from '../../../runtime/broker/rabbitmq.ts'
 import { reservePorts } from '../../support/ports.ts'
 import { queueParameters } from '../../../runtime/broker/amqp-topology.ts'
-import { checkLogin } from '../../../commands/pipeline/broker-url.ts'
+import { checkLogin } from '../../../commands/pipeline/broker-login.ts'
 import { RABBITMQ_URL } from '../../conformance/broker/rabbitmq.ts'
 
 test.each(['', 'localhost', 'amqp://shop:50%off@127.0.0.1', 'amqp://shop:50#off@127.0.0.1', 'http://127.0.0.1:5672'])(
