@@ -239,11 +239,14 @@ function onEvents(
   sendRequest(client, state, ctx, operation)
 }
 
+/** The reason of an unknown outcome if only one request can still take effect, so that the write runs at most once. */
+export const ONE_OPEN_REQUEST = 'no answer in time, with one request open'
+
 /** Ends an operation that timed out. A read fails, and so does an operation whose every attempt was refused. */
 function giveUp(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, { id, input }: DhtOperation): void {
-  const hadNoEffect = input.action === 'get' || state.refusals === state.attempts
-  if (hadNoEffect) ctx.history.fail(id, 'no answer in time')
-  else ctx.history.info(id, 'no answer in time')
+  const openRequests = state.attempts - state.refusals
+  if (input.action === 'get' || openRequests === 0) ctx.history.fail(id, 'no answer in time')
+  else ctx.history.info(id, openRequests === 1 ? ONE_OPEN_REQUEST : 'no answer in time')
   finish(client, state, ctx)
 }
 

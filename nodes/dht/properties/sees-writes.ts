@@ -10,10 +10,9 @@ import {
 import { crc32 } from '../../../sim/encoding/checksum.ts'
 import { isFiled, type KeptSiblings, type KeptValue } from '../state/kept-value.ts'
 import { utf8Of } from '../state/value-file.ts'
-import type { DhtInput } from '../client.ts'
-import { LEFT_RING } from '../membership/join-and-leave.ts'
+import { type DhtInput, ONE_OPEN_REQUEST } from '../client.ts'
 import { dhtState } from './dht-state.ts'
-import { isFullyHealed } from '../../failure-detection/ground-truth.ts'
+import { isRingHealed } from './healed-ring.ts'
 import { textOnDisk } from './on-disk.ts'
 import { hasReplaced } from './versions.ts'
 
@@ -89,9 +88,7 @@ export const seesWrites: HistoryProperty = inHistory('an answer holds every ackn
 export function returnedKeysAreRead(fromMs: number): HistoryProperty {
   const property = afterwards('a removed node that returns brings its keys back', (history, view) => {
     const isJudged = (get: Get): boolean => 'isAfterReturn' in get.input && get.invokedAtMs >= fromMs
-    // A node exits when it has handed over its keys.
-    const remaining = { truth: view.truth, nodes: view.nodes.filter(({ exitReason }) => exitReason !== LEFT_RING) }
-    return isFullyHealed(remaining) ? findMissedWrite(history, isJudged) : undefined
+    return isRingHealed(view) ? findMissedWrite(history, isJudged) : undefined
   })
   return { ...property, clientVisible: true }
 }
@@ -149,10 +146,12 @@ export const readsAreTrue: HistoryProperty = inHistory('an answer holds nothing 
  * may have replaced only one. A write without a context replaces every put that was acknowledged before it began.
  */
 function resurrected(key: string, writer: Write, writes: readonly Write[], get: Get): Breach | undefined {
-  if (writer.outcome !== 'ok' || writer.output!.attempts > 1) return undefined
+  const isAcknowledged = writer.outcome === 'ok'
+  const isSingleRequest = isAcknowledged ? writer.output!.attempts === 1 : writer.reason === ONE_OPEN_REQUEST
+  if (!isSingleRequest) return undefined
   const value = valueOf(writer)!
   const replaces = ({ input: { saw }, invokedAtMs }: Write): boolean =>
-    saw === null ? writer.returnedAtMs < invokedAtMs : saw.includes(value)
+    saw === null ? isAcknowledged && writer.returnedAtMs < invokedAtMs : saw.includes(value)
   const end = writes.find((write) => write.outcome === 'ok' && write.returnedAtMs <= get.invokedAtMs && replaces(write))
   if (end === undefined) return undefined
   return {
@@ -220,7 +219,7 @@ export function finalReadsAreComplete(fromMs: number): HistoryProperty {
     const read = (history as readonly Get[]).find(
       ({ input, invokedAtMs, outcome }) => 'isFinal' in input && invokedAtMs >= fromMs && outcome === 'fail',
     )
-    if (read === undefined || !isFullyHealed(view)) return undefined
+    if (read === undefined || !isRingHealed(view)) return undefined
     return { summary: 'T1 got no complete answer, although every node was up and reachable', operations: [read.id] }
   })
   return { ...property, clientVisible: true }

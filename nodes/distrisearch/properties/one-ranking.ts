@@ -1,6 +1,6 @@
 import { hasAnswer, type History } from '../../../checks/history.ts'
 import { afterwards, type HistoryProperty } from '../../../checks/property.ts'
-import { isFullyHealed } from '../../failure-detection/ground-truth.ts'
+import { isRingHealed } from '../../dht/properties/healed-ring.ts'
 import { COMMON_WORD, type SearchInput, textOf } from '../client/operations.ts'
 import { MAX_STALENESS_MS } from './sees-files.ts'
 
@@ -19,7 +19,7 @@ const RELATIVE_TOLERANCE = 1e-5
  */
 export function searchesRankAsOneIndex(calmAtMs: number): HistoryProperty {
   const property = afterwards('a search ranks as one index of the readable files would', (operations, view) => {
-    if (!isFullyHealed(view)) return undefined
+    if (!isRingHealed(view)) return undefined
     const history = operations as History<SearchInput>
     const changes = history.filter(({ input }) => input.action !== 'search' && input.action !== 'download')
     const changedAtMs = changes.map((change) => (hasAnswer(change) ? change.returnedAtMs : change.invokedAtMs))

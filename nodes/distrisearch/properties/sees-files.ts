@@ -6,7 +6,7 @@ import { pieceKey } from '../files/piece.ts'
 import { fileKey, type FileVersion, isFileKey, isLater, isOfSystem, latestOf } from '../files/version.ts'
 import { searchState } from './search-state.ts'
 import { recordsOn } from './stored-versions.ts'
-import { isFullyHealed } from '../../failure-detection/ground-truth.ts'
+import { isRingHealed } from '../../dht/properties/healed-ring.ts'
 import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /**
@@ -60,6 +60,31 @@ interface Found {
   readonly isWhole: boolean
 }
 
+type Search = Extract<SearchInput, { readonly action: 'search' }>
+
+/** Searches hide the system's own records, and the files that their user may not read. */
+function isVisible(file: string, { readableOwner }: Search): boolean {
+  const name = nameOf(file)
+  return !isOfSystem(name) && name.node === (readableOwner ?? name.node)
+}
+
+/** The rules that hold even for an answer that is partial or stale. */
+function findForbiddenHit(
+  search: Operation<Search, Found>,
+  files: ReadonlyMap<string, readonly Write[]>,
+): Breach | undefined {
+  for (const [file, upload] of search.output!.files) {
+    const write = files.get(file)?.find((one) => shown(one) === upload)
+    if (write === undefined || write.invokedAtMs > search.returnedAtMs)
+      return { summary: `T1 was shown a version of ${file} that nobody uploaded`, operations: [search.id] }
+    if (write.outcome === 'fail')
+      return { summary: `T1 was refused, and T2 was shown its version of ${file}`, operations: [write.id, search.id] }
+    if (!isVisible(file, search.input))
+      return { summary: `T1 was shown ${file}, which its user may not read`, operations: [search.id] }
+  }
+  return undefined
+}
+
 /** A thorough search, which is the default, shows no deleted or replaced file. A complete one also misses none. */
 export const searchesAreTrue: HistoryProperty = inHistory('a search finds the files as they are', (history) => {
   const files = writesByFile(history)
@@ -68,15 +93,11 @@ export const searchesAreTrue: HistoryProperty = inHistory('a search finds the fi
     const found = search.output as Found
     const uploads = new Map(found.files)
     if (uploads.size < found.files.length) return { summary: 'T1 was shown a file twice', operations: [search.id] }
-    // Even a partial or stale answer shows only what was uploaded.
-    const invented = found.files.find(
-      ([file, upload]) => !files.get(file)?.some((write) => write.id === upload && write.input.action === 'upload'),
-    )
-    if (invented !== undefined)
-      return { summary: `T1 was shown a version of ${invented[0]} that nobody uploaded`, operations: [search.id] }
+    const forbidden = findForbiddenHit(search as Operation<Search, Found>, files)
+    if (forbidden !== undefined) return forbidden
     if (!search.input.isThorough) continue
     for (const [file, writes] of files) {
-      if (isOfSystem(nameOf(file)) || (!found.isWhole && !uploads.has(file))) continue
+      if (!isVisible(file, search.input) || (!found.isWhole && !uploads.has(file))) continue
       const violation = violationOf(file, writes, search, uploads.get(file) ?? null)
       if (violation !== undefined) return violation
     }
@@ -180,7 +201,7 @@ export const MAX_STALENESS_MS = 5_000
 /** Once the cluster has recovered, every search must be complete and up to date, even with eventual consistency. */
 export function finalSearchesAreComplete(fromMs: number): HistoryProperty {
   const property = afterwards('after the faults, searches are complete and correct at every level', (history, view) => {
-    if (!isFullyHealed(view)) return undefined
+    if (!isRingHealed(view)) return undefined
     const files = writesByFile(history)
     for (const search of history as History<SearchInput>) {
       if (!('isFinal' in search.input) || search.invokedAtMs < fromMs) continue
@@ -193,7 +214,7 @@ export function finalSearchesAreComplete(fromMs: number): HistoryProperty {
       const uploads = new Map((search.output as Found).files)
       const invokedAtMs = search.invokedAtMs - (search.input.isThorough ? 0 : MAX_STALENESS_MS)
       for (const [file, writes] of files) {
-        if (isOfSystem(nameOf(file))) continue
+        if (!isVisible(file, search.input)) continue
         const violation = violationOf(file, writes, { ...search, invokedAtMs }, uploads.get(file) ?? null)
         if (violation !== undefined) return violation
       }
