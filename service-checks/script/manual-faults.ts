@@ -21,7 +21,7 @@ export function manualFaults(run: ScriptRun, track: Track): ManualFaults {
     mustPass(aSelector, selector, 'bad-option', `the step of sim.${method}`)
     const matches = run.matcherOf({ response: method.endsWith('Response'), ...filterOf(selector) })
     const call = `sim.${method}(${inspect(selector, { breakLength: Infinity })})`
-    run.traffic.needsLegacyLabels = run.evidence.hasManualFaults = true
+    run.evidence.hasManualFaults = true
     run.traps.add({ call, matches: (step) => applies(step) && matches(step), spring })
     return call
   }

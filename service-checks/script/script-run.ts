@@ -107,7 +107,6 @@ export class ScriptRun implements Director {
     this.test = world.node(TEST_NODE)
     this.services = new Services(world, plans)
     this.traffic = new Traffic(world, this.services)
-    this.traffic.needsLegacyLabels = script === undefined
     this.traffic.hasNamedSteps = script !== undefined
     this.script = script
     if (world.io !== undefined) world.io.followsPromises = script?.role !== 'locate' && script?.cached === undefined

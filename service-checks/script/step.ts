@@ -73,14 +73,8 @@ export function matcherOf({ request: pattern, from, to, response, nth }: StepFil
     if (response !== undefined && response !== (kind === 'response')) return false
     if (from !== undefined && from !== step.from && from !== (message?.link.client ?? node.id)) return false
     if (to !== undefined && to !== step.to && to !== (message?.link.server ?? node.id)) return false
-    const names = [step.request, ...(message?.calls ?? [])].flatMap(({ label, key, name = key, former }) => [
-      label,
-      key,
-      name,
-      former?.key ?? key,
-    ])
-    if (pattern !== undefined && !names.some(isNamed) && !(message?.legacy && isNamed(message.legacy.label)))
-      return false
+    const names = [step.request, ...(message?.calls ?? [])].flatMap(({ label, key, name = key }) => [label, key, name])
+    if (pattern !== undefined && !names.some(isNamed)) return false
     return nth === undefined || (message?.calls.length !== 0 && ++counts[kind] === nth)
   }
 }

@@ -125,8 +125,6 @@ function readerFor(connection: Connection, provider: ServiceProvider | undefined
 
 /** Divides the TCP traffic of a run into messages that faults can aim at, and remembers the HTTP requests. */
 export class Traffic {
-  /** Whether to compute the request labels that older tests and tokens use, which means parsing requests twice. */
-  needsLegacyLabels = false
   /** False in the replay of a version 3 token, which counts messages instead of naming steps. */
   hasNamedSteps = true
   /** When the body last sent an HTTP request, and the response that it last received data of. */
@@ -305,7 +303,7 @@ export class Traffic {
   private begin(link: Connection, flow: Flow, segment: Segment): Message {
     const { last } = link
     const isResponse = flow.from.id < 0
-    const own = this.needsLegacyLabels && !isResponse ? this.legacyLabel(flow, segment.bytes) : undefined
+    const own = this.hasNamedSteps || isResponse ? undefined : this.legacyLabel(flow, segment.bytes)
     const legacy = own ?? (isResponse || last?.flow === flow ? last?.legacy : undefined)
     const call = last?.call ?? this.callOf(UNKNOWN, link, segment)
     link.last = { flow, isResponse, link, calls: [], call, status: undefined, sizeBytes: 0, legacy }

@@ -33,7 +33,7 @@ export interface StepRequest {
    * - `storage`: an action of SQS or S3.
    */
   readonly form?: 'begin' | 'sql' | 'blocking' | 'script' | 'storage' | undefined
-  /** The step that earlier versions made of it, which saved tokens and selectors may name. */
+  /** The step that earlier versions made of it, which saved tokens may name. */
   readonly former?: StepRequest | undefined
   /** Stands for `former` if only the key has changed. */
   readonly formerKey?: string | undefined

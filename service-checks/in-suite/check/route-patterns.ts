@@ -11,7 +11,7 @@ export function matchesPattern(pattern: string, route: string): boolean {
 }
 
 /** Like `matchesPattern`, but takes no segment for an id. */
-export function matchesDeclared(pattern: string, route: string): boolean {
+function matchesDeclared(pattern: string, route: string): boolean {
   return namesRoute(pattern, route) || namesRoute(normalize(pattern), route.toLowerCase())
 }
 

@@ -9,13 +9,11 @@ import { Queues } from './queues.ts'
 /** The other headers describe the connection or the body of the original request. */
 const RESENT_HEADER = /^(?:authorization$|content-type$|x-amz-(?:target$|meta-))/
 
-/** Earlier versions compared the calls to a fake's queues and buckets, and options may still name them. */
-export function comparesAwsCalls(spec: Spec, service: string): boolean {
-  const { fakes, ignore, strict, atLeastOnce, known, compensations } = spec
-  const entries = [...ignore, ...strict, ...atLeastOnce, ...known.map(String), ...Object.entries(compensations).flat()]
+/** Earlier versions compared the calls to a fake's queues and buckets, and their baselines name those calls. */
+export function comparesAwsCalls({ fakes, known }: Spec, service: string): boolean {
   const namesCall = (entry: string): boolean =>
-    ['POST /', 'PUT /', 'DELETE /'].some((call) => entry.startsWith(call) || entry.includes(`${service}/${call}`))
-  return fakes.includes(service) && entries.some(namesCall)
+    ['POST /', 'PUT /', 'DELETE /'].some((call) => entry.includes(`${service}/${call}`))
+  return fakes.includes(service) && known.map(String).some(namesCall)
 }
 
 /** The queues and buckets of a program that answers SQS or S3. They are derived from its traffic, so any emulator will do. */

@@ -11,6 +11,7 @@ const TOKENS = JSON.parse(readFileSync(new URL('former-tokens.json', import.meta
 >
 const program = (name: string) => ({ run: new URL(`apps/${name}.mjs`, import.meta.url), faults: false })
 const services = { aws: program('stub'), api: program('producer') }
+const CALLS_ENTRY = 'repeated: order (loss at aws) in aws/POST /'
 
 useVerboseReports()
 
@@ -36,8 +37,11 @@ test('a token of a check still shows its finding', async () => {
   expect(report).toMatch(/VIOLATED repeated: order.*api -> aws: POST \//)
 })
 
-test('options that name the calls to a queue keep their meaning', async () => {
-  expect((await checkRoute('/', { services, fakes: ['aws'], atLeastOnce: ['aws/POST /'] })).report).toBe('it passed')
+test.each([
+  ['options name a queue by itself', { atLeastOnce: ['aws/credits'] }],
+  ['a baseline that names the calls to a queue still accepts its findings', { known: [CALLS_ENTRY] }],
+])('%s', async (_name, options) => {
+  expect((await checkRoute('/', { services, fakes: ['aws'], ...options })).report).toBe('it passed')
 })
 
 test('a step is selected by its action or by its request line', () =>

@@ -96,10 +96,9 @@ test('ids are guessed only in the prefix of an Express router', () => {
 
 test.each([
   [{}, 'POST /auth/2fa'],
-  [{ exclude: ['/auth/2FA', '/auth/oauth2', '* /auth*'] }, 'POST /auth/2fa'],
   [{ known: ['lost: POST /auth/:id', 'lost: POST /auth/2fa'] }, 'POST /auth/2fa'],
   [{ known: ['lost: POST /auth/:id'] }, 'POST /auth/:id'],
-  [{ exclude: ['POST /auth/:id'] }, 'POST /auth/:id'],
+  [{ exclude: ['POST /auth/:id'] }, 'POST /auth/2fa'],
 ])('with the options %j, a route that version 0.5 took for an id is named %s', (rules, name) => {
   expect(chooseRouteName('POST /auth/2fa', rules)).toBe(name)
 })
