@@ -303,12 +303,10 @@ async function restoreFile(
   return isRestored ? 'restored' : isDeleted === true ? 'deleted' : 'changed'
 }
 
-/** Workers have no backup routes, and neither has the port for clients of release 0.7. */
+/** Workers have no backup routes. */
 function explainMissingRoute(error: unknown): never {
   if (!(error instanceof NotDone) || error.outcome !== 'no') throw error
-  throw new NotDone(
-    `this address serves no backups (${error.message}). Upgrade older containers: repeat their petrel setup with --force`,
-  )
+  throw new NotDone(`this address serves no backups (${error.message}). Use a node that serves clients`)
 }
 
 function existingFolder(path: string): CheckpointFolder {
