@@ -105,7 +105,7 @@ describe('keys, data and recordings', () => {
 
   test.each([
     'raft-kv --tls --nodes 1 --record recording',
-    'distrisearch --nodes 1',
+    'distrisearch --nodes 1 --record recording',
     'coffee-shop --tls --workers 1 --monitors 0',
   ])('of up %s are private, and Git ignores them', async (words) => {
     const folder = temporaryFolder()
