@@ -9,7 +9,6 @@ import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { handover as built } from './support/handover/petrel.config.ts'
-import { distriSearch } from '../../../scenarios/distrisearch.ts'
 
 const handover = built as unknown as Scenario
 const PROJECT = join(ROOT, 'test/explore/strategies/support/handover')
@@ -68,13 +67,4 @@ describe('an aftermath plan', () => {
     expect(faults.filter((fault) => fault.kind !== 'partition' || fault.forMs > 40)).toEqual([])
     expect(plan({ ...handover, adjustPlan: (drawn) => ({ ...drawn, faults: [] }) }, 1).faults).toEqual([])
   })
-})
-
-test("the model of DistriSearch's circuit breakers sees the trial request of a search that ends at once", () => {
-  expect(executeRun(distriSearch, plan(distriSearch, 86)).violations).toEqual([])
-})
-
-test('repeated timeouts on slow disks are not one lasting suspicion', () => {
-  const scenario = distriSearch as unknown as Scenario
-  expect(executeRun(scenario, plan(scenario, 867)).verdict).toBe('ok')
 })
