@@ -1,4 +1,5 @@
 /** The `petrel` command line. Each command loads its implementation only when it runs, to keep start-up fast. */
+import { enableCompileCache } from 'node:module'
 import { Command, CommanderError } from 'commander'
 import { UsageError } from './sim/validation/usage-error.ts'
 import { addRun } from './commands/run/run-options.ts'
@@ -26,7 +27,6 @@ import { addLab } from './commands/lab/lab-options.ts'
 import { addMaelstromTest } from './commands/maelstrom/maelstrom-test-options.ts'
 import { addLearn } from './commands/learn/learn-options.ts'
 import { addCompute, addData } from './commands/pipeline/pipeline-options.ts'
-import { enableCompileCache } from './runner/terminal/compile-cache.ts'
 import { ExitCode } from './runner/terminal/exit-code.ts'
 import { systemRefusal } from './runner/terminal/system-refusal.ts'
 import { UnavailableError } from './runner/terminal/unavailable-error.ts'
@@ -85,6 +85,7 @@ function addCommands(program: Command): void {
     end((await import('./commands/init/init.ts')).initCommand(folder, options)),
   )
   const run = addRun(program).action(async (scenarios, options) => {
+    // Keeping the compiled code of the modules saves about a tenth of a short command.
     enableCompileCache()
     if (options.exhaustive === true)
       return end((await import('./commands/run/exhaustive.ts')).exhaustiveCommand(scenarios, options))

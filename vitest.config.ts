@@ -5,9 +5,8 @@ import { useBuild } from './test/support/use-build.ts'
 
 /** These flags lower the CPU time of many short tests in one process. Long searches gain nothing from them. */
 const UNIT_V8_FLAGS = [
-  // V8 would spend a quarter of the time on optimising. Later versions of Node reject `--interrupt-budget`.
+  // V8 would spend a quarter of the time on optimising.
   '--max-inlined-bytecode-size-cumulative=100',
-  ...(process.versions.node.startsWith('20.') ? ['--interrupt-budget=500000'] : []),
   // Most worlds die young if there is room for them, and no core is free for the collector's threads.
   '--min-semi-space-size=64',
   '--max-semi-space-size=64',

@@ -2,7 +2,7 @@
 // The command as npm links it. It is no built file, so that the link can be made before there is a build.
 import built from './entries/built.cjs'
 
-if (built.missingBuild) {
-  process.stderr.write(`${built.missingBuild}\n`)
+if (built.startProblem) {
+  process.stderr.write(`${built.startProblem}\n`)
   process.exitCode = 70
 } else await import('../dist/cli.js')

@@ -35,7 +35,7 @@ const SETTINGS = [
 ]
 /** The compiler options that give the same output as tsc does with `tsconfig.base.json`. */
 const TRANSFORM_OPTIONS = {
-  target: 'es2022',
+  target: 'es2026',
   tsconfig: false,
   typescript: { onlyRemoveTypeImports: true, rewriteImportExtensions: 'rewrite' },
 }

@@ -50,7 +50,7 @@ export async function bundle(dist) {
   await mergeModules(dist)
 }
 
-/** `petrel test` and `petrel record` load their agents with --require, which on some supported versions of Node cannot load an ES module. */
+/** `petrel test` and `petrel record` load their agents with --require into every process, so each agent is one file. */
 async function bundleAgent(dist, input, name) {
   await build({
     input: join(dist, input),

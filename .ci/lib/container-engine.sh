@@ -67,7 +67,7 @@ import_image() { # import_image ROOT NAME OPTION…
 }
 
 add_programs "$engine/base" node cp chmod chown find ln
-# The folders and owners of node:24-slim, in which the user node can write only to its home and the temporary folders.
+# The folders and owners of node:26-slim, in which the user node can write only to its home and the temporary folders.
 install -d -m 755 "$engine"/base/{home,media,mnt,opt,run,srv,var}
 install -d -m 700 "$engine/base/root"
 install -d -m 1777 "$engine/base/var/tmp"

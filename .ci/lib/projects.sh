@@ -1,36 +1,28 @@
-# Checks that need packages or a version of Node that `npm test` does not have. They use the packed package.
+# Checks that need packages that `npm test` does not have. They use the packed package.
 
-project() { # project FOLDER NODE_VERSION NPM_ARGUMENT…: installs and enters a copy. The caller declares `local PATH`.
-  local source=$1 version=$2
-  shift 2
-  pack && from_conda "node-$version" "nodejs=$version" || return
-  PATH=$work/node-$version/bin:$PATH
+project() { # project FOLDER NPM_ARGUMENT…: installs and enters a copy
+  local source=$1
+  shift
+  pack || return
   cd "$(mktemp -d "$work/project-XXXXXX")"
   cp -r "$root/$source/." .
   [ ! -f package.json ] || npm pkg delete dependencies.petrel
-  step "install $source on Node $version" 900 npm install --silent --prefer-offline --prefix . "$tarball" "$@"
+  step "install $source" 900 npm install --silent --prefer-offline --prefix . "$tarball" "$@"
 }
 
 pages() { # the same list in React, Vue and Svelte
-  local PATH=$PATH
-  project bench/pages/project 24 --ignore-scripts || return 0
+  project bench/pages/project --ignore-scripts || return 0
   cp "$root"/.ci/pages/* .
   step 'races of pages' 1200 node check.mjs || true
-  # Pages depend on internals of jsdom. The newest version cannot be the project's own, which also runs on Node 20.
-  step 'install the newest jsdom' 300 npm install --silent --prefer-offline --ignore-scripts jsdom@31.3.0 || return 0
-  step 'pages with the newest jsdom' 300 node check.mjs --correct-only --runs 5 react || true
+  # Pages depend on internals of jsdom.
+  step 'install the oldest jsdom' 300 npm install --silent --prefer-offline --ignore-scripts jsdom@26 || return 0
+  step 'pages with the oldest jsdom' 300 node check.mjs --correct-only --runs 5 react || true
 }
 
-sqlite() { # sqlite NODE_VERSION NPM_ARGUMENT…
-  local PATH=$PATH
+sqlite() { # sqlite NPM_ARGUMENT…
   project .ci/sqlite "$@" || return 0
-  step "SQLite on Node $1" 900 node check.mjs || true
+  step 'SQLite' 900 node check.mjs || true
   step 'SQLite repeats in parallel workers' 300 npx --no -- petrel run random --runs 16 --jobs 2 --verify || true
-}
-
-sqlite_suites() { # sqlite_suites NODE_VERSION: petrel test with the drivers of the project that `sqlite` has just installed
-  PATH=$work/node-$1/bin:$PATH PETREL_TEST_SUITE_PACKAGES=$PWD/node_modules \
-    tests "petrel test on SQLite with Node $1" test/service-checks/in-suite/{stores,unharmed}.system.test.ts -t 'on SQLite'
 }
 
 released_package() { # builds the latest release once, for the tests of an upgrade
@@ -71,14 +63,12 @@ power_losses() { # each system on an ext4 image, whose mounts end with their pri
 }
 
 aws_examples() {
-  local PATH=$PATH
-  project examples/aws 24 --ignore-scripts || return 0
+  project examples/aws --ignore-scripts || return 0
   step 'S3 and SQS examples' 900 npm test || true
 }
 
 vitest_version() { # vitest_version VERSION: simulationTest and petrel test
-  local PATH=$PATH
-  project .ci/vitest 24 --ignore-scripts "vitest@$1" pg@8.23.1 || return 0
+  project .ci/vitest --ignore-scripts "vitest@$1" pg@8.23.1 || return 0
   step "petrel init with vitest $1" 120 npx --no -- petrel init || return 0
   step "simulationTest with vitest $1" 600 npx --no -- vitest run || true
   PETREL_TEST_SUITE_PACKAGES=$PWD/node_modules tests "petrel test with vitest $1" --maxWorkers=1 \

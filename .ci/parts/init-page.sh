@@ -1,8 +1,8 @@
 # petrel init --page with msw handlers and with Angular: the printed commands must find each application's bug
-local PATH=$PATH name
+local name
 local -x NG_CLI_ANALYTICS=false npm_config_ignore_scripts=true
 for name in msw angular; do
-  project ".ci/init/$name" 24 || continue
+  project ".ci/init/$name" || continue
   step "petrel init --page for $name" 120 bash -c 'npx --no -- petrel init --page >init.log' || continue
   # The examples in the stand-in are the routes that the application needs.
   sed -i -E "s#// (const notes|'GET|'POST)#\1#" simulation/page.test.ts

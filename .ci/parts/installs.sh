@@ -6,7 +6,7 @@ local -x DATABASE_URL=$postgres_url/gift_cards_test
 for source in "$tarball" "git+file://$root"; do
   cd "$(mktemp -d "$work/project-XXXXXX")"
   cp -r "$root/examples/tutorial/." .
-  step "install from $source" 900 npm install --silent --prefer-offline --save-dev "$source" @types/node@20 vitest@4 || continue
+  step "install from $source" 900 npm install --silent --prefer-offline --save-dev "$source" @types/node@26 vitest@5 || continue
   step "the README's examples" 1200 node "$root/.ci/installs/readme.mjs" || true
   step 'the five systems' 1200 node "$root/.ci/installs/systems.mjs" || true
 done
@@ -18,5 +18,5 @@ cp -r "$root/examples/tutorial" "$work/workspace/packages/api"
 echo '{ "private": true }' >"$work/workspace/package.json"
 echo 'packages: [packages/*]' >"$work/workspace/pnpm-workspace.yaml"
 cd "$work/workspace/packages/api"
-step 'install in a pnpm workspace' 900 pnpm add --silent --store-dir "$work/pnpm/store" --save-dev "$tarball" @types/node@20 vitest@4 || return 0
+step 'install in a pnpm workspace' 900 pnpm add --silent --store-dir "$work/pnpm/store" --save-dev "$tarball" @types/node@26 vitest@5 || return 0
 step "the README's examples with pnpm" 1200 node "$root/.ci/installs/readme.mjs" pnpm || true

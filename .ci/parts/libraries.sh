@@ -1,7 +1,6 @@
 # The printed fixes with six data libraries, and the lists of routes of five frameworks
 databases
-local PATH=$PATH
-project .ci/libraries 22 --ignore-scripts || return 0
+project .ci/libraries --ignore-scripts || return 0
 # With a file in place of each native engine, Prisma downloads none.
 install -m 755 /dev/null no-engine
 sed 's/"postgresql"/"mysql"/; /engineType/a output = "node_modules/.prisma/mysql"' schema.prisma >mysql.prisma

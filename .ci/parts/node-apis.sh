@@ -1,4 +1,3 @@
 # Native addons, monitoring tools, gRPC and threads, compared with real Node
-local PATH=$PATH
-project .ci/node-apis 24 --ignore-scripts || return 0
+project .ci/node-apis --ignore-scripts || return 0
 step 'services answer as on Node, and repeat' 1800 node check.mjs || true

@@ -1,7 +1,6 @@
 # The Prisma and Drizzle versions of the manual's recipes
 databases
-local PATH=$PATH
-project .ci/recipes 22 --ignore-scripts || return 0
+project .ci/recipes --ignore-scripts || return 0
 # With a file in place of each native engine, Prisma downloads none. The simulation does not need them.
 install -m 755 /dev/null no-engine
 step 'generate the Prisma client' 300 env CHECKPOINT_DISABLE=1 "PRISMA_QUERY_ENGINE_LIBRARY=$PWD/no-engine" \

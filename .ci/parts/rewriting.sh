@@ -1,6 +1,5 @@
 # Instrumentation changes nothing else in any file of large dependency trees, and worker pools replace their threads
-local PATH=$PATH
-project .ci/trees 24 --ignore-scripts || return 0
+project .ci/trees --ignore-scripts || return 0
 step 'worker pools behave as in Node' 300 node pools.mjs || true
 local tree=$PWD/node_modules
 cd "$root"

@@ -3,4 +3,4 @@ databases
 # The sanitizer's runtime cannot start before libc, as the library for threaded servers does.
 local -x PETREL_TEST_CFLAGS='-Werror -fsanitize=undefined -fsanitize-undefined-trap-on-error'
 tests 'database tests with UBSan' --project slow test/stores/databases/{postgres,redis,mysql,mongodb}.slow.test.ts
-sqlite 24 --ignore-scripts better-sqlite3@13.2.0
+sqlite --ignore-scripts better-sqlite3@13.2.0

@@ -18,7 +18,7 @@ jobs:
     runs-on: ubuntu-24.04
     # The scripts install Debian's database servers and Chromium.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --init --shm-size=1g
     timeout-minutes: 30
     strategy:

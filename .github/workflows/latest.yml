@@ -13,7 +13,7 @@ jobs:
     runs-on: ubuntu-24.04
     # The scripts install Debian's database servers.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --init --shm-size=1g
     timeout-minutes: 60
     steps:

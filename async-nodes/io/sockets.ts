@@ -230,7 +230,7 @@ export class StandardSocket extends BaseSocket {
   }
 }
 
-/** Creates the global `WebSocket` of one process. It is that of Node 24 on every version, including 20. */
+/** Creates the global `WebSocket` of one process. It follows that of Node 24. */
 export function createWebSocketClass(host: IoHost): unknown {
   return class WebSocket extends StandardSocket {
     constructor(url: string | URL, init?: Protocols | WebSocketInit | null) {

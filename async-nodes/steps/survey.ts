@@ -5,7 +5,6 @@ import type { Step } from '../../sim/traffic/step.ts'
 import type { TrafficObserver } from '../../sim/traffic/traffic.ts'
 import type { World } from '../../sim/world.ts'
 import { describeKind, type NamedKind } from './kind-names.ts'
-import { groupBy } from '../../sim/machine/group-by.ts'
 
 type Action = StepKind['actions'][number]
 
@@ -148,5 +147,5 @@ function measureFanOut(sightings: readonly Sighting[]): number {
 }
 
 function groupsOf<Item>(items: Iterable<Item>, toKey: (item: Item) => string): readonly (readonly Item[])[] {
-  return [...groupBy(items, toKey).values()]
+  return [...Map.groupBy(items, toKey).values()]
 }

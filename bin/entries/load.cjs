@@ -1,7 +1,7 @@
 const { runInThisContext } = require('node:vm')
-const { missingBuild } = require('./built.cjs')
+const { startProblem } = require('./built.cjs')
 
-if (missingBuild) throw new Error(missingBuild)
+if (startProblem) throw new Error(startProblem)
 
 /**
  * Loads a module with Node's own loader. Jest's loader cannot require ES modules, and its sandbox has only a copy of the

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module'
 import { runInThisContext } from 'node:vm'
 import built from './built.cjs'
 
-if (built.missingBuild) throw new Error(built.missingBuild)
+if (built.startProblem) throw new Error(built.startProblem)
 
 // Jest would load a copy of Petrel inside its sandbox. See load.cjs.
 const isSandboxed = runInThisContext('globalThis') !== globalThis

@@ -1,7 +1,7 @@
 /** Reads and checks histories in a worker thread, so that the main thread can still handle Ctrl-C. */
+import { enableCompileCache } from 'node:module'
 import { parentPort, workerData } from 'node:worker_threads'
 import { UsageError } from '../../sim/validation/usage-error.ts'
-import { enableCompileCache } from '../../runner/terminal/compile-cache.ts'
 import type { CheckAnswer, CheckWork } from './in-worker.ts'
 
 enableCompileCache()

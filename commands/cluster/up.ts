@@ -33,7 +33,6 @@ import { serversWithData } from '../../systems/cluster/setup/founders.ts'
 import { refuseContainers, runsInContainers } from '../../systems/compose/published.ts'
 import { describeRestoreInContainers } from './container-advice.ts'
 import { describeClusterUse } from './next-steps.ts'
-import { deferred } from '../../nodejs/helpers/deferred.ts'
 
 export interface UpOptions extends Omit<TlsOptions, 'clientListen'> {
   readonly nodes?: number
@@ -156,7 +155,7 @@ async function keepUp(
   const left = new Set(servers)
   const width = Math.max(...servers.map((id) => id.length))
   let isEnding = false
-  const { promise: nothingLeft, resolve: allDown } = deferred()
+  const { promise: nothingLeft, resolve: allDown } = Promise.withResolvers<void>()
   const say = (server: NodeId, words: Words | undefined): void => {
     if (words !== undefined && !isEnding) tell(width, server, words)
   }

@@ -4,7 +4,7 @@ import { readCompose } from '../service/compose.ts'
 import type { PackageFile } from '../service/package-file.ts'
 import type { Scaffold } from '../service/scaffold.ts'
 
-const DOCKERFILE = `FROM node:24-bookworm
+const DOCKERFILE = `FROM node:26-bookworm
 
 RUN apt-get update \\
   && apt-get install -y --no-install-recommends postgresql redis-server mariadb-server-core \\

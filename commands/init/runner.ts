@@ -6,8 +6,8 @@ import type { Scaffold } from '../service/scaffold.ts'
 
 /** The oldest version that `petrel/vitest` accepts. */
 const OLDEST_VITEST = 3
-/** The newest version that runs on every Node.js that Petrel supports. */
-const NEWEST_VITEST = 4
+/** The newest version with which Petrel is tested. */
+const NEWEST_VITEST = 5
 /** The files that vitest would load, and that may select other tests, a browser or plugins. */
 const CONFIG_FILE = /^(?:vite\.config|vitest\.(?:config|workspace|projects)|postcss\.config|\.postcssrc)(?:\.|$)/
 const OWN_CONFIG_PATH = 'simulation/vitest.config.mjs'
@@ -52,15 +52,17 @@ export function vitestScaffold(root: string, test: Scaffold['files'][number]): S
   return { files: [test, [OWN_CONFIG_PATH, OWN_CONFIG]], packages, commands }
 }
 
+/** The major version with which a range such as `^3.1.1 || ^4.0.0` ends. */
+const LAST_MAJOR = /(?:^|\|\| *)[\^~]?(\d+)[.\dx]*$/
+
 /** npm refuses a version that a peer range of an installed package excludes, as that of Angular 20's builder does. */
 function chooseVitest(root: string): number {
   const project = readPackage(root)
   const names = Object.keys({ ...project?.dependencies, ...project?.devDependencies })
   const folders = names.flatMap((name) => installed(root, name) ?? [])
   const ranges = folders.flatMap((folder) => readPackage(folder)?.peerDependencies?.['vitest'] ?? [])
-  const endsAtOldest = (range: string): boolean =>
-    new RegExp(`(?:^|\\|\\| *)[\\^~]?${OLDEST_VITEST}[.\\dx]*$`).test(range)
-  return ranges.some(endsAtOldest) ? OLDEST_VITEST : NEWEST_VITEST
+  const lastMajors = ranges.map((range) => Number(LAST_MAJOR.exec(range)?.[1] ?? NEWEST_VITEST))
+  return Math.max(OLDEST_VITEST, Math.min(NEWEST_VITEST, ...lastMajors))
 }
 
 /** Undefined if Petrel can use the project's vitest, or if it has none. */

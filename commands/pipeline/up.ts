@@ -21,7 +21,6 @@ import type { HostedMachine } from '../../runtime/host/host-machine.ts'
 import { addressTaken } from '../cluster/run-node.ts'
 import { refuseContainers } from '../../systems/compose/published.ts'
 import { describePipelineUse } from '../cluster/next-steps.ts'
-import { deferred } from '../../nodejs/helpers/deferred.ts'
 
 export interface PipelineUpOptions extends UpFlags {
   readonly verbose?: boolean
@@ -69,7 +68,7 @@ async function keepUp(
   const width = Math.max(...nodes.map((id) => id.length))
   const left = new Set(nodes)
   let isEnding = false
-  const { promise: nothingLeft, resolve: allDown } = deferred()
+  const { promise: nothingLeft, resolve: allDown } = Promise.withResolvers<void>()
   const cluster = new ProcessCluster({
     layout,
     system: { name: system, membership: 'fixed' },

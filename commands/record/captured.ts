@@ -14,7 +14,6 @@ import {
   SUFFIXES,
 } from '../../service-checks/agent/recorder/protocol.ts'
 import { type RowLine, RowReader } from '../../service-checks/agent/recorder/row-files.ts'
-import { groupBy } from '../../sim/machine/group-by.ts'
 
 export interface RecordedExchange extends Exchange {
   /** True if the target lacks the path at which the server has its tRPC router. */
@@ -79,7 +78,7 @@ async function* linesOf<Line>(path: string): AsyncGenerator<Line> {
 }
 
 function exchangesOf(events: readonly CaptureEvent[], fixturesOf: (ids: FixtureIds) => Fixtures): RecordedExchange[] {
-  const mails = groupBy(
+  const mails = Map.groupBy(
     events.filter((event) => event.type === 'mail'),
     ({ sequence }) => String(sequence),
   )

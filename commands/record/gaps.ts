@@ -4,7 +4,6 @@ import { plural } from '../../reports/text/words.ts'
 import { LIMITS } from '../../service-checks/journeys/format/journey.ts'
 import { unique } from '../../service-checks/search/data/lists.ts'
 import type { DumpFailure, Omission, Problem } from '../../service-checks/agent/recorder/protocol.ts'
-import { groupBy } from '../../sim/machine/group-by.ts'
 
 type ProblemOf<Kind> = Extract<Problem, { kind: Kind }>
 
@@ -38,7 +37,7 @@ const REMEDIES: Readonly<Record<DumpFailure, string>> = {
 }
 
 export function omissionTexts(omissions: readonly Omission[]): string[] {
-  return Array.from(groupBy(omissions, String).values(), (same) => `left out ${OMISSIONS[same[0]!](same.length)}`)
+  return Array.from(Map.groupBy(omissions, String).values(), (same) => `left out ${OMISSIONS[same[0]!](same.length)}`)
 }
 
 export function remoteText(host: string): string {
@@ -49,7 +48,7 @@ export function problemTexts(problems: readonly Problem[]): string[] {
   const all = <Kind extends Problem['kind']>(kind: Kind): ProblemOf<Kind>[] =>
     problems.filter((problem): problem is ProblemOf<Kind> => problem.kind === kind)
   const [transactions, mocks] = [all('open transaction'), all('mocks')]
-  const embedded = groupBy(all('embedded database'), ({ packageName }) => packageName)
+  const embedded = Map.groupBy(all('embedded database'), ({ packageName }) => packageName)
   return unique([
     ...all('remote database').map(({ host }) => remoteText(host)),
     ...all('unreadable database').map(
@@ -73,7 +72,7 @@ function transactionText(count: number): string {
 function mockText(mocks: readonly ProblemOf<'mocks'>[]): string {
   const nameOf = ({ name, caller }: ProblemOf<'mocks'>): string =>
     `${name || 'a mock'}${caller === undefined ? '' : ` at ${relative('.', caller.file)}:${caller.line}`}`
-  const groups = [...groupBy(mocks, nameOf)].sort(([, a], [, b]) => b.length - a.length)
+  const groups = [...Map.groupBy(mocks, nameOf)].sort(([, a], [, b]) => b.length - a.length)
   const listed = groups.slice(0, MAX_LISTED_MOCKS).map(([name, { length }]) => `${name} (${plural(length, 'request')})`)
   const rest = groups.length > listed.length ? `, and ${groups.length - listed.length} more` : ''
   return `requests called mocks: ${listed.join(', ')}${rest}. Simulation runs the real code instead. If one replaces the login, those requests will not replay: send a real session or token in the tests, or check them with petrel test, which keeps the mocks. For a provider, add httpFake() or "modules" to the check.`

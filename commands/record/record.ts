@@ -18,7 +18,6 @@ import type { RecordOptions } from './record-options.ts'
 import { type Capture, captureCommand } from './run-command.ts'
 import { saveRecording } from './save.ts'
 import { withTrpcPath } from './trpc-path.ts'
-import { groupBy } from '../../sim/machine/group-by.ts'
 
 /** Later arguments vary, and may be secret. */
 const WORDS_IN_NAME = 3
@@ -114,7 +113,7 @@ function nameOf(command: readonly string[]): string {
 
 async function importHar(path: string, options: RecordOptions): Promise<number> {
   const har = readHar(path, options.host)
-  const counts = Array.from(groupBy(har.skipped, String), ([reason, { length }]) => `${reason} (${length})`)
+  const counts = Array.from(Map.groupBy(har.skipped, String), ([reason, { length }]) => `${reason} (${length})`)
   if (counts.length > 0) say(`kept the requests to ${har.host}. Left out: ${counts.join(', ')}.`)
   if (har.lacksCredentials)
     say(

@@ -1,5 +1,5 @@
 import type { ChildProcess, SpawnOptions } from 'node:child_process'
-import spawn from 'cross-spawn'
+import { spawn } from 'cross-spawn'
 
 /**
  * Starts a user's command, with each argument as it was given. On Windows, npm and npx are batch files, which need

@@ -5,7 +5,6 @@ import { chooserOf, planOperations } from '../scenario/topology.ts'
 import { drawFaults } from '../strategies/fault-plan.ts'
 import { fewerServers, type MoveContext } from './moves.ts'
 import { toMicros } from './retime.ts'
-import { groupBy } from '../../sim/machine/group-by.ts'
 
 /**
  * Some runs resist shrinking: any removal elects a different leader, so later faults hit the wrong node. Triggered
@@ -83,7 +82,7 @@ function otherStorm(drawn: RunPlan, maxFaults: number, ground: MoveContext): Run
 
 /** Groups the faults that share a trigger or a start time. */
 function groupsOf(faults: readonly Fault[]): (readonly Fault[])[] {
-  const groups = groupBy(faults, ({ when, atMs }) =>
+  const groups = Map.groupBy(faults, ({ when, atMs }) =>
     when?.occurrence === undefined ? `${atMs}` : `${when.occurrence} ${when.note}`,
   )
   return [...groups.values()]

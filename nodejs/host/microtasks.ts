@@ -21,7 +21,7 @@ function findTickCallback(): () => void {
   if (typeof tick !== 'function')
     throw new UsageError(
       'unsupported-node',
-      `Node ${process.version} has no process._tickCallback, which Petrel needs to run programs. Use Node 20.19 to 26.`,
+      `Node ${process.version} has no process._tickCallback, which Petrel needs to run programs. Use Node 26.`,
     )
   // With --pending-deprecation, `_tickCallback` is a wrapper that warns. Its prototype is the original function.
   const original = Object.getPrototypeOf(tick) as () => void

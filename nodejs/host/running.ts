@@ -158,7 +158,7 @@ function simulateEventTimestamps(): void {
   })
 }
 
-/** Newer versions of Node stream a blob with real immediates, which never fire during a run. */
+/** Node streams a blob with real immediates, which never fire during a run. */
 function streamBlobsAtOnce(): void {
   const { stream } = Blob.prototype
   Blob.prototype.stream = function streamOf(this: Blob): ReturnType<typeof stream> {

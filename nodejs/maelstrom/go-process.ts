@@ -73,7 +73,7 @@ export class GoProcess {
       process,
       fs: this.fileSystem(),
       path: { resolve: (...paths: string[]) => posix.resolve(program.cwd, ...paths) },
-      console: process.getBuiltinModule('console'),
+      console: process.getBuiltinModule('node:console'),
       crypto: { getRandomValues: (bytes: Uint8Array) => bytes.set(bytes.map(() => random.integer(0, 255))) },
       performance: { now: () => program.ctx.now },
       Date: class {

@@ -55,7 +55,8 @@ export function linkedSourceMap(file: string, source: string): Mappings | undefi
       : new URL(beside.href.replace(/\/\.next\/standalone\/(?:.*\/)?\.next\//, '/.next/'))
     const bytes = isInline ? Buffer.from(link.slice(link.indexOf(',') + 1), 'base64') : readFileSync(base)
     const { sources, sourceRoot, mappings } = JSON.parse(bytes.toString()) as SourceMapPayload
-    const urls = sources.map((name) => sourceUrl(sourceRoot ? sourceRoot.replace(/\/?$/, '/') + name : name, base))
+    const prefix = sourceRoot ? sourceRoot.replace(/\/?$/, '/') : ''
+    const urls = sources.map((name) => sourceUrl(prefix + name, base))
     return urls.length > 0 && urls.every((url) => url.startsWith('file:///')) ? { sources: urls, mappings } : undefined
   } catch {
     return undefined

@@ -18,8 +18,8 @@ export interface UserCode {
 }
 
 /**
- * Loads a configuration, or a file whose default export is a single scenario or a lesson. TypeScript needs no build, on
- * Node 20 too, in worker threads and inside vitest. Throws a UsageError that says where the file is wrong.
+ * Loads a configuration, or a file whose default export is a single scenario or a lesson. TypeScript needs no build, also
+ * in worker threads and inside vitest. Throws a UsageError that says where the file is wrong.
  */
 export async function loadUserCode(path: string): Promise<UserCode> {
   const absolute = resolve(path)

@@ -35,10 +35,7 @@ function importedNames(source: string): readonly string[] {
   })
 }
 
-/**
- * Loads the rest for code that was not among the sources: packages and computed imports. `require` is only the
- * fallback, because Node 22.12 warns about it.
- */
+/** Loads the rest for code that was not among the sources: packages and computed imports. */
 function withFallback(loaded: object): object {
   const loadAll = (): object => Object.assign(loaded, createRequire(import.meta.url)('../../index.js'))
   const ownerOf = (name: string | symbol): object =>

@@ -31,7 +31,7 @@ export async function importUserModule(
     petrel,
     'petrel/checks': await import('../../checks/index.ts'),
     get 'petrel/testing'(): unknown {
-      // `files` lacks packages and computed imports. `require` is only the fallback, because Node 22.12 warns about it.
+      // `files` lacks packages and computed imports.
       return testing ?? createRequire(import.meta.url)('../testing/index.js')
     },
   }

@@ -71,7 +71,6 @@ export const METHODS: Implementation = {
     }
   },
   beginCheck: () => {
-    inputTracker?.collectModules()
     state.isChecking = true
     undoings.push(fenceForCheck(), bypassFakeTimers())
     return { obstacle: state.obstacle }
@@ -87,7 +86,6 @@ export const METHODS: Implementation = {
     forgetTrialSalts()
     dropCopies()
     for (const undo of undoings.splice(0)) undo()
-    inputTracker?.collectModules()
     state.isChecking = false
     // The hub must learn of the end before it gets their statements.
     setImmediate(admitWaitingRequests)

@@ -1,5 +1,4 @@
 /** Notices the databases that a process reaches without a socket. No trial runs in one whose driver Petrel cannot follow. */
-import { isBuiltin } from 'node:module'
 import { guard } from './fences.ts'
 import { nearFrames } from './frames.ts'
 import { type Arguments, intercept } from './native.ts'
@@ -30,7 +29,7 @@ export function watchEmbeddedDatabases({ followsSqlite } = { followsSqlite: fals
     return proceed()
   })
   watchWebAssembly(globalThis)
-  if (isBuiltin('node:sqlite')) watchNodeSqlite(followsSqlite)
+  watchNodeSqlite(followsSqlite)
 }
 
 /** Each sandbox has its own. */
@@ -48,23 +47,19 @@ export function watchWebAssembly(realm: object): void {
   })
 }
 
-/** It is loaded now, since a trial may be the first to use it. Its warning would appear in every process. */
+/** The module is loaded now, since a trial may be the first to use it. */
 function watchNodeSqlite(isFollowed: boolean): void {
-  const allowWarnings = intercept(process, 'emitWarning', () => {})
-  const sqlite = process.getBuiltinModule('node:sqlite') as
-    | Record<'DatabaseSync' | 'StatementSync', NativeClass>
-    | undefined
-  allowWarnings()
-  if (sqlite === undefined) return
-  const { DatabaseSync: connection, StatementSync: statement } = sqlite
-  // `isTransaction`, without which Petrel cannot follow a connection, came in the same versions.
-  if (isFollowed && 'location' in connection.prototype) {
-    sqlite.DatabaseSync = watchDriver(nodeSqlite(connection), { connection, statement }, noteUse)
+  const sqlite = process.getBuiltinModule('node:sqlite') as unknown as Record<string, NativeClass>
+  const connection = sqlite['DatabaseSync']!
+  if (isFollowed) {
+    const watched = watchDriver(nodeSqlite(connection), { connection, statement: sqlite['StatementSync']! }, noteUse)
+    // The class is also exported as `Database`.
+    for (const name of Object.keys(sqlite)) if (sqlite[name] === connection) sqlite[name] = watched
     return
   }
   for (const name of SQLITE_METHODS)
     intercept(connection.prototype, name, (proceed) => {
-      noteUse(isFollowed ? 'node:sqlite before Node.js 22.16' : 'node:sqlite')
+      noteUse('node:sqlite')
       return proceed()
     })
 }

@@ -319,7 +319,7 @@ export function toBase64(bytes: Uint8Array | string): Base64 {
   return Buffer.from(bytes).toString('base64')
 }
 
-export function fromBase64(text: Base64): Buffer {
+export function fromBase64(text: Base64): Buffer<ArrayBuffer> {
   return Buffer.from(text, 'base64')
 }
 

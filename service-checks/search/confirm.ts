@@ -39,7 +39,6 @@ import { type Knowledge, masksOf } from './learn/learn.ts'
 import { lateSingle, pairsBySecond, serialPairs } from './learn/serial-trials.ts'
 import { aroundJob } from './plan/jobs.ts'
 import { type Planning, unlessStopped, type Worlds } from './run/worlds.ts'
-import { groupBy } from '../../sim/machine/group-by.ts'
 
 const RANDOM_UUID = /^[\da-f]{8}-[\da-f]{4}-[47][\da-f]{3}-[\da-f]{4}-[\da-f]{12}$/i
 
@@ -347,7 +346,7 @@ function mergedByCause(repeats: readonly Repeat[]): readonly Repeat[] {
     const [a, b] = anomaly!.result.trial.operations
     return a === b && anomaly!.differences.length > 0 && !differsOnlyInTimes(anomaly!)
   }
-  return Array.from(groupBy(repeats, (repeat) => repeat.causeKey ?? repeat).values(), (alike) => {
+  return Array.from(Map.groupBy(repeats, (repeat) => repeat.causeKey ?? repeat).values(), (alike) => {
     const errors = alike.filter(({ anomaly }) => anomaly!.warning === undefined)
     const head = errors.find(isWithItself) ?? errors[0] ?? alike[0]!
     return { ...head, group: [...head.group, ...alike.flatMap((other) => (other === head ? [] : other.group))] }

@@ -26,7 +26,6 @@ import type { PreparedWorld } from './prepared-world.ts'
 import { responseOf, within } from './call.ts'
 import { holdsCoveredBy, type TimedStep } from '../search/run/covered-holds.ts'
 import { isLong, type Rounds } from './rounds.ts'
-import { groupBy } from '../../sim/machine/group-by.ts'
 
 /** Bounds the memory that a service with a busy loop can take. */
 const MAX_STEPS = 20_000
@@ -156,7 +155,7 @@ export class Recorder {
       const active = loops.flatMap(({ timeouts }) => timeouts).filter((timer) => timer.hasRef() || isLong(timer))
       return active.map((timer) => ({ service: plan.name, delayMs: Math.round(timer._idleTimeout) }))
     })
-    const groups = groupBy(timers, (timer) => JSON.stringify(timer))
+    const groups = Map.groupBy(timers, (timer) => JSON.stringify(timer))
     return Array.from(groups.values(), (equal) => ({ ...equal[0]!, count: equal.length }))
   }
 

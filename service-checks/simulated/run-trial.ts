@@ -200,7 +200,8 @@ class TrialRun implements Caller {
     const first = this.call(operations[0]!).finally(() => (giveUpUs = run.world.nowUs + 1000 * waitMs))
     await run.until(() => (this.countdown < 0 ? 0 : giveUpUs))
     this.releaseJob?.()
-    return await Promise.all([first, ...(await this.whileHeld(operations.slice(1)))])
+    const others = await this.whileHeld(operations.slice(1))
+    return await Promise.all([first, ...others])
   }
 
   private async callDuringHold(): Promise<readonly CallResult[]> {

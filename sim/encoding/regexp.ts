@@ -1,4 +1,4 @@
-/** Returns the source of a regular expression that matches exactly this text. */
+/** Returns the source of a regular expression for exactly this text. Unlike `RegExp.escape`, it keeps letters and spaces readable. */
 export function escapeRegExp(text: string): string {
   return text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, '\\$&')
 }

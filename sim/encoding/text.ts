@@ -31,8 +31,7 @@ export function decodeInput(bytes: Uint8Array, name: string): string {
  */
 export function decodeDocument(bytes: Uint8Array, ...labels: readonly (string | undefined)[]): string {
   const decoder = new TextDecoder(markedEncoding(bytes) ?? labels.find(isKnownEncoding))
-  // Streaming avoids a shortcut of some Node versions that reads Windows-1252 as Latin-1.
-  return decoder.decode(bytes, { stream: true }) + decoder.decode()
+  return decoder.decode(bytes)
 }
 
 /** The encoding that a byte order mark declares, if the bytes begin with one. */

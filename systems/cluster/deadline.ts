@@ -59,8 +59,6 @@ export function fetchUntil(fetchFrom: Fetch, deadline: AbortSignal | undefined):
   if (deadline === undefined) return fetchFrom
   return (url, options) => {
     const own = options?.signal
-    // Node.js 20 may collect a timeout signal that only `AbortSignal.any` refers to. A listener keeps it alive.
-    own?.addEventListener('abort', () => undefined, { once: true })
     return fetchFrom(url, { ...options, signal: AbortSignal.any(own ? [own, deadline] : [deadline]) })
   }
 }

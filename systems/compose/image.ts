@@ -7,7 +7,7 @@ import { UsageError } from '../../sim/validation/usage-error.ts'
 import { CONTAINER_VARIABLE } from './inside.ts'
 
 export const IMAGE_FOLDER = 'image'
-export const NODE_IMAGE = 'node:24-slim'
+export const NODE_IMAGE = 'node:26-slim'
 export const DOCKER_CLI_IMAGE = 'docker:29-cli'
 /** The user `node` of the official images. As a number, it also works in other images. */
 export const CONTAINER_USER_ID = 1000

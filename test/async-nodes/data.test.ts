@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { decodeData, encodeData, encodeValue } from '../../async-nodes/data.ts'
 import { encodeFrame, encodeUpgradeResponse } from '../../async-nodes/io/frames.ts'
@@ -14,8 +14,8 @@ const leaves = [
 ]
 const key = fc.oneof(fc.string(), fc.constantFrom('$set', '$$bytes', '$undefined', '__proto__'))
 
-test('plain data survives its encoding', () => {
-  fc.assert(
+test('plain data survives its encoding', async () => {
+  await fc.assert(
     fc.property(fc.anything({ key, values: leaves, withMap: true, withSet: true }), (value) => {
       expect(decodeData(encodeData(value, 'The value'))).toEqual(value)
     }),

@@ -29,12 +29,13 @@ test.each(['--machine', '--async'])('with vitest 2, init %s prints a command tha
 
 test('without vitest, the first command installs it', () => {
   const folder = temporaryFolder({ 'package.json': '{ "devDependencies": { "petrel": "*" } }' })
-  expect(petrelJson(folder, ['init']).next[0]).toBe('npm install --save-dev vitest@4')
+  expect(petrelJson(folder, ['init']).next[0]).toBe('npm install --save-dev vitest@5')
 })
 
 test.each([
   ['^3.1.1', 'vitest@3'],
   ['^3.1.1 || ^4.0.0', 'vitest@4'],
+  ['>=3', 'vitest@5'],
 ])('beside a package with the peer range %s, it installs %s', (range, expected) => {
   const folder = temporaryFolder({
     'package.json': '{ "devDependencies": { "petrel": "*", "builder": "1" } }',

@@ -1,6 +1,6 @@
 import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { detect } from '../../commands/service/detect.ts'
 import { bringUp } from '../../commands/service/repair.ts'
@@ -125,9 +125,9 @@ test('expands the variables in a database URL, and names those that are not set'
   expect(notes).toEqual([expect.stringContaining('SECRET, DB_PORT'), NO_TABLES])
 })
 
-test('expansion ends on any text, and leaves text without a dollar sign alone', () => {
+test('expansion ends on any text, and leaves text without a dollar sign alone', async () => {
   const text = fc.array(fc.constantFrom('$', '{', '}', 'A', 'B', ':-', '+', '?', 'x')).map((parts) => parts.join(''))
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, text, (given, A, B) => {
       expect(expand(given, { A, B })).toEqual(given.includes('$') ? expect.any(String) : given)
     }),

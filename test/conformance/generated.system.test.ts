@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { createClusterKey } from '../../runtime/index.ts'
 import { sized } from '../support/extended.ts'
@@ -22,7 +22,7 @@ test('whatever a generated program does on sockets is possible in simulation', {
   const runLane = async (lane: number) => {
     const [a, b, c, nobody] = (await reservePorts(4)).map((port) => ({ host: '127.0.0.1', port }))
     const addresses = { a, b, c, nobody } as Addresses
-    const property = fc.asyncProperty(programs, async (program) => {
+    const property = fc.property(programs, async (program) => {
       const real = await runOnSockets(program, addresses, keyFile)
       const difference = findDifference(program, addresses, real)
       if (difference !== undefined) throw new Error(JSON.stringify(difference, null, 1))

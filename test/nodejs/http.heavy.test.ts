@@ -90,7 +90,6 @@ describe('HTTP between programs', () => {
     const client = `
       console.log(await (await fetch('http://n1/')).text())
       console.log(await (await fetch('http://n1/', { headers: { 'x-own': '1' } })).text())`
-    // Before Node 26 there was sec-fetch-mode as well.
     expect(output(await run({ n1: server, n2: client }), 'n2')).toEqual([
       'accept accept-encoding accept-language connection host user-agent',
       'accept accept-encoding accept-language connection host user-agent x-own',

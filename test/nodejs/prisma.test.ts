@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { datasourceOf } from '../../nodejs/builtins/addons/prisma/datasource.ts'
 import { project, runIn } from './support/programs.ts'
@@ -24,10 +24,10 @@ test('a datasource is read past comments, and its strings may contain slashes an
   })
 })
 
-test('a comment never changes the datasource', () => {
+test('a comment never changes the datasource', async () => {
   const lines = ['datasource db {', 'provider = "mysql"', 'url = env("URL")', '}']
   const comments = fc.array(fc.string(), { minLength: lines.length, maxLength: lines.length })
-  fc.assert(
+  await fc.assert(
     fc.property(comments, (texts) => {
       const schema = lines.map((line, index) => `${line} //${texts[index]}`).join('\n')
       expect(datasourceOf(schema)).toMatchObject({ provider: 'mysql', urlVariable: 'URL' })

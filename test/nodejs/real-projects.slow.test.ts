@@ -8,7 +8,7 @@ import { simulation } from '../../runner/testing/index.ts'
 import { spawn } from '../support/child-process.ts'
 import { outcomes } from './support/outcomes.ts'
 import { output, project, runIn } from './support/programs.ts'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { shellWords } from '../../nodejs/helpers/command-line.ts'
 
 /** Runs the first file. Returns what it printed, followed by the findings. */
@@ -285,8 +285,8 @@ test("programs have Node's globals and the exports of its modules", async () => 
   expect(real.filter((name) => !own.has(name) && !omitted.test(name))).toEqual([])
 })
 
-test('single-quoted shell arguments round-trip through parsing', () => {
-  fc.assert(
+test('single-quoted shell arguments round-trip through parsing', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string()), (words) => {
       expect(shellWords(words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' '))).toEqual(words)
     }),

@@ -58,8 +58,8 @@ describe('JUnit', () => {
     ])
   })
 
-  test('is well-formed and has correct counts for arbitrary names', () => {
-    fc.assert(
+  test('is well-formed and has correct counts for arbitrary names', async () => {
+    await fc.assert(
       fc.property(fc.array(hostileSweeps, { maxLength: 3 }), (sweeps) => {
         const root = parseXml(junitDocument(sweeps))
         expect(schemaFindings(root)).toEqual([])
@@ -93,8 +93,8 @@ describe('GitHub Actions output', () => {
     expect(lines[9]).toBe('::error title=petrel::and 16 more, see the summary of the job')
   })
 
-  test('escapes names so that they cannot inject workflow commands', () => {
-    fc.assert(
+  test('escapes names so that they cannot inject workflow commands', async () => {
+    await fc.assert(
       fc.property(hostileSweeps, (sweep) => {
         for (const line of githubAnnotations([sweep], () => ({ file: sweep.scenario }))) {
           expect(line).toMatch(/^::(error|warning) file=[^:,\r\n]*,title=[^:,\r\n]*::[^\r\n]*$/)
@@ -133,8 +133,8 @@ describe('Mermaid', () => {
     expect(lines.at(-2)).toBe('  p2->>p1: 2.310 T2 -#62; 0 #35;91 #60;== STALE READ')
   })
 
-  test('escapes arbitrary names and stays within 50,000 characters', () => {
-    fc.assert(
+  test('escapes arbitrary names and stays within 50,000 characters', async () => {
+    await fc.assert(
       fc.property(stories, ({ result, violation }) => {
         const trace = result?.trace ?? staleTrace
         const diagram = mermaidDiagram(trace, sliceOf(trace, violation), violation)
@@ -175,8 +175,8 @@ describe('the full trace', () => {
     ])
   })
 
-  test('is at most 100 columns wide for any trace', () => {
-    fc.assert(
+  test('is at most 100 columns wide for any trace', async () => {
+    await fc.assert(
       fc.property(stories, fc.boolean(), ({ result }, unicode) => {
         for (const line of fullTrace(result?.trace ?? staleTrace, { colour: 0, unicode }))
           expect(line.length).toBeLessThanOrEqual(100)

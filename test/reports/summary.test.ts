@@ -76,8 +76,8 @@ PASS raft-kv  1,000 runs, seeds 0x1 to 0x3e8, in 9.1 s, 110 runs/s
     expect(text).toContain('every property held in the run (exit 0)')
   })
 
-  test('is at most 100 columns wide for arbitrary names, with or without colours', () => {
-    fc.assert(
+  test('is at most 100 columns wide for arbitrary names, with or without colours', async () => {
+    await fc.assert(
       fc.property(hostileSweeps, fc.boolean(), (summary, unicode) => {
         const text = sweepSummary(summary, { colour: 0, unicode })
         expect(plain(sweepSummary(summary, { colour: 1, unicode }))).toBe(text)
@@ -110,9 +110,9 @@ describe('the progress line', () => {
     expect(progressLine({ ...progress, runs: 0, elapsedMs: 0 }, PLAIN)).toBe('0/1,000 runs  0/s  12,044 faults')
   })
 
-  test('never wraps', () => {
+  test('never wraps', async () => {
     const failures = Array.from({ length: 30 }, (_, index) => ({ fingerprint: `fingerprint${index}`, count: 5 }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(200), (columns) => {
         expect(progressLine({ ...progress, failures }, PLAIN, columns).length).toBeLessThanOrEqual(columns)
       }),

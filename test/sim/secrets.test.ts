@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Secrets } from '../../reports/activity/secrets.ts'
 import { isSecretName, markedCredentialsIn, namedValuesIn, providerKeysIn } from '../../sim/secrets/policy.ts'
@@ -39,7 +39,7 @@ test('a report masks what a message has named, wherever it is quoted, but no ord
   )
 })
 
-test('each credential that is found in any text is at its position', () => {
+test('each credential that is found in any text is at its position', async () => {
   const pieces = fc.constantFrom(
     'token',
     'password',
@@ -63,5 +63,5 @@ test('each credential that is found in any text is at its position', () => {
     for (const { value, at } of [...namedValuesIn(text), ...markedCredentialsIn(text), ...providerKeysIn(text)])
       expect(text.slice(at, at + value.length)).toBe(value)
   })
-  fc.assert(property, { seed: 1, numRuns: 500 })
+  await fc.assert(property, { seed: 1, numRuns: 500 })
 })

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 // Applies to every property test without a seed of its own. fast-check prints the seed when a property fails.
 const seed = Number(process.env['PETREL_TEST_SEED'] ?? 1)

@@ -222,7 +222,8 @@ class BaseRequest extends XMLHttpRequestEventTarget {
 
   #parse(bytes: Buffer): unknown {
     if (this.#responseType === 'arraybuffer') return new Uint8Array(bytes).buffer
-    if (this.#responseType === 'blob') return new Blob([bytes], { type: this.#contentType.split(';')[0]! })
+    if (this.#responseType === 'blob')
+      return new Blob([new Uint8Array(bytes)], { type: this.#contentType.split(';')[0]! })
     if (this.#responseType === 'document') throw fatal('ERR_PETREL_NOT_SIMULATED', NO_DOCUMENT)
     try {
       return adopt(JSON.parse(new TextDecoder().decode(bytes)))

@@ -21,7 +21,6 @@ import { layoutFor, readCluster, realTopology, SEED, settingsOf } from './cluste
 import { findOwnScenario } from './find-scenario.ts'
 import { describeSilent, runWithDeadline } from '../../../systems/cluster/deadline.ts'
 import { AwaitedPeers } from './awaited-peers.ts'
-import { deferred } from '../../../nodejs/helpers/deferred.ts'
 
 /** Only for clients that never give up by themselves. */
 const DEFAULT_TIMEOUT_MS: Millis = 30_000
@@ -88,7 +87,7 @@ async function perform(scenario: Scenario, input: PlainData, options: Options): 
   const dataDirectory = dataDirectoryOf(layout, self)
   const firstDisk = nodes.find(({ id }) => id === self)!.disk
   const operation = { id: 0, client, atMs: 0, input }
-  const { promise: finished, resolve: finish } = deferred<Result>()
+  const { promise: finished, resolve: finish } = Promise.withResolvers<Result>()
   const peers = new AwaitedPeers()
   const host: HostOptions = {
     self,

@@ -11,8 +11,8 @@ import { pageScenario } from './test-text.ts'
 
 /** The oldest version with which pages are tested. */
 const OLDEST_JSDOM = 26
-/** The newest version that runs on every Node.js that Petrel supports. */
-const JSDOM_TO_INSTALL = 'jsdom@27'
+/** The newest version with which pages are tested. */
+const JSDOM_TO_INSTALL = 'jsdom@31'
 
 export async function pageScaffold(root: string, manifest: PackageFile | undefined): Promise<Scaffold> {
   const project = new Project(root, manifest)

@@ -10,7 +10,6 @@ import { type Child, Children } from './children.ts'
 import { withFinalActions } from './final-actions.ts'
 import { listParents, type Parent } from './parents.ts'
 import { Sketch } from './sketch.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** Only this many runs of a lineage are observed, which adds a few hundredths to the cost of a default sweep. */
 const OBSERVED = { parents: 8, children: 3 }
@@ -157,5 +156,5 @@ function pickShort(sources: Lead['sources'], random: Random): Lead['sources'][nu
 }
 
 function groupByPlace(steps: readonly SeenStep[]): readonly (readonly SeenStep[])[] {
-  return [...groupBy(steps, ({ place }) => place).values()]
+  return [...Map.groupBy(steps, ({ place }) => place).values()]
 }

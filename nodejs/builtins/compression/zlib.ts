@@ -14,9 +14,9 @@ interface Handle {
   params?: Work
 }
 
-type Stream = (new (...items: unknown[]) => { readonly _handle: Handle; readonly destroyed: boolean }) | undefined
+type Stream = new (...items: unknown[]) => { readonly _handle: Handle; readonly destroyed: boolean }
 
-/** The names of the stream classes. Older versions of Node lack Zstandard. */
+/** The names of the stream classes. */
 const STREAMS = [
   'Deflate',
   'Inflate',
@@ -39,7 +39,6 @@ export function zlibOf(later: Later): object {
   const own: Record<string, unknown> = {}
   for (const name of STREAMS) {
     const Real = module[name] as Stream
-    if (Real === undefined) continue
     const adjustOptions = DEFLATING.has(name) ? withPortableStrategy : (options: unknown) => options
     const Own = callable(
       class extends ancestor(Real) {

@@ -69,7 +69,7 @@ export function cryptoOf(random: Random, later: Later): object {
     return generatePrivateKey(type, options, draw, `${self} ${kernel.incarnation} ${later.program.family.keyCount++}`)
   }
   const webcrypto = {
-    getRandomValues: (buffer: Uint8Array) => {
+    getRandomValues: (buffer: Uint8Array<ArrayBuffer>) => {
       const isUsual = isIntegerArray(buffer) && buffer.byteLength <= MAX_VALUES_BYTES
       return fill(isUsual ? buffer : real.webcrypto.getRandomValues(buffer))
     },
@@ -79,9 +79,6 @@ export function cryptoOf(random: Random, later: Later): object {
   const blocking = { ...real, ...DERIVED_KEYS }
   return {
     ...blocking,
-    // Not enumerable in Node 20, and removed later.
-    createCipher: Reflect.get(real, 'createCipher'),
-    createDecipher: Reflect.get(real, 'createDecipher'),
     ...Object.fromEntries(
       THREADED.map((name) => [name, later.callback(Reflect.get(blocking, `${name}Sync`), `crypto.${name}`)]),
     ),
@@ -113,7 +110,9 @@ export function cryptoOf(random: Random, later: Later): object {
   }
 }
 
-type Encodings = Partial<Record<'publicKeyEncoding' | 'privateKeyEncoding', real.KeyExportOptions<'pem'>>>
+type Encodings = Partial<
+  Record<'publicKeyEncoding' | 'privateKeyEncoding', real.PrivateKeyExportOptions<'pkcs8'> & { format: 'pem' }>
+>
 
 function keyGenerators(later: Later, draw: (size: number) => Buffer, newPrivateKey: NewPrivateKey): object {
   const generateKeySync = (...items: Parameters<typeof real.generateKeySync>): real.KeyObject =>

@@ -97,14 +97,9 @@ export function onContents(files: FileSystem, descriptors: Descriptors, calls: R
       yield { syscall: 'write', keepsThread: true }
       call(() => descriptors.write(open, bytes, null))
     },
-    truncate: (target: Target, given?: number): Work<void> => {
+    truncate: (path: PathLike, given?: number): Work<void> => {
       const length = checkedLength(given)
-      if (typeof target === 'number')
-        files.deprecate(
-          'DEP0081',
-          'Using fs.truncate with a file descriptor is deprecated. Please use fs.ftruncate with a file descriptor instead.',
-        )
-      return using(target, 'r+', {}, (descriptor) => calls.ftruncate(descriptor, length))
+      return using(named(path), 'r+', {}, (descriptor) => calls.ftruncate(descriptor, length))
     },
   }
 }

@@ -44,7 +44,6 @@ export class FileSystem {
   readonly program: Program
   private readonly project: ProjectFiles
   private readonly rootOnHost: string
-  private readonly deprecations = new Set<string>()
 
   constructor(program: Program) {
     this.program = program
@@ -296,12 +295,5 @@ export class FileSystem {
     const { disk, program } = this
     this.stamp(disk.fileAt(`${posix.dirname(path)}/`), { modifiedMs: program.ctx.wallClock })
     if (file !== undefined) for (const notice of disk.watchers) notice('rename', path, file, program)
-  }
-
-  /** Warns once for each code. */
-  deprecate(code: string, message: string): void {
-    if (this.deprecations.has(code)) return
-    this.deprecations.add(code)
-    ;(this.program.process as unknown as NodeJS.Process).emitWarning(message, 'DeprecationWarning', code)
   }
 }

@@ -1,5 +1,6 @@
 import { Dirent } from 'node:fs'
 import { posix } from 'node:path'
+import { codedError } from '../../host/errors.ts'
 import type { Later, Work } from '../later.ts'
 import {
   checkedInteger,
@@ -119,14 +120,10 @@ function removing(files: FileSystem) {
     },
     *rmdir(path: PathLike, options: Options = {}): Work<void> {
       const name = named(path)
-      const { recursive, maxRetries } = checkedOptions(options, 'recursive')
-      if (recursive === true)
-        files.deprecate(
-          'DEP0147',
-          'In future versions of Node.js, fs.rmdir(path, { recursive: true }) will be removed. Use fs.rm(path, { recursive: true }) instead',
-        )
-      const isTree = recursive === true && (yield* kindOf(name)) === 'folder'
-      yield* isTree ? removeTree(name, maxRetries) : removeFolder(name)
+      const { recursive } = checkedOptions(options)
+      const refusal = `The property 'options.recursive' is no longer supported. Received ${recursive}`
+      if (recursive !== undefined) throw codedError('ERR_INVALID_ARG_VALUE', refusal, TypeError)
+      yield* removeFolder(name)
     },
   }
 }

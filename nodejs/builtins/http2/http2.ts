@@ -70,7 +70,7 @@ function serverOf(timers: ProgramTimers, builtin: Builtin, isSecure: boolean, it
   }
   // Simulated TLS negotiates nothing, so the first bytes tell the protocol.
   const detect = (socket: tls.TLSSocket, before: Buffer): unknown =>
-    socket.once('data', (more) => {
+    socket.once('data', (more: Buffer) => {
       const bytes = Buffer.concat([before, more])
       if (bytes.length < 3) return void detect(socket, bytes)
       if (bytes.toString('latin1', 0, 3) === 'PRI') startSession(socket)
@@ -95,8 +95,7 @@ function serverOf(timers: ProgramTimers, builtin: Builtin, isSecure: boolean, it
     updateSettings: (settings: real.Settings) => void (options.settings = { ...options.settings, ...settings }),
     close: (done?: Listener) => {
       http1?.closeIdleConnections()
-      // Older versions of Node leave sessions open, which keeps a graceful shutdown waiting.
-      if (Number.parseInt(process.versions.node, 10) >= 24) for (const session of sessions) session.close()
+      for (const session of sessions) session.close()
       return close(done)
     },
   })

@@ -71,7 +71,7 @@ export class Http2Session extends EventEmitter {
       update: (stream) => this.#update(stream),
     }
     const decoder = http2Decoder()
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       // As in Node, ticks and promises run between two frames.
       for (const frame of decoder.push(origin ? 'server' : 'client', bytes))
         timers.program.defer(() => this.#receive(frame))

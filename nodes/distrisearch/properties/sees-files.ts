@@ -7,7 +7,6 @@ import { fileKey, type FileVersion, isFileKey, isLater, isOfSystem, latestOf } f
 import { searchState } from './search-state.ts'
 import { recordsOn } from './stored-versions.ts'
 import { isRingHealed } from '../../dht/properties/healed-ring.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /**
  * Client guarantees. Each file has one sequential writer, so at any time it must reflect the last acknowledged write or
@@ -18,7 +17,7 @@ type Write = Operation<Extract<SearchInput, { readonly isNumbered: boolean }>, o
 
 function writesByFile(history: History): ReadonlyMap<string, readonly Write[]> {
   const writes = (history as History<SearchInput>).filter(({ input }) => 'isNumbered' in input) as readonly Write[]
-  return groupBy(writes, ({ input }) => input.file)
+  return Map.groupBy(writes, ({ input }) => input.file)
 }
 
 /** Returns the writes that a read may see: the last acknowledged by `fromMs` (or null), and later ones. */

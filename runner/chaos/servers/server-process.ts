@@ -26,7 +26,7 @@ function sendToParent(message: ServerNews): void {
 
 function refuse(error: Error): void {
   sendToParent({ kind: 'refused', reason: error.message })
-  process.disconnect()
+  process.disconnect!()
 }
 
 async function load(code: LoadedCode): Promise<void> {
@@ -103,7 +103,7 @@ async function run(scenario: Scenario, request: ServerRequest, config: string | 
   sendToParent({ kind: 'events', count: node.figures.events, lateMs: 0 })
   const diskFailed = error?.name === 'DiskError' && !disk.hasFailed
   sendToParent({ kind: 'ended', how, reason, error: error?.name ?? null, diskFailed })
-  process.disconnect()
+  process.disconnect!()
 }
 
 // Ctrl-C reaches the whole process group. Ignore it and let the parent stop this process gracefully.

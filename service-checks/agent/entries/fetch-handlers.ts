@@ -98,7 +98,7 @@ function capture({ app, method, pattern, request, context, handle }: HandlerCall
     const { path, headers, body } = sent
     const init = {
       method: borrowed === undefined ? (request?.method ?? method) : sent.method,
-      headers: headers.map((field) => [...field]),
+      headers: headers.map(([name, value]): [string, string] => [name, value]),
       body: body === '' ? null : fromBase64(body),
     }
     const copy = isReal ? new (request.constructor as typeof Request)(url.origin + path, init) : request

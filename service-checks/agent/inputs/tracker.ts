@@ -1,13 +1,12 @@
 /** With `--cache`, follows what a process runs and reads, and tells the hub whether a saved result still applies. */
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { MessageChannel, type MessagePort, receiveMessageOnPort } from 'node:worker_threads'
 import { isOwnFile } from '../frames.ts'
 import { intercept } from '../native.ts'
 import type { Inputs, InputValues, UsedInputs } from '../protocol.ts'
 import { currentBody } from '../runners/test-phases.ts'
 import { origins, state } from '../state.ts'
-import { type LoadedModule, type MarkSettings, markUnits, RAN_HOOK, toProjectPath } from './code-units.ts'
+import { type MarkSettings, markUnits, RAN_HOOK, toProjectPath } from './code-units.ts'
 import { type Cause, InputLog } from './input-log.ts'
 import { watchFileReads, watchVariableReads } from './reads.ts'
 
@@ -25,12 +24,11 @@ function findCause(): Cause {
 
 export class InputTracker {
   readonly log = new InputLog()
-  settings: MarkSettings
+  private settings: MarkSettings
   private readonly preloadOption: string
   private readonly firstVariables = { ...process.env }
   /** The marked modules, cached because jest loads the same files again for each test file. */
   private readonly markedByPath = new Map<string, ReturnType<typeof markUnits> & { readonly source: string }>()
-  private loaderPort: MessagePort | undefined
   private mayHaveOtherLoader = true
   private isWatching = true
 
@@ -63,32 +61,12 @@ export class InputTracker {
     return marked
   }
 
-  /** Returns the port to which the thread of module hooks sends its modules. */
-  connectLoader(): MessagePort {
-    const { port1, port2 } = new MessageChannel()
-    this.loaderPort = port1
-    return port2
-  }
-
-  /**
-   * Collects the newly loaded modules. Call this before a check begins and before it ends, so that each module is
-   * attributed to the work that loaded it.
-   */
-  collectModules(): void {
-    const { loaderPort } = this
-    if (loaderPort === undefined) return
-    for (let sent = receiveMessageOnPort(loaderPort); sent !== undefined; sent = receiveMessageOnPort(loaderPort))
-      this.log.noteModule(sent.message as LoadedModule, findCause(), false)
-  }
-
   takeInputs(): UsedInputs {
-    this.collectModules()
     if (this.mayHaveOtherLoader && state.realm === globalThis) this.noteScriptsOfOtherLoaders()
     return this.log.takeInputs()
   }
 
   readValues(inputs: Inputs): InputValues {
-    this.collectModules()
     const current = this.unwatched(() => ({ ...state.realm.process.env }))
     const variables = [...inputs.variables].sort().map((name) => {
       const values = [this.firstVariables, current].map((all) =>

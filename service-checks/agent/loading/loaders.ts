@@ -1,5 +1,5 @@
 /** Applies the edits in each of the ways in which a suite loads code: Node's two loaders, and those of jest and vitest. */
-import Module, { type LoadFnOutput } from 'node:module'
+import Module from 'node:module'
 import vm from 'node:vm'
 import { isMainThread, parentPort } from 'node:worker_threads'
 import { watchWebAssembly } from '../embedded.ts'
@@ -9,12 +9,8 @@ import { type Arguments, intercept } from '../native.ts'
 import { state } from '../state.ts'
 import { findInstalled } from '../packages/installed.ts'
 import { editModule } from './module-hooks.ts'
-import { canMixLoaderHooks } from './node-versions.ts'
 import { EDITED_MODULES, HOOKS_KEY } from '../packages/files.ts'
 import { editSource } from './sources.ts'
-
-type Load = (url: string, context: object) => LoadFnOutput
-type RegisterHooks = (hooks: { load: (url: string, context: object, next: Load) => LoadFnOutput }) => void
 
 const SANDBOX_MAKER = /[\\/]node_modules[\\/](?:jest-environment-node|vitest)[\\/]/
 
@@ -70,15 +66,6 @@ function editModules(): void {
   const needsHook = tracker !== undefined || process.env['VITEST'] !== undefined || EDITED_MODULES.some(findInstalled)
   if (isLoaderThread || !needsHook) return
 
-  const { registerHooks } = Module as { registerHooks?: RegisterHooks }
   const mark = tracker && ((url: string, source: string): string => tracker.mark(url, source, false))
-  if (registerHooks !== undefined && canMixLoaderHooks(process.versions.node))
-    return registerHooks({ load: (url, context, next) => editModule(url, next(url, context), mark) })
-  const data = tracker && { settings: tracker.settings, port: tracker.connectLoader() }
-  // The bundle of the agent is one folder above this file.
-  const register = (): void =>
-    Module.register('./loading/module-hooks.js', import.meta.url, { data, transferList: data ? [data.port] : [] })
-  // Node copies all variables for the new thread.
-  if (tracker === undefined) register()
-  else tracker.unwatched(register)
+  Module.registerHooks({ load: (url, context, next) => editModule(url, next(url, context), mark) })
 }

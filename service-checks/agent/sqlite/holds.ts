@@ -5,7 +5,6 @@
 import { promiseHooks } from 'node:v8'
 import { type AnyFunction, nextTick } from '../native.ts'
 import { type Origin, origins } from '../state.ts'
-import { deferred } from '../../../nodejs/helpers/deferred.ts'
 
 interface Hold {
   readonly origin: Origin | undefined
@@ -31,7 +30,7 @@ export function prepareHolds(): void {
 
 export function holdAtNextWait(origin: Origin | undefined): void {
   origins.run(undefined, () => {
-    const { promise: released, resolve: release } = deferred()
+    const { promise: released, resolve: release } = Promise.withResolvers<void>()
     const own: Hold = { origin, released, release, isInForce: false }
     const afterRounds = (left: number): void =>
       left === 0 ? void (own.isInForce = true) : void Promise.resolve().then(() => nextTick(afterRounds, left - 1))

@@ -1,7 +1,6 @@
 /** Without `--thorough`, each route and each pair of routes is searched once. */
 import type { ObservedRequest } from '../hub/requests.ts'
 import { type Goal, listRoutes } from './goals.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export class RepeatedSearches {
   /** The keys of the goals that were left out. */
@@ -36,7 +35,7 @@ function listSubjects(goal: Goal): readonly string[] {
 function listEffects({ rows, taken }: ObservedRequest): readonly object[] {
   const calls = taken.filter(({ isCall }) => isCall).map(({ service, key }) => ({ service, key }))
   const changes = Array.from(
-    groupBy(rows, ({ table }) => table),
+    Map.groupBy(rows, ({ table }) => table),
     ([table, changed]) => {
       const before = changed.find(({ identity }) => identity !== undefined)?.row
       const after = changed.find(({ identity }) => identity === undefined)?.row

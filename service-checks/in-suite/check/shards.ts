@@ -4,7 +4,6 @@ import type { RouteCoverage, RouteGap } from '../../results/check-result.ts'
 import { distinct } from '../../search/data/lists.ts'
 import type { CheckSummary } from './merge-attempts.ts'
 import type { Shard } from './options.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /**
  * Whether a shard checks the goal with these routes. Their names decide, because the jobs may meet the routes in
@@ -18,7 +17,7 @@ export function belongsToShard(routes: readonly string[], shard: Shard | undefin
 
 export function joinSummaries(summaries: readonly CheckSummary[]): CheckSummary {
   const routes = summaries.flatMap((summary) => summary.routes)
-  const byName = groupBy(routes, ({ name }) => name)
+  const byName = Map.groupBy(routes, ({ name }) => name)
   return {
     attempts: summaries.flatMap(({ attempts }) => attempts),
     unracedPairs: distinct(summaries.flatMap(({ unracedPairs }) => unracedPairs)),

@@ -16,7 +16,6 @@ import { isWrite, type StepRequest, withoutIds } from '../../../sim/protocols/st
 import { type CapturedRequest, fromBase64, type HttpResponse } from '../../agent/protocol.ts'
 import type { Link } from './link.ts'
 import type { RecordedCall } from './providers.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export interface SavedDatabase {
   readonly service: string
@@ -106,7 +105,7 @@ export function describeRequest(activity: Activity): ObservedRequest {
   const rows = changedRows(activity)
   const idsOf = (steps: readonly TakenStep[]): string[] =>
     unique(steps.map(({ service, key }) => `${service} ${key}`)).sort()
-  const byService = groupBy(taken, ({ service }) => service)
+  const byService = Map.groupBy(taken, ({ service }) => service)
   const access = new Map(
     Array.from(byService, ([service, steps]) => [service, unionOf(steps.map((step) => step.access()))]),
   )

@@ -7,7 +7,6 @@ import type { ChangedRow } from '../../journeys/check/effects.ts'
 import { timeOf } from '../../search/data/instants.ts'
 import { tableUsesOf } from '../../search/data/table-use.ts'
 import type { ObservedRequest } from '../hub/requests.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** The tables that a request uses, each as `service/table` in lower case. */
 export interface TableFootprint {
@@ -33,8 +32,8 @@ export function measureFootprint(request: ObservedRequest): TableFootprint {
 
 function computeFootprint({ rows, taken, usedTables }: ObservedRequest): TableFootprint {
   const steps = taken.map(({ service, access }) => ({ ...access(), to: service }))
-  const uses = groupBy(tableUsesOf(steps), ({ service, table = '' }) => toTablePath(service, table))
-  const changes = groupBy(rows, ({ service, table }) => toTablePath(service, table))
+  const uses = Map.groupBy(tableUsesOf(steps), ({ service, table = '' }) => toTablePath(service, table))
+  const changes = Map.groupBy(rows, ({ service, table }) => toTablePath(service, table))
   const modified = new Set<string>()
   const stamped = new Set<string>()
   for (const [table, changedRows] of changes) {

@@ -13,7 +13,6 @@ import { readMail } from '../../script/mail.ts'
 import type { StepRequest } from '../../../sim/protocols/steps.ts'
 import { accessOf, API, type Exchange } from '../hub/link.ts'
 import { type Frame, stepIdOf } from '../../agent/protocol.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export interface LoggedExchange extends Exchange {
   readonly step: StepRequest
@@ -48,7 +47,7 @@ export class TrialLog {
   /** How often the most frequent step of a call has occurred. */
   mostRepeats(call: number): number {
     const own = this.entries.filter(({ exchange }) => exchange.call === call)
-    return Math.max(0, ...Array.from(groupBy(own, ({ id }) => id).values(), ({ length }) => length))
+    return Math.max(0, ...Array.from(Map.groupBy(own, ({ id }) => id).values(), ({ length }) => length))
   }
 
   steps(): SeenStep[] {
@@ -126,7 +125,7 @@ export class TrialLog {
   async effects(idempotencyKeys: readonly string[]): Promise<Received> {
     const received: Received[] = []
     const exchanges = unique(this.entries.map(({ exchange }) => exchange))
-    for (const [service, own] of groupBy(exchanges, (exchange) => exchange.service)) {
+    for (const [service, own] of Map.groupBy(exchanges, (exchange) => exchange.service)) {
       const calls = own.flatMap(({ request }) => request.call ?? [])
       const mails = await Promise.all(own.flatMap(({ request }) => request.mail ?? []).map(readMail))
       received.push(describeReceived(service, calls, mails, idempotencyKeys))

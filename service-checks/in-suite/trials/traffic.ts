@@ -18,7 +18,6 @@ import { lineAt, type LogEntry, type LoggedExchange, TrialLog } from './log.ts'
 import { MockLog } from './mock-log.ts'
 import { StatementOrder } from './statement-order.ts'
 import { untilDoneOrBlocked } from './waiting.ts'
-import { deferred } from '../../../nodejs/helpers/deferred.ts'
 
 export interface Stage {
   readonly hub: Hub
@@ -51,11 +50,11 @@ export class TrialTraffic implements Controller {
   readonly mocks = new MockLog(this.log)
   readonly crashes: Crash[] = []
   readonly obstacles: Obstacle[] = []
-  readonly holding = deferred()
+  readonly holding = Promise.withResolvers<void>()
   /** Resolves when the second call of a race has taken its first step. */
-  readonly rivalBegan = deferred()
+  readonly rivalBegan = Promise.withResolvers<void>()
   /** Resolves at the next crash. */
-  nextCrash = deferred()
+  nextCrash = Promise.withResolvers<void>()
   hit: LogEntry | undefined
   heldLink: Link | undefined
   isFollowUp = false
@@ -67,7 +66,7 @@ export class TrialTraffic implements Controller {
   /** By the id of their origin. */
   private readonly calls = new Map<number, TrialCall>()
   private readonly order = new StatementOrder()
-  private readonly released = deferred()
+  private readonly released = Promise.withResolvers<void>()
   /** The occurrences of the target that are still to pass. Negative once it has been hit. */
   private countdown: number
   /** A fault that aims at the start of a transaction hits its first statement. */
@@ -122,7 +121,7 @@ export class TrialTraffic implements Controller {
     if (message.type !== 'crash') return
     this.crashes.push(crashOf(API, message.message, message.frame && lineOf(lineAt(message.frame))))
     this.nextCrash.resolve()
-    this.nextCrash = deferred()
+    this.nextCrash = Promise.withResolvers<void>()
   }
 
   obstructed(obstacle: Obstacle, exchange?: Exchange): void {

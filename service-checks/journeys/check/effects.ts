@@ -6,7 +6,6 @@ import { fieldsNamingRows } from '../rivals/values.ts'
 import type { PlannedRequest } from './catalogue.ts'
 import type { Purpose } from './guessed-states.ts'
 import { type State, stateKey } from './survey.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A request that gets its expected answer and writes in a state. */
 export interface AvailableWrite {
@@ -87,8 +86,8 @@ export function conflictFor(purpose: Purpose, a: Footprint, b: Footprint): Confl
 /** Joins what is known about equal states, so that each is learned once. */
 export function mergedStates(states: readonly ExploredState[]): ExploredState[] {
   const keyOf = ({ request }: AvailableWrite): string => JSON.stringify(request)
-  return Array.from(groupBy(states, stateKey).values(), (same) => {
-    const byRequest = groupBy(
+  return Array.from(Map.groupBy(states, stateKey).values(), (same) => {
+    const byRequest = Map.groupBy(
       same.flatMap(({ writes }) => writes),
       keyOf,
     )
@@ -115,7 +114,7 @@ export function reversalOf(
   rows: readonly ChangedRow[],
 ): PlannedRequest | undefined {
   const updated = rows.filter(({ identity }) => identity !== undefined)
-  for (const same of groupBy(updated, ({ service, table }) => `${service}/${table}`).values()) {
+  for (const same of Map.groupBy(updated, ({ service, table }) => `${service}/${table}`).values()) {
     const fields = fieldsNamingRows(
       message,
       same.map(({ row }) => row),

@@ -23,7 +23,6 @@ import { quote, tablesOf } from './replay.ts'
 import { Unresolved } from './secrets.ts'
 import { outlineOf, shapeOf, type ExplorationPoint } from './survey.ts'
 import { type Checkpoint, WorldStores } from './stores.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export interface Exploration {
   /** False without a database, or if some store cannot be reset. */
@@ -71,7 +70,7 @@ export class Explorer {
     if (!this.stores.canReset) return { states, crashes: [], isPossible: false }
     await sim.sleep(WARM_UP_MS)
     await this.watcher.learnIdleWrites()
-    for (const [journey, own] of groupBy(points, (point) => point.journey)) {
+    for (const [journey, own] of Map.groupBy(points, (point) => point.journey)) {
       const player = new Player(this.subject, this.run, journey)
       await player.begin(sim)
       let played = 0

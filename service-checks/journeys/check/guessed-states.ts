@@ -4,7 +4,6 @@ import { boundariesOf, writingRefusalsOf } from '../rivals/boundaries.ts'
 import { Lineage } from '../rivals/instances.ts'
 import type { PlannedRequest } from './catalogue.ts'
 import { outlineOf, type Played, type State, stateKey, type Survey } from './survey.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /**
  * Why two requests are raced. Each purpose is served once for each pair of routes.
@@ -56,7 +55,7 @@ export class StateGuesser {
       this.tests.flat().filter(({ shape }) => shape !== undefined),
       ({ index }) => [index],
     )
-    this.alikeWrites = [...groupBy(writes, ({ route, writtenTables }) => outlineOf(route, writtenTables)).values()]
+    this.alikeWrites = [...Map.groupBy(writes, ({ route, writtenTables }) => outlineOf(route, writtenTables)).values()]
   }
 
   guessStates(): GuessedState[] {
@@ -86,7 +85,7 @@ export class StateGuesser {
   private onceForEachWrite(guess: (write: Played) => GuessedState[]): GuessedState[] {
     return this.alikeWrites.flatMap((writes) => {
       // In a long journey, the first write has the shortest history and the last one the most users.
-      const ends = [...groupBy(writes, ({ journey }) => journey).values()].flatMap((own) => [
+      const ends = [...Map.groupBy(writes, ({ journey }) => journey).values()].flatMap((own) => [
         ...own.slice(0, 2),
         own.at(-1)!,
       ])
@@ -126,7 +125,7 @@ export class StateGuesser {
   }
 
   private ofRefusals(): GuessedState[] {
-    const kinds = groupBy(this.refusals, ({ route, status, writes }) => JSON.stringify([route, status, writes]))
+    const kinds = Map.groupBy(this.refusals, ({ route, status, writes }) => JSON.stringify([route, status, writes]))
     return [...kinds.values()].flatMap(([refusal]) => {
       const alone = { purpose: { kind: 'refusal' }, first: this.planRequest(refusal!) } as const
       const rivals = this.survey.writesNear(refusal!).slice(0, MAX_OTHER_ROUTES)
@@ -184,7 +183,7 @@ export class StateGuesser {
 }
 
 function merged(states: readonly GuessedState[]): GuessedState[] {
-  return Array.from(groupBy(states, stateKey).values(), (same) => ({
+  return Array.from(Map.groupBy(states, stateKey).values(), (same) => ({
     ...same[0]!,
     pairs: same.flatMap(({ pairs }) => pairs),
   }))

@@ -16,7 +16,6 @@ import { messageOrNothing } from './explore.ts'
 import { type Answer, Player, type Subject, WARM_UP_MS } from './player.ts'
 import type { Played, State, Survey } from './survey.ts'
 import { type Checkpoint, WorldStores } from './stores.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A recorded request in its own state. */
 export interface ScreenedWrite extends State {
@@ -49,7 +48,7 @@ export function selectWritesToScreen(survey: Survey, isWanted: (route: string) =
   const likely = writes.filter(({ route, readsBeforeWriting }) => readsBeforeWriting || survey.isConcurrent(route))
   const kindOf = ({ route, status, writes: steps }: Played): string => JSON.stringify([route, status, steps])
   const earliestFirst = sortedBy(likely, ({ index }) => [index])
-  return Array.from(groupBy(earliestFirst, kindOf).values(), ([first]) => {
+  return Array.from(Map.groupBy(earliestFirst, kindOf).values(), ([first]) => {
     const { journey, index, status, request } = first!
     const planned = { journey, index, ...(refusals.has(first!) && { expectedStatus: status }) }
     return { ...survey.stateBefore(journey, index), choice: planned, redirect: request.redirect }
@@ -71,7 +70,7 @@ export async function screen(
   const watcher = new ActivityWatcher(run, subject.setup.fakes)
   const suspects: Suspect[] = []
   await sim.sleep(WARM_UP_MS)
-  for (const [journey, own] of groupBy(writes, (one) => one.journey)) {
+  for (const [journey, own] of Map.groupBy(writes, (one) => one.journey)) {
     const player = new Player(subject, run, journey)
     await player.begin(sim)
     let played = 0
@@ -123,7 +122,7 @@ async function signOf(
 
 /** What does not depend on generated values: how many rows have changed, and the counters in those that were updated. */
 function outlineOfRows(rows: readonly ChangedRow[]): string {
-  const byTable = groupBy(rows, ({ service, table }) => `${service}/${table}`)
+  const byTable = Map.groupBy(rows, ({ service, table }) => `${service}/${table}`)
   const outlines = Array.from(byTable, ([table, changed]) => {
     const keyOf = ({ key, row }: ChangedRow): string => JSON.stringify(key.map((column) => row[column]))
     const oldKeys = changed.filter(({ identity }) => identity !== undefined).map(keyOf)

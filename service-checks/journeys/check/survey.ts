@@ -7,7 +7,6 @@ import { referencesOf } from '../format/references.ts'
 import { credentialsOf } from '../rivals/values.ts'
 import type { Catalogue, PlannedRequest, Entry } from './catalogue.ts'
 import type { Observation, Replay } from './replay.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A state: the fixture of a journey, and some of its requests. */
 export interface State {
@@ -71,7 +70,7 @@ export class Survey {
     )
     // What several reads write alike is bookkeeping, such as the time of a session's last use.
     const reads = all.filter(({ request }) => isDeclaredRead(request))
-    const readsByWrite = groupBy(
+    const readsByWrite = Map.groupBy(
       reads.flatMap(({ route, writes }) => writes.map((write) => ({ route, write }))),
       ({ write }) => write,
     )
@@ -91,8 +90,8 @@ export class Survey {
     })
     this.catalogue = catalogue
     this.replayed = new Set(replays.map(({ journey }) => journey))
-    this.played = groupBy(played, ({ journey }) => journey)
-    this.writers = groupBy(
+    this.played = Map.groupBy(played, ({ journey }) => journey)
+    this.writers = Map.groupBy(
       played.filter(
         ({ request, route, shape }) =>
           shape !== undefined || !(isDeclaredRead(request) || catalogue.excluded.has(route)),
@@ -168,7 +167,7 @@ export class Survey {
         : LIMITS.requestsPerJourney
     const writes = [...this.writers.values()].flat().filter(({ shape }) => shape !== undefined)
     const nearest = sortedBy(writes, (write) => [Number(write.route !== request.route), distanceOf(write)])
-    return Array.from(groupBy(nearest, ({ route }) => route).values(), ([write]) => {
+    return Array.from(Map.groupBy(nearest, ({ route }) => route).values(), ([write]) => {
       const { journey, index, needs } = write!
       const isUsable = needs.length === 0 || distanceOf(write!) < LIMITS.requestsPerJourney
       return isUsable ? { journey, index } : { journey, index, anchor: request.index }
@@ -197,7 +196,7 @@ export class Survey {
   /** Each state is costly to learn, so it pays to have all kinds of write of a route in one. */
   private otherKindsOf(anchor: Played): PlannedRequest[][] {
     const others = this.writers.get(anchor.route)!.filter(({ shape }) => shape !== undefined && shape !== anchor.shape)
-    const kinds = [...groupBy(others, ({ shape }) => shape).values()].slice(0, MAX_OTHER_KINDS)
+    const kinds = [...Map.groupBy(others, ({ shape }) => shape).values()].slice(0, MAX_OTHER_KINDS)
     return kinds.map(([first]) => [{ journey: first!.journey, index: first!.index, anchor: anchor.index }])
   }
 
@@ -209,7 +208,7 @@ export class Survey {
     const nearest = sortedBy(requests.filter(isUsable), ({ index }) => [Math.abs(index - position + 0.25)])
     const own = nearest.slice(0, MAX_OWN_REQUESTS).map(({ journey, index }) => ({ journey, index }))
     const others = requests.filter((one) => !isUsable(one))
-    const byShape = groupBy(others, ({ shape }) => shape)
+    const byShape = Map.groupBy(others, ({ shape }) => shape)
     const working = [...byShape].flatMap(([shape, group]) => (shape === undefined ? [] : group.slice(0, 1)))
     const donors = unique([...working, ...others.filter(({ isOk }) => isOk), ...others]).slice(0, MAX_DONORS)
     const aimed = donors.map(({ journey, index }) => ({ journey, index, anchor: anchor.index }))

@@ -3,7 +3,6 @@ import { sortedBy } from '../../search/data/lists.ts'
 import type { Catalogue } from './catalogue.ts'
 import { startMsOf } from './secrets.ts'
 import type { State } from './survey.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /**
  * The most journeys in one world. Smaller worlds can run in parallel, and keep their clocks close to those of their
@@ -28,7 +27,7 @@ export function divideJourneys(catalogue: Catalogue, names: readonly string[]): 
 
 /** Returns the states for each world. The states of one journey keep their order. */
 export function divideStates<Item extends State>(catalogue: Catalogue, states: readonly Item[]): Item[][] {
-  const statesByJourney = groupBy(states, ({ journey }) => journey)
+  const statesByJourney = Map.groupBy(states, ({ journey }) => journey)
   const worlds: Item[][] = []
   for (const names of divideJourneys(catalogue, [...statesByJourney.keys()])) {
     const remaining = names.flatMap((name) => statesByJourney.get(name)!)

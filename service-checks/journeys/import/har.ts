@@ -4,7 +4,6 @@ import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { LIMITS } from '../format/journey.ts'
 import type { HeaderList } from '../format/response-values.ts'
 import type { Exchange } from './exchange.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 import { isRecord } from '../../../sim/machine/records.ts'
 
 export type SkipReason = 'asset' | 'other host' | 'no response' | 'preflight' | 'large body' | 'missing body'
@@ -132,7 +131,7 @@ export function parseHar(
 
 /** Analytics services get writes too, so a host is chosen only if it is the one local host or the only one. */
 function chooseHost(entries: readonly Entry[], fail: (problem: string) => never): string {
-  const hosts = [...groupBy(entries.filter(writes), ({ host }) => host)]
+  const hosts = [...Map.groupBy(entries.filter(writes), ({ host }) => host)]
   if (hosts.length === 0) fail('has no completed request that writes, such as a POST, so there is nothing to check.')
   const local = hosts.filter(([host]) => /^(?:(?:.+\.)?localhost|127\.[\d.]+|\[::1\])(?::\d+)?$/.test(host))
   const candidates = local.length > 0 ? local : hosts

@@ -1,7 +1,6 @@
 /** Finds the limits that a test has reached, and the refused requests that write. It needs only what requests did. */
 import { sortedBy } from '../../search/data/lists.ts'
 import { overlaps } from '../../search/learn/profile.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A request of a test. Tables are named `service/table`. */
 export interface SeenRequest {
@@ -48,10 +47,10 @@ export function boundariesOf<Request extends SeenRequest>(
   })
   // A refusal after many successes is most likely a limit.
   const ranked = sortedBy(all, ({ successes }) => [-successes])
-  const few = [...groupBy(ranked, ({ identity }) => identity).values()].flatMap((same) =>
+  const few = [...Map.groupBy(ranked, ({ identity }) => identity).values()].flatMap((same) =>
     same.slice(0, MAX_TESTS_PER_LIMIT),
   )
-  return [...groupBy(few, ({ refused }) => refused.route).values()].flatMap((same) =>
+  return [...Map.groupBy(few, ({ refused }) => refused.route).values()].flatMap((same) =>
     same.slice(0, MAX_BOUNDARIES_PER_ROUTE),
   )
 }
@@ -84,7 +83,7 @@ export function writingRefusalsOf<Request extends SeenRequest>(requests: readonl
   const ownWrites = ({ route, writes }: Request): string[] =>
     writes.filter((write) => !reads.some((read) => read.route !== route && read.writes.includes(write)))
   const refusals = requests.filter((one) => !one.isOk && (one.status ?? 500) < 500 && ownWrites(one).length > 0)
-  return [...groupBy(refusals, (one) => JSON.stringify(ownWrites(one))).values()].flatMap((alike) =>
-    [...groupBy(alike, ({ route }) => route).values()].slice(0, MAX_ROUTES_PER_REFUSAL).flat(),
+  return [...Map.groupBy(refusals, (one) => JSON.stringify(ownWrites(one))).values()].flatMap((alike) =>
+    [...Map.groupBy(alike, ({ route }) => route).values()].slice(0, MAX_ROUTES_PER_REFUSAL).flat(),
   )
 }

@@ -4,7 +4,6 @@ import type { JourneyRequest } from '../format/journey.ts'
 import { referencesOf } from '../format/references.ts'
 import { isDeclaredRead } from '../format/routes.ts'
 import { credentialsOf, isCredential, namesIn } from './values.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export interface TestRequest {
   /** Its position in the test. */
@@ -46,7 +45,7 @@ export class Lineage {
         for (const name of namesIn(one.request, (place) => !isCredential(place)))
           if (!origins.has(name)) origins.set(name, one)
       // Two sign-ups may share a value such as a password. The later one has what is new.
-      const byRoute = groupBy(
+      const byRoute = Map.groupBy(
         named.filter(({ route }) => route !== one.route),
         ({ route }) => route,
       )
@@ -114,14 +113,14 @@ export class Lineage {
         textOf(one) !== textOf(own) &&
         this.userOf(one.index).length === 0,
     )
-    return Array.from(groupBy(others, textOf).values(), ([first]) => first!.index).slice(0, MAX_SWAPS)
+    return Array.from(Map.groupBy(others, textOf).values(), ([first]) => first!.index).slice(0, MAX_SWAPS)
   }
 
   /** Pairs what only one user has done with what only the other has done on the same route. */
   private counterparts(user: readonly number[], other: readonly number[], end: number): [number, number][] {
     const [ours, theirs] = [user, other].map((roots) => inOrder([...roots, ...this.dependentsOf(roots, end)]))
     const byRoute = (own: readonly number[], foreign: readonly number[]): Map<string, number[]> =>
-      groupBy(
+      Map.groupBy(
         own.filter((one) => !foreign.includes(one) && this.requests[one]!.isOk),
         (one) => this.requests[one]!.route,
       )

@@ -8,7 +8,6 @@ import { claimsOf } from '../learn/jobs.ts'
 import { type Knowledge, masksOf } from '../learn/learn.ts'
 import { overlaps, shortName } from '../learn/profile.ts'
 import type { Planning, Worlds } from '../run/worlds.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** They outlast a lease of an hour, but not the half day after which queues archive their jobs. */
 const ROUNDS = 2
@@ -21,7 +20,7 @@ export function* attemptCounters(worlds: Worlds, knowledge: Knowledge): Planning
   const { profile, preparation, maxSkipMs } = knowledge
   const all = profile.labels.flatMap((label) => claimsOf(profile, label).map((claim) => ({ label, claim })))
   const claims = Array.from(
-    groupBy(all, ({ claim }) => JSON.stringify([claim.id, claim.changed])).values(),
+    Map.groupBy(all, ({ claim }) => JSON.stringify([claim.id, claim.changed])).values(),
     ([first]) => first!,
   )
   const trials = claims.map(({ label, claim }): Trial => ({ kind: 'lose', operations: [label], target: claim.target }))

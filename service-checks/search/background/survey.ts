@@ -9,7 +9,6 @@ import { overlaps, Profile } from '../learn/profile.ts'
 import { jobRaces } from '../plan/jobs.ts'
 import { MAX_SKIP_MS, ROUNDS_FOR_A_DAY } from '../data/skips.ts'
 import type { Planning, Worlds } from '../run/worlds.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export interface Survey {
   /** The worlds in which to try background work. They pass through the rounds in which it was seen, and one more. */
@@ -151,7 +150,7 @@ function unseenWork(known: Profile, profile: Profile, maxSkipMs: number): Omissi
     ...schedules.map((expression): Omission => ({ kind: 'schedule', expression })),
     ...polled.map((path): Omission => ({ kind: 'later work', path })),
     ...Array.from(
-      groupBy(unfired, ({ service }) => service),
+      Map.groupBy(unfired, ({ service }) => service),
       ([service, timers]): Omission => ({
         kind: 'timer',
         service,

@@ -8,7 +8,6 @@ import { findMocksOfFile, pathOf, shortPath } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'
 import type { TrialResult } from '../data/trial.ts'
 import { type Anomaly, checkOf, idOf, namesIn } from '../judge/anomaly.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 type KnownSpec = Pick<Spec, 'operations' | 'services'>
 
@@ -74,7 +73,7 @@ export function knownEntriesFor(spec: KnownSpec, anomalies: readonly Anomaly[]):
 
 function entriesFor(spec: KnownSpec, anomalies: readonly Anomaly[]): string[] {
   return Array.from(
-    groupBy(anomalies, (anomaly) => headOf(spec, anomaly)),
+    Map.groupBy(anomalies, (anomaly) => headOf(spec, anomaly)),
     ([head, group]) => {
       const paths = unique(group.flatMap((anomaly) => pathsOf(spec, anomaly))).sort()
       return paths.length === 0 ? head : head + BEFORE_PATHS + paths.join(BETWEEN_PATHS)

@@ -9,7 +9,6 @@ import { wouldFail } from './finding.ts'
 import { describeGuess } from './guesses.ts'
 import { acceptingEntry } from './known.ts'
 import { type Checked, omissionsOf } from './omissions.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** The trials of a check after their anomalies have been confirmed or have vanished. */
 export interface Outcome extends Omit<Checked, 'excused'> {
@@ -39,7 +38,7 @@ export function resultOf(outcome: Outcome): OperationsResult {
     (anomaly) =>
       !acceptingEntry(spec, anomaly) && !confirmed.has(identityOf(spec, anomaly)) && wouldFail(spec, anomaly),
   )
-  const byId = [...groupBy(vanished, (anomaly) => idOf(spec, anomaly))]
+  const byId = [...Map.groupBy(vanished, (anomaly) => idOf(spec, anomaly))]
   const repaired = byId.filter(([, group]) => isProbablyRepaired(profile, group)).map(([id]) => id)
   const unconfirmed = byId
     .filter(([id]) => !repaired.includes(id))
@@ -103,7 +102,7 @@ function trialCounts(
     const [operation, rival] = namesIn(spec, result)
     return { operation: operation!, kind: result.trial.kind, rival: result.trial.kind === 'race' ? rival : undefined }
   }
-  return Array.from(groupBy(tried, (result) => JSON.stringify(cellOf(result))).values(), (results) => {
+  return Array.from(Map.groupBy(tried, (result) => JSON.stringify(cellOf(result))).values(), (results) => {
     const anomalies = results.flatMap((result) => judgements.get(result)!.anomalies)
     return {
       ...cellOf(results[0]!),
@@ -116,7 +115,7 @@ function trialCounts(
 
 /** Adds up the counts of the same operation, kind and rival. */
 export function mergedCounts(counts: readonly TrialCount[]): TrialCount[] {
-  const cells = groupBy(counts, ({ operation, kind, rival }) => JSON.stringify([operation, kind, rival]))
+  const cells = Map.groupBy(counts, ({ operation, kind, rival }) => JSON.stringify([operation, kind, rival]))
   return Array.from(cells.values(), (cell) => ({
     ...cell[0]!,
     trials: cell.reduce((total, count) => total + count.trials, 0),

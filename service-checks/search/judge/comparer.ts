@@ -11,7 +11,6 @@ import { type Masked, Masker, OriginIndex } from './masker.ts'
 import { type ComparedRow, referenceDifferences } from './references.ts'
 import { changedColumns, closest, fingerprintOf, rowNameOf, shownColumn, withoutCommonRows } from './rows.ts'
 import { cellOf, isKept, isRefreshed, missedRefresh, type TimeUpdate, timeUpdatesOf } from './time-updates.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A difference, with what the comparison knows about it. */
 export interface FoundDifference extends Difference {
@@ -110,7 +109,7 @@ export class Comparer {
 
   /** The differences for those of the `expected` updates whose row has changed, but still has its old time. */
   keptTimes(actual: Changes, expected: readonly TimeUpdate[]): readonly FoundDifference[] {
-    const kept = groupBy(this.timesOf(actual).filter(isKept), cellOf)
+    const kept = Map.groupBy(this.timesOf(actual).filter(isKept), cellOf)
     return expected.flatMap((update) => {
       const row = kept.get(cellOf(update))?.[0]?.after
       if (row === undefined) return []

@@ -3,7 +3,6 @@ import type { Difference } from '../../results/operation-results.ts'
 import { minus } from '../data/lists.ts'
 import type { Masked } from './masker.ts'
 import { rowNameOf } from './rows.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 interface StoredList {
   readonly row: string
@@ -20,7 +19,7 @@ export function findReorderings(
 ): Difference[] {
   const ours = listsIn(ourRows, key)
   const theirs = listsIn(theirRows, key)
-  const partners = groupBy(minus(theirs, ours), identifyUnordered)
+  const partners = Map.groupBy(minus(theirs, ours), identifyUnordered)
   return minus(ours, theirs).flatMap((list) => {
     const partner = partners.get(identifyUnordered(list))?.shift()
     if (partner === undefined) return []

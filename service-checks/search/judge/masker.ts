@@ -6,7 +6,6 @@ import { coveredBy, keysPath, namedBy } from '../data/paths.ts'
 import type { Rules } from '../data/spec.ts'
 import type { Changes } from '../data/trial.ts'
 import { decoded, forEachLeaf, isTree, type Leaf, QUANTITY, tokensOf } from '../data/values.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export const NEW = '<new>'
 export const TIME = '<time>'
@@ -87,7 +86,7 @@ export class OriginIndex {
   constructor(origins: readonly Origin[], rules: Pick<Rules, 'ignore' | 'strict'>) {
     this.isIgnored = coveredBy(rules.ignore)
     this.isUnmasked = namedBy(rules.strict)
-    const groups = groupBy(origins, ({ path }) => path)
+    const groups = Map.groupBy(origins, ({ path }) => path)
     this.byPath = new Map(Array.from(groups, ([path, group]) => [path, summarize(group)]))
   }
 

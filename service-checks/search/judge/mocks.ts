@@ -5,7 +5,6 @@ import type { Anomaly } from './anomaly.ts'
 import type { FoundDifference } from './comparer.ts'
 import type { Match } from './expiry.ts'
 import type { SerialRuns } from './serial-runs.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** Judges a trial's calls to mocks. `equal` are the allowed serial runs that have the data of the trial. */
 export function judgeMockCalls(result: TrialResult, equal: readonly Match[], serial: SerialRuns): Anomaly | undefined {
@@ -28,7 +27,7 @@ export function judgeMockCalls(result: TrialResult, equal: readonly Match[], ser
 function compareCalls(result: TrialResult, reference: TrialResult, serial: SerialRuns): FoundDifference[] {
   const usual = serial.once(result.trial.operations[0]!)[0]?.mockSteps ?? []
   const differences: FoundDifference[] = []
-  for (const [id, steps] of groupBy(usual, (step) => step.id)) {
+  for (const [id, steps] of Map.groupBy(usual, (step) => step.id)) {
     const { table } = steps[0]!
     const actual = countEffects(result, id)
     const expected = countEffects(reference, id)

@@ -2,7 +2,6 @@
 import type { Difference } from '../../results/operation-results.ts'
 import { minus } from '../data/lists.ts'
 import type { Masked } from './masker.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A new or changed row, with only the columns that are compared. */
 export interface ComparedRow {
@@ -30,7 +29,7 @@ function mentionsByName(rows: readonly ComparedRow[]): readonly (readonly Mentio
       return { name, isIdentity: isUnique || (isKey && key.length === 1), mention: { table, column, isKey, row: text } }
     }),
   )
-  return [...groupBy(all, ({ name }) => name).values()]
+  return [...Map.groupBy(all, ({ name }) => name).values()]
     .filter((group) => group.some(({ isIdentity }) => isIdentity))
     .map((group) => group.map(({ mention }) => mention))
 }

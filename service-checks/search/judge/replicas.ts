@@ -6,7 +6,6 @@ import type { GuessedDifference, Ruling } from './anomaly.ts'
 import { type FoundDifference, numberIn } from './comparer.ts'
 import { REPLICA } from './masker.ts'
 import type { SerialRuns } from './serial-runs.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export function judgeReplicas(result: TrialResult, serial: SerialRuns): Ruling {
   const [label] = result.trial.operations
@@ -20,7 +19,7 @@ export function judgeReplicas(result: TrialResult, serial: SerialRuns): Ruling {
 
   // A job that runs every minute may get one turn more or fewer. Each replica repeats all of its turns.
   const extraRows = differences.filter(({ isDuplicate }) => isDuplicate === true)
-  const repeatedRows = [...groupBy(extraRows, ({ table, now }) => JSON.stringify([table, now])).values()].filter(
+  const repeatedRows = [...Map.groupBy(extraRows, ({ table, now }) => JSON.stringify([table, now])).values()].filter(
     (rows) => {
       const { table, now } = rows[0]!
       const count = (changes: Changes): number =>
@@ -56,7 +55,7 @@ function namesItsWriter({ table, now }: FoundDifference, label: string | undefin
   return (label === undefined ? serial.of() : serial.of(label, label)).some(({ changes, later }) => {
     const rows = serial.comparer.withSlowJobs().maskedRows(later?.changes ?? changes, table)
     const names = rows.filter(({ text }) => text === now).flatMap((row) => row.names.filter((name) => !name.isUnique))
-    return [...groupBy(names, ({ column, name }) => JSON.stringify([column, name])).values()].some(
+    return [...Map.groupBy(names, ({ column, name }) => JSON.stringify([column, name])).values()].some(
       ({ length }) => length > 1,
     )
   })

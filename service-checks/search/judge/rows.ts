@@ -5,7 +5,6 @@ import { instantLabel, isSameInstant } from '../data/instants.ts'
 import { unique } from '../data/lists.ts'
 import { isTree } from '../data/values.ts'
 import { type Masked, TIME } from './masker.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** Bounds the quadratic search for the most similar row. */
 const MAX_PAIRING_CANDIDATES = 50
@@ -34,7 +33,7 @@ export function rowNameOf(row: Masked, key: readonly string[]): string {
 
 /** The columns in which the times of two rows are not the same distance from the clock. */
 function columnsWithOtherTimes(one: Masked, other: Masked, slackMs: number): readonly string[] {
-  const [ours, theirs] = [one, other].map(({ instants }) => groupBy(instants, ({ column }) => column))
+  const [ours, theirs] = [one, other].map(({ instants }) => Map.groupBy(instants, ({ column }) => column))
   return [...ours!].flatMap(([column, instants]) => {
     const counterparts = theirs!.get(column) ?? []
     const isSame =
@@ -63,7 +62,7 @@ export function withoutCommonRows<Row extends Masked>(
   // With wide periods a time matches several others. Pairing them in order leaves a partner for each.
   const byTime = (rows: readonly Row[]): Row[] =>
     [...rows].sort((a, b) => (a.instants[0]?.ms ?? 0) - (b.instants[0]?.ms ?? 0))
-  const unmatched = groupBy(byTime(theirs), ({ text }) => text)
+  const unmatched = Map.groupBy(byTime(theirs), ({ text }) => text)
   const onlyOurs = byTime(ours).filter((row) => {
     const candidates = unmatched.get(row.text) ?? []
     const index = candidates.findIndex((other) => isSameRow(row, other, slackMs))

@@ -8,7 +8,6 @@ import { withoutDeclaredFailures } from './declared-failures.ts'
 import { ExpiryRule, type Match } from './expiry.ts'
 import { holdsTime } from './rows.ts'
 import { cellOf, type TimeUpdate } from './time-updates.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** The options that the judge needs. */
 export type JudgeSpec = Rules & Pick<Spec, 'operations' | 'settleMs' | 'fakes' | 'outcome'>
@@ -29,7 +28,7 @@ export class SerialRuns {
     this.comparer = new Comparer(spec, masks)
     this.all = all
     this.expiry = new ExpiryRule(masks.excuses, spec.settleMs)
-    this.byOperations = groupBy(all, ({ trial }) => JSON.stringify(trial.operations))
+    this.byOperations = Map.groupBy(all, ({ trial }) => JSON.stringify(trial.operations))
   }
 
   /** The runs of exactly these operations, in this order. They differ in their pauses. */

@@ -6,7 +6,6 @@ import type { Difference } from '../../results/operation-results.ts'
 import { SECOND_MS } from '../data/instants.ts'
 import type { Masked } from './masker.ts'
 import { rowNameOf, shownColumn } from './rows.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** One column with a time, in a row that a trial has updated. */
 export interface TimeUpdate<Row extends Masked = Masked> {
@@ -29,7 +28,7 @@ export function timeUpdatesOf<Row extends Masked>(
   added: readonly Row[],
 ): readonly TimeUpdate<Row>[] {
   if (key.length === 0 || removed.length === 0) return []
-  const originals = groupBy(removed, (row) => rowNameOf(row, key))
+  const originals = Map.groupBy(removed, (row) => rowNameOf(row, key))
   return added.flatMap((after) => {
     const rowName = rowNameOf(after, key)
     const [before, ...namesakes] = originals.get(rowName) ?? []

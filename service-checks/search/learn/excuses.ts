@@ -11,7 +11,6 @@ import { classifyExpiringKeys } from './expiring-keys.ts'
 import { idCounters } from './id-counters.ts'
 import { isReferredTo, mirrorsAChange } from './main-effect.ts'
 import { mentions, type Profile } from './profile.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A trial with its retries and its follow-up lasts at most about this many times `settle` longer than a serial run. */
 const SETTLES_OF_DRIFT = 4
@@ -71,9 +70,9 @@ function effectsOf({ singles, idle }: Profile, comparer: Comparer): readonly Fou
 /** What keeps changing in an idle system. The part that an operation contributes is still compared where possible. */
 function idleChanges(profile: Profile, comparer: Comparer): readonly Excuse[] {
   const { idle } = profile
-  const effects = groupBy(effectsOf(profile, comparer), pathOf)
+  const effects = Map.groupBy(effectsOf(profile, comparer), pathOf)
   const sizeOf = ({ now, serial }: FoundDifference): number => Math.abs(numberIn(now) - numberIn(serial))
-  return Array.from(groupBy(comparer.differences(idle.later!.changes, idle.changes), pathOf), ([path, changes]) => {
+  return Array.from(Map.groupBy(comparer.differences(idle.later!.changes, idle.changes), pathOf), ([path, changes]) => {
     const own = effects.get(path) ?? []
     if (changes[0]!.column === undefined) {
       const ownRows = own.flatMap(({ now }) => now ?? []).filter((row) => !changes.some(({ now }) => now === row))

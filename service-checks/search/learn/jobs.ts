@@ -5,7 +5,6 @@ import { OBSERVED, pathOf } from '../data/paths.ts'
 import { LONG_TIMER_MS, type SeenStep, type TrialResult } from '../data/trial.ts'
 import type { Comparer, FoundDifference } from '../judge/comparer.ts'
 import type { Profile, ProfiledStep } from './profile.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** Whether the step has changed something, or may have because its receiver cannot tell. */
 export function isEffective(step: SeenStep): boolean {
@@ -21,7 +20,7 @@ function roundsOf(steps: readonly SeenStep[] = []): number {
 }
 
 function effectiveById({ steps }: TrialResult): Map<string, SeenStep[]> {
-  return groupBy(steps.filter(isEffective), ({ id }) => id)
+  return Map.groupBy(steps.filter(isEffective), ({ id }) => id)
 }
 
 /** The first of each write that an idle system makes at some times only, unlike a heartbeat. */
@@ -38,7 +37,7 @@ export interface LateWrite {
 
 export function lateWrites({ idle }: Profile, single: TrialResult): readonly LateWrite[] {
   const [own, usual] = [effectiveById(single), effectiveById(idle)]
-  const sent = groupBy(idle.steps, ({ id }) => id)
+  const sent = Map.groupBy(idle.steps, ({ id }) => id)
   return unique([...own.keys(), ...usual.keys()]).flatMap((id) => {
     const [withCall, without] = [own, usual].map((byId) => (byId.get(id) ?? []).filter((step) => roundOf(step) > 0))
     // The number of heartbeats depends on when a trial begins.
@@ -57,7 +56,7 @@ export function longTimersOf({ timers }: TrialResult): number {
 /** Whether one call makes several replicas of a service write, as when each subscribes to the same channel. */
 export function involvesReplicas(profile: Profile, label: string): boolean {
   const writes = profile.stepsOf(label).filter(isEffective)
-  return [...groupBy(writes, ({ from }) => from).values()].some(
+  return [...Map.groupBy(writes, ({ from }) => from).values()].some(
     (steps) => unique(steps.map(({ replica }) => replica)).length > 1,
   )
 }

@@ -6,7 +6,6 @@ import type { Reset, ResetCheck } from '../run/scheduler.ts'
 import type { Planning, Worlds } from '../run/worlds.ts'
 import type { Profile } from './profile.ts'
 import { AFTER_RESPONSE_MS } from './reset-check.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export type Memory = ProcessMemory & {
   /** The operations whose trials need a new world, because files cannot be reset. `kind` is about the others. */
@@ -92,8 +91,8 @@ export function* learnMemory(
   check: ResetCheck,
 ): Planning<Memory> {
   const labelOf = ({ trial }: TrialResult): string => trial.operations[0]!
-  const parts = [...groupBy(labels.entries(), ([index]) => Math.floor(index / PROBED_PER_WORLD)).values()].map((part) =>
-    part.map(([, label]) => label),
+  const parts = [...Map.groupBy(labels.entries(), ([index]) => Math.floor(index / PROBED_PER_WORLD)).values()].map(
+    (part) => part.map(([, label]) => label),
   )
 
   // Each operation runs after a restart, and then again without one. The first trial only uses up the new world.

@@ -5,7 +5,6 @@ import { unique } from '../data/lists.ts'
 import { serviceOf } from '../data/paths.ts'
 import { isProgram, type Spec } from '../data/spec.ts'
 import type { SeenStep, Target, TrialResult } from '../data/trial.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** Tables as `service/table`. `service/` stands for any table of that service. */
 export type DataSet = readonly string[]
@@ -68,7 +67,7 @@ export class Profile {
     this.idle = idle
     this.singles = singles
     this.labels = singles.map(({ trial }) => trial.operations[0]!)
-    const byId = groupBy(idle.steps, ({ id }) => id)
+    const byId = Map.groupBy(idle.steps, ({ id }) => id)
     this.idleSizes = new Map(Array.from(byId, ([id, steps]) => [id, steps.map(({ sizeBytes }) => sizeBytes)]))
     this.idleSteps = this.profiled(
       idle.steps.filter(({ from }) => from !== TEST_NODE),
@@ -99,7 +98,7 @@ export class Profile {
     steps: readonly SeenStep[],
     idleSizesOf: (id: string) => readonly number[] | undefined,
   ): readonly ProfiledStep[] {
-    const totals = groupBy(steps, ({ id }) => id)
+    const totals = Map.groupBy(steps, ({ id }) => id)
     const counts = new Map<string, number>()
     return steps.map((step) => {
       const { id, to, reads, writes } = step

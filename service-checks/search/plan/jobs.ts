@@ -7,7 +7,6 @@ import { type DataSet, overlaps, type Profile, type ProfiledStep } from '../lear
 import { ERROR_STATUSES } from './faults.ts'
 import { holdMs, MAX_BACKGROUND_HOLD_MS } from './races.ts'
 import { isTried } from './steps.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** Steps of one process that are at most this far apart may belong to the same run of a job. */
 const MAX_JOB_PAUSE_MS = 4000
@@ -26,7 +25,7 @@ function jobRequests({ spec, idleSteps }: Profile, rounds: number): readonly Pro
 }
 
 function firstOfEach(steps: readonly ProfiledStep[]): readonly ProfiledStep[] {
-  return Array.from(groupBy(steps, ({ id }) => id).values(), ([first]) => first!)
+  return Array.from(Map.groupBy(steps, ({ id }) => id).values(), ([first]) => first!)
 }
 
 /** The steps of the same process that lead up to this one, and the step itself. */

@@ -1,6 +1,5 @@
 /** Which steps of an operation are worth a trial. None of this depends on the other operations of a test. */
 import type { Profile, ProfiledStep } from '../learn/profile.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A step in a loop is tried at its first occurrences and its last one. */
 const MAX_OCCURRENCES = 4
@@ -18,7 +17,7 @@ export function triesReads(profile: Profile, label: string): boolean {
 /** The reads between the start of a transaction and its last write. A lost connection there ends it like one at a write. */
 export function readsInTransactions(requests: readonly ProfiledStep[]): ReadonlySet<ProfiledStep> {
   const found = new Set<ProfiledStep>()
-  for (const steps of groupBy(requests, ({ connection }) => connection).values()) {
+  for (const steps of Map.groupBy(requests, ({ connection }) => connection).values()) {
     let reads: ProfiledStep[] | undefined
     for (const step of steps) {
       if (step.form === 'begin') reads = []

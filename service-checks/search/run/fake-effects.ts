@@ -9,7 +9,6 @@ import { type Argument, argumentsOf, listArguments } from '../data/arguments.ts'
 import { MAILS } from '../data/paths.ts'
 import type { TableChanges, UncountedCall } from '../data/trial.ts'
 import { isUnrelatedCall } from './unrelated-calls.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** One effect on the outside system. `route` is its table, such as `POST /charges`. */
 export interface FakeEffect {
@@ -150,7 +149,7 @@ function sortMails(mails: readonly ReceivedMail[], ownKeyNames: readonly string[
 
 export function tabulateEffects(service: string, effects: readonly FakeEffect[]): Record<string, TableChanges> {
   const tables: Record<string, TableChanges> = {}
-  for (const [route, group] of groupBy(effects, (effect) => effect.route)) {
+  for (const [route, group] of Map.groupBy(effects, (effect) => effect.route)) {
     const unrelatedCalls = group.filter(({ isUnrelated }) => isUnrelated).length
     const added = group.map(({ row }) => row)
     tables[`${service}/${route}`] = { key: [], removed: [], added, ...(unrelatedCalls > 0 && { unrelatedCalls }) }

@@ -10,7 +10,6 @@ import {
   type TrialResult,
 } from '../data/trial.ts'
 import type { Planning, Worlds } from './worlds.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** What happens before a trial, from the cheapest to the costliest. */
 export type Reset = 'data' | 'restart' | 'world'
@@ -66,7 +65,7 @@ export class Scheduler {
     progressAt: (done: number, isRepeating: boolean) => string,
   ): Planning<ReadonlyMap<Trial, TrialResult>> {
     const done = new Map<Trial, TrialResult>()
-    const byReset = groupBy(trials, (trial) => this.resetOf(trial))
+    const byReset = Map.groupBy(trials, (trial) => this.resetOf(trial))
     let batches = [...byReset].flatMap(([reset, some]) => this.batchesOf(some, reset))
     for (let round = 0; batches.length > 0; round++) {
       const current = batches

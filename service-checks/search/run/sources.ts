@@ -5,7 +5,6 @@ import { readSourceLines } from '../../../nodejs/helpers/source-lines.ts'
 import { isPackageFrame, packageOfFrame } from '../../../sim/process/stack.ts'
 import { isWrite, type StepRequest } from '../../../sim/protocols/steps.ts'
 import type { StoreRequest } from '../../../stores/contract/data-access.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 /** A longer line is generated code. */
 const MAX_CODE_LENGTH = 300
@@ -92,12 +91,12 @@ export function helperLines(entries: readonly SentStatement[]): ReadonlySet<stri
     return lines.slice(0, -1).map((line, depth) => ({ line, caller: lines[depth + 1]!, key }))
   })
   const isHelper = (own: typeof uses): boolean => {
-    const keysByCaller = [...groupBy(own, ({ caller }) => caller).values()].map(
+    const keysByCaller = [...Map.groupBy(own, ({ caller }) => caller).values()].map(
       (all) => new Set(all.map(({ key }) => key)),
     )
     return keysByCaller.some((keys) => keysByCaller.some((others) => ![...keys].some((key) => others.has(key))))
   }
-  return new Set([...groupBy(uses, ({ line }) => line)].filter(([, own]) => isHelper(own)).map(([line]) => line))
+  return new Set([...Map.groupBy(uses, ({ line }) => line)].filter(([, own]) => isHelper(own)).map(([line]) => line))
 }
 
 /**
@@ -109,7 +108,7 @@ export function withTellingLines<Entry extends SentStatement>(
   stackOf: (entry: Entry) => readonly Line[],
 ): Entry[] {
   const keyOf = (entry: Entry): string => entry.lines().map(lineOf).join()
-  const byLines = groupBy(entries, keyOf)
+  const byLines = Map.groupBy(entries, keyOf)
   return entries.map((entry) => {
     const [own] = entry.lines()
     if (own === undefined) return entry

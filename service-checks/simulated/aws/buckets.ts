@@ -5,7 +5,6 @@ import type { AwsCall } from '../../script/aws-calls.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
 import { type AwsRequest, bodyValue, type Contents } from './contents.ts'
 import { concatBytes } from '../../../sim/encoding/bytes.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 interface StoredObject {
   readonly bucket: string
@@ -104,7 +103,7 @@ export class Buckets implements Contents {
   rows(): ReadonlyMap<string, readonly StoredRow[]> {
     const rowOf = ({ key, bytes, headers }: StoredObject): StoredRow =>
       bytes === undefined ? { key, deleted: true } : { key, body: bodyValue(bytes), ...Object.fromEntries(headers) }
-    const byBucket = groupBy(this.objects.values(), ({ bucket }) => bucket)
+    const byBucket = Map.groupBy(this.objects.values(), ({ bucket }) => bucket)
     return new Map(Array.from(byBucket, ([bucket, objects]) => [bucket, objects.map(rowOf)]))
   }
 

@@ -3,7 +3,6 @@ import type { AwsCall } from '../../script/aws-calls.ts'
 import type { StoredRow } from '../../../stores/contract/service-provider.ts'
 import { isTree, parsedIfJson } from '../../search/data/values.ts'
 import { type AwsRequest, bodyValue, type Contents } from './contents.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -93,7 +92,7 @@ export class Queues implements Contents {
   }
 
   private byQueue(messages: readonly Message[]): ReadonlyMap<string, readonly Message[]> {
-    return groupBy(messages, ({ queueUrl }) => queueName(queueUrl))
+    return Map.groupBy(messages, ({ queueUrl }) => queueName(queueUrl))
   }
 
   private send(message: Message): void {

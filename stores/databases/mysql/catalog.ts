@@ -3,7 +3,6 @@ import type { Comparison } from '../../contract/row-filters.ts'
 import type { StoreQuery } from '../../contract/service-provider.ts'
 import type { Scope } from '../data/mirrored-state.ts'
 import { Catalog, type Column, type ForeignKey, type Relation, type UniqueKey } from '../sql/catalog.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export interface TableColumn {
   readonly name: string
@@ -139,7 +138,7 @@ function columnOf(row: Row): Column {
 
 function uniqueKeysOf(parts: readonly Row[], columns: readonly TableColumn[]): readonly UniqueKey[] {
   const unique = parts.filter((part) => part['non_unique'] === '0')
-  return Array.from(groupBy(unique, (part) => part['index_name']!).values(), (index) => {
+  return Array.from(Map.groupBy(unique, (part) => part['index_name']!).values(), (index) => {
     const isPlain = (part: Row): boolean =>
       part['sub_part'] === null && columns.some(({ name, isGenerated }) => name === part['column_name'] && !isGenerated)
     return { columns: index.filter(isPlain).map((part) => part['column_name']!), isComplete: index.every(isPlain) }
@@ -169,7 +168,9 @@ function asText(row: object): Row {
 export function schemaOf(results: readonly (readonly object[])[], mainDatabase: string): Schema {
   const sources = Object.keys(SOURCES)
   const rowsOf = (source: Source): readonly Row[] => results[sources.indexOf(source)]!.map(asText)
-  const byOwner = sources.map((source) => groupBy(rowsOf(source as Source), (row) => pathOf(row['db'], row['owner'])))
+  const byOwner = sources.map((source) =>
+    Map.groupBy(rowsOf(source as Source), (row) => pathOf(row['db'], row['owner'])),
+  )
   const tables: Table[] = []
   const relations = rowsOf('tables').map((row): Relation => {
     const [database, name, path] = [row['db']!, row['owner']!, pathOf(row['db'], row['owner'])]

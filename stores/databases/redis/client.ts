@@ -21,7 +21,7 @@ export async function connect(address: DatabaseAddress, encoding: BufferEncoding
   let error = new Error('Redis closed the connection.')
   const socket = socketTo(address)
   socket.setTimeout(TIMEOUT_MS, () => socket.destroy(new Error(`Redis did not answer within ${TIMEOUT_MS} ms.`)))
-  socket.on('data', (bytes) => codec.decode(bytes).forEach((outcome) => pending.shift()?.(outcome)))
+  socket.on('data', (bytes: Buffer) => codec.decode(bytes).forEach((outcome) => pending.shift()?.(outcome)))
   socket.on('error', (reported) => (error = reported))
   socket.on('close', () => pending.splice(0).forEach((settle) => settle({ error })))
   const query = async <Result>(command: string, parameters: readonly unknown[] = []): Promise<Result> => {

@@ -1,7 +1,6 @@
 import type { Comparison } from '../../contract/row-filters.ts'
 import { parseDefinition, type Script } from './script.ts'
 import type { Dialect } from './tokens.ts'
-import { groupBy } from '../../../sim/machine/group-by.ts'
 
 export interface Column {
   readonly name: string
@@ -72,10 +71,10 @@ export class Catalog {
   constructor(dialect: Dialect, relations: readonly Relation[], routines: readonly Routine[]) {
     this.dialect = dialect
     this.relations = new Map(relations.map((relation) => [relation.id, relation]))
-    this.byName = groupBy(relations, ({ name }) => name.toLowerCase())
-    this.routines = groupBy(routines, ({ name }) => name.toLowerCase())
+    this.byName = Map.groupBy(relations, ({ name }) => name.toLowerCase())
+    this.routines = Map.groupBy(routines, ({ name }) => name.toLowerCase())
     const references = relations.flatMap((child) => child.foreignKeys.map((key) => [child, key] as const))
-    this.referrers = groupBy(references, ([, { parent }]) => parent)
+    this.referrers = Map.groupBy(references, ([, { parent }]) => parent)
   }
 
   relationsNamed(path: readonly string[]): readonly Relation[] {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseStyleSheet, PROPERTIES } from '../../../async-nodes/explorer/page/style-sheet.ts'
 
@@ -9,9 +9,9 @@ const PARTS = [
   'display:none', 'visibility:visible', 'pointer-events:', '!important', 'color:red',
 ]
 
-test('any text gives rules for the known properties only, and no error', () => {
+test('any text gives rules for the known properties only, and no error', async () => {
   const texts = fc.array(fc.constantFrom(...PARTS), { maxLength: 30, size: 'max' }).map((parts) => parts.join(''))
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       const rules = [...parseStyleSheet(`${text}{display:none}`, () => true).values()].flat()
       for (const { property, priority } of rules) expect(PROPERTIES.includes(property) && priority >= 0).toBe(true)

@@ -96,8 +96,8 @@ test('returns unknown when a value has several writers', () => {
 })
 
 describe('agrees with a brute-force check of the definition', () => {
-  test.each<CausalLevel>(['causal', 'memory', 'convergent'])('%s', (level) => {
-    fc.assert(
+  test.each<CausalLevel>(['causal', 'memory', 'convergent'])('%s', async (level) => {
+    await fc.assert(
       fc.property(sessionHistory({ unique: true, maxLength: 7, updates: false }), (history) => {
         expect(judgeCausal(history, casRegister, { level }).verdict).toBe(isCausal(history, level) ? 'ok' : 'violated')
       }),
@@ -106,8 +106,8 @@ describe('agrees with a brute-force check of the definition', () => {
   })
 })
 
-test('a sequentially consistent history is causal at every level', () => {
-  fc.assert(
+test('a sequentially consistent history is causal at every level', async () => {
+  await fc.assert(
     fc.property(sessionHistory({ unique: true, maxLength: 8 }), (history) => {
       fc.pre(judgeSequential(history, casRegister).verdict === 'ok')
       for (const level of ['causal', 'memory', 'convergent'] as const) {

@@ -143,8 +143,8 @@ describe('agrees with a brute-force search of all interleavings', () => {
   test.each([
     ['unique values', true],
     ['repeated values', false],
-  ])('with %s', (_what, unique) => {
-    fc.assert(
+  ])('with %s', async (_what, unique) => {
+    await fc.assert(
       fc.property(sessionHistory({ unique, maxLength: 6 }), (history) => agrees(history, casRegister)),
       { seed: 1, numRuns: howMany(600) },
     )

@@ -117,12 +117,12 @@ test('rejects a model that is not a register', () => {
   expect(() => judgeSessions([], queue)).toThrow('sessions requires a register model, but queue is not one')
 })
 
-test('agrees with a brute-force search of all version orders', () => {
+test('agrees with a brute-force search of all version orders', async () => {
   const guarantees = fc.subarray<Guarantee>(
     ['read your writes', 'monotonic reads', 'monotonic writes', 'writes follow reads'],
     { minLength: 1 },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(sessionHistory({ unique: true, maxLength: 7, updates: false }), guarantees, (history, some) => {
       const { verdict } = judgeSessions(history, casRegister, { guarantees: some })
       expect(verdict).toBe(hasOrderOfVersions(history, some) ? 'ok' : 'violated')

@@ -52,14 +52,14 @@ const mayHaveBeen = ({ outcome }: Operation): boolean => outcome !== 'fail'
 const withAction = (history: readonly CheckedOperation[], action: string): readonly CheckedOperation[] =>
   history.filter(({ input }) => input.action === action)
 
-function expectAgreement(
+async function expectAgreement(
   anyCall: fc.Arbitrary<Call>,
   checker: (history: History) => { readonly verdict: string },
   isGood: (history: readonly CheckedOperation[]) => boolean,
   numRuns = 600,
-): void {
+): Promise<void> {
   const seen = new Set<string>()
-  fc.assert(
+  await fc.assert(
     fc.property(histories(anyCall), (history) => {
       const { verdict } = checker(history)
       seen.add(verdict)
@@ -72,12 +72,12 @@ function expectAgreement(
 
 const values = fc.integer({ min: 1, max: 3 })
 
-test('counter: every read lies between the certain and the possible sum', () => {
+test('counter: every read lies between the certain and the possible sum', async () => {
   const anyCall = fc.oneof(
     fc.integer({ min: -1, max: 2 }).map((amount): Call => ({ input: { action: 'add', amount }, output: null })),
     fc.integer({ min: -1, max: 4 }).map((output): Call => ({ input: { action: 'read' }, output })),
   )
-  expectAgreement(anyCall, judgeCounterBounds, (history) =>
+  await expectAgreement(anyCall, judgeCounterBounds, (history) =>
     withAction(history, 'read')
       .filter(isOk)
       .every((read) => {
@@ -95,12 +95,12 @@ test('counter: every read lies between the certain and the possible sum', () => 
   )
 })
 
-test('set: a known value is lost if a read misses it and no later read has it', () => {
+test('set: a known value is lost if a read misses it and no later read has it', async () => {
   const anyCall = fc.oneof(
     values.map((value): Call => ({ input: { action: 'add', value }, output: null })),
     fc.subarray([1, 2, 3]).map((output): Call => ({ input: { action: 'read' }, output })),
   )
-  expectAgreement(
+  await expectAgreement(
     anyCall,
     (history) => {
       const judgement = judgeSetFull(history)
@@ -122,9 +122,9 @@ test('set: a known value is lost if a read misses it and no later read has it', 
   )
 })
 
-test('mutex: the history is linearizable against a lock model', () => {
+test('mutex: the history is linearizable against a lock model', async () => {
   const anyCall = fc.constantFrom('acquire', 'release').map((action): Call => ({ input: { action }, output: null }))
-  expectAgreement(anyCall, judgeMutex, (history) =>
+  await expectAgreement(anyCall, judgeMutex, (history) =>
     hasOrder(
       entriesOf(
         history.map((operation) => ({ ...operation, input: { ...operation.input, owner: operation.process } })),
@@ -134,12 +134,12 @@ test('mutex: the history is linearizable against a lock model', () => {
   )
 })
 
-test('fencing: tokens increase with every grant, and stale tokens are rejected', () => {
+test('fencing: tokens increase with every grant, and stale tokens are rejected', async () => {
   const anyCall = fc.oneof(
     values.map((token): Call => ({ input: { action: 'acquire' }, output: { token, leaseMs: 0 } })),
     values.map((token): Call => ({ input: { action: 'write', token }, output: null })),
   )
-  expectAgreement(anyCall, judgeMutex, (history) => {
+  await expectAgreement(anyCall, judgeMutex, (history) => {
     const grants = withAction(history, 'acquire').filter(isOk)
     const accepted = withAction(history, 'write').filter(isOk)
     const tokenOf = ({ output }: CheckedOperation): number => (output as { readonly token: number }).token
@@ -160,13 +160,13 @@ test('fencing: tokens increase with every grant, and stale tokens are rejected',
   })
 })
 
-test('queue: dequeues match enqueues, allowing for indeterminate operations', () => {
+test('queue: dequeues match enqueues, allowing for indeterminate operations', async () => {
   const anyCall = fc.oneof(
     values.map((value): Call => ({ input: { action: 'enqueue', value }, output: null })),
     fc.option(values).map((output): Call => ({ input: { action: 'dequeue' }, output })),
     fc.array(values, { maxLength: 2 }).map((output): Call => ({ input: { action: 'drain' }, output })),
   )
-  expectAgreement(
+  await expectAgreement(
     anyCall,
     (history) => judgeTotalQueue(history, { allowDuplicates: false }),
     (history) => {
@@ -185,12 +185,12 @@ test('queue: dequeues match enqueues, allowing for indeterminate operations', ()
   )
 })
 
-test('monotonic reads: no read returns less than an earlier one', () => {
+test('monotonic reads: no read returns less than an earlier one', async () => {
   const anyCall = fc
     .record({ key: fc.constantFrom('x', 'y'), output: values })
     .map(({ key, output }): Call => ({ input: { action: 'read', key }, output }))
   for (const among of ['everyone', 'process'] as const) {
-    expectAgreement(
+    await expectAgreement(
       anyCall,
       (history) => judgeMonotonic(history, { among }),
       (history) => {
@@ -209,13 +209,13 @@ test('monotonic reads: no read returns less than an earlier one', () => {
   }
 })
 
-test('exactly-once: each record is received as often as it was sent', () => {
+test('exactly-once: each record is received as often as it was sent', async () => {
   const record = fc.record({ key: fc.constantFrom('x', 'y'), value: values })
   const anyCall = fc.oneof(
     record.map((delivery): Call => ({ input: { action: 'send', ...delivery }, output: null })),
     record.map((output): Call => ({ input: { action: 'receive' }, output })),
   )
-  expectAgreement(
+  await expectAgreement(
     anyCall,
     (history) => judgeExactlyOnce(history, { order: 'none' }),
     (history) => {
@@ -238,7 +238,7 @@ test('exactly-once: each record is received as often as it was sent', () => {
   )
 })
 
-test('exactly-once: records are out of order if any pair is inverted', () => {
+test('exactly-once: records are out of order if any pair is inverted', async () => {
   // Records are identified by number, so that their send order and receive order can be compared.
   const anyCall = fc
     .record({ at: fc.nat(9), isSend: fc.boolean() })
@@ -247,7 +247,7 @@ test('exactly-once: records are out of order if any pair is inverted', () => {
         ? { input: { action: 'send', key: 'k', value: at }, output: null }
         : { input: { action: 'receive' }, output: at },
     )
-  fc.assert(
+  await fc.assert(
     fc.property(histories(anyCall, 10), (history) => {
       const sent = new Map(
         withAction(history, 'send')
@@ -285,8 +285,8 @@ describe('a corrupted stream', () => {
     altered: fc.uniqueArray(fc.nat(29), { maxLength: 3 }),
   })
 
-  test('gets exact counts of lost, duplicated and altered records', () => {
-    fc.assert(
+  test('gets exact counts of lost, duplicated and altered records', async () => {
+    await fc.assert(
       fc.property(tampered, ({ length, keys, lost, doubled, altered }) => {
         const checker = new DeliveryJudge()
         const isIn = (places: readonly number[], id: number): boolean => places.includes(id) && !lost.includes(id)
@@ -307,8 +307,8 @@ describe('a corrupted stream', () => {
     )
   })
 
-  test('is out of order when two adjacent records of a key are swapped', () => {
-    fc.assert(
+  test('is out of order when two adjacent records of a key are swapped', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 2, max: 30 }), fc.nat(28), (length, place) => {
         fc.pre(place + 1 < length)
         const order = Array.from({ length }, (_, id) => (id === place ? id + 1 : id === place + 1 ? id - 1 : id))

@@ -33,9 +33,9 @@ test.each([
   ['kv', kv, kvCall],
 ] as [string, Model, fc.Arbitrary<{ input: unknown; output: unknown }>][])(
   'interned operations make the same transitions as the %s model, with or without an output',
-  (_, model, call) => {
+  async (_, model, call) => {
     let refused = 0
-    fc.assert(
+    await fc.assert(
       fc.property(anyHistory(call, 8), (history) => {
         const calls = callsOf(model)
         const states = new Set([calls.initial])

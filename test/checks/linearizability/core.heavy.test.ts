@@ -33,8 +33,8 @@ const models = [
 ] as [string, Model, fc.Arbitrary<History>][]
 
 describe.each(models)('random %s histories', (_, model, histories) => {
-  test('removing an operation never makes a linearizable history fail', () => {
-    fc.assert(
+  test('removing an operation never makes a linearizable history fail', async () => {
+    await fc.assert(
       fc.property(histories, (history) => {
         const entries = entriesOf(history)
         fc.pre(hasOrder(entries, model))
@@ -50,8 +50,8 @@ describe.each(models)('random %s histories', (_, model, histories) => {
     )
   })
 
-  test('neither the core nor the reported operations are linearizable', () => {
-    fc.assert(
+  test('neither the core nor the reported operations are linearizable', async () => {
+    await fc.assert(
       fc.property(histories, (history) => {
         const entries = entriesOf(history)
         const core = coreOf(entries, model)
@@ -70,8 +70,8 @@ describe.each(models)('random %s histories', (_, model, histories) => {
     )
   })
 
-  test('the core ends at the first return that makes the history non-linearizable', () => {
-    fc.assert(
+  test('the core ends at the first return that makes the history non-linearizable', async () => {
+    await fc.assert(
       fc.property(histories, (history) => {
         const entries = entriesOf(history)
         const core = coreOf(entries, model)

@@ -113,8 +113,8 @@ describe('agrees with brute force', () => {
     ['kv', kv, anyHistory(kvCall, 6)],
   ] as [string, Model, fc.Arbitrary<History>][]
 
-  test.each(models)('on random %s histories', (_, model, histories) => {
-    fc.assert(
+  test.each(models)('on random %s histories', async (_, model, histories) => {
+    await fc.assert(
       fc.property(histories, (history) => {
         expect(check(history, model).verdict).toBe(hasOrder(entriesOf(history), model) ? 'ok' : 'violated')
       }),
@@ -122,10 +122,9 @@ describe('agrees with brute force', () => {
     )
   })
 
-  test('on generated histories, of which over 20% are valid and over 20% are invalid', () => {
-    const verdicts = fc
-      .sample(anyHistory(casCall, 7), { numRuns: 1000, seed: 2 })
-      .map((history) => check(history, casRegister).verdict)
+  test('on generated histories, of which over 20% are valid and over 20% are invalid', async () => {
+    const histories = await fc.sample(anyHistory(casCall, 7), { numRuns: 1000, seed: 2 })
+    const verdicts = histories.map((history) => check(history, casRegister).verdict)
     expect(verdicts.filter((verdict) => verdict === 'ok').length).toBeGreaterThan(200)
     expect(verdicts.filter((verdict) => verdict === 'violated').length).toBeGreaterThan(200)
   })
@@ -134,13 +133,13 @@ describe('agrees with brute force', () => {
 describe('accepts histories generated from a valid order', () => {
   const small = fc.integer({ min: 0, max: 3 })
 
-  test('sixty operations on a register, twenty at a time', () => {
+  test('sixty operations on a register, twenty at a time', async () => {
     const input = fc.oneof(
       fc.constant(get()),
       small.map((value) => set(value)),
     )
     const history = goodHistory(input, dictionary, (state) => state, 60)
-    fc.assert(
+    await fc.assert(
       fc.property(history, (made) => {
         expect(check(made, dictionary).verdict).toBe('ok')
       }),
@@ -148,7 +147,7 @@ describe('accepts histories generated from a valid order', () => {
     )
   })
 
-  test('thirty operations with compare and set', () => {
+  test('thirty operations with compare and set', async () => {
     const input = fc.oneof(
       fc.constant(read),
       small.map(write),
@@ -160,7 +159,7 @@ describe('accepts histories generated from a valid order', () => {
       (state, asked) => (asked.action === 'cas' ? state === asked.expected : state),
       30,
     )
-    fc.assert(
+    await fc.assert(
       fc.property(history, (made) => {
         expect(check(made, casRegister).verdict).toBe('ok')
       }),

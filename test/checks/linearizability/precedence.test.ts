@@ -15,8 +15,8 @@ const models = [
 ] as [string, Model, fc.Arbitrary<History>][]
 
 describe.each(models)('the precedence graph of random %s histories', (_, model, histories) => {
-  test('has only edges that hold in every valid order', () => {
-    fc.assert(
+  test('has only edges that hold in every valid order', async () => {
+    await fc.assert(
       fc.property(histories, (history) => {
         const entries = entriesOf(history)
         fc.pre(hasOrder(entries, model))
@@ -36,8 +36,8 @@ describe.each(models)('the precedence graph of random %s histories', (_, model, 
     )
   })
 
-  test('refutes most non-linearizable histories and no linearizable ones', () => {
-    const outcomes = fc.sample(histories, { numRuns: 800, seed: 22 }).map((history) => {
+  test('refutes most non-linearizable histories and no linearizable ones', async () => {
+    const outcomes = (await fc.sample(histories, { numRuns: 800, seed: 22 })).map((history) => {
       const entries = entriesOf(history)
       const { cycle, unwritten } = precedenceOf(entries, model.register!, model.init())
       return { proven: cycle !== undefined || unwritten !== undefined, ordered: hasOrder(entries, model) }
@@ -47,8 +47,8 @@ describe.each(models)('the precedence graph of random %s histories', (_, model, 
     expect(nonLinearizable.filter(({ proven }) => proven).length).toBeGreaterThan(0.6 * nonLinearizable.length)
   })
 
-  test('derives each step from earlier steps and reports closed cycles', () => {
-    for (const history of fc.sample(histories, { numRuns: 300, seed: 23 })) {
+  test('derives each step from earlier steps and reports closed cycles', async () => {
+    for (const history of await fc.sample(histories, { numRuns: 300, seed: 23 })) {
       const { steps, cycle } = precedenceOf(entriesOf(history), model.register!, model.init())
       steps.forEach(({ premises }, number) => expect(premises.every((premise) => premise < number)).toBe(true))
       cycle?.forEach((number, index) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { History } from '../../../checks/history.ts'
 import { check, findLinearizingRepairs } from '../../../checks/linearizability/linearizable.ts'
@@ -47,7 +47,7 @@ test('a mismatch outside the conflict may have been the reply to another operati
   expect(repairsIn(ofOneClient)).toContainEqual({ kind: 'misdirected', operation: 2, owner: 1 })
 })
 
-test('ruling out suspects in groups keeps every write whose repetition explains the last read', () => {
+test('ruling out suspects in groups keeps every write whose repetition explains the last read', async () => {
   const value = fc.integer({ min: 1, max: 4 })
   const property = fc.property(fc.array(value, { minLength: 2, maxLength: 12 }), value, (values, found) => {
     fc.pre(values.at(-1) !== found)
@@ -59,5 +59,5 @@ test('ruling out suspects in groups keeps every write whose repetition explains 
     const repeated = repairs.filter(({ kind }) => kind === 'twice').map(({ operation }) => operation)
     expect(repeated).toEqual(values.flatMap((written, index) => (written === found ? [2 * index] : [])))
   })
-  fc.assert(property, { seed: 1, numRuns: 100 })
+  await fc.assert(property, { seed: 1, numRuns: 100 })
 })

@@ -49,8 +49,8 @@ const pairs = Array.from(
   (_, at) => [Math.floor(at / VERTICES), at % VERTICES] as const,
 )
 
-test('components are strongly connected and numbered in reverse topological order', () => {
-  fc.assert(
+test('components are strongly connected and numbered in reverse topological order', async () => {
+  await fc.assert(
     fc.property(edges, (list) => {
       const graph = graphOf(list)
       const { of, sizes } = componentsOf(graph, WW | WR)
@@ -67,8 +67,8 @@ test('components are strongly connected and numbered in reverse topological orde
   )
 })
 
-test('PathFinder returns a shortest path over the allowed edge kinds', () => {
-  fc.assert(
+test('PathFinder returns a shortest path over the allowed edge kinds', async () => {
+  await fc.assert(
     fc.property(edges, fc.nat(VERTICES - 1), fc.nat(VERTICES - 1), (list, from, to) => {
       fc.pre(from !== to)
       const graph = graphOf(list)
@@ -81,10 +81,10 @@ test('PathFinder returns a shortest path over the allowed edge kinds', () => {
   )
 })
 
-test('allBefore connects two sets with a linear number of edges and no self-loops', () => {
+test('allBefore connects two sets with a linear number of edges and no self-loops', async () => {
   const count = 18
   const members = fc.subarray(Array.from({ length: count }, (_, member) => member))
-  fc.assert(
+  await fc.assert(
     fc.property(members, members, (first, second) => {
       const builder = new GraphBuilder(count)
       const before = first.map((transaction) => ({ transaction, kind: RW }))

@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events'
 import xterm from '@xterm/headless'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { AutoPlay } from '../../../commands/learn/auto-play.ts'
 import { Keeper } from '../../../commands/learn/keeper.ts'
@@ -343,7 +343,7 @@ describe('the o (operation) key', () => {
   })
 })
 
-test('the viewer survives random keys at any window size', () => {
+test('the viewer survives random keys at any window size', async () => {
   const key = fc.constantFrom(
     ...' npgGjkxDztcrPhKoATwSE?/1239',
     'enter',
@@ -372,7 +372,7 @@ test('the viewer survives random keys at any window size', () => {
       expect(viewer.draw(window, { ...STYLES[style]!, colour: 0 })).toHaveLength(window.rows)
     },
   )
-  fc.assert(property, { seed: 1, numRuns: sized(8, 25) })
+  await fc.assert(property, { seed: 1, numRuns: sized(8, 25) })
 })
 
 describe('the terminal is restored', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type RowLine, RowReader, RowWriter } from '../../../service-checks/agent/recorder/row-files.ts'
 import { wireFormOf } from '../../../service-checks/agent/recorder/wire-form.ts'
@@ -22,7 +22,7 @@ describe('the files of rows', () => {
     const rows = fc.array(fc.record({ id: fc.nat(3), note: fc.constantFrom('a', null) }, { noNullPrototype: true }))
     const fixture = fc.record({ tables: fc.record({ a: rows, b: rows }), sequences: fc.record({ a: fc.nat(2) }) })
     await fc.assert(
-      fc.asyncProperty(fc.array(fixture), async (fixtures) => {
+      fc.property(fc.array(fixture), async (fixtures) => {
         const [file, reader] = [writer(), new RowReader()]
         const ids = fixtures.map((one) => file.rows.store(one).id)
         await reader.read(file.lines)

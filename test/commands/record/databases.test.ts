@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { loginReader, parseDatabaseUrl, withPassword } from '../../../stores/databases/stores.ts'
 import { databasesOf } from '../../../commands/record/record.ts'
@@ -51,14 +51,14 @@ test('a connection gets the password that is configured for its server and user'
   })
 })
 
-test('no bytes that a program sends make the search for a login throw', () => {
+test('no bytes that a program sends make the search for a login throw', async () => {
   const framed = fc.tuple(fc.uint8Array({ maxLength: 80, size: 'max' }), fc.nat(2)).map(([body, kind]) => {
     const bytes = Buffer.concat([Buffer.alloc(40), body])
     if (kind === 0) bytes.writeBigUInt64BE((BigInt(bytes.length) << 32n) + (3n << 16n))
     if (kind === 1) bytes.writeBigUInt64LE(BigInt(bytes.length - 4) + (0x208n << 32n))
     return kind === 2 ? Buffer.concat([body, Buffer.from('\x02$db\0'), body.subarray(0, 3)]) : bytes
   })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(
         framed,

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { saveJourneys } from '../../../commands/record/journey-folder.ts'
 import type { Journey, Row } from '../../../service-checks/journeys/format/journey.ts'
@@ -74,7 +74,7 @@ describe('the rows that journeys share', () => {
     expect(new Set(rowsIn(folder).flat()).size).toBe(towns.length + 20)
   })
 
-  test('come back in their order, with their duplicates', () => {
+  test('come back in their order, with their duplicates', async () => {
     const table = fc
       .array(fc.tuple(fc.nat(400), fc.nat(100)), { maxLength: 4 })
       .map((ranges) => ranges.flatMap(([start, count]) => towns.slice(start, start + count)))
@@ -89,7 +89,7 @@ describe('the rows that journeys share', () => {
       const texts = (all: readonly unknown[]): string[] => all.map((rows) => JSON.stringify(rows)).sort()
       expect(texts(rowsIn(folder))).toEqual(texts(tables))
     })
-    fc.assert(property, { seed: 1, numRuns: 20 })
+    await fc.assert(property, { seed: 1, numRuns: 20 })
   })
 
   test('stay as long as any journey uses them', () => {

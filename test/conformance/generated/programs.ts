@@ -1,5 +1,5 @@
 /** Small programs of sends, introductions, restarts, timers and disk operations, as plain data. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 export const NODES = ['a', 'b', 'c'] as const
 export type Name = (typeof NODES)[number]

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Interning, ObjectStore, type Owner } from '../../../explore/exhaustive/objects/object-store.ts'
 
@@ -34,22 +34,22 @@ function describe(value: unknown, seen = new Map<unknown, number>()): string {
 
 const intern = (store: ObjectStore, value: object, owner = NODE): object => new Interning(store).intern(value, owner)
 
-test('code cannot tell a stored value from its original, whatever is stored before or after it', () => {
+test('code cannot tell a stored value from its original, whatever is stored before or after it', async () => {
   const property = fc.property(fc.array(recipes, { maxLength: 6 }), (all) => {
     const store = new ObjectStore()
     const stored = all.map((recipe) => intern(store, build(recipe)))
     expect(stored.map((value) => describe(value))).toEqual(all.map((recipe) => describe(build(recipe))))
   })
-  fc.assert(property, SEEDED)
+  await fc.assert(property, SEEDED)
 })
 
-test('two values share an instance exactly if code cannot tell them apart', () => {
+test('two values share an instance exactly if code cannot tell them apart', async () => {
   const property = fc.property(recipes, recipes, fc.boolean(), (first, other, isRepeated) => {
     const store = new ObjectStore()
     const [left, right] = [build(first), build(isRepeated ? first : other)]
     expect(intern(store, left) === intern(store, right)).toBe(describe(left) === describe(right))
   })
-  fc.assert(property, SEEDED)
+  await fc.assert(property, SEEDED)
 })
 
 test('a later change of the original does not reach the store', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Follower, SentData } from '../../../explore/playback/edits.ts'
 import { Bytes, DeltaLog } from '../../../explore/playback/delta-log.ts'
@@ -23,7 +23,7 @@ const { record } = fc.letrec((tie) => {
 const hexOf = (data: AnyPlainData): string => Buffer.from(encodePlain(data)).toString('hex')
 const records = fc.array(record, { minLength: 1, maxLength: 12 })
 
-test('returns the state after any event, in any access order', () => {
+test('returns the state after any event, in any access order', async () => {
   const property = fc.property(records, fc.array(fc.nat(11)), fc.boolean(), (versions, lookups, isSent) => {
     const sent = new SentData()
     const follower = new Follower(sent)
@@ -36,7 +36,7 @@ test('returns the state after any event, in any access order', () => {
       expect(hexOf(log.at(lookup)!)).toBe(hexOf(versions[lookup]!))
     }
   })
-  fc.assert(property, { seed: 1, numRuns: 200 })
+  await fc.assert(property, { seed: 1, numRuns: 200 })
 })
 
 test('stores only the changes when a large state is mutated in place', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Playback } from '../../../explore/playback/playback.ts'
 import { captureFrom } from '../../../explore/playback/capture-segment.ts'
@@ -69,9 +69,9 @@ describe.each([raftKv, dhtKv])('a playback of $name', (scenario) => {
     expect([...seen].sort()).toEqual(['down', 'messages', 'up'])
   })
 
-  test('provides every event in any order while keeping few in memory', () => {
+  test('provides every event in any order while keeping few in memory', async () => {
     const look = fc.integer({ min: 1, max: playback.length })
-    fc.assert(
+    await fc.assert(
       fc.property(look, (event) => {
         expect(playback.event(event)).toEqual(trace!.events[event - 1])
         const latest = playback.eventsUpTo(event, 50)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { afterwards, always, eventually } from '../../../checks/property.ts'
 import { planRun } from '../../../explore/plan/plan-run.ts'
@@ -105,14 +105,14 @@ test('a known failure at the end of a run does not make an earlier one secondary
   expect(executeRun({ ...scenario, known }, plan).violations.map(({ property }) => property)).toEqual(['first'])
 })
 
-test('an entry is read as it was written, whatever its title', () => {
+test('an entry is read as it was written, whatever its title', async () => {
   const failure = fc.record({
     fingerprint: fc.stringMatching(/^[\da-f]{8}$/),
     seed: fc.maxSafeNat(),
     strategy: fc.constantFrom(undefined, 'messages' as const, 'aftermath' as const),
     isSecondary: fc.boolean(),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(failure, fc.string(), (one, title) => void expect(readEntry(writeEntry(one, title))).toEqual(one)),
   )
 })

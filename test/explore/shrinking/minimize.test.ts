@@ -1,12 +1,12 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { minimize } from '../../../explore/shrinking/minimize.ts'
 
 const items = fc.uniqueArray(fc.integer(), { maxLength: 60 })
 
 describe('minimizing a list', () => {
-  test('keeps exactly the required items when they are independent', () => {
-    fc.assert(
+  test('keeps exactly the required items when they are independent', async () => {
+    await fc.assert(
       fc.property(items, fc.func(fc.boolean()), (all, needs) => {
         const needed = all.filter((item) => needs(item))
         expect(minimize(all, (kept) => needed.every((item) => kept.includes(item)))).toEqual(needed)
@@ -14,9 +14,9 @@ describe('minimizing a list', () => {
     )
   })
 
-  test('returns a list from which no single item can be removed, for any predicate', () => {
+  test('returns a list from which no single item can be removed, for any predicate', async () => {
     const any = fc.func(fc.boolean())
-    fc.assert(
+    await fc.assert(
       fc.property(items, any, (all, predicate) => {
         const holds = (kept: readonly number[]): boolean => kept.length === all.length || predicate(kept)
         const kept = minimize(all, holds)
@@ -26,8 +26,8 @@ describe('minimizing a list', () => {
     )
   })
 
-  test('only tests proper subsequences of the last accepted list', () => {
-    fc.assert(
+  test('only tests proper subsequences of the last accepted list', async () => {
+    await fc.assert(
       fc.property(items, fc.func(fc.boolean()), (all, predicate) => {
         let last = all
         minimize(all, (kept) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { chainHashes, NO_RUNS } from '../../../explore/sweep/chained-hash.ts'
 
@@ -13,8 +13,8 @@ describe('the hash of a sweep', () => {
     expect(chained(['00c0ffee00c0ffee'])).toBe('00c0ffee00c0ffee')
   })
 
-  test('can be computed from parts split at any point', () => {
-    fc.assert(
+  test('can be computed from parts split at any point', async () => {
+    await fc.assert(
       fc.property(hashes, fc.nat(), fc.nat(), (runs, one, other) => {
         const [from, to] = [one % (runs.length + 1), other % (runs.length + 1)].sort((a, b) => a - b) as [
           number,
@@ -27,8 +27,8 @@ describe('the hash of a sweep', () => {
     )
   })
 
-  test('depends on the order of the runs, and on each of them', () => {
-    fc.assert(
+  test('depends on the order of the runs, and on each of them', async () => {
+    await fc.assert(
       fc.property(hashes, fc.nat(), fc.nat(), (runs, one, other) => {
         const [a, b] = [one % Math.max(1, runs.length), other % Math.max(1, runs.length)]
         fc.pre(runs[a] !== runs[b])

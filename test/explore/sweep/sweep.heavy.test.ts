@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { SweepMerge, sweepSeeds, type SweepRequest, type SweepPart } from '../../../explore/sweep/sweep.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
@@ -18,8 +18,8 @@ describe('a sweep', () => {
   const single = Array.from({ length: RUNS }, (_, index) => sweepSeeds(raftKv, request, index + 1, 1))
   const whole = merged(single)
 
-  test('gives the same result however its parts are merged', () => {
-    fc.assert(
+  test('gives the same result however its parts are merged', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 1, max: RUNS - 1 })), (cuts) => {
         const ends = [0, ...cuts.sort((a, b) => a - b), RUNS]
         const parts = ends.slice(1).map((end, index) => merged(single.slice(ends[index], end)).part())

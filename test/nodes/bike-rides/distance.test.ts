@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { distanceMm, type Place } from '../../../nodes/bike-rides/distance.ts'
 
@@ -13,7 +13,7 @@ test('computes distances on a sphere with a radius of 6,371 km', () => {
   expect(distanceMm(at(45, -73.6), at(46, -73.6))).toBe(Math.round(quarterMm / 90))
 })
 
-test('agrees with the built-in Math functions to the millimetre within a city', () => {
+test('agrees with the built-in Math functions to the millimetre within a city', async () => {
   const radians = (degrees: number): number => (degrees * Math.PI) / 180
   const expected = (one: Place, other: Place): number => {
     const half = (first: number, second: number): number => Math.sin(radians(second - first) / 2) ** 2
@@ -25,7 +25,7 @@ test('agrees with the built-in Math functions to the millimetre within a city', 
     latitude: fc.double({ min: 45.3, max: 45.8, noNaN: true }),
     longitude: fc.double({ min: -74, max: -73, noNaN: true }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(place, place, (one, other) => {
       expect(Math.abs(distanceMm(one, other) - expected(one, other))).toBeLessThan(0.51)
       expect(distanceMm(other, one)).toBe(distanceMm(one, other))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { fits } from '../../../nodes/broker/server/routing.ts'
 
@@ -13,8 +13,8 @@ function defined([first, ...rest]: readonly string[], words: readonly string[]):
   return words.length > 0 && (first === '*' || first === words[0]) && defined(rest, words.slice(1))
 }
 
-test('in a topic binding, * matches one word and # matches any number', () => {
-  fc.assert(
+test('in a topic binding, * matches one word and # matches any number', async () => {
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 6 }), fc.array(word, { maxLength: 6 }), (pattern, words) => {
       expect(fits(pattern, words)).toBe(defined(pattern, words))
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { sha1Identifier } from '../../../nodes/chord/messages/hash.ts'
 import { distance, isBetween, isWithin, powerOfTwo } from '../../../nodes/chord/messages/identifiers.ts'
@@ -18,8 +18,8 @@ function walk(from: number, to: number): number[] {
 }
 
 describe('ring identifiers', () => {
-  test('have intervals and distances that match a clockwise walk', () => {
-    fc.assert(
+  test('have intervals and distances that match a clockwise walk', async () => {
+    await fc.assert(
       fc.property(place, place, place, (from, id, to) => {
         const met = walk(from, to)
         expect(isWithin(from, id, to)).toBe(met.includes(id))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   type Circuits,
@@ -54,9 +54,9 @@ describe('a circuit breaker', () => {
     expect(mayAsk(circuits, 'n1', 1_000, options)).toBe(true)
   })
 
-  test('never blocks a node for longer than openForMs', () => {
+  test('never blocks a node for longer than openForMs', async () => {
     const steps = fc.array(fc.tuple(fc.constantFrom('ask', 'answer', 'fail'), fc.nat(500)), { maxLength: 60 })
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (happened) => {
         const circuits: Circuits = new Map()
         let nowMs = 0

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   addToCatalogue,
@@ -75,9 +75,9 @@ describe('ranking', () => {
     expect(highest(totals, 9)).toHaveLength(4)
   })
 
-  test('matches a full sort', () => {
+  test('matches a full sort', async () => {
     const totals = fc.uniqueArray(fc.tuple(fc.nat(50), fc.integer({ min: -2, max: 5 })), { selector: ([id]) => id })
-    fc.assert(
+    await fc.assert(
       fc.property(totals, fc.integer({ min: 1, max: 6 }), (entries, count) => {
         const sorted = [...entries].sort(([a, one], [b, other]) => other - one || a - b)
         expect(highest(new Map(entries), count)).toEqual(sorted.slice(0, count))

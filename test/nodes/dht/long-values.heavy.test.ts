@@ -1,9 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test, vi } from 'vitest'
 import { filesOf } from '../../../nodes/dht/state/kept-value.ts'
 import { sha1OfText } from '../../../nodes/ring/sha1.ts'
 import { DiskError } from '../../../sim/machine/machine.ts'
 import { Table } from '../support/table.ts'
+import { findCounterexample } from '../../support/counterexample.ts'
 
 const FOUNDERS = ['n1', 'n2', 'n3', 'n4']
 const LONG = 100
@@ -151,8 +152,8 @@ describe('a replica whose file was damaged', () => {
     asked: fc.constantFrom(...FOUNDERS),
   })
 
-  test('never returns corrupt data or a false 404, and fetches the value again', () => {
-    fc.assert(
+  test('never returns corrupt data or a false 404, and fetches the value again', async () => {
+    await fc.assert(
       fc.property(fc.array(damage, { minLength: 1, maxLength: 4 }), (damages) => {
         const table = new Table({ nodes: FOUNDERS, founders: FOUNDERS, options })
         table.put('n1', 'k', long('whale'))
@@ -254,8 +255,8 @@ function loseIn(rounds: readonly Round[], seed: number, bug?: string): string | 
 }
 
 describe('a node that loses power between any two disk writes', () => {
-  test('keeps every acknowledged value and no orphaned files', () => {
-    fc.assert(
+  test('keeps every acknowledged value and no orphaned files', async () => {
+    await fc.assert(
       fc.property(crashes, fc.integer({ min: 1, max: 1_000 }), (rounds, seed) => {
         expect(loseIn(rounds, seed)).toBeUndefined()
       }),
@@ -263,13 +264,13 @@ describe('a node that loses power between any two disk writes', () => {
     )
   })
 
-  test.each(['unchecked-files', 'files-named-again'])('fails that check with the planted bug %s', (bug) => {
-    const found = fc.check(
+  test.each(['unchecked-files', 'files-named-again'])('fails that check with the planted bug %s', async (bug) => {
+    const found = await findCounterexample(
       fc.property(crashes, fc.integer({ min: 1, max: 1_000 }), (rounds, seed) => {
         return loseIn(rounds, seed, bug) === undefined
       }),
       { seed: 5, numRuns: 300, endOnFailure: true },
     )
-    expect(found.failed).toBe(true)
+    expect(found).not.toBeNull()
   })
 })

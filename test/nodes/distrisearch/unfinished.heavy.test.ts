@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { sha256Of } from '../../../nodes/distrisearch/files/version.ts'
 import type { FileRequest } from '../../../nodes/distrisearch/messages/requests.ts'
@@ -56,9 +56,9 @@ describe('an upload', () => {
     expect(cluster.answers(END_MS + 500).map(({ status }) => status)).toEqual(asked.map(() => 200))
   })
 
-  test('is either stored intact or rejected, however late it finishes', () => {
+  test('is either stored intact or rejected, however late it finishes', async () => {
     const stored = new Set<unknown>()
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 600, max: 2_600 }), (lateMs) => {
         const outcome = upload(100, 110, 120, lateMs)
         stored.add(outcome.stored)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { fullTextIndex, type IndexedFile, type SearchRequest } from '../../../nodes/full-text/full-text-index.ts'
 
@@ -158,8 +158,8 @@ function naivelyFinds(written: string, { words, isPrefix }: { words: readonly st
 }
 
 describe('for arbitrary files and queries', () => {
-  test('the results match a naive search, even after changes', () => {
-    fc.assert(
+  test('the results match a naive search, even after changes', async () => {
+    await fc.assert(
       fc.property(files, files, fc.array(phrase, { minLength: 1, maxLength: 3 }), (first, later, phrases) => {
         const index = indexOf(...first, ...later)
         for (const { id } of first.slice(0, 3)) index.remove(id)
@@ -173,8 +173,8 @@ describe('for arbitrary files and queries', () => {
     )
   })
 
-  test('every highlight covers a query word', () => {
-    fc.assert(
+  test('every highlight covers a query word', async () => {
+    await fc.assert(
       fc.property(files, word, (all, wanted) => {
         for (const { snippet, marked } of indexOf(...all).search({ words: wanted, limit: LIMIT }).hits) {
           expect(marked.length).toBeGreaterThan(0)
@@ -185,10 +185,10 @@ describe('for arbitrary files and queries', () => {
     )
   })
 
-  test('no query throws or is treated as a regular expression', () => {
+  test('no query throws or is treated as a regular expression', async () => {
     const index = indexOf(file('a', 'a (b|c)* [d] \\w $1 \ud83d'), file('b', 'b'))
     const typed = fc.oneof(fc.string({ unit: 'binary', maxLength: 40 }), fc.stringMatching(/^["*()[\]\\|+?.^$ abw-]*$/))
-    fc.assert(
+    await fc.assert(
       fc.property(typed, (words) => {
         const { hits, total } = index.search({ words, limit: LIMIT })
         expect(hits).toHaveLength(total)
@@ -234,10 +234,10 @@ describe('scripts and spellings', () => {
     expect(hits.map(({ marked }) => marked.length)).toEqual([1])
   })
 
-  test('Chinese text matches exactly where it contains the query', () => {
+  test('Chinese text matches exactly where it contains the query', async () => {
     const written = fc.string({ unit: fc.constantFrom(...'合同会。x'), maxLength: 12 })
     const query = fc.string({ unit: fc.constantFrom(...'合同会'), minLength: 1, maxLength: 4 })
-    fc.assert(
+    await fc.assert(
       fc.property(written, query, (one, words) => {
         expect(idsFor(indexOf(file('a', one)), words)).toEqual(one.includes(words) ? ['a'] : [])
       }),

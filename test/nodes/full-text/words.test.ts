@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { PLAIN_LETTERS } from '../../../nodes/full-text/letters.ts'
 import { forEachTerm, wordsOf } from '../../../nodes/full-text/words.ts'
@@ -52,13 +52,13 @@ test('ligatures, width variants, kana and Hangul are composed as by NFKC', () =>
   }
 })
 
-test('the index counts the same words that a query is split into', () => {
+test('the index counts the same words that a query is split into', async () => {
   const text = fc.string({
     unit: fc.constantFrom('Aa', 'BB', 'aa', 'É', 'ß', 'я', '\u0301', ' ', ' ', '-'),
     maxLength: 200,
     size: 'max',
   })
-  fc.assert(
+  await fc.assert(
     fc.property(text, (written) => {
       const terms: string[] = []
       forEachTerm(written, (term, count) => terms.push(...Array<string>(count).fill(term)))

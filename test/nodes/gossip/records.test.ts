@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   digestRecords,
@@ -25,8 +25,8 @@ function recordsOf(versions: readonly { owner: string; generation: number; versi
 }
 
 describe('records that spread by gossip', () => {
-  test('converge on the latest version per owner after one push and pull', () => {
-    fc.assert(
+  test('converge on the latest version per owner after one push and pull', async () => {
+    await fc.assert(
       fc.property(fc.array(RECORD, { maxLength: 12 }), fc.array(RECORD, { maxLength: 12 }), (one, other) => {
         const [left, right] = [recordsOf(one), recordsOf(other)]
         const pushed = recordsMissing(left, digestRecords(right))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   compareEntries,
@@ -43,8 +43,8 @@ function compareSides(
 }
 
 describe('a Merkle tree', () => {
-  test('finds exactly the differences between two sides', () => {
-    fc.assert(
+  test('finds exactly the differences between two sides', async () => {
+    await fc.assert(
       fc.property(CONTENTS, CONTENTS, (one, other) => {
         const differing = new Set(
           [...Object.keys(one), ...Object.keys(other)].filter((place) => one[place] !== other[place]),

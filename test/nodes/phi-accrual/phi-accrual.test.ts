@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type Arrivals, expectArrivals, noteArrival, silenceMs } from '../../../nodes/phi-accrual/phi-accrual.ts'
 
@@ -27,8 +27,8 @@ describe('the φ accrual failure detector', () => {
     }
   })
 
-  test('waits longer for a higher φ, and never less than the mean gap', () => {
-    fc.assert(
+  test('waits longer for a higher φ, and never less than the mean gap', async () => {
+    await fc.assert(
       fc.property(gaps, fc.double({ min: 0, max: 16, noNaN: true }), (all, threshold) => {
         const arrivals = heardAfter(all)
         const waitMs = silenceMs(arrivals, threshold, MEMORY)

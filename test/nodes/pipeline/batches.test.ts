@@ -8,7 +8,7 @@ import { confirmed, newConfirms, whenConfirmed } from '../../../nodes/pipeline/w
 
 const batch = { kind: 'batch' as const, session: 's', epoch: 1, from: 'sold', lane: 0, sequence: 3 }
 
-test('rows round-trip through batch encoding', () => {
+test('rows round-trip through batch encoding', async () => {
   const cell = fc.oneof(
     fc.string({ unit: 'grapheme' }),
     fc.integer(),
@@ -17,7 +17,7 @@ test('rows round-trip through batch encoding', () => {
     fc.boolean(),
   )
   const row = fc.record({ shop: cell, amount: cell })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(row), (rows) => {
       const parcel = { ...batch, rows: rows.map((one) => ({ ...one })) }
       expect(decodeParcel(encodeParcel(parcel))).toEqual(parcel)
@@ -39,8 +39,8 @@ test('encoding throws when rows have different fields', () => {
   expect(() => encodeParcel({ ...batch, rows: [{ a: 1 }, { a: 1, b: 2 }] })).toThrow('the same fields')
 })
 
-test('decoding rejects random bytes and malformed parcels', () => {
-  fc.assert(
+test('decoding rejects random bytes and malformed parcels', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), (bytes) => readParcel(bytes) === undefined),
     { seed: 1, numRuns: 300 },
   )
@@ -65,9 +65,9 @@ test('the name of a batch depends on its position, not its rows', () => {
   expect(nameOf({ ...batch, lane: 1, rows: [] })).not.toBe(nameOf({ ...batch, rows: [] }))
 })
 
-test('a sequence of batches is complete once all of them have arrived, in any order', () => {
+test('a sequence of batches is complete once all of them have arrived, in any order', async () => {
   const orders = fc.uniqueArray(fc.integer({ min: 0, max: 9 }), { minLength: 10, maxLength: 10 })
-  fc.assert(
+  await fc.assert(
     fc.property(orders, fc.integer({ min: 0, max: 9 }), (order, endAfter) => {
       const progress = newProgress()
       for (const [place, sequence] of order.entries()) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { decodeCells, encodeCells } from '../../../nodes/pipeline/batches/cells.ts'
 import { type Column, packed, unpacked } from '../../../nodes/pipeline/batches/columns.ts'
@@ -6,10 +6,10 @@ import { decodePlain, encodePlain } from '../../../sim/encoding/encoding.ts'
 
 const text = fc.string({ unit: 'binary', maxLength: 300 })
 
-test('a packed column round-trips for any values', () => {
+test('a packed column round-trips for any values', async () => {
   const number = fc.oneof(fc.integer(), fc.integer({ min: 0, max: 255 }), fc.double(), fc.maxSafeInteger())
   const column = fc.oneof(fc.array(text), fc.array(number), fc.array(fc.oneof(text, number, fc.constant(null))))
-  fc.assert(
+  await fc.assert(
     fc.property(column, (values) => {
       const sent = decodePlain(encodePlain(packed(values))) as unknown as Column
       expect(Array.from(unpacked(sent))).toEqual(values)
@@ -18,18 +18,18 @@ test('a packed column round-trips for any values', () => {
   )
 })
 
-test('cells round-trip, and malformed bytes or a wrong width are rejected', () => {
+test('cells round-trip, and malformed bytes or a wrong width are rejected', async () => {
   const rows = fc.integer({ min: 1, max: 5 }).chain((width) => {
     return fc.array(fc.array(text, { minLength: width, maxLength: width }), { minLength: 1 })
   })
-  fc.assert(
+  await fc.assert(
     fc.property(rows, (cells) => {
       expect(decodeCells(encodeCells(cells), cells[0]!.length)).toEqual(cells)
       expect(decodeCells(encodeCells(cells), cells[0]!.length + 1)).toBeUndefined()
     }),
     { seed: 1 },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array(), (bytes) => decodeCells(bytes, 1) === undefined),
     { seed: 1 },
   )

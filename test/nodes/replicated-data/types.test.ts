@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { samePlain } from '../../../checks/plain.ts'
 import { type Change, changed, type Document, merged, newDocument } from '../../../nodes/replicated-data/document.ts'
@@ -30,8 +30,8 @@ const after = (...changes: readonly Change[]): ((document: Document, node: strin
 }
 
 describe('merging CRDT replicas', () => {
-  test('is commutative, associative and idempotent', () => {
-    fc.assert(
+  test('is commutative, associative and idempotent', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const [one, two, three] = replicasAfter(steps) as [Document, Document, Document]
         expect(samePlain(merged(one, two), merged(two, one))).toBe(true)
@@ -41,8 +41,8 @@ describe('merging CRDT replicas', () => {
     )
   })
 
-  test('counts every counter update exactly once', () => {
-    fc.assert(
+  test('counts every counter update exactly once', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const given = steps.reduce((sum, { change: own }) => sum + (own?.action === 'like' ? own.by : 0), 0)
         expect(valueOf(replicasAfter(steps).reduce((one, other) => merged(one, other)).likes)).toBe(given)

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { ownersAt, ringOf, tokenAt } from '../../../nodes/ring/ring.ts'
 import { sha1, sha1OfText } from '../../../nodes/ring/sha1.ts'
@@ -34,10 +34,10 @@ describe('SHA-1', () => {
     for (const [key, place] of Object.entries(PLACES)) expect(sha1OfText(key)).toBe(place)
   })
 
-  test('matches the standard for any input length', () => {
+  test('matches the standard for any input length', async () => {
     expect(sha1OfText('abc')).toBe('a9993e364706816aba3e25717850c26c9cd0d89d')
     expect(sha1OfText('')).toBe('da39a3ee5e6b4b0d3255bfef95601890afd80709')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         expect(sha1(bytes)).toBe(createHash('sha1').update(bytes).digest('hex'))
       }),
@@ -70,9 +70,9 @@ describe('a ring', () => {
     expect(ownersAt(ring, PLACES.key_7, 1)).toEqual(['Khadijah'])
   })
 
-  test('assigns a position to the first token at or after it', () => {
+  test('assigns a position to the first token at or after it', async () => {
     const digits = fc.stringMatching(/^[0-9a-f]{4}$/)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(digits, { minLength: 1, maxLength: 8 }), digits, (tokens, position) => {
         const drawn = ringOf(tokens.map((token, place) => ({ id: `n${place}`, tokens: [token] })))
         const next = drawn.findIndex((token) => token.position >= position)

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   appendRecord,
   JournalDamaged,
@@ -126,8 +126,8 @@ describe('a journal', () => {
     expect(disk.done).toEqual([`truncate journal ${disk.read(PATH)!.length}`, 'write journal', 'sync'])
   })
 
-  test('recovers a prefix or throws JournalDamaged for arbitrary corruption', () => {
-    fc.assert(
+  test('recovers a prefix or throws JournalDamaged for arbitrary corruption', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(), (garbage, place) => {
         const bytes = written(groups).disk.read(PATH)!
         bytes.set(

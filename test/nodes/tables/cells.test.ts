@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   amountText,
@@ -59,8 +59,8 @@ describe('cell parsing', () => {
     },
   )
 
-  test('amounts round-trip through text', () => {
-    fc.assert(
+  test('amounts round-trip through text', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -999_999_999_999, max: 999_999_999_999 }), (thousandths) => {
         expect(thousandthsOf(amountText(thousandths))).toBe(thousandths)
       }),
@@ -110,9 +110,9 @@ describe('cell parsing', () => {
     )
   })
 
-  test('never throws or hangs on arbitrary input', () => {
+  test('never throws or hangs on arbitrary input', async () => {
     const cell = fc.oneof(fc.string(), fc.stringMatching(/^[-+0-9.:TZ ]{0,40}$/))
-    fc.assert(
+    await fc.assert(
       fc.property(cell, (text) => {
         expect(wholeNumberOf(text) ?? 0).toBeTypeOf('number')
         expect(Number.isSafeInteger(thousandthsOf(text) ?? 0)).toBe(true)

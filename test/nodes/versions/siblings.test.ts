@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { covers, joinClocks } from '../../../nodes/versions/clock.ts'
 import {
@@ -59,8 +59,8 @@ const STEPS = fc.array(
 )
 
 describe('replicas that write and merge at random', () => {
-  test('keep exactly the writes that no later write has seen', () => {
-    fc.assert(
+  test('keep exactly the writes that no later write has seen', async () => {
+    await fc.assert(
       fc.property(STEPS, (steps) => {
         const replicas: Siblings<string>[] = [NOTHING, NOTHING, NOTHING]
         const seenBy = new Map<string, ReadonlySet<string>>()
@@ -81,8 +81,8 @@ describe('replicas that write and merge at random', () => {
     )
   })
 
-  test('merge commutatively, associatively and idempotently', () => {
-    fc.assert(
+  test('merge commutatively, associatively and idempotently', async () => {
+    await fc.assert(
       fc.property(STEPS, (steps) => {
         const replicas: Siblings[] = [NOTHING, NOTHING, NOTHING]
         for (const [count, { server, other, sees }] of steps.entries()) {

@@ -31,7 +31,7 @@ export async function makePipeline(build: Build, release: string, name: string, 
   const proxy = createServer((socket) => {
     const gateway = connect(GATEWAY_PORT, '127.0.0.1')
     let leftBytes = Math.floor(inputBytes * 0.45)
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       // The session is open once batches arrive.
       if (bytes.length > 500) process.kill(pids.get('worker-2')!, 'SIGSTOP')
       gateway.write(bytes.subarray(0, leftBytes))

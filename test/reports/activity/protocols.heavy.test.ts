@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { encode as packed } from '@msgpack/msgpack'
 import { encode as cbor } from 'cborg'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   defineScenario,
@@ -37,8 +37,8 @@ describe('a payload', () => {
     [undefined, Uint8Array.of(0xdd, 255, 255, 255, 255)],
   ])('is shown as %s', (expected, bytes) => expect(describeStructured(bytes)).toBe(expected))
 
-  test('of random bytes is almost never taken for a message', () => {
-    const samples = fc.sample(fc.uint8Array({ minLength: 8, maxLength: 60 }), { seed: 1, numRuns: 1000 })
+  test('of random bytes is almost never taken for a message', async () => {
+    const samples = await fc.sample(fc.uint8Array({ minLength: 8, maxLength: 60 }), { seed: 1, numRuns: 1000 })
     expect(samples.filter(describeStructured).length).toBeLessThan(5)
   })
 })

@@ -28,7 +28,7 @@ test('draws the operation that cannot be ordered in red', () => {
   expect(line).toContain('\u001b[1m\u001b[31m|--T1---|')
 })
 
-test('always draws one line of at most 100 columns per process', () => {
+test('always draws one line of at most 100 columns per process', async () => {
   const names = fc.oneof(fc.constantFrom('a', 'b', '\u001b[2J', '\u202e', 'x'.repeat(200)), fc.string())
   const bars = fc.array(
     fc
@@ -36,7 +36,7 @@ test('always draws one line of at most 100 columns per process', () => {
       .map(([process, from, length]) => bar('T12', process, from, from + length)),
     { maxLength: 40 },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(bars, (some) => {
       const lines = timelineLines(some, PLAIN)
       expect(lines).toHaveLength(new Set(some.map(({ operation }) => operation.process)).size)

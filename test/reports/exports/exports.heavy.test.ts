@@ -38,11 +38,11 @@ function written(name: ExportName, run: ExportedRun): string {
 }
 
 /** Checks an export on generated runs with arbitrary node names and message contents. */
-function checkGeneratedRuns(name: ExportName, check: (text: string, run: ExportedRun) => void): void {
+async function checkGeneratedRuns(name: ExportName, check: (text: string, run: ExportedRun) => void): Promise<void> {
   const property = fc.property(stories, (story) => {
     check(written(name, runOf(story)), runOf(story))
   })
-  fc.assert(property, { numRuns: 40 })
+  await fc.assert(property, { numRuns: 40 })
 }
 
 describe('the ShiViz export', () => {
@@ -70,8 +70,8 @@ describe('the ShiViz export', () => {
     expect(shivizFindings(events)).toEqual([])
   })
 
-  test('is valid for arbitrary names', () => {
-    checkGeneratedRuns('shiviz', (text, { trace }) => {
+  test('is valid for arbitrary names', async () => {
+    await checkGeneratedRuns('shiviz', (text, { trace }) => {
       const events = readShiviz(text)
       expect(events).toHaveLength(trace.events.length)
       expect(shivizFindings(events)).toEqual([])
@@ -93,8 +93,10 @@ describe('the Perfetto export', () => {
     expect(arrows).toHaveLength(delivered.length)
   })
 
-  test('is valid for arbitrary names', () => {
-    checkGeneratedRuns('perfetto', (text) => expect(chromeTraceFindings(JSON.parse(text).traceEvents)).toEqual([]))
+  test('is valid for arbitrary names', async () => {
+    await checkGeneratedRuns('perfetto', (text) =>
+      expect(chromeTraceFindings(JSON.parse(text).traceEvents)).toEqual([]),
+    )
   })
 })
 
@@ -111,8 +113,8 @@ describe('the OpenTelemetry export', () => {
       if (parentSpanId !== undefined) expect(ids).toContain(`${traceId} ${parentSpanId}`)
   })
 
-  test('is valid for arbitrary names, and no span ends before it starts', () => {
-    checkGeneratedRuns('otlp', (text) => {
+  test('is valid for arbitrary names, and no span ends before it starts', async () => {
+    await checkGeneratedRuns('otlp', (text) => {
       const document = JSON.parse(text)
       expect(isTracesData(document)).toBe(true)
       for (const { startTimeUnixNano, endTimeUnixNano } of spansOf(document))
@@ -135,7 +137,7 @@ describe('Mermaid', () => {
   })
 
   test('parses the diagram for arbitrary names', async () => {
-    const property = fc.asyncProperty(stories, async (story) => {
+    const property = fc.property(stories, async (story) => {
       await mermaid.parse(written('mermaid', runOf(story)))
     })
     await fc.assert(property, { numRuns: 40 })
@@ -212,9 +214,9 @@ describe('asciinema', () => {
   })
 })
 
-test('the Markdown export contains the replay command and no unescaped user markup', () => {
+test('the Markdown export contains the replay command and no unescaped user markup', async () => {
   expect(written('markdown', stale)).toContain('```sh\nnpx petrel replay v1.raft-kv.5eed1f.kQ4x\n```')
-  checkGeneratedRuns('markdown', (text) => {
+  await checkGeneratedRuns('markdown', (text) => {
     const outside = text.replace(/^(`{3,})\w+\n.*?\n\1$/gms, '')
     expect(outside).not.toMatch(/[<`[\]*]/)
   })

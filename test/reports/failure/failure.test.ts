@@ -120,8 +120,8 @@ FAIL raft-kv --bug R23 > linearizable(x)          seed 0x5eed1f  run 117/500  si
     expect(plain(coloured)).toBe(uncoloured)
   })
 
-  test('is at most 100 columns wide and uses only single-width characters for any failure', () => {
-    fc.assert(
+  test('is at most 100 columns wide and uses only single-width characters for any failure', async () => {
+    await fc.assert(
       fc.property(stories, fc.boolean(), (story, unicode) => {
         const report = failureReport(story, { colour: 0, unicode })
         expect(report).toMatch(unicode ? /^[\n -~\u00a1-\u04ff\u2010-\u257f►◄●○]*$/ : /^[\n -~]*$/)

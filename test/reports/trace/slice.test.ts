@@ -100,8 +100,8 @@ describe('the causal slice of a trace', () => {
     expect(sliceOf({ nodes: [], events: [] }, staleViolation)).toEqual({ rows: [], nodes: [], totalEvents: 0 })
   })
 
-  test('is deterministic, ordered and at most 40 rows long', () => {
-    fc.assert(
+  test('is deterministic, ordered and at most 40 rows long', async () => {
+    await fc.assert(
       fc.property(stories, ({ result, violation }) => {
         const trace = result?.trace ?? staleTrace
         const slice = sliceOf(trace, violation)

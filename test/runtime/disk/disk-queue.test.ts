@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type DiskOperation, pathsAfter, readThrough } from '../../../runtime/disk/disk-queue.ts'
 import { MemoryDisk } from '../../nodes/support/memory-disk.ts'
@@ -25,8 +25,8 @@ function perform(disk: MemoryDisk, change: DiskOperation): void {
   else disk.remove(change.path)
 }
 
-test('reads reflect all queued operations', () => {
-  fc.assert(
+test('reads reflect all queued operations', async () => {
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 12 }), (wanted) => {
       const before = new MemoryDisk(new Map([['a', Uint8Array.of(1, 2, 3)]]))
       const after = new MemoryDisk(before.files)

@@ -1,9 +1,9 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Deadlines } from '../../../runtime/host/incarnation/deadlines.ts'
 
-test('items are taken in deadline order, with ties in insertion order', () => {
-  fc.assert(
+test('items are taken in deadline order, with ties in insertion order', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(20), { maxLength: 60 }), (times) => {
       const deadlines = new Deadlines<readonly [number, number]>()
       times.forEach((at, place) => deadlines.put(at, [at, place]))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { dictionary } from '../../../nodes/dictionary/dictionary.ts'
 import { dictionaryAnswerSchema, dictionaryCommandSchema } from '../../../nodes/dictionary/schemas.ts'
@@ -62,9 +62,9 @@ const damaged = fc
   })
 
 describe('arbitrary network input', () => {
-  test('decodes to a valid message or a rejection reason without throwing', () => {
+  test('decodes to a valid message or a rejection reason without throwing', async () => {
     let valid = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.uint8Array({ maxLength: 300 }), damaged), (bytes) => {
         const decoded = types.admit(bytes, 'datagram', true)
         if (decoded.ok) {
@@ -78,14 +78,14 @@ describe('arbitrary network input', () => {
     expect(valid).toBeGreaterThan(20)
   })
 
-  test("yields the sender's header or one of the known rejection reasons", () => {
+  test("yields the sender's header or one of the known rejection reasons", async () => {
     const header = headerOf('n1', 1_700_000_000_123)
     const whole = new Uint8Array(header.length + 40).fill(7)
     seal(whole, header)
     const incarnation = 1_700_000_000_123
     expect(unseal(whole)).toEqual({ from: 'n1', incarnation, hasLabel: false, end: header.length })
     const reasons = new Set<string>()
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(whole.length), fc.nat(whole.length * 8 - 1), (keep, flip) => {
         const bytes = whole.slice()
         bytes[flip >> 3]! ^= 1 << (flip & 7)
@@ -100,8 +100,8 @@ describe('arbitrary network input', () => {
     expect(reasons.size).toBeGreaterThan(2)
   })
 
-  test('is split into the same frames regardless of chunk boundaries', () => {
-    fc.assert(
+  test('is split into the same frames regardless of chunk boundaries', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 8 }),
         fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 20 }),
@@ -128,8 +128,8 @@ describe('arbitrary network input', () => {
     )
   })
 
-  test('never makes the frame reader buffer more than its limit', () => {
-    fc.assert(
+  test('never makes the frame reader buffer more than its limit', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ minLength: 1, maxLength: 50 }), { maxLength: 50 }), (chunks) => {
         const partial = { bytes: 0, most: 2_000 }
         const reader = new FrameReader(partial)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { ChunkDecoder } from '../../../runtime/text/chunk-decoder.ts'
 
@@ -9,10 +9,10 @@ function decoded(bytes: Buffer, cuts: readonly number[], encoding = 'utf-8'): st
   return [...text, reader.end()].join('')
 }
 
-test('decoding does not depend on chunk boundaries', () => {
+test('decoding does not depend on chunk boundaries', async () => {
   const text = 'name,price\nCafé,1\nä€𝒳日,2\n'
   const cuts = fc.array(fc.nat(100), { maxLength: 6 })
-  fc.assert(
+  await fc.assert(
     fc.property(cuts, (places) => {
       expect(decoded(Buffer.from(text), places)).toBe(text)
       expect(decoded(Buffer.from(`\ufeff${text}`), places)).toBe(text)

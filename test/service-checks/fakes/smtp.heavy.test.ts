@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { connect } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { simulation, smtp } from '../../../runner/testing/index.ts'
 import { acceptedMail, smtpDecoder, smtpSteps } from '../../../sim/protocols/smtp.ts'
@@ -100,7 +100,7 @@ test.each([
   expect(messages.flatMap((message) => accepted(message) ?? []).map(({ recipients }) => recipients)).toEqual(expected)
 })
 
-test('the reader of steps never throws, and never names a step by its data', () => {
+test('the reader of steps never throws, and never names a step by its data', async () => {
   const words = fc.constantFrom(
     'AUTH ',
     'DATA',
@@ -116,7 +116,7 @@ test('the reader of steps never throws, and never names a step by its data', () 
     '\0',
   )
   const write = fc.tuple(fc.boolean(), fc.array(words))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(write), (writes) => {
       const reader = smtpSteps()
       const steps = writes.flatMap(([isClient, parts]) => {

@@ -1,6 +1,6 @@
 import { tmpdir } from 'node:os'
 import { runInNewContext } from 'node:vm'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test, vi } from 'vitest'
 import { callOrRecall } from '../../../service-checks/agent/hashing/remembered.ts'
 import { markUnits, RAN_HOOK } from '../../../service-checks/agent/inputs/code-units.ts'
@@ -128,8 +128,8 @@ describe('masks for the cache', () => {
     expect(maskTemporaryFolder('/srv/files-public')).toBe('/srv/files-public')
   })
 
-  test('never hide a small number beside any data', () => {
-    fc.assert(
+  test('never hide a small number beside any data', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.nat(1e6), (data, n) => void expect(mask([data, n])).not.toBe(mask([data, n + 1]))),
     )
   })

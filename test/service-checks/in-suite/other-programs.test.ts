@@ -10,7 +10,7 @@ test.each([
   ['cd api && node seed.js && npm run e2e -- -t "a && b; c"', []],
   ["cross-env A='x y' ./node_modules/.bin/jest", []],
   ['tsc && ./node_modules/.bin/dbmate up && vitest', ['tsc', 'dbmate']],
-  ['dotenv -- vitest', ['dotenv']],
+  ['env-cmd vitest', ['env-cmd']],
   ['curl -X POST "$HOOK"; vitest run', ['curl']],
   ['vitest run | tee log || ./report.sh', ['tee', 'report.sh']],
   ['TOKEN="$(vault read key)" vitest', ['vault']],

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { summarize, withError } from '../../../stores/databases/postgres/relay/messages.ts'
 import { splitStatements } from '../../../stores/databases/postgres/relay/statements.ts'
@@ -40,11 +40,11 @@ describe('connections', () => {
     })
   })
 
-  test('any bytes can be recognised, failed and summarized', () => {
+  test('any bytes can be recognised, failed and summarized', async () => {
     const message = fc
       .tuple(fc.constantFrom(...'TDCEZ1'), fc.uint8Array())
       .map(([type, body]) => Buffer.from([type.charCodeAt(0), 0, 0, 0, body.length + 4, ...body]))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(message, fc.uint8Array())), (parts) => {
         const bytes = Buffer.concat(parts)
         expect(() => [peerAt('::1', bytes), summarize(bytes), summarize(withError(bytes))]).not.toThrow()
@@ -52,8 +52,8 @@ describe('connections', () => {
     )
   })
 
-  test('a semicolon in a literal or a comment does not end a statement', () => {
-    fc.assert(
+  test('a semicolon in a literal or a comment does not end a statement', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom(...`;'"-/*a\n`) }), (text) => {
         const statements = [`SELECT '${text.replaceAll("'", "''")}'`, `DO $x$${text}$x$`]
         expect(splitStatements(statements.join('; -- ;\n')).map((one) => one.text)).toEqual(statements)
@@ -61,8 +61,8 @@ describe('connections', () => {
     )
   })
 
-  test('messages arrive whole, wherever the text is cut', () => {
-    fc.assert(
+  test('messages arrive whole, wherever the text is cut', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.string()), fc.nat(50), (messages, at) => {
         const [text, received] = [messages.map((one) => `${JSON.stringify(one)}\n`).join(''), [] as unknown[]]
         const read = messageReader((one) => received.push(one))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Reruns } from '../../../commands/test/reruns.ts'
 import { findOmittedStep } from '../../../service-checks/in-suite/check/original-steps.ts'
@@ -105,9 +105,9 @@ test.each([
   expect(findServerWideAction(splitStatements(sql)[0]!)).toBe(expected)
 })
 
-test('a message without known types is passed on unchanged, however malformed', () => {
+test('a message without known types is passed on unchanged, however malformed', async () => {
   const ids = new TypeIds()
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('P', 'T', 't'), fc.uint8Array({ maxLength: 60, size: 'max' }), (type, body) => {
       expect([...ids.translateReply(ids.translateRequest({ type, body })).body]).toEqual([...body])
     }),

@@ -1,6 +1,6 @@
 /** Each fixture asserts that its own data, subscribers and workers have seen only its two requests. */
 import { cpSync, existsSync, readdirSync, symlinkSync } from 'node:fs'
-import { createRequire, isBuiltin } from 'node:module'
+import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { dropCopiesOfKilledRuns as dropMysqlCopies } from '../../../stores/databases/mysql/relay/copy.ts'
@@ -236,8 +236,7 @@ describe.runIf(EXTENDED && MONGODB_BIN !== '')('petrel test on a MongoDB replica
   )
 })
 
-// better-sqlite3 has prebuilt binaries only for the versions of Node.js that have node:sqlite. `.ci/run` uses one of them.
-describe.runIf(isBuiltin('node:sqlite'))('petrel test on SQLite', () => {
+describe('petrel test on SQLite', () => {
   const drivers = ['node:sqlite', ...(PACKAGES === undefined ? [] : ['better-sqlite3'])]
 
   test('finds a race although it reads the set-up of the test only after the request has begun', async () => {

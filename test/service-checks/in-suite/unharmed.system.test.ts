@@ -1,7 +1,6 @@
 import { chmodSync } from 'node:fs'
-import { isBuiltin } from 'node:module'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { MONGODB_BIN, MYSQL_BINS, POSTGRES_BINS, REDIS_BIN } from '../../support/databases.ts'
 import { EXTENDED, sample, sized } from '../../support/extended.ts'
@@ -41,6 +40,9 @@ function breakPgDump() {
   return { PETREL_POSTGRES_BIN: folder }
 }
 
+const seed = Number(process.env['PETREL_TEST_SEED'] ?? 1)
+const mixes = await fc.sample(fc.shuffledSubarray(OTHER_SETTINGS, { minLength: 3 }), { seed, numRuns: sized(2, 10) })
+
 describe.skipIf(POSTGRES_BINS.length === 0)('petrel test leaves what a plain run leaves', () => {
   const server = sharedServer(() => startPostgres(PASSWORD))
   let databases = 0
@@ -55,8 +57,6 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test leaves what a plain run
     checkUnharmed('sessions', 'mix', {
       variables: { STATEMENTS: JSON.stringify(statements), ...(!hasPgDump && breakPgDump()) },
     })
-  const seed = Number(process.env['PETREL_TEST_SEED'] ?? 1)
-  const mixes = fc.sample(fc.shuffledSubarray(OTHER_SETTINGS, { minLength: 3 }), { seed, numRuns: sized(2, 10) })
 
   test.each([...mixes.entries()])('with mix %i of the ways to set up a session', async (at, settings) => {
     const statements = [SCHEMA_CHOICES[at % SCHEMA_CHOICES.length], ...settings]
@@ -137,7 +137,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test leaves what a plain run
     expect(await checkUnharmed('stores', 'redis', { newDatabase, variables: { LARGE_KEYS } })).toMatchObject(expected)
   })
 
-  test.runIf(isBuiltin('node:sqlite')).each(
+  test.each(
     sample<[string, object]>(
       [
         ['unused-virtual-tables', FINDS_RACE],

@@ -1,6 +1,5 @@
 import { expect, test, vi } from 'vitest'
 import { copyBody } from '../../../service-checks/agent/entries/fetch-bodies.ts'
-import { canMixLoaderHooks } from '../../../service-checks/agent/loading/node-versions.ts'
 import { editSource } from '../../../service-checks/agent/loading/sources.ts'
 import { parseSource } from '../../../service-checks/agent/parse-source.ts'
 
@@ -17,12 +16,6 @@ test.each([
   expect((await reader.read()).value).toEqual(new Uint8Array([7]))
   await reader.cancel()
   expect(cancel).toHaveBeenCalledOnce()
-})
-
-test('synchronous loader hooks are used only where they work beside tsx', () => {
-  const working = ['22.22.3', '22.24.0', '24.11.1', '24.12.0', '25.1.0', '26.0.0', '27.0.0-pre']
-  const failing = ['20.19.0', '22.17.1', '22.18.0', '22.22.2', '23.11.0', '24.2.0', '24.11.0', '25.0.0']
-  expect([...working, ...failing].filter(canMixLoaderHooks)).toEqual(working)
 })
 
 test.each([

@@ -1,6 +1,6 @@
 /** What a replay sends is what was recorded. */
 import { createHash, createHmac, createPrivateKey, sign } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Catalogue } from '../../../service-checks/journeys/check/catalogue.ts'
 import { type EncodedMessage, encodeMessage } from '../../../service-checks/journeys/check/encode-message.ts'
@@ -121,7 +121,7 @@ describe('a replayed request', () => {
 
   test('equals the recorded one, apart from references and listed secrets', async () => {
     const creation = ({ id }: Particulars): Exchange => suite('POST /notes', { answer: { id } })
-    const property = fc.asyncProperty(template, async (given) => {
+    const property = fc.property(template, async (given) => {
       const { target, headers, body } = wireOf(given, RECORDED)
       const environments = [{ PARTNER_API_KEY: RECORDED.key }]
       const [journey] = await imported([creation(RECORDED), suite(`PUT ${target}`, { headers, body })], {

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { zipSync } from 'fflate'
 import { describe, expect, test } from 'vitest'
 import { Catalogue } from '../../../service-checks/journeys/check/catalogue.ts'
@@ -99,7 +99,7 @@ function damaged(original: string): fc.Arbitrary<string> {
 }
 
 async function expectOnlyUsageErrors(text: fc.Arbitrary<string>, read: (text: string) => unknown): Promise<void> {
-  const property = fc.asyncProperty(text, async (one) => {
+  const property = fc.property(text, async (one) => {
     try {
       await read(one)
     } catch (error) {

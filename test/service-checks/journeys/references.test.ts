@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { mapMessage } from '../../../service-checks/journeys/format/leaves.ts'
 import { filling } from '../../../service-checks/journeys/format/references.ts'
@@ -111,7 +111,7 @@ test('any JSON body is sent again as it was, even if it looks like a reference',
     fc.oneof(text, fc.array(fc.oneof(text, fc.nat()))),
   )
   await fc.assert(
-    fc.asyncProperty(body, async (json) => {
+    fc.property(body, async (json) => {
       const [journey] = await imported([exchange('POST /notes', { json })])
       const sent = mapMessage(
         journey!.requests[0]!,

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect } from 'node:http2'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { grpcText } from '../../../reports/activity/protobuf.ts'
 import { simulation } from '../../../runner/testing/index.ts'
@@ -50,9 +50,9 @@ test('timer functions that a library captured before the simulation use virtual 
   })
 })
 
-test('headers survive encoding, wherever the bytes are split', () => {
+test('headers survive encoding, wherever the bytes are split', async () => {
   const text = fc.nat(400).map((length) => 'é'.repeat(length))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(text, text)), fc.nat(500), (headers, cut) => {
       const bytes = Buffer.concat([SETTINGS, encodeFrame(FrameType.headers, 0, 1, encodeHeaders(headers))])
       const decoder = http2Decoder()
@@ -62,8 +62,8 @@ test('headers survive encoding, wherever the bytes are split', () => {
   )
 })
 
-test('any bytes are either decoded or rejected', () => {
-  fc.assert(
+test('any bytes are either decoded or rejected', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       const decoder = http2Decoder()
       const frames = decoder.push('server', Buffer.concat([SETTINGS, encodeFrame(FrameType.headers, 0, 1, bytes)]))

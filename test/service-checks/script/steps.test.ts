@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sqlSteps } from '../../../stores/databases/sql/step-keys.ts'
 import { postgresSteps } from '../../../stores/databases/postgres/steps.ts'
@@ -62,8 +62,8 @@ test.each([
   [httpSteps, 'POST / HTTP/1.1\r\n'],
   [postgresSteps, '\0\0\0\x08\0\x03\0\0Q\0\0\0\x10'],
   [redisSteps, '*2\r\n$4\r\nEVAL\r\n'],
-])('protocol reader %# never throws on arbitrary bytes', (create, start) => {
-  fc.assert(
+])('protocol reader %# never throws on arbitrary bytes', async (create, start) => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.constantFrom('request', 'response'), fc.uint8Array())), (writes) => {
       const reader = create()
       reader.request(Buffer.from(start))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Buckets } from '../../../service-checks/simulated/aws/buckets.ts'
 import type { AwsRequest, Contents } from '../../../service-checks/simulated/aws/contents.ts'
@@ -159,14 +159,14 @@ describe('a bucket', () => {
   })
 })
 
-test('invalid bodies never throw', () => {
+test('invalid bodies never throw', async () => {
   const text = fc.oneof(
     fc.json(),
     fc.string(),
     fc.constantFrom('-5\r\n', 'ffff\r\nx', '1', '{"Entries":[null,1],"Messages":[{}]}'),
   )
   const actions = fc.constantFrom('SendMessage', 'SendMessageBatch', 'ReceiveMessage', 'DeleteMessageBatch')
-  fc.assert(
+  await fc.assert(
     fc.property(actions, text, text, (action, body, answer) => {
       expect(
         rowsAfter(new Queues(), [callOf('POST /', { 'x-amz-target': `AmazonSQS.${action}` }, body, answer)]),

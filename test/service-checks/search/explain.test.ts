@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { violationOf } from '../../../service-checks/reports/operations/finding.ts'
 import { applyEdit, argumentsOf, otherValue } from '../../../service-checks/search/data/arguments.ts'
@@ -340,13 +340,13 @@ describe('a derived argument', () => {
   })
 })
 
-test('any text can be split, decoded and changed', () => {
+test('any text can be split, decoded and changed', async () => {
   const texts = fc.oneof(
     fc.string({ unit: 'binary' }),
     fc.json(),
     fc.base64String().map((text) => `eyJ${text}`),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       expect(tokensOf(text).join('')).toBe(text)
       expect(decoded(text)).not.toBeUndefined()

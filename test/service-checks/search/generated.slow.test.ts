@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { EXTENDED, sized } from '../../support/extended.ts'
 import { useTemporaryReports } from '../script/support.ts'
@@ -26,7 +26,7 @@ test.runIf(HAS_DATABASES)(
   { timeout: 900_000 },
   async () => {
     await fc.assert(
-      fc.asyncProperty(services, fc.integer({ min: 1, max: 1e6 }), fc.boolean(), async (service, seed, mayPrune) => {
+      fc.property(services, fc.integer({ min: 1, max: 1e6 }), fc.boolean(), async (service, seed, mayPrune) => {
         // An extended test repeats each pruned check without pruning.
         const prune = EXTENDED || mayPrune
         const { verdict, ids } = await checkCase('generated', false, { seed, prune }, service)

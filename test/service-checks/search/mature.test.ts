@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { KeyUse } from '../../../service-checks/search/data/masks.ts'
 import type { Spec } from '../../../service-checks/search/data/spec.ts'
@@ -115,9 +115,11 @@ describe('a lease that a failed call leaves in a row', () => {
     expect(ageText(text, ageing)).toBe(aged)
   })
 
-  test('keeps the length of any text as it ages', () => {
+  test('keeps the length of any text as it ages', async () => {
     const part = fc.oneof(fc.string(), fc.constantFrom(iso(NOW), '0000-99-99 99:99:99', String(NOW)))
-    fc.assert(fc.property(fc.array(part), (parts) => ageText(parts.join(''), ageing).length === parts.join('').length))
+    await fc.assert(
+      fc.property(fc.array(part), (parts) => ageText(parts.join(''), ageing).length === parts.join('').length),
+    )
   })
 })
 

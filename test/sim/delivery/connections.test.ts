@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Fault } from '../../../sim/faults/faults.ts'
 import { hosted, type HostedContext, type HostedScript } from '../support/hosted.ts'
@@ -141,9 +141,9 @@ describe('a connection', () => {
     expect(run(slow, eager, [], 1000).client).toEqual(['connected', 'drained'])
   })
 
-  test('delivers every byte once and in order for any write sizes', () => {
+  test('delivers every byte once and in order for any write sizes', async () => {
     const word = fc.string({ minLength: 1, maxLength: 6000, unit: fc.constantFrom('a', 'b', 'c', 'd') })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, { minLength: 1, maxLength: 6 }), fc.nat(1000), (words, seed) => {
         const parts: string[] = []
         const sink: HostedScript = {

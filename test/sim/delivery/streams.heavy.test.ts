@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { EventKind } from '../../../sim/events/event-queue.ts'
 import type { World } from '../../../sim/world.ts'
@@ -253,8 +253,8 @@ describe('streams under any faults', () => {
     }),
   )
 
-  test('alternate between up and down, deliver in order only while up, and reconnect during recovery', () => {
-    fc.assert(
+  test('alternate between up and down, deliver in order only while up, and reconnect during recovery', async () => {
+    await fc.assert(
       fc.property(fc.array(fault, { minLength: 1, maxLength: 8 }), fc.nat(1000), (faults, seed) => {
         const world = worldOf(
           IDS.map((id) =>

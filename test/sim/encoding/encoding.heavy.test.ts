@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decodeBetween, decodePlain, DecodeError, encodePlain } from '../../../sim/encoding/encoding.ts'
 import { hashPlain } from '../../../sim/encoding/hash.ts'
 import { readUtf8, utf8Length, writeUtf8 } from '../../../sim/encoding/utf8.ts'
@@ -31,8 +31,8 @@ const anyPlain = fc.letrec<{ value: PlainData }>((tie) => ({
 })).value
 
 describe('encoding plain data', () => {
-  test('round-trips', () => {
-    fc.assert(
+  test('round-trips', async () => {
+    await fc.assert(
       fc.property(anyPlain, (value) => {
         expect(decodePlain(encodePlain(value))).toStrictEqual(value)
       }),
@@ -40,9 +40,9 @@ describe('encoding plain data', () => {
     )
   })
 
-  test('gives equal bytes and an equal hash for equal objects, whatever the order of their fields', () => {
+  test('gives equal bytes and an equal hash for equal objects, whatever the order of their fields', async () => {
     const fields = fc.uniqueArray(fc.tuple(fc.string(), anyPlain), { selector: ([name]) => name })
-    fc.assert(
+    await fc.assert(
       fc.property(fields, (entries) => {
         const one = Object.fromEntries(entries)
         const other = Object.fromEntries([...entries].reverse())
@@ -52,8 +52,8 @@ describe('encoding plain data', () => {
     )
   })
 
-  test('is canonical: any bytes that decode re-encode identically', () => {
-    fc.assert(
+  test('is canonical: any bytes that decode re-encode identically', async () => {
+    await fc.assert(
       fc.property(anyPlain, fc.nat(), fc.nat(255), (value, place, byte) => {
         const bytes = encodePlain(value).slice()
         bytes[place % bytes.length] = byte
@@ -77,8 +77,8 @@ describe('encoding plain data', () => {
     }
   })
 
-  test('throws only DecodeError on random bytes and rejects every truncation', () => {
-    fc.assert(
+  test('throws only DecodeError on random bytes and rejects every truncation', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         try {
           decodePlain(bytes)
@@ -88,7 +88,7 @@ describe('encoding plain data', () => {
       }),
       { numRuns: 2000 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(anyPlain, fc.nat(), (value, place) => {
         const bytes = encodePlain(value)
         expect(() => decodePlain(bytes.subarray(0, place % bytes.length))).toThrow(DecodeError)
@@ -147,8 +147,8 @@ describe('encoding plain data', () => {
 })
 
 describe('UTF-8', () => {
-  test('agrees with the platform on well-formed text', () => {
-    fc.assert(
+  test('agrees with the platform on well-formed text', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const bytes = new Uint8Array(utf8Length(text))
         expect(writeUtf8(text, bytes, 0)).toBe(bytes.length)
@@ -203,9 +203,9 @@ describe('decodeBetween', () => {
     }
   }
 
-  test('ignores the bytes outside its range', () => {
+  test('ignores the bytes outside its range', async () => {
     const around = fc.uint8Array({ maxLength: 20 })
-    fc.assert(
+    await fc.assert(
       fc.property(around, anyPlain, around, fc.integer({ min: -3, max: 3 }), (before, value, behind, longerBy) => {
         const encoded = encodePlain(value)
         const bytes = new Uint8Array([...before, ...encoded, ...behind])

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { TimerName } from '../../../sim/machine/machine.ts'
 import { timerKey } from '../../../sim/encoding/timer-key.ts'
@@ -11,8 +11,8 @@ function inOrder(timer: object): string {
 const name = fc.string({ minLength: 1 }).filter((text) => !/^\d+$/.test(text) && text !== '__proto__')
 const value = fc.oneof(fc.integer(), fc.double(), fc.string(), fc.boolean(), fc.constant(null), fc.constant(undefined))
 
-test('the key of a timer is its record in JSON, whatever the order of its fields', () => {
-  fc.assert(
+test('the key of a timer is its record in JSON, whatever the order of its fields', async () => {
+  await fc.assert(
     fc.property(fc.dictionary(name, fc.oneof(value, fc.array(value))), (fields) => {
       const timer = { type: 'retry', ...fields } as TimerName
       const backwards = Object.fromEntries(Object.entries(timer).reverse()) as unknown as TimerName

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { EventQueue } from '../../../sim/events/event-queue.ts'
 import { WHEEL_SPAN_US } from '../../../sim/events/timing-wheel.ts'
@@ -19,8 +19,8 @@ const steps = fc.array(fc.tuple(action, aheadUs), { maxLength: 900, size: 'max' 
 describe('the event queue', () => {
   test.each([0, 2 ** 31 - 100_000, 2 ** 32 - 100_000, 2 ** 42])(
     'pops events in time order and ties in insertion order, starting at %d µs',
-    (beginUs) => {
-      fc.assert(
+    async (beginUs) => {
+      await fc.assert(
         fc.property(steps, (all) => {
           const queue = new EventQueue()
           const sorted: { atUs: number; order: number; name: number }[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { World } from '../../../sim/world.ts'
 import { drops, node, worldOf } from '../support/world.ts'
@@ -119,14 +119,14 @@ describe('a partition', () => {
     expect(closedLinks(world)).toEqual([])
   })
 
-  test('keeps a link closed until all overlapping partitions have healed', () => {
+  test('keeps a link closed until all overlapping partitions have healed', async () => {
     const partition = fc.record({
       atMs: fc.integer({ min: 1, max: 60 }),
       forMs: fc.integer({ min: 1, max: 60 }),
       sides: fc.tuple(fc.subarray([...IDS], { minLength: 1 }), fc.subarray([...IDS], { minLength: 1 })),
       oneWay: fc.boolean(),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(partition, { maxLength: 6 }), (all) => {
         const world = worldOf(
           IDS.map((id) => node(id)),

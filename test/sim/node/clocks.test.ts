@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Clock } from '../../../sim/node/clock.ts'
 import type { World } from '../../../sim/world.ts'
@@ -107,9 +107,9 @@ describe('the clocks of a node', () => {
     expect(both).toBeLessThanOrEqual(250.001)
   })
 
-  test('never run backwards, and no timer fires before its time on the clock that armed it', () => {
+  test('never run backwards, and no timer fires before its time on the clock that armed it', async () => {
     const rates = fc.constantFrom(0.5, 0.9, 1, 1.1, 1.05, 2)
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ rate: rates, afterUs: fc.nat(100_000) }), { minLength: 1 }),
         fc.nat(1_000_000),

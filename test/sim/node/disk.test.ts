@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { SimulatedDisk, type WriteFate } from '../../../sim/node/disk.ts'
 import { bytes, diskErrorOf, filesOf, textOf } from '../support/world.ts'
@@ -91,8 +91,8 @@ function perform(disk: SimulatedDisk, operation: Operation): string | undefined 
 const sorted = (files: ReadonlyMap<string, string>): unknown => Object.fromEntries([...files].sort())
 
 describe('the disk', () => {
-  test('behaves like a simple file model and throws ENOENT for missing files', () => {
-    fc.assert(
+  test('behaves like a simple file model and throws ENOENT for missing files', async () => {
+    await fc.assert(
       fc.property(fc.array(anyOperation, { maxLength: 30 }), (operations) => {
         const disk = plainDisk()
         const model = new Map<string, string>()
@@ -105,8 +105,8 @@ describe('the disk', () => {
     )
   })
 
-  test('reverts to the last sync when a power loss drops all unsynced writes', () => {
-    fc.assert(
+  test('reverts to the last sync when a power loss drops all unsynced writes', async () => {
+    await fc.assert(
       fc.property(fc.array(anyOperation, { maxLength: 30 }), (operations) => {
         const disk = plainDisk()
         const model = new Map<string, string>()
@@ -122,8 +122,8 @@ describe('the disk', () => {
     )
   })
 
-  test('is unchanged when a power loss keeps all unsynced writes', () => {
-    fc.assert(
+  test('is unchanged when a power loss keeps all unsynced writes', async () => {
+    await fc.assert(
       fc.property(fc.array(anyOperation, { maxLength: 30 }), (operations) => {
         const disk = plainDisk()
         const model = new Map<string, string>()
@@ -137,11 +137,11 @@ describe('the disk', () => {
     )
   })
 
-  test('keeps synced data whether later appends are lost, kept or torn', () => {
+  test('keeps synced data whether later appends are lost, kept or torn', async () => {
     const fates = fc.array(fc.oneof(fc.constantFrom<WriteFate>('lost', 'kept'), fc.record({ tornAt: fc.nat(89) })), {
       minLength: 1,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(anyOperation, { maxLength: 20 }),
         fc.array(text, { maxLength: 10 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SimulatedDisk } from '../../../sim/node/disk.ts'
 import { bytes, filesOf } from '../support/world.ts'
@@ -35,9 +35,9 @@ function diskAfter(steps: readonly (readonly [string, string, string])[], strict
   return disk
 }
 
-test('a power loss leaves a valid directory tree and preserves synced data', () => {
+test('a power loss leaves a valid directory tree and preserves synced data', async () => {
   const anyFates = fc.array(fc.boolean(), { minLength: 40, maxLength: 40 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 40, size: 'max' }), fc.boolean(), anyFates, (steps, isStrict, fates) => {
       const [unsynced, synced] = [diskAfter(steps, isStrict), diskAfter(steps, isStrict)]
       const before = filesOf(synced)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { SimulatedDisk } from '../../../sim/node/disk.ts'
 import { bytes, filesOf } from '../support/world.ts'
@@ -35,8 +35,8 @@ const anyOperation = fc.oneof(
 )
 
 describe('syncing one file', () => {
-  test('persists its content and the names of all files', () => {
-    fc.assert(
+  test('persists its content and the names of all files', async () => {
+    await fc.assert(
       fc.property(fc.array(anyOperation, { maxLength: 30 }), (operations) => {
         const disk = plainDisk()
         const names = new Map<string, Content>()

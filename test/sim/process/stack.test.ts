@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { frameText, parseFrame, parseStack } from '../../../sim/process/stack.ts'
 import { userFrame } from '../../../sim/process/user-frame.ts'
@@ -21,7 +21,7 @@ test.each([
   expect(userFrame(Object.assign(new Error('thrown'), { stack }))).toBe(`${file}:3:4`)
 })
 
-test('parses every frame that it prints, and accepts any text', () => {
+test('parses every frame that it prints, and accepts any text', async () => {
   const frame = fc.record({
     name: fc.stringMatching(/^[\w.<>]{0,4}$/),
     file: fc.stringMatching(/^\/[a-c ():/%]{0,12}\.js$/),
@@ -29,7 +29,7 @@ test('parses every frame that it prints, and accepts any text', () => {
     column: fc.nat(),
     isAsync: fc.boolean(),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(frame, fc.string(), (one, noise) => {
       expect(parseFrame(`    at ${frameText(one)}`)).toEqual(one)
       expect(parseStack(`at ${noise}:1:1`).length).toBeLessThanOrEqual(1)

@@ -151,9 +151,9 @@ describe.each(PROTOCOLS)('$name', ({ decoder, exchanges, turns, expected }) => {
     expect(texts).toEqual(expected)
   })
 
-  test('corrupted input never throws, and gives the same result however it is split', () => {
+  test('corrupted input never throws, and gives the same result however it is split', async () => {
     const edits = fc.array(fc.tuple(fc.nat(turns.length - 1), fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 })
-    fc.assert(
+    await fc.assert(
       fc.property(edits, fc.integer({ min: 1, max: 20 }), (changes, chunkBytes) => {
         const data = turns.map(bytes)
         for (const [turn, at, byte] of changes) data[turn]![at % data[turn]!.length] = byte

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { findFinalHead, readRequestLine, readStatusLine } from '../../../sim/protocols/http-lines.ts'
 
@@ -19,9 +19,9 @@ test.each([
   expect(readRequestLine(text)).toEqual(expected)
 })
 
-test('no part of a response gives an interim status, and the whole gives the final one', () => {
+test('no part of a response gives an interim status, and the whole gives the final one', async () => {
   const interim = fc.array(fc.constantFrom(100, 102, 103), { maxLength: 3 })
-  fc.assert(
+  await fc.assert(
     fc.property(interim, fc.constantFrom(101, 200, 503), fc.string(), fc.nat(), (earlier, status, body, cut) => {
       const sent = [...earlier, status].map((one) => `HTTP/1.1 ${one} Text\r\nlink: </a>\r\n\r\n`).join('') + body
       expect(findFinalHead(sent)).toMatchObject({ status, isComplete: true })

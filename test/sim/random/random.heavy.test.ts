@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import seedrandom from 'seedrandom'
 import { describe, expect, test } from 'vitest'
 import type { Random } from '../../../sim/machine/machine.ts'
@@ -9,8 +9,8 @@ import { Xor128 } from '../../../sim/random/xor128.ts'
 const text = fc.string({ unit: 'binary' })
 const numbersOf = (random: Random): number[] => Array.from({ length: 10 }, random.float)
 
-test('the rewindable Xor128 generator matches seedrandom', () => {
-  fc.assert(
+test('the rewindable Xor128 generator matches seedrandom', async () => {
+  await fc.assert(
     fc.property(text, (key) => {
       const [own, theirs] = [new Xor128(key), seedrandom.xor128(key)]
       for (let drawn = 0; drawn < 10; drawn++) expect(own.int32()).toBe(theirs.int32())

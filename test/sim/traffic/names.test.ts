@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Flow, Socket } from '../../../sim/delivery/connection.ts'
 import { Conversation, readRequestLine } from '../../../sim/traffic/conversation.ts'
@@ -23,7 +23,7 @@ test.each([
   expect(nameOfText(text)).toBe(name)
 })
 
-test('a frame is named once, whatever its mask and wherever its payload is split', () => {
+test('a frame is named once, whatever its mask and wherever its payload is split', async () => {
   const cases = fc.array(fc.tuple(fc.nat(300), fc.nat(300), fc.uint8Array({ minLength: 4, maxLength: 4 })))
   const property = fc.property(cases, (frames) => {
     const namer = new FrameNamer()
@@ -33,7 +33,7 @@ test('a frame is named once, whatever its mask and wherever its payload is split
       expect(namer.name(payload.subarray(15 + split))).toBeUndefined()
     }
   })
-  fc.assert(property, { seed: 1, numRuns: 50 })
+  await fc.assert(property, { seed: 1, numRuns: 50 })
 })
 
 test('a request line gives the method and the path without its query', () => {
@@ -41,7 +41,7 @@ test('a request line gives the method and the path without its query', () => {
   expect(readRequestLine(bytesOf('SET key value\r\n'))).toBeUndefined()
 })
 
-test('any bytes in any order are followed without an error', () => {
+test('any bytes in any order are followed without an error', async () => {
   const heads = ['GET / HTTP/1.1\r\n\r\n', 'HTTP/1.1 101 Switching Protocols\r\n\r\n', 'HTTP/1.1 200 OK\r\n\r\n']
   const write = fc.tuple(fc.boolean(), fc.oneof(fc.uint8Array(), fc.constantFrom(...heads.map(bytesOf))))
   const property = fc.property(fc.array(write), (writes) => {
@@ -52,5 +52,5 @@ test('any bytes in any order are followed without an error', () => {
       expect(step?.name ?? '').toBeTypeOf('string')
     }
   })
-  fc.assert(property, { seed: 1, numRuns: 300 })
+  await fc.assert(property, { seed: 1, numRuns: 300 })
 })

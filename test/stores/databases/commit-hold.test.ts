@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { message } from '../../../stores/databases/postgres/codec.ts'
 import { commitHoldFor } from '../../../stores/databases/postgres/commit-hold.ts'
@@ -15,8 +15,8 @@ function inChunks(bytes: Buffer, size: number, filter: (chunk: Buffer) => Uint8A
   return Buffer.concat(starts.map((start) => filter(bytes.subarray(start, start + size))))
 }
 
-test('the Sync after an Execute waits, with all that follows it, however the bytes arrive', () => {
-  fc.assert(
+test('the Sync after an Execute waits, with all that follows it, however the bytes arrive', async () => {
+  await fc.assert(
     fc.property(chunkSizes, (size) => {
       const hold = holdOf(false)!
       const sent = inChunks(wire('P', 'S', 'B', 'E', 'S', 'Qnext'), size, (chunk) => hold.toServer(chunk))
@@ -29,18 +29,21 @@ test.each([
   ['succeeds', ['CINSERT', 'ZT'], ['CCOMMIT', 'ZI'], ['CINSERT', 'ZI']],
   ['fails', ['Eduplicate', 'ZE'], ['CROLLBACK', 'ZI'], ['Eduplicate', 'ZI']],
   ['fails at its commit', ['CINSERT', 'ZT'], ['Edeferred', 'ZI'], ['Edeferred', 'ZI']],
-])('the client of a simple query that %s gets the reply of an autocommit', (_name, toQuery, toCommit, expected) => {
-  fc.assert(
-    fc.property(chunkSizes, (size) => {
-      const hold = holdOf(true)!
-      const receive = (...texts: string[]) => inChunks(wire(...texts), size, (chunk) => hold.toClient(chunk))
-      expect(inChunks(wire(`Q${SQL}`), size, (chunk) => hold.toServer(chunk))).toEqual(wire('QBEGIN\0', `Q${SQL}`))
-      expect(receive('CBEGIN', 'ZT', ...toQuery)).toHaveLength(0)
-      expect(hold.release()).toEqual(wire('QCOMMIT\0'))
-      expect(receive(...toCommit, 'Alater')).toEqual(wire(...expected, 'Alater'))
-    }),
-  )
-})
+])(
+  'the client of a simple query that %s gets the reply of an autocommit',
+  async (_name, toQuery, toCommit, expected) => {
+    await fc.assert(
+      fc.property(chunkSizes, (size) => {
+        const hold = holdOf(true)!
+        const receive = (...texts: string[]) => inChunks(wire(...texts), size, (chunk) => hold.toClient(chunk))
+        expect(inChunks(wire(`Q${SQL}`), size, (chunk) => hold.toServer(chunk))).toEqual(wire('QBEGIN\0', `Q${SQL}`))
+        expect(receive('CBEGIN', 'ZT', ...toQuery)).toHaveLength(0)
+        expect(hold.release()).toEqual(wire('QCOMMIT\0'))
+        expect(receive(...toCommit, 'Alater')).toEqual(wire(...expected, 'Alater'))
+      }),
+    )
+  },
+)
 
 test.each([
   'CALL bill()',

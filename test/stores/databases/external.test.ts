@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { postgres, redis } from '../../../runner/testing/index.ts'
 import { MessageQueue, simpleQuery } from '../../../stores/databases/postgres/external/messages.ts'
@@ -50,9 +50,9 @@ test.each([
   'CREATE SCHEMA s AUTHORIZATION current_user',
 ])('%s stays as it is', (sql) => expect(queryOf(sql).text).toBe(sql))
 
-test('any SQL can be rewritten, and an error after the edits keeps its position', () => {
+test('any SQL can be rewritten, and an error after the edits keeps its position', async () => {
   const pieces = `now ( ) . , ; ' " $$ do as set show role to grant create extension lock_timeout current_date 'now' :: date database`
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...pieces.split(' ')), { maxLength: 12 }), (words) => {
       const sql = `${words.join(' ')}; oops`
       const { text, edits } = queryOf(sql)
@@ -62,8 +62,8 @@ test('any SQL can be rewritten, and an error after the edits keeps its position'
   )
 })
 
-test('messages of both protocols survive any split', () => {
-  fc.assert(
+test('messages of both protocols survive any split', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), fc.nat(40), (data, at) => {
       const text = Buffer.from(data).toString('latin1')
       const halves = (bytes: Buffer): Buffer[] => [bytes.subarray(0, at), bytes.subarray(at)]

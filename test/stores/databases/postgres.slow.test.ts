@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Client } from 'pg'
 import { describe, expect, test } from 'vitest'
 import { postgres, type SimulationBody } from '../../../runner/testing/index.ts'
@@ -282,7 +282,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('postgres()', () => {
   test('query() round-trips parameters of common types', async () => {
     const text = fc.string({ unit: fc.constantFrom(...'{}",\\\' \n\uFEFFé😀', 'NULL') })
     const date = fc.date({ min: new Date(0), max: new Date(4e12), noInvalidDate: true })
-    const rows = fc.sample(
+    const rows = await fc.sample(
       fc.tuple(
         fc.option(text),
         fc.array(fc.option(text)),
@@ -292,7 +292,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('postgres()', () => {
         fc.uint8Array().map((bytes) => Buffer.from(bytes)),
         fc.boolean(),
       ),
-      100,
+      { numRuns: 100 },
     )
     const sql = 'SELECT $1::text a, $2::text[] b, $3::int[] c, $4::timestamptz d, $5::jsonb e, $6::bytea f, $7::bool g'
     await passes(postgres({ binaries, schema, migrate }), async (sim) => {

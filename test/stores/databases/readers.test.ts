@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import * as postgres from '../../../sim/protocols/postgres-messages.ts'
 import { int32, message } from '../../../stores/databases/postgres/codec.ts'
@@ -14,10 +14,10 @@ test('a relayed row shows each value by its type, as in simulation', () => {
   expect(summarize(Buffer.concat([description, row]))?.text).toBe('{ paid: true, zip: "0123", n: 7 }')
 })
 
-test("the readers of PostgreSQL's messages accept any bytes", () => {
+test("the readers of PostgreSQL's messages accept any bytes", async () => {
   const { readBindParameters, readCommandTag, readDataRow, readNotice, readRowDescription } = postgres
   const readers = [readBindParameters, readCommandTag, readDataRow, readNotice, readRowDescription]
-  fc.assert(fc.property(fc.uint8Array(), (body) => readers.every((read) => typeof read(body) === 'object')))
+  await fc.assert(fc.property(fc.uint8Array(), (body) => readers.every((read) => typeof read(body) === 'object')))
 })
 
 test.each([
@@ -43,7 +43,9 @@ test('an insert that reads its own table does not only insert into it', () => {
   expect(tables).toContainEqual({ name: 'log', isInsert: false })
 })
 
-test('any sequence of tokens has an outline', () => {
+test('any sequence of tokens has an outline', async () => {
   const token = fc.constantFrom(..."select insert or order by max count ( ) , ; * : ? $a t from limit '".split(' '))
-  fc.assert(fc.property(fc.array(token), (tokens) => Array.isArray(new SqliteText(tokens.join(' ')).outline().tables)))
+  await fc.assert(
+    fc.property(fc.array(token), (tokens) => Array.isArray(new SqliteText(tokens.join(' ')).outline().tables)),
+  )
 })

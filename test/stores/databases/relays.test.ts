@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { serialize } from 'bson'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { Obstructed } from '../../../stores/contract/obstacle.ts'
 import { mongodbCodec } from '../../../stores/databases/mongodb/codec.ts'
@@ -17,9 +17,9 @@ import { spawn } from '../../support/child-process.ts'
 
 const anyBytes = fc.uint8Array({ maxLength: 80, size: 'max' }).map((bytes) => Buffer.from(bytes))
 
-test('frames lose no byte, however a stream is cut and wherever it turns invalid', () => {
+test('frames lose no byte, however a stream is cut and wherever it turns invalid', async () => {
   const commands = fc.array(fc.array(fc.string(), { minLength: 1 }).map(commandOf))
-  fc.assert(
+  await fc.assert(
     fc.property(commands, anyBytes, fc.integer({ min: 1, max: 40 }), (sent, junk, size) => {
       const [stream, framer] = [Buffer.concat([bytesOf(sent), junk]), new Framer(redisDecoder(), 'client')]
       const frames = []
@@ -30,8 +30,8 @@ test('frames lose no byte, however a stream is cut and wherever it turns invalid
   )
 })
 
-test('random bytes open no protocol, and no reader of a handshake throws on them', () => {
-  fc.assert(
+test('random bytes open no protocol, and no reader of a handshake throws on them', async () => {
+  await fc.assert(
     fc.property(anyBytes, fc.constantFrom('client', 'server'), (bytes, side) => {
       expect(Object.values(STORES).flatMap(({ opening }) => opening?.(side, bytes) ?? [])).toEqual([])
       expect(() => [readLogin(bytes), readLogin(bytes, -1), nonceOf(bytes), threadIdOf(bytes)]).not.toThrow()
@@ -93,11 +93,11 @@ describe('the SQL of a trial on MySQL', () => {
     expect(() => containDefinition('CREATE TABLE t (n int REFERENCES `other`.`notes` (n))', names)).toThrow(Obstructed)
   })
 
-  test('never names the original, however that is written', () => {
+  test('never names the original, however that is written', async () => {
     const gap = fc.constantFrom('', ' ', '\n', "/* ' */", '-- "\n', '#`\n')
     const name = (word: string) => fc.constantFrom(word, word.toUpperCase(), `\`${word}\``, `"${word}"`)
     const text = fc.string().map((value) => value.replaceAll(/['\\]/g, '\\$&'))
-    fc.assert(
+    await fc.assert(
       fc.property(text, name('shop'), gap, gap, name('stock'), (value, database, before, after, table) => {
         const sql = (qualifier: string) => `SELECT '${value}' FROM ${qualifier}${before}.${after}${table}`
         expect(containStatements(sql(database), names)).toBe(sql('`copy`'))
@@ -121,8 +121,8 @@ describe('the command of a trial on MongoDB', () => {
     return bytes
   }
 
-  test('changes in nothing but its database', () => {
-    fc.assert(
+  test('changes in nothing but its database', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(withDatabase(insert('shop', value), 'shop', 'a_copy')?.equals(insert('a_copy', value))).toBe(true)
       }),
@@ -133,8 +133,8 @@ describe('the command of a trial on MongoDB', () => {
     expect(withDatabase(insert('other', 1), 'shop', 'copy')).toBeUndefined()
   })
 
-  test('causes no exception when it is damaged', () => {
-    fc.assert(
+  test('causes no exception when it is damaged', async () => {
+    await fc.assert(
       fc.property(fc.nat(40), fc.nat(255), fc.nat(200), (at, byte, length) => {
         const damaged = insert('shop', 1)
           .fill(byte, at, at + 1)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { passesSelfTest } from '../../../stores/databases/postgres/reports.ts'
 import { Catalog, type Relation } from '../../../stores/databases/sql/catalog.ts'
@@ -49,7 +49,7 @@ test.each([
   expect(new SqlRequest('mysql', 'CALL p()').access(catalog).writes).toEqual(writes)
 })
 
-test('any sequence of tokens gives an access in plain JSON', () => {
+test('any sequence of tokens gives an access in plain JSON', async () => {
   const vocabulary = `select insert into update delete set values from join using where and or in any between case end as on
     conflict do default truncate begin commit t t t a b = = , , . ; ( ) ( ) (a) (1,2) [ ' " \` -- /* */ /*! $1 $$ ? :: 1 'x' null é \0`
   const word = fc.oneof({ arbitrary: fc.constantFrom(...vocabulary.split(/\s+/)), weight: 30 }, fc.string())
@@ -58,10 +58,10 @@ test('any sequence of tokens gives an access in plain JSON', () => {
     const access = accessOf([first, ...rest].join(' '), dialect)
     expect(JSON.parse(JSON.stringify(access))).toEqual(access)
   })
-  fc.assert(property, { numRuns: sized(500, 50_000) })
+  await fc.assert(property, { numRuns: sized(500, 50_000) })
 })
 
-test('a row that satisfies a condition is never ruled out', () => {
+test('a row that satisfies a condition is never ruled out', async () => {
   type Row = Readonly<Record<'a' | 'b', number>>
   /** `rank` is how tightly its operator binds. */
   type Condition = { readonly sql: string; readonly rank: number; readonly holds: (row: Row) => boolean }
@@ -113,7 +113,7 @@ test('a row that satisfies a condition is never ruled out', () => {
       return isPossible || !holds(row)
     },
   )
-  fc.assert(property, { numRuns: sized(1000, 50_000) })
+  await fc.assert(property, { numRuns: sized(1000, 50_000) })
   expect(ruledOut).toBeGreaterThan(20)
 })
 

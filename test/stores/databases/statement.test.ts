@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { describeCommand } from '../../../stores/databases/mongodb/statement.ts'
 import { describeSql } from '../../../stores/databases/sql/statement.ts'
@@ -28,10 +28,10 @@ test.each<[string, object]>([
   ['ROLLBACK TO SAVEPOINT a', { verb: 'other' }],
 ])('describes %s', (sql, expected) => expect(describeSql(sql, 'postgres', ['a', '7'])).toMatchObject(expected))
 
-test('describes any sequence of tokens without throwing', () => {
+test('describes any sequence of tokens without throwing', async () => {
   const words = 'select update insert set from where and = ( ) , . ; $1 ? "a" `b` \'c\' 1 t for returning'.split(' ')
   const anySql = fc.array(fc.constantFrom(...words)).map((parts) => parts.join(' '))
-  fc.assert(
+  await fc.assert(
     fc.property(
       anySql,
       fc.constantFrom('postgres', 'mysql'),

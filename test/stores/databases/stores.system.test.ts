@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import type { LiveDatabase } from '../../../stores/databases/definition.ts'
 import { loginReader, parseDatabaseUrl, STORES } from '../../../stores/databases/stores.ts'
@@ -105,7 +105,7 @@ test.skipIf(POSTGRES_BINS.length === 0)('PostgreSQL: reading only changed pages 
         'TRUNCATE t',
       ),
     )
-  const property = fc.asyncProperty(fc.array(statement, { maxLength: 5 }), async (statements) => {
+  const property = fc.property(fc.array(statement, { maxLength: 5 }), async (statements) => {
     for (const sql of statements) await database.query(sql)
     const seen = [...(await state.snapshot()).tables['t']!.rows].sort((a, b) => Number(a['id']) - Number(b['id']))
     expect(JSON.stringify(seen)).toBe(await read())

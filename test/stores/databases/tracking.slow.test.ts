@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Document } from 'bson'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { type Database, mongodb, mysql, postgres, redis } from '../../../runner/testing/index.ts'
@@ -32,7 +32,7 @@ interface Workload<Request> {
 }
 
 function oneOf<Request>(templates: readonly Request[]): fc.Arbitrary<Request> {
-  const numbers = fc.infiniteStream(fc.integer({ min: 1, max: 6 }))
+  const numbers = fc.iterator(fc.integer({ min: 1, max: 6 }), { minLength: Infinity })
   return fc
     .tuple(fc.constantFrom(...templates), numbers)
     .map(([template, next]) =>
@@ -65,7 +65,7 @@ async function expectExactTracking<Request>(db: Database, workload: Workload<Req
     resets: fc.boolean(),
   })
   const history = fc.tuple(fc.array(round, { minLength: ROUNDS, maxLength: ROUNDS }), oneOf(workload.definitions))
-  for (const [rounds, definition] of fc.sample(history, { seed: SEED, numRuns: CASES }))
+  for (const [rounds, definition] of await fc.sample(history, { seed: SEED, numRuns: CASES }))
     await withStore(db, async ({ state, newState, stepsOf }) => {
       const send = await workload.connect()
       for (const request of setup) await send(request)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { amqpDecoder, encodeContent, encodeMethod, PROTOCOL_HEADER } from '../../../sim/protocols/amqp/frames.ts'
 import { amqpSteps } from '../../../sim/protocols/amqp/steps.ts'
@@ -10,8 +10,8 @@ const content = (body: Uint8Array = Uint8Array.of(1)) => encodeContent(1, { prop
 const publish = (routingKey: string) =>
   concatBytes([encodeMethod(1, 'basic.publish', { exchange: 'shop', routingKey }), content()])
 
-test('a message is decoded however it is fragmented, with another channel in between', () => {
-  fc.assert(
+test('a message is decoded however it is fragmented, with another channel in between', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), fc.integer({ min: 1, max: 40 }), (body, size) => {
       const bytes = concatBytes([
         PROTOCOL_HEADER,
@@ -31,8 +31,8 @@ test('a message is decoded however it is fragmented, with another channel in bet
   )
 })
 
-test('damaged frames never make the step reader throw', () => {
-  fc.assert(
+test('damaged frames never make the step reader throw', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 3 }), (changes) => {
       const bytes = concatBytes([publish('a'), encodeMethod(1, 'basic.ack', { deliveryTag: 1 })])
       for (const [at, byte] of changes) bytes[at % bytes.length] = byte

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { ANSWER_NAMES, answerText } from '../../../nodes/coffee-shop/answers.ts'
 import { madeMenu, madeStores } from '../../../nodes/coffee-shop/made-catalogues.ts'
@@ -153,7 +153,7 @@ test('the answers do not depend on how rows are spread over files, on their orde
   expect(plain).toContain('2024-06,Latte')
 
   await fc.assert(
-    fc.asyncProperty(fc.nat(), fc.integer({ min: 1, max: 5 }), async (seed, count) => {
+    fc.property(fc.nat(), fc.integer({ min: 1, max: 5 }), async (seed, count) => {
       const random = independentStream(seed, 'spread')
       const files: Record<string, string> = {}
       for (const { name, columns, rows } of whole) {

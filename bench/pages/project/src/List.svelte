@@ -17,7 +17,10 @@
     event.preventDefault()
     if (title === '') return
     isSaving = true
-    const isSaved = await call('POST', '/items', { key: crypto.randomUUID(), title }).then(() => true, () => false)
+    const isSaved = await call('POST', '/items', { key: crypto.randomUUID(), title }).then(
+      () => true,
+      () => false,
+    )
     if (isSaved) title = ''
     isSaving = false
   }

@@ -52,7 +52,6 @@ export function nodeSqliteOf(host: AddonHost): object {
   const real = outsideProgram(() => createRequire(import.meta.url)('node:sqlite') as Record<string, NativeClass>)
   const Native = real['DatabaseSync']!
   const own: Record<string, NativeClass> = {}
-  if (!('loadExtension' in Native.prototype)) return simulated('sqlite', real, own, [], 'Use Node 22.13 or later.')
   const Database = new SqliteSession(host).databaseClass(Native, [':memory:', { allowExtension: true }])
   for (const name of Object.keys(real)) if (real[name] === Native) own[name] = Database
   return simulated(

@@ -5,10 +5,7 @@ import type { Asked, Exchange, Listener } from './exchange.ts'
 
 const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/
 
-/**
- * Whether `fetch` sends this host the headers that Node 26 reserves for loopback hosts. Earlier versions sent them to
- * every host; one rule keeps runs identical across versions.
- */
+/** Whether `fetch` sends this host the headers that Node reserves for loopback hosts. */
 export function isLoopback(hostname: string): boolean {
   return LOOPBACK.test(hostname)
 }

@@ -12,7 +12,7 @@ import {
   undiciError,
 } from './exchange.ts'
 import type { HeldAnswer } from './held-answer.ts'
-import { type Controller, type Handler, handlerOf } from './node-handler.ts'
+import { type Controller, type Handler } from './node-handler.ts'
 
 type Fetch = typeof globalThis.fetch
 type Zlib = () => typeof zlib
@@ -36,8 +36,7 @@ export async function nodeFetch(
   answer?: HeldAnswer,
 ): Promise<Response> {
   let known = answer
-  const dispatch = (asked: Dispatched, given: Parameters<typeof handlerOf>[0]): boolean => {
-    const handler = handlerOf(given)
+  const dispatch = (asked: Dispatched, handler: Handler): boolean => {
     refuseHeaders(asked.headers)
     const listener = new Forwarder(handler, library)
     if (known === undefined)

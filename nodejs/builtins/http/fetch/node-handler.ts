@@ -15,27 +15,3 @@ export interface Handler {
   onResponseEnd(controller: Controller, trailers: object): void
   onResponseError(controller: Controller, error: unknown): void
 }
-
-/** The handler interface up to Node 24. */
-interface OlderHandler {
-  onConnect(abort: (reason: unknown) => void): void
-  onHeaders(status: number, headers: readonly Buffer[], resume: () => void, words: string): void
-  /** Returns false to pause the response. */
-  onData(part: Buffer): boolean
-  onComplete(trailers: readonly Buffer[]): void
-  onError(error: unknown): void
-}
-
-export function handlerOf(handler: Handler | OlderHandler): Handler {
-  if ('onRequestStart' in handler) return handler
-  return {
-    onRequestStart: (controller) => handler.onConnect((reason) => controller.abort(reason)),
-    onResponseStart: (controller, status, _headers, words) =>
-      void handler.onHeaders(status, controller.rawHeaders, () => controller.resume(), words),
-    onResponseData: (controller, part) => {
-      if (!handler.onData(part)) controller.pause()
-    },
-    onResponseEnd: () => handler.onComplete([]),
-    onResponseError: (_exchange, error) => handler.onError(error),
-  }
-}

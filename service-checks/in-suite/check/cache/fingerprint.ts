@@ -8,7 +8,6 @@ import type { Goal } from '../goals.ts'
 import type { SavedState } from '../../hub/requests.ts'
 import type { Sendable } from '../../trials/calls.ts'
 import { type Masked, maskGenerated } from './generated-values.ts'
-import { groupBy } from '../../../../sim/machine/group-by.ts'
 
 /** These headers follow from the body or the connection. */
 const DERIVED_HEADERS = new Set(['content-length', 'date', 'etag', 'connection', 'keep-alive'])
@@ -55,7 +54,7 @@ function maskTable(name: string, table: TableImage, nowMs: number): MaskedRows {
   const rows = sortByText(unsorted, ({ text }) => text)
   const hash = hashText(rows.map(({ text }) => text).join('\n'))
   const withRandomValues = rows.filter(({ generated }) => generated.length > 0)
-  const byText = groupBy(withRandomValues, ({ text }) => text)
+  const byText = Map.groupBy(withRandomValues, ({ text }) => text)
   const groups = Array.from(byText.values(), (alike) => alike.map(({ generated }) => generated))
   maskedTables.set(table, { hash, groups })
   return { hash, groups }

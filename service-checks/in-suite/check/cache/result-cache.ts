@@ -8,7 +8,6 @@ import { bodyOf } from '../../hub/requests.ts'
 import { FileHashes } from './file-hashes.ts'
 import { fingerprintGoal, hashText } from './fingerprint.ts'
 import { maskGenerated, maskTemporaryFolder } from './generated-values.ts'
-import { groupBy } from '../../../../sim/machine/group-by.ts'
 
 /** What the hub knows of a goal before any trial. Each field is a hash. */
 export interface Situation {
@@ -73,14 +72,14 @@ export class ResultCache {
 
   constructor(root: string, entries: readonly CacheEntry[]) {
     this.root = root
-    this.saved = groupBy(entries, ({ goal }) => goal)
+    this.saved = Map.groupBy(entries, ({ goal }) => goal)
     this.files = new FileHashes(root)
   }
 
   /** The entries to save: those of this check, and as many earlier ones as there is room for. */
   get entries(): readonly CacheEntry[] {
     const all = new Set([...this.used, ...[...this.saved.values()].flat()])
-    const byGoal = groupBy([...all], ({ goal }) => goal)
+    const byGoal = Map.groupBy([...all], ({ goal }) => goal)
     return [...byGoal.values()].flatMap((entries) => entries.slice(0, MAX_ENTRIES_PER_GOAL))
   }
 

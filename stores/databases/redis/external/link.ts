@@ -22,7 +22,7 @@ export class Link {
     this.socket = socketTo(address)
       .on('error', fail)
       .on('close', () => fail(new Error('the Redis server closed the connection')))
-    this.socket.on('data', (bytes) => {
+    this.socket.on('data', (bytes: Buffer) => {
       for (const value of decoder.push('server', bytes)) this.received.push(value)
       if (decoder.isBroken) fail(new Error('a reply of the Redis server cannot be decoded'))
       this.onChange()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { EventStreamParser } from '../../../../async-nodes/browser/network/event-stream.ts'
 
@@ -7,7 +7,7 @@ function parse(parts) {
   return [parts.flatMap((part) => [...parser.read(part)]), parser.lastEventId, parser.retryMs]
 }
 
-test('a stream gives the same events wherever it is split', () => {
+test('a stream gives the same events wherever it is split', async () => {
   const piece = fc.oneof(
     fc.constantFrom('data', 'id', 'event', 'retry', ':', ' ', '7', '\n', '\r', '\r\n', 'é€'),
     fc.string(),
@@ -17,5 +17,5 @@ test('a stream gives the same events wherever it is split', () => {
     const at = position % (bytes.length + 1)
     expect(parse([bytes.subarray(0, at), bytes.subarray(at)])).toEqual(parse([bytes]))
   })
-  fc.assert(property, { seed: 1, numRuns: 500 })
+  await fc.assert(property, { seed: 1, numRuns: 500 })
 })

@@ -47,9 +47,9 @@ describe('EDN history with one map per line', () => {
     expect(calls(vector)).toEqual(calls(REGISTER))
   })
 
-  test('parses the same however the text is split into chunks', () => {
+  test('parses the same however the text is split into chunks', async () => {
     const whole = parseRecording(REGISTER)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(REGISTER.length), { maxLength: 12 }), (cuts) => {
         const parser = historyParser('edn')
         const places = [0, ...cuts.sort((left, right) => left - right), REGISTER.length]

@@ -65,7 +65,7 @@ export async function redisClient(): Promise<Redis> {
 export function mongodbClient(): (command: Document) => Promise<unknown> {
   const [socket, codec] = [connect(27_017, 'db'), mongodbCodec('test')]
   let answer: (result: unknown) => void
-  socket.on('data', (bytes) => {
+  socket.on('data', (bytes: Buffer) => {
     for (const outcome of codec.decode(bytes)) answer('error' in outcome ? outcome.error.message : outcome.value)
   })
   let [transaction, transactions]: [Document, number] = [{}, 0]

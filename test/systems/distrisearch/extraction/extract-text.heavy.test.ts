@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, symlinkSync, truncateSync, writeFileSync } fro
 import { join } from 'node:path'
 import { strToU8, zipSync } from 'fflate'
 import { describe, expect, test } from 'vitest'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { extractText } from '../../../../systems/distrisearch/extraction/extract-text.ts'
 import { MAX_TEXT_BYTES, problemMessage } from '../../../../systems/distrisearch/extraction/extracted-text.ts'
 import { ROOT } from '../../../support/compiler.ts'
@@ -213,7 +213,7 @@ test('malformed RTF does not lose the text before it', async () => {
     'ab',
   )
   await fc.assert(
-    fc.asyncProperty(fc.array(token, { maxLength: 20 }), async (tokens) => {
+    fc.property(fc.array(token, { maxLength: 20 }), async (tokens) => {
       expect((await textOf('a.rtf', `{\\rtf1 start${tokens.join('')}`)).text).toMatch(/^start/)
     }),
     { seed: 1, numRuns: 60 },

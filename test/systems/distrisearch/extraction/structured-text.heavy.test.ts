@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { deflateRawSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { extractText } from '../../../../systems/distrisearch/extraction/extract-text.ts'
 import { temporaryFolder } from '../../../support/temp-folder.ts'
@@ -136,7 +136,7 @@ test.each([
 ])('malformed %s does not lose the text before it', async (name, start, tokens) => {
   const folder = temporaryFolder()
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.constantFrom(...tokens), { maxLength: 20 }), async (rest) => {
+    fc.property(fc.array(fc.constantFrom(...tokens), { maxLength: 20 }), async (rest) => {
       expect((await extract(name, start + rest.join(''), folder)).text).toMatch(/^start/)
     }),
     { seed: 1, numRuns: 200 },

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Columns } from '../../../../systems/pipeline/tables/read-table.ts'
 import { readTable } from '../../../../systems/pipeline/tables/read-table.ts'
@@ -178,7 +178,7 @@ test('any cell text round-trips with every separator and encoding', async () => 
   const rows = fc.array(fc.tuple(cell, cell), { minLength: 1, maxLength: 8 })
   const quote = (text: string) => `"${text.replaceAll('"', '""')}"`
   await fc.assert(
-    fc.asyncProperty(rows, fc.constantFrom(',', ';', '\t', '|'), fc.boolean(), async (table, separator, isWide) => {
+    fc.property(rows, fc.constantFrom(',', ';', '\t', '|'), fc.boolean(), async (table, separator, isWide) => {
       const text = [['one', 'two'], ...table].map((cells) => `${cells.map(quote).join(separator)}\r\n`).join('')
       const found = await read(isWide ? Buffer.from(BYTE_ORDER_MARK + text, 'utf16le') : text, {}, [
         ['two', 'text'],
@@ -203,7 +203,7 @@ test('arbitrary bytes give either rows or a usage error', async () => {
     { maxLength: 30 },
   )
   await fc.assert(
-    fc.asyncProperty(pieces, fc.boolean(), async (parts, hasHeader) => {
+    fc.property(pieces, fc.boolean(), async (parts, hasHeader) => {
       const outcome = await read(Buffer.concat([...(hasHeader ? [header] : []), ...parts])).catch(
         (error: unknown) => error,
       )

@@ -1,5 +1,5 @@
 import { parse } from 'csv-parse/sync'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { readRecords } from '../../../../systems/pipeline/tables/records.ts'
 
@@ -39,7 +39,7 @@ describe('records', () => {
       isEnded: fc.boolean(),
     })
     await fc.assert(
-      fc.asyncProperty(table, async ({ rows, separator, lineEnd, places, isEnded }) => {
+      fc.property(table, async ({ rows, separator, lineEnd, places, isEnded }) => {
         const text = Buffer.from(rows.map((cells) => cells.join(separator)).join(lineEnd) + (isEnded ? lineEnd : ''))
         const expected = parse(text, {
           delimiter: separator,
