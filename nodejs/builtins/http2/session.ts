@@ -103,9 +103,6 @@ export class Http2Session extends EventEmitter {
   }
 
   request(given: Headers | string[] = {}, options: StreamOptions = {}): Http2Stream {
-    this.#mustBeAlive()
-    if (this.closed)
-      throw codedError('ERR_HTTP2_GOAWAY_SESSION', 'New streams cannot be created after receiving a GOAWAY')
     const headers = Array.isArray(given)
       ? headerObject(given.flatMap((name, at) => (at % 2 === 0 ? [[name, given[at + 1]!] as const] : [])))
       : { ...given }
@@ -117,6 +114,11 @@ export class Http2Session extends EventEmitter {
     }
     const stream = new Http2Stream(this.#link)
     stream[PREPARE](headers, { ...options, endStream: options.endStream ?? /^(?:GET|HEAD|DELETE)$/.test(method) })
+    const error = this.#findRequestError()
+    if (error !== undefined) {
+      process.nextTick(() => stream.destroy(error))
+      return stream
+    }
     this.#scopes.set(stream, new AsyncResource('HTTP2STREAM'))
     this.#waiting.add(stream)
     this.#update()
@@ -281,8 +283,19 @@ export class Http2Session extends EventEmitter {
   }
 
   #mustBeAlive(): void {
-    if (this.destroyed) throw codedError('ERR_HTTP2_INVALID_SESSION', 'The session has been destroyed')
+    if (this.destroyed) throw destroyedError()
   }
+
+  /** The error of a new request, if the session has ended. Node emits it on the request's stream, and does not throw it. */
+  #findRequestError(): Error | undefined {
+    if (this.destroyed) return destroyedError()
+    if (!this.closed) return undefined
+    return codedError('ERR_HTTP2_GOAWAY_SESSION', 'New streams cannot be created after receiving a GOAWAY')
+  }
+}
+
+function destroyedError(): Error {
+  return codedError('ERR_HTTP2_INVALID_SESSION', 'The session has been destroyed')
 }
 
 function unpacked(payload: Uint8Array): Settings {

@@ -18,8 +18,8 @@ async function exchange(name, serve, ask = (client) => client.request(), event =
   await closed(stream.on('data', (part) => (body += part)))
   console.log(name, events.join(), stream.rstCode, body.length, body.slice(0, 60))
   client.destroy()
-  // Node 20 throws this error, and Node 26 emits it.
-  await tried('afterwards', () => new Promise((_, reject) => client.request().on('error', reject)))
+  const refused = client.request()
+  await tried('afterwards', () => new Promise((_, reject) => refused.on('error', reject)))
   await new Promise((resolve) => server.close(resolve))
 }
 
