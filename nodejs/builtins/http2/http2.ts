@@ -6,7 +6,9 @@ import type tls from 'node:tls'
 import { codedError } from '../../host/errors.ts'
 import type { ProgramTimers } from '../../host/timers.ts'
 import { simulated } from '../refused.ts'
+import { addPrivateMembers } from './private-members.ts'
 import { Http2Session } from './session.ts'
+import type { Http2Stream } from './stream.ts'
 
 type Builtin = (name: string) => unknown
 type Listener = (...items: unknown[]) => void
@@ -102,8 +104,7 @@ function serverOf(timers: ProgramTimers, builtin: Builtin, isSecure: boolean, it
   for (const event of ['request', 'upgrade']) http1?.on(event, (...all) => server.emit(event, ...all))
   server.on('stream', (stream, headers, _flags, raw) => {
     if (server.listenerCount('request') === 0) return
-    // The simulated stream acknowledges data when it is read, and needs no further report.
-    for (const key of readReportKeys()) Reflect.set(stream, key, () => {})
+    addPrivateMembers(stream as unknown as Http2Stream)
     const request = new (options.Http2ServerRequest ?? real.Http2ServerRequest)(stream, headers, {}, raw)
     const response = new (options.Http2ServerResponse ?? real.Http2ServerResponse)(stream)
     if (headers.expect === '100-continue') {
@@ -125,20 +126,4 @@ function socketKey(): PropertyKey {
       .localPort
   }
   return knownKey!
-}
-
-let knownReportKeys: readonly PropertyKey[] | undefined
-
-/** Finds the private methods of a stream that Node's request class calls after a read. Early releases of Node 26 have none. */
-function readReportKeys(): readonly PropertyKey[] {
-  if (knownReportKeys !== undefined) return knownReportKeys
-  const called: PropertyKey[] = []
-  const stream = new EventEmitter()
-  const request = new real.Http2ServerRequest(stream as never, {}, {}, [])
-  // The data has ended, so that the read does not ask the stream for more.
-  request.push('ab')
-  request.push(null)
-  Object.setPrototypeOf(stream, new Proxy({}, { get: (_target, key) => () => called.push(key) }))
-  request.read(1)
-  return (knownReportKeys = called)
 }

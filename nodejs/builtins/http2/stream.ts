@@ -35,6 +35,7 @@ export const PREPARE = Symbol('prepare')
 export const OPEN = Symbol('open')
 export const RECEIVE = Symbol('receive')
 export const CLOSED = Symbol('closed')
+export const IS_CUT_OFF = Symbol('is cut off')
 const MAX_FRAME_BYTES = 16_384
 
 /** A stream of a client or a server. */
@@ -64,6 +65,8 @@ export class Http2Stream extends Duplex {
   /** Continues a write that waits for the stream to open, or for room in the window. */
   #blocked: (() => void) | undefined
   #idleTimer: Timeout | undefined
+  /** Whether the stream was destroyed before the peer had sent all its data. */
+  public [IS_CUT_OFF] = false
 
   constructor(link: Link, id?: number) {
     super({ autoDestroy: false })
@@ -239,6 +242,7 @@ export class Http2Stream extends Duplex {
     const code = this.#isClosed && !error ? this.rstCode : this.#link.errorCode() || ofError
     if (!this.#isClosed) this.#markClosed(code)
     this.#reset(code)
+    this[IS_CUT_OFF] = !this.#hasReceivedAll
     this.push(null)
     this.#unblock()
     this.session = undefined

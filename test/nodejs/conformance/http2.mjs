@@ -74,3 +74,19 @@ await exchange(
   (client) => post(client).end('sent'),
   'request',
 )
+let requestClosed
+await exchange(
+  'a body that is cut off',
+  (request, response) => {
+    const events = eventsOf(request.resume(), ['end', 'close'])
+    requestClosed = closed(request).then(() => events)
+    response.writeHead(200).write('wait')
+  },
+  (client) => {
+    const stream = post(client).on('response', () => stream.destroy(new Error('given up')))
+    stream.write('half')
+    return stream
+  },
+  'request',
+)
+console.log('its request:', await requestClosed)
