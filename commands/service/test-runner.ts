@@ -35,8 +35,9 @@ const CONFIG_TIMEOUT_MS = 60_000
 const OLDEST = { jest: 29, vitest: 3 }
 const FOLDERS = ['test', 'tests', '__tests__', 'src', 'src/__tests__']
 const COMMANDS = { vitest: 'npx vitest run', jest: 'npx jest', node: 'node --test' }
-const VITEST_CONFIG = `const { vitestConfig: config } = await (await import('vitest/node')).resolveConfig({ watch: false })
-  const { root, dir, include, exclude, setupFiles, globalSetup } = config
+/** The resolved options are in `vitestConfig` up to vitest 4, and in `test` from vitest 5. */
+const VITEST_CONFIG = `const resolved = await (await import('vitest/node')).resolveConfig({ watch: false })
+  const { root, dir, include, exclude, setupFiles, globalSetup } = resolved.vitestConfig ?? resolved.test
   process.stdout.write('\\n' + JSON.stringify({ root: dir ?? root, include, exclude, setup: [setupFiles, globalSetup].flat() }), () => process.exit())`
 
 /** Uses the project's test runner if it would find the test and can run it. Otherwise node:test, which always can. */
