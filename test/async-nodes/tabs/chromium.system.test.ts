@@ -12,15 +12,32 @@ import { outcomesInModel, PAGE, races, stepsOf } from './races.ts'
 
 const HTML = '<script type="module">import { actions } from "/page.js"; window.actions = actions</script>'
 const folder = sharedFolder()
+const EMULATE_FOCUS = 'Emulation.setFocusEmulationEnabled'
 let profile
+let wantsFocus = false
 
-/** Playwright keeps the pages of a browser that it launches visible, and Chromium then does not freeze them. */
+/** Playwright emulates focus in every page, which keeps it visible, and Chromium does not freeze a visible page. */
+async function connectWithoutFocus(address) {
+  const socket = new WebSocket(address)
+  await once(socket, 'open')
+  const transport = {
+    send(message) {
+      const isUnwanted = message.method === EMULATE_FOCUS && !wantsFocus
+      socket.send(JSON.stringify(isUnwanted ? { ...message, params: { enabled: false } } : message))
+    },
+    close: () => socket.close(),
+  }
+  socket.addEventListener('message', ({ data }) => transport.onmessage?.(JSON.parse(data)))
+  socket.addEventListener('close', () => transport.onclose?.())
+  return chromium.connectOverCDP(transport, { noDefaults: true })
+}
+
 async function startChromium() {
   const child = spawn(browser, [...FLAGS, '--remote-debugging-port=0', `--user-data-dir=${folder}`, 'about:blank'])
   const address = await new Promise((resolve) =>
     createInterface(child.stderr).on('line', (line) => line.includes('ws://') && resolve(line.split(' ').at(-1))),
   )
-  const connection = await chromium.connectOverCDP(address, { noDefaults: true })
+  const connection = await connectWithoutFocus(address)
   profile = connection.contexts()[0]
   return async () => {
     await connection.close()
@@ -59,7 +76,9 @@ const FAULTS = {
     await session.send('Page.setWebLifecycleState', { state: 'frozen' })
     return async () => {
       await session.send('Page.setWebLifecycleState', { state: 'active' })
-      await session.send('Emulation.setFocusEmulationEnabled', { enabled: true })
+      wantsFocus = true
+      await session.send(EMULATE_FOCUS, { enabled: true })
+      wantsFocus = false
       return tab
     }
   },
