@@ -50,3 +50,10 @@ test.for(['petrel.js', 'entries/testing.js', 'entries/testing.cjs', 'entries/ind
     expect(stderr).toContain('installed without being built')
   },
 )
+
+test('on an older Node.js, the command names the version that it needs', () => {
+  const pretend = 'data:text/javascript,Object.defineProperty(process.versions,"node",{value:"24.11.1"})'
+  const command = ['--import', pretend, join(ROOT, 'bin/petrel.js'), '--version']
+  const { status, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' })
+  expect([status, stderr]).toEqual([70, expect.stringContaining('Petrel needs Node.js 26')])
+})
