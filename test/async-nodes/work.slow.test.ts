@@ -78,6 +78,8 @@ describe('a loop within one event fails with its line', () => {
 
   test.each([
     ['a loop over the DOM', "while (true) document.title = 'waiting'", 2],
+    // This loop would end within the limit if its calls of the DOM did not count.
+    ['a long loop over the DOM', "for (let turn = 0; turn < 500000; turn++) document.title = 'waiting'", 2],
     ['a chain of promises', 'const spin = () => Promise.resolve().then(spin); spin()', 2],
     ['an observer that triggers itself', observe, 3],
   ])('%s', async (_name, code, line) => {

@@ -10,25 +10,33 @@ const FOLDERS = ['lib/jsdom/living/generated', 'lib/generated/idl']
 const INTERFACES = ['Node', 'Document', 'Element', 'HTMLElement']
 /** A call of the DOM costs as much as this many iterations without one. */
 const STEPS_PER_USE = 200
+/** The module with the check that all interfaces share, in the versions that have one. */
+const SHARED_CHECKS = 'lib/generated/idl/webidl2js-internals.js'
+const INTERFACE_NAME_ARGUMENT = 3
 
-interface DomInterface {
-  /** Each member of the interface begins with this check of its receiver, before it has changed anything. */
-  is: (value: unknown) => boolean
+type Checks = Record<string, ((...items: unknown[]) => unknown) | undefined>
+
+const counted = new WeakSet<Checks>()
+
+/**
+ * Each member of an interface begins with a check of its receiver, before it has changed anything. Only the first call in
+ * each iteration counts, so code without loop counters, such as Testing Library, is free.
+ */
+export function countDomSteps(jsdomFolder: string): void {
+  for (const folder of FOLDERS)
+    for (const name of INTERFACES) countCalls(join(jsdomFolder, folder, `${name}.js`), 'is', () => true)
+  const isOfDom = (items: readonly unknown[]): boolean => INTERFACES.includes(items[INTERFACE_NAME_ARGUMENT] as string)
+  countCalls(join(jsdomFolder, SHARED_CHECKS), 'requireImplForWrapper', isOfDom)
 }
 
-const counted = new WeakSet<DomInterface>()
-
-/** Only the first call in each iteration counts, so code without loop counters, such as Testing Library, is free. */
-export function countDomSteps(jsdomFolder: string): void {
-  const files = FOLDERS.flatMap((folder) => INTERFACES.map((name) => join(jsdomFolder, folder, `${name}.js`)))
-  for (const file of files.filter((one) => existsSync(one))) {
-    const members = createRequire(file)(file) as DomInterface
-    if (counted.has(members)) continue
-    counted.add(members)
-    const { is } = members
-    members.is = (value) => {
-      if (running instanceof Program) running.weighIteration(STEPS_PER_USE)
-      return is(value)
-    }
+function countCalls(file: string, name: string, counts: (items: readonly unknown[]) => boolean): void {
+  if (!existsSync(file)) return
+  const checks = createRequire(file)(file) as Checks
+  const check = checks[name]
+  if (check === undefined || counted.has(checks)) return
+  counted.add(checks)
+  checks[name] = (...items) => {
+    if (running instanceof Program && counts(items)) running.weighIteration(STEPS_PER_USE)
+    return check(...items)
   }
 }
