@@ -14,10 +14,8 @@ export type RemarkKind =
   /** Advice on speed or on setup, which does not bear on the verdict. */
   | 'advice'
 
-declare const REMARK: unique symbol
-
 /** The text of a warning beside a PASS. Only {@link remark} makes one, so each text has been given a kind. */
-export type Remark = string & { readonly [REMARK]: RemarkKind }
+export type Remark = string & { readonly castsNoDoubt: true }
 
 export function remark(_kind: RemarkKind, text: string): Remark {
   return text as Remark

@@ -12,6 +12,7 @@ import type { ModelPath } from './model-path.ts'
 import type { HistoryExplanation } from './explain/explanation.ts'
 import type { DeploymentOption, Exploration, StepCoverage } from './scenario/survey.ts'
 import type { StrategyName } from './strategies/names.ts'
+import type { Doubt, Remark } from '../checks/remarks.ts'
 
 /** Everything that determines a run, as plain data. The same plan and code always produce the same run. */
 export interface RunPlan {
@@ -118,7 +119,9 @@ export interface RunResult {
   readonly unsetOptions?: SweepSummary['unsetOptions']
   readonly exploration?: SweepSummary['exploration']
   /** How the simulation of programs differed from production. A script test has these among its facts. */
-  readonly notices?: readonly string[] | undefined
+  readonly notices?: readonly Remark[] | undefined
+  /** Reasons why a PASS of the sweep could be wrong. A script test has these among its facts. */
+  readonly doubts?: readonly Doubt[] | undefined
   /** The notes that the fault model names and that no node wrote. */
   readonly missingNotes?: readonly string[] | undefined
   readonly virtualMs: number

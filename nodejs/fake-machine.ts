@@ -37,7 +37,7 @@ export function fakeMachine(name: string, fake: InlineFake, spec: ProgramSpec, o
       net: inlineBuiltin('net') as typeof net,
       http: inlineBuiltin('http') as typeof http,
       unanswered: (request) => {
-        program.notice(`has no route for ${request}, and answered it with status 501.`)
+        program.notice('advice', `has no route for ${request}, and answered it with status 501.`)
         program.ctx.kernel.unanswered?.({ host: name, request })
         if (options.needsAllRoutes === true && missingRoutes.size === 0)
           program.wake(failForMissing, COLLECT_MISSING_MS)

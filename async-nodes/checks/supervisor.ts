@@ -26,6 +26,7 @@ import { SilenceWatch } from './silence.ts'
 import { TimerLeaks } from './timer-leaks.ts'
 import { listUnfinished } from './unfinished.ts'
 import { listUnsetOptions } from '../steps/unset-options.ts'
+import { remark } from '../../checks/remarks.ts'
 
 /** The checks that need no assertion, in the order in which they apply. One may fail because an earlier one has. */
 export const CHECKS = [
@@ -89,7 +90,7 @@ export class RunSupervisor implements Supervisor {
       this.usage = { connections, timers: new TimerLeaks(state, world, baseline) }
     }
     if (world.options.trace === true) Object.assign(state, { payloads: [], storedSecrets: [] })
-    for (const sentence of baseline.ignoredMocks) world.nodes[0]!.notices.add(sentence)
+    for (const sentence of baseline.ignoredMocks) world.nodes[0]!.notices.add(remark('advice', sentence))
   }
 
   get deadlineMs(): Millis {

@@ -19,6 +19,7 @@ import { describeStep } from './user/steps.ts'
 import type { Visit } from './user/visit.ts'
 import { type PageError, startsBlank } from './user/visit-log.ts'
 import type { Conditions, QuietVisits } from './visits.ts'
+import { remark as asRemark } from '../../checks/remarks.ts'
 
 export interface ExplorerRun {
   readonly world: World
@@ -181,7 +182,7 @@ export class ExplorerSupervisor implements Supervisor {
 
   private warn(sentence: string): void {
     const { nodes, secrets } = this.run.world
-    nodes[0]!.notices.add(secrets.mask(sentence))
+    nodes[0]!.notices.add(asRemark('judged harmless', secrets.mask(sentence)))
   }
 }
 

@@ -4,6 +4,7 @@ import type { RunPlan, RunResult } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { messageFaults } from './message-faults.ts'
 import type { RunMode } from './mode.ts'
+import type { Doubt } from '../../checks/remarks.ts'
 
 type WorldSummary = Pick<
   RunResult,
@@ -20,6 +21,7 @@ type WorldSummary = Pick<
   | 'unknownNodes'
   | 'refusals'
   | 'notices'
+  | 'doubts'
   | 'virtualMs'
   | 'operations'
   | 'faults'
@@ -47,6 +49,7 @@ export function summariseWorld(world: World, scenario: Scenario, plan: RunPlan, 
     unknownNodes: listUnknownNodes(world, scenario, plan),
     refusals: world.delivery.sockets.refusals,
     notices: report === undefined ? world.nodes.flatMap(({ notices }) => [...notices]) : undefined,
+    doubts: report === undefined ? listDoubts(world) : undefined,
     virtualMs: world.nowMs,
     operations,
     faults: Object.fromEntries(world.effects),
@@ -62,6 +65,12 @@ function listUnknownNodes({ unknownNodes }: World, scenario: Scenario, plan: Run
   const isKnown = knownNames(scenario, plan.seed, plan.settings)
   const unknown = [...unknownNodes].filter(([id]) => !isKnown(id))
   return unknown.length === 0 ? undefined : Object.fromEntries(unknown)
+}
+
+function listDoubts({ nodes, secrets }: World): readonly Doubt[] {
+  return nodes.flatMap(({ doubts }) =>
+    [...doubts].map(([problem, remedy]) => ({ problem: secrets.mask(problem), remedy })),
+  )
 }
 
 /** The total number of starts of Node.js programs. */

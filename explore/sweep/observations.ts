@@ -19,6 +19,7 @@ export const OBSERVATION_KINDS = [
   'gap',
   'missing note',
   'notice',
+  'doubt',
 ] as const
 
 export type ObservationKind = (typeof OBSERVATION_KINDS)[number]
@@ -93,6 +94,7 @@ export function observationsOf(result: RunResult, plan: RunPlan, seed: number): 
   for (const gap of result.gaps ?? []) observe('gap', gap)
   for (const note of result.missingNotes ?? []) observe('missing note', note)
   for (const notice of result.notices ?? []) observe('notice', notice)
+  for (const { problem, remedy } of result.doubts ?? []) observe('doubt', problem, remedy)
   if (result.verdict === 'unknown') observe('undecided', '')
   return tally.all().map((one) => Object.assign(one, { runs: 1 }))
 }

@@ -9,6 +9,7 @@ import { subjectOf } from '../scenario/topology.ts'
 import { describeMissingFaults, describeMissingNotes, MIN_CONCLUSIVE_RUNS } from './fault-evidence.ts'
 import { allowedKinds } from '../faults/fault-menu.ts'
 import { describeUntestedTraffic } from './step-coverage.ts'
+import { conclude } from '../../checks/remarks.ts'
 
 /** The totals that decide the verdict of a sweep without violations. */
 export interface Evidence extends Pick<
@@ -58,6 +59,8 @@ export function verdictWithoutViolations(
         untestedTraffic(scenario, settings, evidence))
   if (gap !== undefined)
     return { verdict: 'unknown', reason: [`no evidence: ${gap}`, ...likelyCauses(evidence)].join(' ') }
+  const doubts = ofKind(evidence, 'doubt').map(({ key, example }) => ({ problem: key, remedy: example }))
+  if (doubts.length > 0) return conclude(doubts.slice(0, MAX_LISTED), [])
   const warnings = [
     // The coverage of a script test has these limits among its notes.
     ...(coverage?.summary().warnings ?? databaseLimits(scenario)),

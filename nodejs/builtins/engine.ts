@@ -15,7 +15,10 @@ export function inspectorOf(program: Program, usesPromises: boolean): object {
     disconnect(): void {}
 
     post(method: string, ...items: unknown[]): Promise<never> | undefined {
-      program.notice(`got an error for the inspector command ${method}, because the inspector is not simulated.`)
+      program.notice(
+        'stated limit',
+        `got an error for the inspector command ${method}, because the inspector is not simulated.`,
+      )
       const error = codedError('ERR_INSPECTOR_COMMAND', `Inspector error -32601: '${method}' wasn't found`)
       if (typeof items.at(-1) === 'function') process.nextTick(items.at(-1) as () => void, error)
       return usesPromises ? Promise.reject(error) : undefined

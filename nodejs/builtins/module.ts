@@ -18,7 +18,7 @@ export function moduleOf(program: Program, loader: Loader): object {
       const tool = MONITORING.exec(origin)?.[1]
       if (tool !== undefined) {
         loader.showsImports = true
-        program.notice(`ran without the loader hook of ${tool}, so some spans may be missing.`)
+        program.notice('stated limit', `ran without the loader hook of ${tool}, so some spans may be missing.`)
       } else if (!COMPILERS.test(origin))
         throw refusal(`module.${name}`, 'Loader hooks are not supported. Skip this call in tests.')
       return { deregister(): void {} }

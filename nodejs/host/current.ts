@@ -1,5 +1,6 @@
 import type { StackOf } from './stacks.ts'
 import type { Place } from '../helpers/place.ts'
+import type { Doubt, RemarkKind } from '../../checks/remarks.ts'
 
 /** The default locale and the time zone of a program. */
 export interface Region {
@@ -26,7 +27,9 @@ export interface Running {
   /** Reports that the program used a feature that Petrel cannot simulate. */
   unsupported(error: Error): void
   /** Adds a note about the program to the result. */
-  notice(predicate: string): void
+  notice(kind: RemarkKind, predicate: string): void
+  /** Makes the verdict of the test UNKNOWN. */
+  doubt(doubt: Doubt): void
   /** Takes the arguments of `process.emitWarning`. */
   warn(items: readonly unknown[]): void
   /** Milliseconds since the program started, on its own clock. */

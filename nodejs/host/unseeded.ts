@@ -4,7 +4,7 @@ import { running } from './current.ts'
 import { intercept } from './intercept.ts'
 
 export function reportUnseeded(what: string): void {
-  running?.notice(`got real random numbers for ${what}, so runs with the same seed can differ.`)
+  running?.notice('stated limit', `got real random numbers for ${what}, so runs with the same seed can differ.`)
 }
 
 /** Watches the classes that programs share with Node, and the functions that only an inline client can reach. */

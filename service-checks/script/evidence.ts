@@ -4,6 +4,7 @@ import { isWrite } from '../../sim/protocols/steps.ts'
 import type { RunParts } from './candidates.ts'
 import { type Step, stepName } from './step.ts'
 import { TEST_NODE } from './test-node.ts'
+import { describeDoubt } from '../../checks/remarks.ts'
 
 const MAX_REASON_LENGTH = 160
 /** A timer longer than this is assumed to be a scheduled job rather than a retry. */
@@ -114,6 +115,8 @@ export class Evidence {
       if (node.exitReason !== undefined && plan.ready !== 'exit') this.add('exit', plan.name, node.exitReason)
     }
     for (const node of world.nodes) for (const notice of node.notices) this.add('notice', notice)
+    for (const { doubts } of world.nodes)
+      for (const [problem, remedy] of doubts) this.add('unknown', describeDoubt({ problem, remedy }))
     if (this.faults === 0) for (const call of unmatchedCalls) this.add('unmatched', call)
   }
 }

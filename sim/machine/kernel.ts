@@ -1,6 +1,9 @@
 import type { Choices } from './choices.ts'
 import type { NodeId } from './machine.ts'
 
+/** A sentence that leaves a PASS as certain as it was. It has the shape of `Remark`, which the simulator cannot import. */
+export type Notice = string & { readonly castsNoDoubt: true }
+
 /**
  * Operating system services for simulated Node.js programs: TCP sockets and per-file syncs. They exist only in
  * simulation. Like all handler output, calls take effect in program order. Results arrive as a {@link KernelEvent}.
@@ -54,7 +57,9 @@ export interface Kernel {
   /** Ends the process with a reason, or with an uncaught error, which is reported as a violation. */
   fail(failure: ProcessFailure): void
   /** Adds a sentence to the summary of the test. It does not affect the run. */
-  notice(sentence: string): void
+  notice(sentence: Notice): void
+  /** Gives a reason why a PASS could be wrong, which makes the verdict of the test UNKNOWN. It does not affect the run. */
+  doubt(doubt: { readonly problem: string; readonly remedy: string }): void
   /** Tells the test of a call that nothing in the simulation answers. It does not affect the run. */
   unanswered?(call: Unanswered): void
   /** Tells reports of a variable that the program has set itself, as dotenv does, in case it is a secret. */

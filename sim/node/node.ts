@@ -9,6 +9,7 @@ import type { NodePast } from '../events/past.ts'
 import type { QueuedEvent } from '../events/queued-event.ts'
 import type { Protocol } from '../machine/protocol.ts'
 import type { NodeRecorder } from '../events/run-record.ts'
+import type { Notice } from '../machine/kernel.ts'
 
 /** The definition of a node in a world or topology. */
 export interface NodeSpec {
@@ -146,7 +147,9 @@ export class SimulatedNode implements Endpoint {
   /** The lines that its program has printed, across restarts. */
   readonly output: string[] = []
   /** Sentences for the summary of a test, about how the simulation differed from production. */
-  readonly notices = new Set<string>()
+  readonly notices = new Set<Notice>()
+  /** Reasons why a PASS could be wrong: the remedy for each problem. */
+  readonly doubts = new Map<string, string>()
 
   paused: boolean
   /** Whether it is a tab that is paused only by a `freeze`, and so still gets some events. */

@@ -19,6 +19,7 @@ import type { Scheduler } from './scheduler.ts'
 import type { Handler } from './handlers.ts'
 import type { KernelCall } from './process-kernel.ts'
 import type { IoCapture } from './io-capture.ts'
+import type { Notice } from '../machine/kernel.ts'
 
 /** The parts of the world that kernels use. */
 export interface KernelHost {
@@ -96,7 +97,7 @@ export class Kernels {
         connections.listen(node, call.port, director === undefined ? call.only : undefined)
         if (director !== undefined && call.only === 'loopback')
           node.notices.add(
-            `${node.id} listens on localhost only, so in production other hosts could not reach port ${call.port}.`,
+            `${node.id} listens on localhost only, so in production other hosts could not reach port ${call.port}.` as Notice,
           )
         break
       case 'stop-listening':

@@ -20,6 +20,7 @@ import type { IoCapture } from './io-capture.ts'
 import type { SecretVariables } from './secret-variables.ts'
 import type { TabStatus } from '../faults/tab-faults.ts'
 import type { CallSite } from './call-site.ts'
+import type { Notice } from '../machine/kernel.ts'
 
 /** A system call, as stored in a handler's output. */
 export type KernelCall =
@@ -209,8 +210,12 @@ export class ProcessKernel implements Kernel {
     this.enqueue({ call: 'fail', failure })
   }
 
-  notice(sentence: string): void {
+  notice(sentence: Notice): void {
     this.node.notices.add(sentence)
+  }
+
+  doubt({ problem, remedy }: Parameters<Kernel['doubt']>[0]): void {
+    this.node.doubts.set(problem, remedy)
   }
 
   unanswered(call: Unanswered): void {

@@ -133,7 +133,10 @@ function draftOf(network: TabNetwork, request: Request): Draft {
   const url = new URL(request.url)
   // Chromium streams a body only over HTTP/2, which it uses only for secure addresses.
   if (streamed.has(request) && url.protocol === 'http:') {
-    network.host.program.notice('sent a stream to an http: address, which Chromium refuses. Give it an https: url.')
+    network.host.program.notice(
+      'advice',
+      'sent a stream to an http: address, which Chromium refuses. Give it an https: url.',
+    )
     throw typeError('Failed to fetch')
   }
   const read = async (): Promise<Body> => ({ bytes: new Uint8Array(await request.arrayBuffer()), type: undefined })

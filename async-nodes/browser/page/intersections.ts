@@ -33,7 +33,7 @@ export function installIntersections(window: DomObject): void {
     }
 
     observe(target: DomObject): void {
-      running?.notice(NOTICE)
+      running?.notice('stated limit', NOTICE)
       this.#unseen.add(target)
       listeners.add(this.#report)
     }

@@ -2,6 +2,7 @@
 import type { Program } from '../../../nodejs/host/program.ts'
 import { type Dom, type DomObject, put } from './dom.ts'
 import type { Site } from './site.ts'
+import { remark } from '../../../checks/remarks.ts'
 
 /** How long the host of static files takes to answer. */
 const LOAD_MS = 1
@@ -9,7 +10,7 @@ const LOAD_MS = 1
 /** Resolves to the exports of the page's module, once its top-level `await` has ended. */
 export async function runScripts(dom: Dom, site: Site, program: Program): Promise<object> {
   const { window } = dom
-  for (const notice of site.notices) program.context.kernel.notice(notice)
+  for (const notice of site.notices) program.context.kernel.notice(remark('stated limit', notice))
   const context = dom.getInternalVMContext()
   const runFile = (element: DomObject): boolean => {
     const url = new URL(element['src'])

@@ -4,6 +4,7 @@ import { shellWords } from '../../helpers/command-line.ts'
 import { refusal } from '../../host/errors.ts'
 import type { Program } from '../../host/program.ts'
 import type { Launch } from './launch.ts'
+import { reportAbsence } from '../absence.ts'
 
 const FLAG_WITH_VALUE = /^(?:-[repC]|--(?:require|import|loader|eval|print|conditions|env-file))$/
 /** A script that stands in for another executable loads none of the service's preloads. */
@@ -88,5 +89,6 @@ function findInShell(program: Program, line: string): Launch {
 
 function noticeAbsence(program: Program, file: string): void {
   const name = JSON.stringify(posix.basename(file))
-  program.notice(`found no executable ${name} (ENOENT). To provide one, set commands: { ${name}: './script.js' }.`)
+  const problem = `found no executable ${name} (ENOENT).`
+  reportAbsence(program, { problem, remedy: `To provide one, set commands: { ${name}: './script.js' }.` })
 }

@@ -149,9 +149,10 @@ export class FileSystem {
 
   private given(path: string): Uint8Array {
     if (this.program.place.overlaid(path).length > 1 && !path.includes('/node_modules/'))
-      this.program.notice(
-        `read ${path.slice(1)} above its project, where several directories have one, and got the nearest. Set "cwd" to the root of the workspace to keep them apart.`,
-      )
+      this.program.doubt({
+        problem: `read ${path.slice(1)} above its project, where several directories have one, and got the nearest.`,
+        remedy: 'Set "cwd" to the root of the workspace to keep them apart.',
+      })
     return this.program.spec.files.get(path) ?? SYSTEM_FILES.get(path) ?? this.project.read(path)
   }
 

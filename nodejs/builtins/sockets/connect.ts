@@ -7,6 +7,7 @@ import { adopt } from '../../host/realm/adopt.ts'
 import { type Lookup, type Network, type Resolved, socketAddress } from './network.ts'
 import { checkedPort } from './ports.ts'
 import type { TcpHandle } from './tcp-handle.ts'
+import { reportAbsence } from '../absence.ts'
 
 export interface ConnectOptions {
   readonly port?: number | string
@@ -57,9 +58,8 @@ export function checkedAttemptTimeoutMs(ms: number, name: string): number {
 export function resolveAndConnect(connecting: Connecting): void {
   const { network, socket, handle, options, done } = connecting
   if (options.path) {
-    network.program.notice(
-      `found no Unix socket ${JSON.stringify(options.path)} (ENOENT). Services are reached by host and port.`,
-    )
+    const problem = `found no Unix socket ${JSON.stringify(options.path)} (ENOENT).`
+    reportAbsence(network.program, { problem, remedy: 'Services are reached by host and port.' })
     network.timers.after(0.01, done, [socketError('ENOENT', 'connect', { address: options.path })])
     return
   }
@@ -154,9 +154,10 @@ function explainRefusal({ program, addresses }: Network, address: string, port: 
     ([name]) => name,
   )
   const where = names.length > 0 ? `${names.join(' or ')}, with the "env" option` : 'its connection settings'
-  const advice = `connected to localhost:${port}, but it is ${host} that listens on that port. Change the host to ${host} in ${where}`
-  program.notice(`${advice}.`)
-  program.connectionHint = `. It ${advice}`
+  const problem = `connected to localhost:${port}, but it is ${host} that listens on that port.`
+  const change = `Change the host to ${host} in ${where}`
+  program.doubt({ problem, remedy: `${change}.` })
+  program.connectionHint = `. It ${problem} ${change}`
 }
 
 function bindError({ addresses, ports }: Network, { localAddress, localPort }: ConnectOptions): Error | undefined {

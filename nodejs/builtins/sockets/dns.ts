@@ -33,6 +33,7 @@ function* query(addresses: Addresses, { program }: Later, hostname: string, sysc
     unknownHosts.publish(hostname)
     kernel.unanswered?.({ host: hostname })
     program.notice(
+      'advice',
       `found no host ${JSON.stringify(hostname)} (ENOTFOUND). To answer its requests, add a service with that name.`,
     )
   }

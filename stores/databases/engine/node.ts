@@ -6,6 +6,7 @@ import type { CommitHold } from '../../contract/service-provider.ts'
 import type { Conversation, Driver, Failover, Gateway, Recovery, Statement, Store } from './driver.ts'
 import type { Session } from './session.ts'
 import type { ServerEvent, Time } from './supervisor.ts'
+import { remark } from '../../../checks/remarks.ts'
 
 /** As in native/shared.h. */
 const MAX_HOSTS = 2 ** 15
@@ -75,7 +76,8 @@ export class DatabaseNode {
     this.isUp = true
     this.needsTimers = this.driver.needsTimers
     this.armedUs = -1
-    if (this.driver.external !== undefined) ctx.kernel.notice(`${ctx.self}: ${this.driver.external.limits}.`)
+    if (this.driver.external !== undefined)
+      ctx.kernel.notice(remark('stated limit', `${ctx.self}: ${this.driver.external.limits}.`))
     const { loss, recoveryMs } = this.recovery
     if (loss !== undefined) ctx.note(loss)
     // A member of a replica set has work to do before any client connects.
