@@ -1,7 +1,8 @@
 import { hasAnswer } from './history.ts'
 import type { History, Operation } from './history.ts'
 import type { Model } from './model.ts'
-import { canonical, samePlain } from './plain.ts'
+import { canonical, inWords, samePlain } from './plain.ts'
+import type { Verdict } from './verdict.ts'
 
 /** The maximum number of initial states to try. */
 const MAX_STATES = 16
@@ -15,6 +16,14 @@ export function startingAs<State, Input, Output>(
   const { text, collection: _collection, ...rest } = model
   const ofText = text !== undefined && typeof state === 'string' ? { text } : {}
   return { ...(model.register === undefined ? rest : model), ...ofText, init: () => state }
+}
+
+/** The verdict of a history that is valid from a guessed state. The read that suggests the state may itself be wrong. */
+export function validOnlyFrom(initial: unknown, steps: number): Extract<Verdict, { verdict: 'unknown' }> {
+  const reason =
+    `the history is valid only if its initial state was ${inWords(initial)}, which is a guess from its first results. ` +
+    'If that state is right, pass it as --initial. Otherwise one of those results is wrong'
+  return { verdict: 'unknown', steps, reason, initial }
 }
 
 /**

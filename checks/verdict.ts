@@ -103,14 +103,14 @@ export type Verdict =
       readonly verdict: 'ok'
       readonly steps: number
       readonly orders?: readonly Order[] | undefined
-      /** The inferred initial state, if it differs from the model's. */
-      readonly initial?: unknown
     }
   | { readonly verdict: 'violated'; readonly steps: number; readonly violations: readonly Violation[] }
   | {
       readonly verdict: 'unknown'
       readonly steps: number
       readonly reason: string
+      /** Set if the history is valid from this initial state, which has only been guessed from its results. */
+      readonly initial?: unknown
       /** How many operations the longest valid order contains, if known. */
       readonly reached?: { readonly key: string | undefined; readonly ordered: number; readonly of: number } | undefined
     }

@@ -14,7 +14,7 @@ export type BankInput =
   | { readonly action: 'read' }
 
 export interface BankOptions extends JudgeOptions {
-  /** The expected sum of all balances. Default: the sum in the first read. */
+  /** The expected sum of all balances. Without it, a pass needs a read that ends before the first transfer begins. */
   readonly total?: number
   /** The expected accounts. Default: those in the first read. */
   readonly accounts?: readonly unknown[]
@@ -49,11 +49,25 @@ export function judgeBank(history: History<any, any>, options: BankOptions = {})
     wrongTotal(wrong, total, source),
     belowZero(negative),
   ]
-  return judgementOf(name, concerned.length, findings, [
+  const judgement = judgementOf(name, concerned.length, findings, [
     { name: 'reads', value: reads.length },
     { name: 'wrong total', value: wrong.length },
     { name: 'negative balance', value: negative.length },
   ])
+  const isGuessed = source !== undefined && !hasReadBeforeTransfers(concerned, good)
+  if (judgement.verdict !== 'ok' || !isGuessed) return judgement
+  const reason =
+    `${name}: every read has the total ${total}, but a transfer may have changed it before the first read. ` +
+    'If the accounts began with that total, pass it as "total" or --initial'
+  return { ...judgement, verdict: 'unknown', reason, initial: total }
+}
+
+/** Only such a read shows the total with which the accounts began. */
+function hasReadBeforeTransfers(history: History<BankInput>, reads: readonly Reading[]): boolean {
+  const firstTransferMs = history
+    .filter(({ input }) => input.action === 'transfer')
+    .reduce((earliestMs, { invokedAtMs }) => Math.min(earliestMs, invokedAtMs), Infinity)
+  return reads.some(({ operation }) => operation.returnedAtMs <= firstTransferMs)
 }
 
 /** Creates a property that checks that every read of all accounts returns the same total. */

@@ -6,7 +6,7 @@ import { cycleFinding } from './cycles/explain.ts'
 import { Findings } from './levels/findings.ts'
 import type { Finding } from './levels/findings.ts'
 import { knotsOf, membersOf } from './graph/knots.ts'
-import { DefinitionChecker } from './definitions/by-definition.ts'
+import { DefinitionChecker, type Undecided } from './definitions/by-definition.ts'
 import { isolationLevel, ruledOutBy, standingOf } from './levels/levels.ts'
 import { Observer } from './history/observed.ts'
 import { orderFinding } from './definitions/explain-order.ts'
@@ -29,7 +29,7 @@ export interface TransactionOptions {
   readonly consistency?: IsolationLevel | (string & {})
   /** The property name shown in violations. Default: the isolation level. */
   readonly name?: string
-  /** The maximum number of dependency edges to visit while classifying anomalies. */
+  /** The maximum number of dependency edges to visit while classifying anomalies, and of steps to find an order. */
   readonly budgetSteps?: number
   /** For registers: the per-key guarantees to assume. */
   readonly assume?: RegisterAssumptions
@@ -54,8 +54,6 @@ export type TransactionVerdict = Verdict &
   Standing & {
     readonly consistency: IsolationLevel
     readonly anomalies: readonly Anomaly[]
-    /** Explains what was left unchecked, if the verdict is `ok` but the check was incomplete. */
-    readonly undecided?: string
   }
 
 const BUDGET_STEPS = 50_000_000
@@ -66,7 +64,7 @@ const BUDGET_STEPS = 50_000_000
  * Observations", 2020). If that is inconclusive, it searches for an order that satisfies the level's definition.
  *
  * @returns `violated` if there is a forbidden anomaly or no valid order, and `unknown` if there are no dependencies or
- * the budget ran out. An `ok` verdict lists any gaps in `undecided`.
+ * the budget is too small to find an order.
  * @throws HistoryError if an operation is not a transaction, or a value is written to the same key twice.
  */
 export function checkTransactions(history: TransactionHistory, options: TransactionOptions): TransactionVerdict {
@@ -95,12 +93,12 @@ export function checkTransactions(history: TransactionHistory, options: Transact
   if (forbidden.length > 0) {
     return { verdict: 'violated', violations: forbidden.flatMap(({ violations }) => violations), ...beside }
   }
-  if (isCut && own?.verdict === 'unknown') {
-    return { verdict: 'unknown', reason: outOfBudget(consistency, budgetSteps), ...beside }
+  if (own?.verdict === 'unknown') {
+    const reason = isCut ? outOfBudget(consistency, budgetSteps) : describeUndecided(consistency, own, budgetSteps)
+    return { verdict: 'unknown', reason, ...beside }
   }
   if (dependencies === 0 && history.length > 1) return { verdict: 'unknown', reason: NO_EVIDENCE, ...beside }
-  if (own?.verdict !== 'unknown') return { verdict: 'ok', ...beside }
-  return { verdict: 'ok', undecided: describeUndecided(consistency, own.isCut, budgetSteps), ...beside }
+  return { verdict: 'ok', ...beside }
 }
 
 /** Finds and classifies the cycles in the dependency graph. */
@@ -122,13 +120,12 @@ export function isolated(options: TransactionOptions): HistoryProperty {
 
 const NO_EVIDENCE = 'no dependencies between transactions were found, so there is nothing to check'
 
-function describeUndecided(consistency: IsolationLevel, isCut: boolean, budgetSteps: number): string {
+function describeUndecided(consistency: IsolationLevel, { neededSteps }: Undecided, budgetSteps: number): string {
+  const problem = `the known version order contains no anomaly, but a complete order that satisfies ${consistency} was`
+  if (neededSteps === undefined) return `${problem} not found within ${counted(budgetSteps, 'step')}`
   return (
-    'the known version order contains no anomaly, but ' +
-    `a complete order that satisfies ${consistency} was ` +
-    (isCut
-      ? `not found within ${counted(budgetSteps, 'step')}`
-      : `only searched for in groups of ${TOGETHER} transactions`)
+    `${problem} only searched for in groups of ${TOGETHER} transactions. ` +
+    `To search all together, raise the budget to at least ${neededSteps} steps, or record a shorter history`
   )
 }
 

@@ -15,7 +15,9 @@ import { plainJson } from '../../runner/terminal/plain-json.ts'
 import { unknownName } from '../../runner/terminal/suggest.ts'
 import { compactJson } from './compact-json.ts'
 import { NOTHING_TO_JUDGE, readHistoryFile } from './history-file.ts'
-import { actionOf, hasAnswer } from '../../checks/history.ts'
+import { conclude, type Remark, remark } from '../../checks/remarks.ts'
+import { listDoubts } from './doubts.ts'
+import { readInitial, writeInitial } from './initial-option.ts'
 import { findIgnoredResults } from './ignored-results.ts'
 
 /** The options of `petrel check`. */
@@ -40,7 +42,7 @@ export interface CheckOutcome {
   readonly text: string
   readonly code: number
   /** Warnings to print in addition to the report. */
-  readonly remarks: readonly string[]
+  readonly remarks: readonly Remark[]
 }
 
 /**
@@ -52,17 +54,16 @@ export async function checkFiles(paths: readonly string[], options: CheckOptions
   checkOutputFile(options.html, '--html')
   checkOutputFile(options.outputFile)
   const checked: CheckedFile[] = []
-  const remarks: string[] = []
+  const remarks: Remark[] = []
   for (const path of paths) {
     try {
       checked.push(await checkFile(path, subject, options))
     } catch (error) {
       if (!(error instanceof UsageError) || error.code !== NOTHING_TO_JUDGE || paths.length === 1) throw error
-      remarks.push(error.message)
+      remarks.push(remark('judged harmless', error.message))
     }
   }
   if (checked.length === 0) throw new UsageError(NOTHING_TO_JUDGE, remarks.join(' '))
-  remarks.push(...checked.flatMap(uncheckedActions))
   if (options.html !== undefined) {
     const { timelineDocument } = await import('../../reports/timeline/document.ts')
     writeReport('--html', options.html, timelineDocument(checked))
@@ -72,19 +73,6 @@ export async function checkFiles(paths: readonly string[], options: CheckOptions
   if (options.outputFile === undefined) return { text: rendered(reporter, checked, style), code, remarks }
   writeReport('--output-file', options.outputFile, rendered(reporter, checked, { colour: 0, unicode: true }))
   return { text: rendered(options.json === true ? 'json' : 'terminal', checked, style), code, remarks }
-}
-
-/** Finds operations that have no recorded results. They fit every model, so a pass says nothing about them. */
-function uncheckedActions({ name, history, verdict }: CheckedFile): readonly string[] {
-  if (verdict.verdict !== 'ok') return []
-  const succeeded = new Map<string, boolean>()
-  for (const operation of history) {
-    const action = actionOf(operation) ?? 'txn'
-    succeeded.set(action, succeeded.get(action) === true || hasAnswer(operation))
-  }
-  return [...succeeded].flatMap(([action, once]) =>
-    once ? [] : [`${name}: no ${JSON.stringify(action)} operation succeeded, so none of their results were checked.`],
-  )
 }
 
 function rendered(reporter: 'terminal' | 'json' | 'junit', checked: readonly CheckedFile[], style: Style): string {
@@ -112,28 +100,9 @@ function consistencyOf(subject: Subject, name: string | undefined): string | und
   return found ?? unknownName('consistency', name, subject.consistencies, { owner: `The model ${subject.name}` })
 }
 
-/** Converts `--initial` to a model state. Text that is not valid JSON is used as a string. */
-function initialOf({ name, stateOf }: Subject, text: string | undefined): unknown {
-  if (text === undefined) return undefined
-  if (stateOf === undefined) {
-    throw new UsageError('bad-initial', `--initial is not supported by the model ${name}.`)
-  }
-  const found = stateOf(valueIn(text))
-  if (typeof found !== 'string') return found.state
-  throw new UsageError('bad-initial', `--initial: the model ${name} expects ${found}, but received ${text}.`)
-}
-
-function valueIn(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return text
-  }
-}
-
 async function checkFile(path: string, subject: Subject, options: CheckOptions): Promise<CheckedFile> {
   const consistency = consistencyOf(subject, options.consistency)
-  const initial = initialOf(subject, options.initial)
+  const initial = readInitial(subject, options.initial)
   const { name, format, recording } = await readHistoryFile(path, options.format)
   const { timed, lines } = recording
   const history = accepted(name, lines, () => subject.read(recording))
@@ -146,9 +115,13 @@ async function checkFile(path: string, subject: Subject, options: CheckOptions):
   if (verdict.verdict === 'violated')
     return { ...file, repairs: subject.findRepairs?.(history, verdict.violations[0]!, { consistency, initial }) }
   const ignoredResults = findIgnoredResults(recording, history)
-  if (verdict.verdict === 'unknown' || ignoredResults?.foreignValue === undefined) return { ...file, ignoredResults }
-  const reason = `a write returned ${ignoredResults.foreignValue}, a value of another key. If writes return the previous value, use --model found-dictionary`
-  return { ...file, ignoredResults, verdict: { verdict: 'unknown', steps: 0, reason } }
+  if (verdict.verdict === 'unknown') {
+    const passingInitial = verdict.initial === undefined ? undefined : writeInitial(verdict.initial)
+    return { ...file, ignoredResults, passingInitial }
+  }
+  const conclusion = conclude(listDoubts(history, ignoredResults), [])
+  if (conclusion.verdict === 'ok') return { ...file, ignoredResults }
+  return { ...file, ignoredResults, verdict: { ...conclusion, steps: 0 } }
 }
 
 /** Runs `work` and adds the file name and line to errors about invalid input. */

@@ -11,11 +11,13 @@ export function findIgnoredResults({ operations, lines }: Recording, history: Hi
   const ignored = operations.filter(isIgnored)
   const [first] = ignored
   if (first === undefined) return undefined
+  const areData = holdWrittenValues(operations, ignored)
   return {
     count: ignored.length,
     actions: [...new Set(ignored.map(({ input }) => input.f))],
     firstLine: lines[first.id]!,
-    foreignValue: findForeignValue(operations, ignored),
+    areData,
+    foreignValue: areData ? findForeignValue(operations, ignored) : undefined,
   }
 }
 
@@ -29,16 +31,20 @@ function isArgument(completion: unknown, input: unknown): boolean {
   return samePlain(value, completion) || value === canonical(completion)
 }
 
-/**
- * If every ignored result is a value that some operation wrote, the results are data and not status codes. One that was
- * written only under another key is then too suspicious for a pass.
- */
+/** If every ignored result is a value that some operation wrote, the results are data and not status codes. */
+function holdWrittenValues(all: readonly RecordedOperation[], ignored: readonly RecordedOperation[]): boolean {
+  const written = new Set(all.map(({ input }) => canonical(input.value)))
+  const areTexts = ignored.every(({ output }) => typeof output === 'string')
+  // A count or a version can equal a number under another key by chance.
+  if (!areTexts) return findForeignValue(all, ignored) === undefined
+  return ignored.every(({ output }) => written.has(canonical(output)))
+}
+
+/** A result that was not written under the key of its operation. */
 function findForeignValue(
   all: readonly RecordedOperation[],
   ignored: readonly RecordedOperation[],
 ): string | undefined {
-  const written = new Set(all.map(({ input }) => canonical(input.value)))
-  if (!ignored.every(({ output }) => typeof output === 'string' && written.has(canonical(output)))) return undefined
   const writtenByKey = new Set(all.map(({ input }) => canonical([input.key ?? null, input.value])))
   const foreign = ignored.find(({ input, output }) => !writtenByKey.has(canonical([input.key ?? null, output])))
   return foreign && inWords(foreign.output)

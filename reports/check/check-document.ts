@@ -18,6 +18,8 @@ export interface CheckedFile {
   /** The single changes that would remove the first violation. */
   readonly repairs?: readonly Repair[] | undefined
   readonly ignoredResults?: IgnoredResults | undefined
+  /** The value of `--initial` with which the history would pass. */
+  readonly passingInitial?: string | undefined
 }
 
 /** The results in a file that its model does not check. */
@@ -25,6 +27,8 @@ export interface IgnoredResults {
   readonly count: number
   readonly actions: readonly string[]
   readonly firstLine: number
+  /** True if each of them is a value that an operation wrote. */
+  readonly areData: boolean
   /** One of them that was written only under another key. */
   readonly foreignValue?: string | undefined
 }

@@ -1,10 +1,10 @@
-import type { Operation } from '../../checks/history.ts'
+import { actionOf, type Operation } from '../../checks/history.ts'
 import type { TransactionVerdict } from '../../checks/transactions/check-transactions.ts'
-import { inWords } from '../../checks/plain.ts'
 import type { Verdict, Violation } from '../../checks/verdict.ts'
 import { orderInWords } from '../../checks/linearizability/evidence/sentences.ts'
 import { worst, type CheckedFile } from './check-document.ts'
 import { dataWords } from '../text/data.ts'
+import { quoted } from '../text/quoted.ts'
 import { columnsOf, colours, glyphsOf, heading } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
 import { clip, leftAndRight, safe, wrap } from '../text/text.ts'
@@ -18,6 +18,7 @@ const MAX_VIOLATIONS_SHOWN = 3
 /** The maximum number of operations that fit in a terminal timeline. */
 const MAX_BARS = 24
 const MAX_ATTEMPTS = 3
+const KNOSSOS_REGISTERS: ReadonlySet<string> = new Set(['register', 'cas-register'])
 
 /** The text report for each file, with a summary if there are several. Ends with a line break. */
 export function checkReport(checked: readonly CheckedFile[], style: Style): string {
@@ -43,8 +44,8 @@ function painted(verdict: Verdict['verdict'], style: Style): (text: string) => s
 function evidenceLines(file: CheckedFile, style: Style): readonly string[] {
   const { verdict } = file
   const standing = [...standingLines(file, style), ...repairLines(file, style), ...ignoredLines(file, style)]
-  if (verdict.verdict === 'ok') return [...beginningLines(file, style), ...undecidedLines(verdict, style), ...standing]
-  if (verdict.verdict === 'unknown') return [...unknownLines(verdict, style), ...standing]
+  if (verdict.verdict === 'ok') return standing
+  if (verdict.verdict === 'unknown') return [...unknownLines(file, verdict, style), ...standing]
   const told = verdict.violations
     .slice(0, MAX_VIOLATIONS_SHOWN)
     .flatMap((violation) => violationLines(file, violation, style))
@@ -53,6 +54,7 @@ function evidenceLines(file: CheckedFile, style: Style): readonly string[] {
     ...told,
     ...(more > 0 ? ['', `  and ${plural(more, 'more violation')}: --json has all of them`] : []),
     ...standing,
+    ...knossosLines(file, verdict.violations, style),
     ...(file.timed ? [] : ['', '  times     the file has no timestamps, so line numbers are used as milliseconds']),
     '',
     ...wrap(
@@ -78,11 +80,21 @@ function ignoredLines({ ignoredResults, subject }: CheckedFile, style: Style): r
   return ['', ...wrap(safe(text, style), columnsOf(style), 12)]
 }
 
-/** Notes that the history passes only with an inferred initial state. */
-function beginningLines({ verdict }: CheckedFile, style: Style): readonly string[] {
-  if (verdict.verdict !== 'ok' || verdict.initial === undefined) return []
-  const state = safe(inWords(verdict.initial), style)
-  return ['', `  initial   state inferred as ${state} from the first results; set it with --initial`]
+/** Jepsen may call such a history valid, because its registers take `nil` for a result that is not known. */
+function knossosLines(
+  { format, subject, history }: CheckedFile,
+  violations: readonly Violation[],
+  style: Style,
+): readonly string[] {
+  if (format === 'jsonl' || !KNOSSOS_REGISTERS.has(subject.name)) return []
+  const involved = new Set(violations.flatMap(({ operations }) => operations))
+  const isReadOfNil = (operation: Operation): boolean =>
+    actionOf(operation) === 'read' && operation.outcome === 'ok' && (operation.output ?? null) === null
+  if (!history.some((operation) => involved.has(operation.id) && isReadOfNil(operation))) return []
+  const text =
+    '  note      Knossos accepts ":ok :read nil" at any time, but for Petrel such a read has found the register empty. ' +
+    'If nil means that the result is unknown, record the read as :info'
+  return ['', ...wrap(text, columnsOf(style), 12)]
 }
 
 /** For transactions: the anomalies found and the isolation levels that they rule out. */
@@ -96,13 +108,11 @@ function standingLines({ verdict }: CheckedFile, style: Style): readonly string[
   return ['', ...line('FOUND', found), ...line('not', not), ...line('also not', alsoNot), ...line('may hold', mayHold)]
 }
 
-/** Describes what was left unchecked in a history without violations. */
-function undecidedLines(verdict: Verdict, style: Style): readonly string[] {
-  const { undecided } = verdict as TransactionVerdict
-  return undecided === undefined ? [] : ['', ...wrap(safe(`  open      ${undecided}`, style), columnsOf(style), 12)]
-}
-
-function unknownLines(verdict: Extract<Verdict, { verdict: 'unknown' }>, style: Style): readonly string[] {
+function unknownLines(
+  file: CheckedFile,
+  verdict: Extract<Verdict, { verdict: 'unknown' }>,
+  style: Style,
+): readonly string[] {
   const { reason, reached } = verdict
   const key = reached?.key === undefined ? '' : ` of ${reached.key}`
   const far =
@@ -113,8 +123,15 @@ function unknownLines(verdict: Extract<Verdict, { verdict: 'unknown' }>, style: 
     '',
     ...wrap(safe(`  reason    ${reason}`, style), columnsOf(style), 12),
     ...wrap(safe(far.join(''), style), columnsOf(style), 12).filter((line) => line !== ''),
-    ...(verdict.steps === 0 ? [] : ['  next      increase --budget to search further']),
+    ...nextLines(file, style),
   ]
+}
+
+/** The option is not wrapped, so that it can be copied. */
+function nextLines({ verdict, passingInitial }: CheckedFile, style: Style): readonly string[] {
+  if (passingInitial !== undefined)
+    return [safe(`  next      it passes with --initial ${quoted(passingInitial)}`, style)]
+  return verdict.steps === 0 ? [] : ['  next      increase --budget to search further']
 }
 
 function violationLines(file: CheckedFile, violation: Violation, style: Style): readonly string[] {

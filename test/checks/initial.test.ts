@@ -47,8 +47,8 @@ describe('the initial value of transactional registers', () => {
     transaction(['r', 'x', 1], ['r', 'y', 0]),
   )
 
-  test('is inferred from the first reads or given explicitly', () => {
-    expect(checkAs('rw-register', counters)).toMatchObject({ verdict: 'ok', initial: 0 })
+  test('gives a pass only if it is given, and not if it is guessed', () => {
+    expect(checkAs('rw-register', counters)).toMatchObject({ verdict: 'unknown', initial: 0 })
     expect(checkAs('rw-register', counters, 0).verdict).toBe('ok')
     expect(checkAs('rw-register', counters, 7).verdict).toBe('violated')
   })
@@ -74,9 +74,9 @@ describe('the initial state', () => {
     ['stack', [9, 8], [{ action: 'pop' }, 8], [{ action: 'pop' }, 9], [{ action: 'pop' }, null]],
     ['lock', 'c1', [{ action: 'release', owner: 'c1' }, true], [{ action: 'acquire', owner: 'c2' }, true]],
   ] as [string, unknown, ...[object, unknown][]][])(
-    'of a %s is inferred from the first observation',
+    'of a %s is no pass while it is only guessed from the first observation',
     (model, initial, ...calls) => {
-      expect(checkAs(model, sequentialHistory(...calls))).toMatchObject({ verdict: 'ok', initial })
+      expect(checkAs(model, sequentialHistory(...calls))).toMatchObject({ verdict: 'unknown', initial })
       expect(checkAs(model, sequentialHistory(...calls), initial).verdict).toBe('ok')
     },
   )
@@ -114,7 +114,7 @@ describe('the initial state', () => {
     const history = sequentialHistory([get, '0'], ...writes)
     // The general search needs one step per write, so it would exceed this budget.
     const { judge } = subjects.find(({ name }) => name === 'kv')!
-    expect(judge(history, { budgetSteps: 5 })).toMatchObject({ verdict: 'ok', initial: '0' })
+    expect(judge(history, { budgetSteps: 5 })).toMatchObject({ verdict: 'unknown', initial: '0' })
     expect(judge(history, { budgetSteps: 5, initial: '0' }).verdict).toBe('ok')
   })
 
@@ -126,7 +126,7 @@ describe('the initial state', () => {
       get('y', 'old'),
     )
     const history = [{ ...put!, process: 'd', returnedAtMs: 99 }, ...rest]
-    expect(checkAs('kv', history)).toMatchObject({ verdict: 'ok', initial: 'old' })
+    expect(checkAs('kv', history)).toMatchObject({ verdict: 'unknown', initial: 'old' })
     expect(checkAs('kv', sequentialHistory(get('x', 'new'), get('y', 'old'))).verdict).toBe('violated')
   })
 

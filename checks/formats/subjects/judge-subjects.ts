@@ -1,4 +1,5 @@
 import type { History, Operation } from '../../history.ts'
+import { judgeBank } from '../../judges/bank.ts'
 import { JUDGES } from '../../judges/registry.ts'
 import type { ListedJudge } from '../../judges/registry.ts'
 import { inWords } from '../../plain.ts'
@@ -11,8 +12,21 @@ import type { Subject } from './subject.ts'
 /** The checkers that need no order search, wrapped for use with recorded histories. */
 export const judgeSubjects: readonly Subject[] = JUDGES.flatMap((listed) => {
   const dialect = judgeDialects.get(listed.name)
-  return dialect === undefined ? [] : [toSubject(listed, dialect)]
+  if (dialect === undefined) return []
+  return listed.judge === judgeBank ? withTotal(toSubject(listed, dialect)) : toSubject(listed, dialect)
 })
+
+/** The initial state of a bank is its total. */
+function withTotal(subject: Subject): Subject {
+  return {
+    ...subject,
+    stateOf: (value) => (Number.isFinite(value) ? { state: value } : 'the total of all accounts'),
+    judge: (history, { initial }) => {
+      const given = initial === undefined ? {} : { total: initial as number }
+      return checkEachKey(history, subject.name, (some, options) => judgeBank(some, { ...options, ...given }))
+    },
+  }
+}
 
 /** Checkers that handle keys themselves. */
 const WITH_KEYS: ReadonlySet<string> = new Set(['exactly-once', 'monotonic', 'mutex', 'convergence'])

@@ -7,7 +7,7 @@ export interface SubjectOptions {
   readonly budgetSteps?: number | undefined
   /** One of {@link Subject.consistencies}. Default: the first. */
   readonly consistency?: string | undefined
-  /** The initial state. By default, the model's own is tried first, then states inferred from the history. */
+  /** The initial state. Default: the model's own. A history that is valid only from another is `unknown`. */
   readonly initial?: unknown
 }
 

@@ -1,6 +1,6 @@
 import { CONSISTENCIES } from '../../consistency/registry.ts'
 import { check, findLinearizingRepairs } from '../../linearizability/linearizable.ts'
-import { initialStatesOf, startingAs } from '../../initial.ts'
+import { initialStatesOf, startingAs, validOnlyFrom } from '../../initial.ts'
 import type { History } from '../../history.ts'
 import type { Model } from '../../model.ts'
 import { casRegister } from '../../models/cas-register.ts'
@@ -76,6 +76,7 @@ type Checker = (history: History<any, any>, model: Model) => Verdict
 
 /**
  * Histories do not record the initial state, so if the default one fails, this tries others inferred from the history.
+ * One that fits makes the verdict unknown.
  */
 function checkFromInitialStates(history: History<any, any>, model: Model, initial: unknown, judge: Checker): Verdict {
   if (initial !== undefined) return judge(history, startingAs(model, initial))
@@ -88,7 +89,7 @@ function checkFromInitialStates(history: History<any, any>, model: Model, initia
     const begun = startingAs(model, state)
     if (ofWrongKey !== undefined && judge(ofWrongKey, begun).verdict === 'violated') continue
     const other = judge(history, begun)
-    if (other.verdict === 'ok') return Object.assign(other, { initial: state })
+    if (other.verdict === 'ok') return validOnlyFrom(state, other.steps)
     if (other.verdict !== 'unknown' || open !== undefined) continue
     // A violation that depends on the default initial state proves nothing while another state is undecided.
     if (verdict.violations.every((violation) => judge(operationsOf(violation, history), begun).verdict === 'ok')) {

@@ -1,4 +1,5 @@
 import type { Operation } from '../../history.ts'
+import { validOnlyFrom } from '../../initial.ts'
 import { canonical } from '../../plain.ts'
 import { checkTransactions } from '../../transactions/check-transactions.ts'
 import type { TransactionOptions, TransactionVerdict } from '../../transactions/check-transactions.ts'
@@ -59,7 +60,7 @@ function checkFromInitialValues(history: TransactionHistory, options: Transactio
   const initial = firstValueOf(history)
   if (initial === undefined) return verdict
   const other = checkTransactions(history, { ...options, initial })
-  return other.verdict === 'ok' ? { ...other, initial } : verdict
+  return other.verdict === 'ok' ? { ...other, ...validOnlyFrom(initial, other.steps) } : verdict
 }
 
 /** Each value is a vector of micro-operations, `[[:append 5 1] [:r 3 nil]]`. */

@@ -4,17 +4,24 @@ import type { Definition } from './definitions.ts'
 import { ISOLATION_LEVELS, ruledOutBy, withWeaker } from '../levels/levels.ts'
 import type { IsolationLevel } from '../levels/levels.ts'
 import type { Observed, Observer } from '../history/observed.ts'
+import { hasKnownOrder, needsOnlyKnownOrder } from './known-order.ts'
 import { hasOrderInTime } from './order-in-time.ts'
 import type { Kind } from './order-in-time.ts'
 import { searchOrders } from './version-search.ts'
-import { windowsOf } from '../history/windows.ts'
+import { stepsToOrder, windowsOf } from '../history/windows.ts'
 
 export type LevelResult =
   | { readonly verdict: 'ok' }
   /** `core` computes a small set of transactions that has no valid order. */
   | { readonly verdict: 'violated'; readonly core: () => Observed }
-  /** No violation was found, but the budget ran out or there were too many transactions to check together. */
-  | { readonly verdict: 'unknown'; readonly isCut: boolean }
+  | Undecided
+
+/** No violation was found, but the budget ran out. */
+export interface Undecided {
+  readonly verdict: 'unknown'
+  /** Set if all windows have an order: the budget with which the transactions would be searched together. */
+  readonly neededSteps?: number
+}
 
 /** The levels that strong snapshot isolation implies. */
 const OF_SNAPSHOTS = withWeaker('strong-snapshot-isolation')
@@ -86,21 +93,40 @@ export class DefinitionChecker {
   }
 
   private checkParts(definition: Definition, stepLimit: number): LevelResult {
-    let isComplete = true
     for (const part of this.parts) {
-      const all = new Set(part)
-      const windows = windowsOf(part)
-      isComplete &&= windows.length === 1
-      for (const window of windows) {
-        if (this.steps > stepLimit) return { verdict: 'unknown', isCut: true }
-        const observed = this.observer.among(window, all)
-        const { verdict, steps } = searchOrders(observed, definition, stepLimit - this.steps)
-        this.steps += steps
-        if (verdict === 'violated') return { verdict, core: () => this.coreOf(observed, all, definition, steps) }
-        if (verdict === 'unknown') return { verdict, isCut: true }
-      }
+      const result = this.checkPart(part, definition, stepLimit)
+      if (result.verdict !== 'ok') return result
     }
-    return isComplete ? { verdict: 'ok' } : { verdict: 'unknown', isCut: false }
+    return { verdict: 'ok' }
+  }
+
+  /** Windows find most violations cheaply, but only an order of the whole part proves that there is none. */
+  private checkPart(part: readonly number[], definition: Definition, stepLimit: number): LevelResult {
+    const all = new Set(part)
+    const windows = windowsOf(part)
+    if (windows.length === 1) return this.search(part, all, definition, stepLimit)
+    if (needsOnlyKnownOrder(definition) && hasKnownOrder(this.observer.among(part, all))) return { verdict: 'ok' }
+    for (const window of windows) {
+      const result = this.search(window, all, definition, stepLimit)
+      if (result.verdict !== 'ok') return result
+    }
+    const neededSteps = this.steps + stepsToOrder(part.length)
+    return neededSteps > stepLimit ? { verdict: 'unknown', neededSteps } : this.search(part, all, definition, stepLimit)
+  }
+
+  private search(
+    members: readonly number[],
+    part: ReadonlySet<number>,
+    definition: Definition,
+    stepLimit: number,
+  ): LevelResult {
+    if (this.steps > stepLimit) return { verdict: 'unknown' }
+    const observed = this.observer.among(members, part)
+    const { verdict, steps } = searchOrders(observed, definition, stepLimit - this.steps)
+    this.steps += steps
+    return verdict === 'violated'
+      ? { verdict, core: () => this.coreOf(observed, part, definition, steps) }
+      : { verdict }
   }
 
   /** Minimizes a failing set of transactions by removing halves, quarters and so on. */

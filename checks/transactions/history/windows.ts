@@ -1,4 +1,4 @@
-/** The maximum number of transactions to check together, since that takes quadratic memory. */
+/** The number of transactions that are checked together at first, since that takes quadratic memory. */
 export const TOGETHER = 1_000
 
 /** Splits transactions into windows of the maximum size that overlap by half. */
@@ -9,4 +9,12 @@ export function windowsOf(transactions: readonly number[]): readonly (readonly n
     windows.push(transactions.slice(from, from + TOGETHER))
   }
   return windows
+}
+
+/**
+ * About what it costs to put transactions into one chain: for each, half of the others get a row of one bit per
+ * transaction, in words of 32 bits. A search cannot be stopped before that, so it begins only if its budget allows it.
+ */
+export function stepsToOrder(transactions: number): number {
+  return Math.ceil(transactions ** 3 / 64)
 }

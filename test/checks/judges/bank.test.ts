@@ -11,7 +11,7 @@ describe('the bank checker accepts', () => {
   test('reads with the same total, given as objects, maps or pairs', () => {
     const history = historyOf(
       ['a', read, { x: 10, y: 0 }, 0, 10],
-      ['a', transfer('x', 'y', 4), null, 5, 20],
+      ['a', transfer('x', 'y', 4), null, 11, 20],
       ['b', read, new Map(Object.entries({ y: 4, x: 6 })), 12, 18],
       ['b', read, [['x', 6] as const, ['y', 4] as const], 30, 40],
     )
@@ -62,4 +62,11 @@ describe('the bank checker rejects', () => {
       'no balances',
     ])
   })
+})
+
+test('a total that only a read after the first transfer suggests is no pass', () => {
+  const history = historyOf(['a', transfer('x', 'y', 4), null, 0, 10], ['b', read, { x: 6, y: 0 }, 20, 30])
+  expect(judgeBank(history)).toMatchObject({ verdict: 'unknown', initial: 6 })
+  expect(judgeBank(history, { total: 6 }).verdict).toBe('ok')
+  expect(judgeBank(history, { total: 10 }).verdict).toBe('violated')
 })

@@ -151,7 +151,7 @@ function registerHistory(count: number): TransactionHistory {
 describe('long histories', () => {
   test('are fully decided when transactions are serial', () => {
     const verdict = registers(registerHistory(3_000))
-    expect([verdict.verdict, verdict.undecided, verdict.mayHold]).toEqual(['ok', undefined, ['strict-serializable']])
+    expect([verdict.verdict, verdict.mayHold]).toEqual(['ok', ['strict-serializable']])
   })
 
   test('fail read-atomic because of a single fractured read', () => {
@@ -173,16 +173,31 @@ describe('long histories', () => {
   test('are fully decided when every transaction reads a snapshot', () => {
     const skew = together('read x nil, write y 1', 'read y nil, write x 1', ...others)
     const verdict = registers(skew, { consistency: 'snapshot-isolation' })
-    expect([verdict.verdict, verdict.undecided, namesIn(verdict)]).toEqual(['ok', undefined, ['G2-item']])
+    expect([verdict.verdict, namesIn(verdict)]).toEqual(['ok', ['G2-item']])
   })
 
-  test('pass with a note that the search for a total order was incomplete', () => {
-    const lost = together('read x nil, write x 1', 'read x nil, write x 2', ...others)
+  const lostUpdate = ['read x nil, write x 1', 'read x nil, write x 2']
+  const many = Array.from({ length: 2_500 }, (_, key) => `write k${key} 1`)
+
+  test('are unknown until the budget allows an order of all transactions', () => {
+    const lost = together(...lostUpdate, ...many)
     const verdict = registers(lost, { consistency: 'prefix' })
-    expect([verdict.verdict, namesIn(verdict)]).toEqual(['ok', ['lost-update', 'G2-item']])
-    expect(verdict.undecided).toMatch(
-      /a complete order that satisfies prefix was only searched for in groups of 1000 transactions$/,
-    )
+    expect([verdict.verdict, namesIn(verdict)]).toEqual(['unknown', ['lost-update', 'G2-item']])
+    const budgetSteps = Number(/at least (\d+) steps/.exec((verdict as { reason: string }).reason)![1])
+    expect(registers(lost, { consistency: 'prefix', budgetSteps }).verdict).toBe('ok')
+  })
+
+  test('never pass with an anomaly that no window contains', () => {
+    const writes = ['write p 1, write q 1', 'write p 2, write q 2']
+    const torn = together(...writes, ...many, 'read p 1, read q 2')
+    expect(registers(torn, { consistency: 'read-atomic' }).verdict).toBe('unknown')
+    expect(registers(torn, { consistency: 'read-atomic', budgetSteps: 1e9 }).verdict).toBe('violated')
+  })
+
+  test('are fully decided for read-committed', () => {
+    const circle = ['write p 1, read q 1', ...many, 'write q 1, read p 1']
+    expect(registers(together(...lostUpdate, ...many), { consistency: 'read-committed' }).verdict).toBe('ok')
+    expect(registers(together(...circle), { consistency: 'read-committed' }).verdict).toBe('violated')
   })
 })
 

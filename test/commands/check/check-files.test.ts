@@ -2,21 +2,87 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { totalQueue } from '../../../checks/index.ts'
 import { parseRecording } from '../../../checks/formats/parse.ts'
-import { checkFiles } from '../../../commands/check/check-files.ts'
+import { checkFiles, type CheckOptions, type CheckOutcome } from '../../../commands/check/check-files.ts'
 import { createScenarioSubject } from '../../../commands/check/scenario-subject.ts'
 import { PLAIN } from '../../../reports/text/style.ts'
 import { smallStore } from '../../explore/support/small-store.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
-test('a history whose reads all timed out passes with a warning', async () => {
-  const folder = temporaryFolder({
-    'h.jsonl': `{"type":"ok","process":1,"f":"write","value":1,"invoked":0,"returned":1}
-      {"type":"info","process":1,"f":"read","invoked":2}`,
+/** Each operation is `[type, f, value]` with further fields, and ends before the next begins. */
+function jsonl(...operations: readonly (readonly [string, string, unknown, object?])[]): string {
+  const lines = operations.map(([type, f, value, fields], at) => {
+    const returned = type === 'info' ? {} : { returned: 2 * at + 1 }
+    return JSON.stringify({ type, process: at, f, value, invoked: 2 * at, ...returned, ...fields })
   })
-  expect(await checkFiles([join(folder, 'h.jsonl')], { model: 'register' }, PLAIN)).toMatchObject({
-    code: 0,
-    remarks: [expect.stringContaining('no "read" operation succeeded')],
+  return lines.join('\n')
+}
+
+/** Each operation is `[f, argument, result]` in EDN. */
+function edn(...operations: readonly (readonly [string, string, string])[]): string {
+  const line = (type: string, f: string, value: string): string =>
+    `{:type :${type}, :process 0, :f :${f}, :value ${value}}`
+  return operations.flatMap(([f, argument, result]) => [line('invoke', f, argument), line('ok', f, result)]).join('\n')
+}
+
+function checkText(text: string, options: CheckOptions): Promise<CheckOutcome> {
+  return checkFiles([join(temporaryFolder({ history: text }), 'history')], options, PLAIN)
+}
+
+test('a history whose reads all timed out is unknown', async () => {
+  const [write, lostRead] = [
+    ['ok', 'write', 1],
+    ['info', 'read', null],
+  ] as const
+  expect(await checkText(jsonl(write, lostRead), { model: 'register' })).toMatchObject({
+    code: 2,
+    text: expect.stringContaining('No "read" operation succeeded'),
   })
+  expect((await checkText(jsonl(write, lostRead, ['ok', 'read', 1]), { model: 'register' })).code).toBe(0)
+})
+
+test.each([
+  ['values of their key', 'a', 2],
+  ['a status', 'OK', 0],
+])('writes whose ignored results are %s', async (_, output, code) => {
+  const history = jsonl(['ok', 'set', 'a', { key: 'x' }], ['ok', 'set', 'b', { key: 'x', output }])
+  expect((await checkText(history, { model: 'dictionary' })).code).toBe(code)
+})
+
+describe('a history that is valid only from a guessed state', () => {
+  const transfer = ['transfer', '{:from 0, :to 1, :amount 4}', '{:from 0, :to 1, :amount 4}'] as const
+
+  test.each([
+    ['a read from the future', 'register', jsonl(['ok', 'read', 7], ['ok', 'write', 7], ['ok', 'read', 7]), '7'],
+    ['a value that nobody wrote', 'register', jsonl(['ok', 'read', 666], ['ok', 'write', 1], ['ok', 'read', 1]), '666'],
+    ['text that looks like a number', 'register', jsonl(['ok', 'read', '7']), `'"7"'`],
+    ['a queue', 'queue', jsonl(['ok', 'dequeue', 8], ['ok', 'dequeue', 9]), "'[8,9]'"],
+    ['a set in EDN', 'register', edn(['read', 'nil', '#{1 :a {2 nil}}']), `'#{1 ":a" {2 nil}}'`],
+    ['a big integer', 'register', edn(['read', 'nil', '9007199254740993']), '9007199254740993N'],
+    ['a bank', 'bank', edn(transfer, ['read', 'nil', '{0 6, 1 0}']), '6'],
+    [
+      'transactions',
+      'rw-register',
+      edn(['txn', '[[:r :x nil] [:w :x 1]]', '[[:r :x 0] [:w :x 1]]'], ['txn', '[[:r :x nil]]', '[[:r :x 1]]']),
+      '0',
+    ],
+  ])('is unknown for %s, and passes with the printed option', async (_, model, history, printed) => {
+    const { code, text } = await checkText(history, { model })
+    expect(code).toBe(2)
+    expect(text).toContain(`it passes with --initial ${printed}\n`)
+    expect((await checkText(history, { model, initial: printed.replaceAll("'", '') })).code).toBe(0)
+  })
+
+  test('passes without the option if the read follows its write', async () => {
+    expect((await checkText(jsonl(['ok', 'write', 7], ['ok', 'read', 7]), { model: 'register' })).code).toBe(0)
+  })
+})
+
+test.each([
+  ['nil', true],
+  ['2', false],
+])("the report of a wrong read of %s in Jepsen's history names Knossos: %s", async (found, namesKnossos) => {
+  const { code, text } = await checkText(edn(['write', '1', '1'], ['read', 'nil', found]), { model: 'cas-register' })
+  expect([code, text.includes('Knossos accepts')]).toEqual([1, namesKnossos])
 })
 
 test.each([
