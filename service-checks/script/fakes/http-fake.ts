@@ -32,7 +32,7 @@ function responderOf(responses: unknown): Responder {
   if (isTable) return responderOfRoutes(responses as FakeRoutes)
   throw new UsageError(
     'bad-option',
-    "httpFake() takes routes such as { 'POST /charges': { id: 'ch_1' } }, an array of HTTP or GraphQL handlers of msw 2, or a function that returns either.",
+    "httpFake() takes routes such as { 'POST /charges': { id: 'ch_1' } }, an array of HTTP or GraphQL handlers of msw 2 or 3, or a function that returns either.",
   )
 }
 
@@ -65,7 +65,14 @@ function requestOf({ method, url, headers, rawHeaders }: IncomingMessage, scheme
 async function send(response: Response, outgoing: ServerResponse): Promise<void> {
   if (response.type === 'error') return void outgoing.destroy()
   outgoing.statusCode = response.status
+  if (response.statusText !== '') outgoing.statusMessage = response.statusText
   for (const [name, value] of response.headers) outgoing.appendHeader(name, value)
+  // msw never checks the length that a handler states. On a connection, a wrong one would cut the body or hang the client.
+  if (response.headers.has('content-length') && outgoing.req.method !== 'HEAD') {
+    const body = await response.bytes()
+    outgoing.setHeader('content-length', body.length)
+    return void outgoing.end(body)
+  }
   // The body may be a stream that never ends, such as server-sent events.
   for await (const chunk of response.body ?? []) {
     if (outgoing.destroyed) return

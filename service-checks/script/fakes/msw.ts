@@ -1,7 +1,7 @@
 /** Answers requests with a team's msw handlers, as msw's own `getResponse` does. Petrel does not depend on msw. */
 import type { Responder } from './routes.ts'
 
-/** An HTTP or GraphQL handler of msw 2. */
+/** An HTTP or GraphQL handler of msw 2 or 3. */
 export interface MswHandler {
   run(input: {
     request: never

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { type FakeRequest, httpFake, simulation } from '../../../runner/testing/index.ts'
+import { sized } from '../../support/extended.ts'
 import { reportOf, useTemporaryReports } from '../script/support.ts'
 import { checkRoute, notifier } from './support.ts'
 
@@ -39,6 +40,17 @@ test('routes answer on every port and scheme, and their state lasts for one run'
   })
 })
 
+test.each(['2', '5', '500'])('a response keeps its status text, and its whole body with the length %s', (length) => {
+  const init = { status: 402, statusText: 'Card Declined', headers: { 'content-length': length } }
+  const bank = httpFake({ '*': () => new Response('sorry', init) })
+  return simulation({ services: { bank }, ...quietly, runs: sized(2, 300) }, async () => {
+    const response = await fetch('http://bank/charges')
+    const received = [response.statusText, response.headers.get('content-length'), await response.text()]
+    expect(received).toEqual(['Card Declined', '5', 'sorry'])
+    expect((await fetch('http://bank/charges', { method: 'HEAD' })).headers.get('content-length')).toBe(length)
+  })
+})
+
 test('an error in a route fails the test', async () => {
   const bank = httpFake({ '*': ({ body }) => body.missing.field })
   const run = simulation({ services: { bank }, ...quietly }, (sim) => sim.allSettled([fetch('http://bank/')]))
@@ -57,7 +69,7 @@ test.each([
   [{ 'GET /a?b=1': {} }, 'is not a route'],
   [{ 'GET /a': 42 }, 'not a status'],
   [{ 'GET /a': new Response() }, 'can be read only once'],
-  [[{}], 'handlers of msw 2'],
+  [[{}], 'handlers of msw 2 or 3'],
   ['/a', 'takes routes'],
 ])('httpFake(%j) is refused', (responses, message) => {
   expect(() => httpFake(responses as never)).toThrow(message)
