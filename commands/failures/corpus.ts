@@ -104,7 +104,7 @@ export async function corpusRunCommand(options: CorpusOptions): Promise<number> 
 const EXIT_CODES: { readonly [Outcome in CorpusOutcome]: number } = {
   'as expected': ExitCode.pass,
   fixed: ExitCode.pass,
-  diverged: ExitCode.pass,
+  diverged: ExitCode.unknown,
   fails: ExitCode.violated,
   'too long': ExitCode.violated,
   unknown: ExitCode.unknown,

@@ -51,8 +51,10 @@ test('a script test can be sharded, reported, replayed and kept in the corpus', 
   const code = readFileSync(api, 'utf8').replace("process.env['IDEMPOTENT']", 'true')
   writeFileSync(api, code)
   expect(run('replay a.txt').stdout).toContain('GONE')
+  expect(run('corpus run')).toMatchObject({ status: 0, stdout: expect.stringContaining('FIXED') })
   writeFileSync(api, code.replace('/charges', '/v2/charges'))
   expect(run('replay a.txt').stdout).toContain('DIVERGED')
+  expect(run('corpus run')).toMatchObject({ status: 2, stdout: expect.stringContaining('DIVERGED') })
   expect(run('run --nemesis kill')).toMatchObject({ status: 64, stderr: expect.stringContaining('does not apply') })
 })
 
