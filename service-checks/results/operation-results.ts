@@ -38,6 +38,9 @@ export type TrialKind =
   | 'lag'
   | 'restart'
 
+/** What a gateway answers if the provider behind it has done the work, and the response is lost. */
+export const STATUS_AFTER_WORK = 502
+
 /** The trials that inject no fault. */
 export const RACE_KINDS: ReadonlySet<TrialKind> = new Set(['race', 'background', 'delay', 'replicas'])
 
@@ -223,7 +226,7 @@ export interface FindingTrial {
   readonly edits: Readonly<Record<string, ArgumentEdit>>
   /** True if the step, an autocommit statement, was executed and only its commit was held. */
   readonly holdsCommit?: boolean | undefined
-  /** The HTTP status that a lost request got instead of a reset. */
+  /** The HTTP status that the caller got instead of a reset. With 502, the provider had done the work. */
   readonly status?: number | undefined
   /** True if the step got an error, and its connection stayed open. */
   readonly keepsConnection?: boolean | undefined

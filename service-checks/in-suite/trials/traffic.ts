@@ -212,8 +212,9 @@ export class TrialTraffic implements Controller {
     // A function can write although its statement seems to read, so any statement counts.
     if (request.database !== undefined) this.stage.databases.touch()
     if (this.reaches(exchange, 'response')) {
-      if (HOLDING_KINDS.has(this.trial.kind)) await this.hold(link)
-      else exchange.reply = request.withError(exchange.reply)
+      const { kind, status } = this.trial
+      if (HOLDING_KINDS.has(kind)) await this.hold(link)
+      else exchange.reply = status === undefined ? request.withError(exchange.reply) : request.errorResponse!(status)
     }
     link.send(exchange.reply)
   }

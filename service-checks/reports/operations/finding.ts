@@ -1,11 +1,12 @@
 /** Words one finding of `checkOperations`. */
-import type {
-  ArgumentEdit,
-  CallSummary,
-  FindingTrial,
-  OperationFinding,
-  RequestSummary,
-  WarningReason,
+import {
+  type ArgumentEdit,
+  type CallSummary,
+  type FindingTrial,
+  type OperationFinding,
+  type RequestSummary,
+  STATUS_AFTER_WORK,
+  type WarningReason,
 } from '../../results/operation-results.ts'
 import { omitQueueIndexes, readJob } from './queued-jobs.ts'
 import { narrowRows } from './row-columns.ts'
@@ -229,8 +230,10 @@ export function adviceLines(finding: OperationFinding): readonly string[] {
       'A statement does not see what another has yet to commit. Take a lock in an earlier statement of the same transaction, or add a unique constraint if the rows may never repeat.',
     symptom.kind === 'depends on schedule' &&
       'If the request does not await this write, await it before the next statement and the response.',
-    trial.status !== undefined &&
-      'Check the status of the response, and treat 429 and 5xx like a lost connection. fetch does not throw for them.',
+    trial.status === STATUS_AFTER_WORK
+      ? 'A provider can do the work and still answer 5xx. Treat that like a lost response, and repeat the call with the same idempotency key.'
+      : trial.status !== undefined &&
+        'Check the status of the response, and treat 429 and 5xx like a lost connection. fetch does not throw for them.',
     trial.kind === 'replicas' &&
       'Each replica does this work. Let one claim it first, with FOR UPDATE SKIP LOCKED or a unique row for each run.',
     symptom.kind === 'server error' &&
@@ -270,7 +273,7 @@ function circumstancesOf(trial: FindingTrial, at = 'a step that was not reached'
     lose:
       status === undefined
         ? `${keepsConnection === true ? 'an error takes the place of' : 'the connection is lost at'} ${at}`
-        : `${at} is not processed, and gets status ${status}`,
+        : `${at} ${status === STATUS_AFTER_WORK ? 'is replaced by' : 'is not processed, and gets'} status ${status}`,
     stall: `the network stalls for ${stallMs / 1000} s at ${at}`,
     kill: `the process is killed at ${at}`,
     lag: `${inTurn} is called while the read replicas lag`,

@@ -1,11 +1,12 @@
 /** Plans the faults of one operation. */
 import { isWrite } from '../../../sim/protocols/steps.ts'
+import { STATUS_AFTER_WORK } from '../../results/operation-results.ts'
 import { TEST_NODE } from '../../script/test-node.ts'
 import { unique } from '../data/lists.ts'
 import { coveredBy } from '../data/paths.ts'
 import { isProgram } from '../data/spec.ts'
 import type { Target, Trial } from '../data/trial.ts'
-import type { Profile } from '../learn/profile.ts'
+import type { Profile, ProfiledStep } from '../learn/profile.ts'
 import { isTried, readsInTransactions, triesReads } from './steps.ts'
 
 /** Outlasts the idle timeouts of pools, after which a pending timer suggests a retry. */
@@ -34,8 +35,10 @@ export function faultTrials(profile: Profile, label: string, isSpread: boolean, 
   const steps = profile.stepsOf(label).filter((step) => !spec.fakes.includes(step.from) && isTried(step))
   const requests = steps.filter(({ kind }) => kind === 'request')
   const calls = requests.filter(({ to }) => isProgram(spec, to))
-  const toProviders = calls.filter(({ to, isHttp }) => isHttp === true && spec.fakes.includes(to))
+  const isWithProvider = ({ to, isHttp }: ProfiledStep): boolean => isHttp === true && spec.fakes.includes(to)
+  const toProviders = calls.filter(isWithProvider)
   const commits = steps.filter(({ kind, effect }) => kind !== 'request' && effect === 'commit')
+  const commitReplies = commits.filter(({ kind, isSynchronous }) => kind === 'response' && isSynchronous !== true)
   const begin = requests.find(({ form }) => form === 'begin')
   const redundant = readsInTransactions(prunes ? profile.stepsOf(label).filter(({ kind }) => kind === 'request') : [])
   const lost = requests.filter((step) => isWrite(step) || (triesReads(profile, label) && !redundant.has(step)))
@@ -43,11 +46,9 @@ export function faultTrials(profile: Profile, label: string, isSpread: boolean, 
   return [
     ...(spec.operations[label]!.isRetryable ? [retry, { ...retry, gapMs: Math.min(RECOVERY_MS, laterWaitMs) }] : []),
     ...trialsAt('lose', [...lost, ...calls, ...listFailableMocks(profile, label)]),
-    ...trialsAt(
-      'lose',
-      commits.filter(({ kind, isSynchronous }) => kind === 'response' && isSynchronous !== true),
-    ),
+    ...trialsAt('lose', commitReplies),
     ...ERROR_STATUSES.flatMap((status) => trialsAt('lose', toProviders).map((trial) => ({ ...trial, status }))),
+    ...trialsAt('lose', commitReplies.filter(isWithProvider)).map((trial) => ({ ...trial, status: STATUS_AFTER_WORK })),
     ...trialsAt('stall', calls.filter(isWrite)),
     ...trialsAt(
       'kill',

@@ -1,5 +1,6 @@
 /** Plans the trials of jobs that run without a call, or long after it. Each needs a world of its own. */
 import { isWrite } from '../../../sim/protocols/steps.ts'
+import { STATUS_AFTER_WORK } from '../../results/operation-results.ts'
 import { distinct } from '../data/lists.ts'
 import { lastJobStepOf, serialTrial, type Trial } from '../data/trial.ts'
 import { isEffective, roundOf } from '../learn/jobs.ts'
@@ -135,11 +136,13 @@ export function pendingFaults({ spec, idleSteps }: Profile, writes: readonly Pro
     const kinds = spec.services[write.from]?.faults === false ? (['lose'] as const) : (['lose', 'kill'] as const)
     const afterCommit = write.effect === 'commit' && reply ? kinds.map((kind) => ({ kind, target: reply.target })) : []
     const loss = { kind: 'lose', target: write.target } as const
-    const statuses = write.isHttp === true && spec.fakes.includes(write.to) ? ERROR_STATUSES : []
-    return [loss, ...afterCommit, ...statuses.map((status) => ({ ...loss, status }))].map((one) => ({
-      ...one,
-      operations: [],
-    }))
+    const lostReplies = afterCommit.filter(({ kind }) => kind === 'lose')
+    const errors = [
+      ...ERROR_STATUSES.map((status) => ({ ...loss, status })),
+      ...lostReplies.map((lostReply) => ({ ...lostReply, status: STATUS_AFTER_WORK })),
+    ]
+    const isToProvider = write.isHttp === true && spec.fakes.includes(write.to)
+    return [loss, ...afterCommit, ...(isToProvider ? errors : [])].map((one) => ({ ...one, operations: [] }))
   })
 }
 

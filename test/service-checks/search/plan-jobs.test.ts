@@ -126,7 +126,7 @@ describe('the faults of a pending job', () => {
     [
       'an HTTP call to a provider',
       ofJob('commit plans', 10, { to: 'bank', isHttp: true }),
-      [...ALL, '503 commit plans', '429 commit plans'],
+      [...ALL, '503 commit plans', '429 commit plans', '502 reply to commit plans'],
     ],
     ['another call to a provider', ofJob('commit plans', 10, { to: 'bank' }), ALL],
     ['an HTTP call to a service', ofJob('commit plans', 10, { to: 'api', isHttp: true }), ALL],
@@ -160,7 +160,7 @@ describe('the faults of an operation', () => {
   const faultsOf = (steps: SeenStep[], isSpread = false) => faultTrials(profileWith([], steps), 'a', isSpread, true)
 
   test.each<[string, Partial<SeenStep>, number[]]>([
-    ['an HTTP call to a provider', { to: 'bank', isHttp: true }, [503, 429]],
+    ['an HTTP call to a provider', { to: 'bank', isHttp: true }, [503, 429, 502]],
     ['another call to a provider', { to: 'bank' }, []],
     ['an HTTP call to a service', { from: 'worker', to: 'api', isHttp: true }, []],
   ])('answer %s with errors (case %#)', (_, more, expected) => {

@@ -36,6 +36,13 @@ describe.runIf(HAS_DATABASES)('checkOperations', { timeout: 600_000 }, () => {
     expect(await checkCase('providers/unchecked-status', true)).toMatchObject({ report: '' })
   })
 
+  test('finds work that is repeated when a provider has done it and answers 502', async () => {
+    const { findings, report } = await checkCase('providers/error-after-work', false)
+    expect(findings).toMatchObject([{ id: 'repeated: send', trial: { status: 502 } }])
+    expect(report).toContain('status 502')
+    expect(await checkCase('providers/error-after-work', true)).toMatchObject({ report: '' })
+  })
+
   test('finds a random value that is returned but overwritten', async () => {
     const { findings } = await checkCase('masked/share-link', false)
     expect(findings).toMatchObject([{ id: 'race: share || share', symptom: { kind: 'value not stored' } }])
