@@ -16,5 +16,5 @@ export function windowsOf(transactions: readonly number[]): readonly (readonly n
  * transaction, in words of 32 bits. A search cannot be stopped before that, so it begins only if its budget allows it.
  */
 export function stepsToOrder(transactions: number): number {
-  return Math.ceil(transactions ** 3 / 64)
+  return Math.ceil((transactions * transactions * transactions) / 64)
 }
