@@ -109,8 +109,8 @@ export interface EventuallyProperty<Memory = any> {
   /** True if clients can observe a violation without inspecting the nodes. */
   readonly clientVisible?: boolean
   /**
-   * Requires the property to hold again at the end of the run. Use this if it is trivially true at first, such as "no
-   * request is pending". Work in flight at the end may finish within the scenario's `maxRecoveryMs`.
+   * Whether the property must still hold at the end of the run. Work in flight then may finish within the scenario's
+   * `maxRecoveryMs`. With `false`, one moment during the recovery is enough. Default: true.
    */
   readonly atEnd?: boolean
   /**

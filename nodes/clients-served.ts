@@ -43,7 +43,7 @@ export function clientsServedIn(service: ServiceInTheCalm): EventuallyProperty {
     return isReal(view) ? undefined : (stoppedAgain(service, failed) ?? starvedKind(service, history, view))
   }
   const undecided: EventuallyProperty['undecided'] = (view, history) => describeDoubt(service, history, view)
-  return eventually('clients are served in the calm', check, { atEnd: true, clientVisible: true, undecided })
+  return eventually('clients are served in the calm', check, { clientVisible: true, undecided })
 }
 
 /** Names a kind of operation whose latest attempts have not succeeded, if a longer run can show more. */

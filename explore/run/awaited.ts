@@ -43,12 +43,12 @@ export class Awaited {
   }
 
   /**
-   * Evaluates the pending properties and returns those that threw. Once one holds, only `atEnd` has it checked again.
+   * Evaluates the pending properties and returns those that threw. One that holds is checked again at the end.
    */
   look(view: ClusterView, history: History, isEnd: boolean): readonly Wrong[] {
     const thrown: Wrong[] = []
     this.open = this.open.filter((one) => {
-      const { name, check, undecided, atEnd } = one.property
+      const { name, check, undecided, atEnd = true } = one.property
       try {
         if (one.hasHeld && !isEnd && undecided?.(view, history) === undefined) return true
         const violation = check(view, history, one.memory)
@@ -56,7 +56,7 @@ export class Awaited {
         one.isUndecided = violation === undefined && missing !== undefined
         one.hasHeld = missing === undefined
         if (missing !== undefined) one.missing = sentenceOf(name, missing)
-        return missing !== undefined || (atEnd === true && !isEnd)
+        return missing !== undefined || (atEnd && !isEnd)
       } catch (error) {
         thrown.push(thrownBy(name, error))
         return false

@@ -33,22 +33,17 @@ function repliesTo({ id, input, outcome, output }: PublishCall, view: ClusterVie
  * Every confirmed message is processed from each queue that it was routed to. Publishing stops well before the end of
  * the run, so the queues have time to drain.
  */
-export const nothingLost: EventuallyProperty = eventually(
-  'no confirmed message is lost',
-  (view, history) => {
-    const done = new Set(view.nodes.flatMap((node) => [...(workerState(node)?.done ?? [])]))
-    for (const call of history as readonly PublishCall[]) {
-      const confirmed = [...repliesTo(call, view)].flatMap(([message, reply]) => (reply === 'confirmed' ? message : []))
-      for (const queue of trialTargets[call.input.route]) {
-        const missing = confirmed.find((message) => !done.has(`${queue}/${message}`))
-        if (missing !== undefined)
-          return `message ${missing} was confirmed, and no worker has dealt with it in ${queue}`
-      }
+export const nothingLost: EventuallyProperty = eventually('no confirmed message is lost', (view, history) => {
+  const done = new Set(view.nodes.flatMap((node) => [...(workerState(node)?.done ?? [])]))
+  for (const call of history as readonly PublishCall[]) {
+    const confirmed = [...repliesTo(call, view)].flatMap(([message, reply]) => (reply === 'confirmed' ? message : []))
+    for (const queue of trialTargets[call.input.route]) {
+      const missing = confirmed.find((message) => !done.has(`${queue}/${message}`))
+      if (missing !== undefined) return `message ${missing} was confirmed, and no worker has dealt with it in ${queue}`
     }
-    return undefined
-  },
-  { atEnd: true },
-)
+  }
+  return undefined
+})
 
 /** An unroutable message is returned to its publisher before it is confirmed, and no other message is returned. */
 export const unroutableReturned: HistoryProperty = {

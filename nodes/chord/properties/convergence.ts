@@ -9,40 +9,31 @@ import type { ChordState } from '../state/state.ts'
 /** Properties that the ring and its pairs must reach after the faults end. */
 
 /** No node is still joining, and all predecessors and successor lists are correct. */
-export const ringIdeal: EventuallyProperty = eventually(
-  'the ring becomes ideal',
-  (view) => {
-    const seeking = view.nodes.find((node) => nodeState(node)?.phase === 'joining')
-    if (seeking !== undefined) return `${seeking.id} has not found its place`
-    const members = membersOf(view) as readonly ChordState[]
-    return members.length === 0 ? 'nobody is in the ring' : flawOf(members, members[0]!.redundancy)
-  },
-  { atEnd: true },
-)
+export const ringIdeal: EventuallyProperty = eventually('the ring becomes ideal', (view) => {
+  const seeking = view.nodes.find((node) => nodeState(node)?.phase === 'joining')
+  if (seeking !== undefined) return `${seeking.id} has not found its place`
+  const members = membersOf(view) as readonly ChordState[]
+  return members.length === 0 ? 'nobody is in the ring' : flawOf(members, members[0]!.redundancy)
+})
 
 /** Each finger is the first member at or after its start (Stoica et al. 2003, figure 3). Null means the node itself. */
-export const fingersRight: EventuallyProperty = eventually(
-  'fingers become right',
-  (view) => {
-    const members = membersOf(view) as readonly ChordState[]
-    for (const { self, fingers } of members) {
-      const size = powerOfTwo(fingers.length)
-      for (let index = 0, start = 1; index < fingers.length; index++, start *= 2) {
-        const { node } = ownerOf(members, (self.id + start) % size).self
-        const has = fingers[index]?.node ?? self.node
-        if (has !== node) return `finger ${index} of ${self.node} is ${has}, and should be ${node}`
-      }
+export const fingersRight: EventuallyProperty = eventually('fingers become right', (view) => {
+  const members = membersOf(view) as readonly ChordState[]
+  for (const { self, fingers } of members) {
+    const size = powerOfTwo(fingers.length)
+    for (let index = 0, start = 1; index < fingers.length; index++, start *= 2) {
+      const { node } = ownerOf(members, (self.id + start) % size).self
+      const has = fingers[index]?.node ?? self.node
+      if (has !== node) return `finger ${index} of ${self.node} is ${has}, and should be ${node}`
     }
-    return undefined
-  },
-  { atEnd: true },
-)
+  }
+  return undefined
+})
 
 /** Every acknowledged write is stored on its owner and the next `copies` − 1 members. */
 export const pairsInPlace: EventuallyProperty = eventually(
   'acknowledged pairs lie where they belong',
   (view, history) => misplaced(view, history),
-  { atEnd: true },
 )
 
 function misplaced(view: ClusterView, history: History): string | undefined {

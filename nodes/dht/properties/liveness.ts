@@ -37,45 +37,37 @@ function isCutOff(view: ClusterView, node: string, state: DhtState): boolean {
 }
 
 /** Every node that takes part knows the same events, and so has the same ring. */
-export const ringsAgree: EventuallyProperty = eventually(
-  'all nodes come to one ring',
-  (view) => {
-    const [first, ...others] = present(view)
-    if (first === undefined) return 'no node takes part'
-    const { history } = first.state
-    const differs = others.find(({ state }) => state.history.view !== history.view)
-    if (differs !== undefined) {
-      return `${first.id} and ${differs.id} know ${history.events.length} and ${differs.state.history.events.length} events, not the same ones`
-    }
-    const apart = others.find(({ state }) => membersOf(state) !== membersOf(first.state))
-    return apart === undefined ? undefined : `${first.id} and ${apart.id} know the same events, and have other members`
-  },
-  { atEnd: true },
-)
+export const ringsAgree: EventuallyProperty = eventually('all nodes come to one ring', (view) => {
+  const [first, ...others] = present(view)
+  if (first === undefined) return 'no node takes part'
+  const { history } = first.state
+  const differs = others.find(({ state }) => state.history.view !== history.view)
+  if (differs !== undefined) {
+    return `${first.id} and ${differs.id} know ${history.events.length} and ${differs.state.history.events.length} events, not the same ones`
+  }
+  const apart = others.find(({ state }) => membersOf(state) !== membersOf(first.state))
+  return apart === undefined ? undefined : `${first.id} and ${apart.id} know the same events, and have other members`
+})
 
 function membersOf({ history }: DhtState): string {
   return [...history.members.keys()].sort().join(' ')
 }
 
 /** Every member of the ring is either running at its address or down, and has not left or been replaced. */
-export const noGhosts: EventuallyProperty = eventually(
-  'the ring has no ghosts',
-  (view) => {
-    const nodes = present(view)
-    for (const { id: seenBy, state } of nodes) {
-      for (const { id, name, uri } of state.history.members.values()) {
-        const node = view.node(uri)
-        const there = node === undefined ? undefined : dhtState(node)
-        if (node?.exitReason?.includes('left') === true) return `${seenBy} has ${name} in its ring, which has left`
-        if (there === undefined || cannotAnnounce(view, uri, there) || isUnawareOfAdd(view, state, uri, there)) continue
-        if (there.identity.id === id && there.standing === 'member') continue
-        return `${seenBy} has ${name} in its ring at ${uri}, where there is no such member`
-      }
+export const noGhosts: EventuallyProperty = eventually('the ring has no ghosts', (view) => {
+  const nodes = present(view)
+  for (const { id: seenBy, state } of nodes) {
+    for (const { id, name, uri } of state.history.members.values()) {
+      const node = view.node(uri)
+      const there = node === undefined ? undefined : dhtState(node)
+      if (node?.exitReason?.includes('left') === true) return `${seenBy} has ${name} in its ring, which has left`
+      if (there === undefined || cannotAnnounce(view, uri, there) || isUnawareOfAdd(view, state, uri, there)) continue
+      if (there.identity.id === id && there.standing === 'member') continue
+      return `${seenBy} has ${name} in its ring at ${uri}, where there is no such member`
     }
-    return undefined
-  },
-  { atEnd: true },
-)
+  }
+  return undefined
+})
 
 /** Whether the node is isolated, and so cannot announce that its former identity is gone. */
 function cannotAnnounce(view: ClusterView, node: string, state: DhtState): boolean {
@@ -93,47 +85,39 @@ function isUnawareOfAdd(view: ClusterView, seenBy: DhtState, node: string, there
 }
 
 /** If all members are up, the older rings are retired and all joins and leaves have finished. */
-export const ringSettles: EventuallyProperty = eventually(
-  'the ring settles',
-  (view) => {
-    const nodes = present(view)
-    const members = new Set(nodes.map(({ state }) => state.identity.id))
-    for (const { id, state } of nodes) {
-      if (othersOf(state).some((other) => !members.has(other.id))) continue
-      if (state.standing !== 'member') return `${id} is still ${state.standing}`
-      if (state.inForce.length !== 1 || state.inForce[0]!.view !== state.history.view)
-        return `${id} has ${state.inForce.length} rings in force`
-    }
-    return undefined
-  },
-  { atEnd: true },
-)
+export const ringSettles: EventuallyProperty = eventually('the ring settles', (view) => {
+  const nodes = present(view)
+  const members = new Set(nodes.map(({ state }) => state.identity.id))
+  for (const { id, state } of nodes) {
+    if (othersOf(state).some((other) => !members.has(other.id))) continue
+    if (state.standing !== 'member') return `${id} is still ${state.standing}`
+    if (state.inForce.length !== 1 || state.inForce[0]!.view !== state.history.view)
+      return `${id} has ${state.inForce.length} rings in force`
+  }
+  return undefined
+})
 
 /**
  * A key's replicas are identical and include everything in its stray copies. If all members are reachable, no stray
  * copies remain.
  */
-export const replicasEqual: EventuallyProperty = eventually(
-  'all replicas are equal',
-  (view) => {
-    const nodes = present(view)
-    const byMember = new Map(nodes.map((node) => [node.state.identity.id, node]))
-    for (const { id, state } of nodes) {
-      const areAllPresent = othersOf(state).every((other) => byMember.has(other.id))
-      for (const [position, { key, siblings }] of state.items) {
-        const isStray = state.strays.has(position)
-        if (isStray && areAllPresent) return `${id} still has a copy of ${key}`
-        for (const home of ownersAt(state.history.ring, position, replicaCount(state, key))) {
-          const other = byMember.get(home)
-          if (other === undefined || knowsAll(other.state, position, siblings, isStray)) continue
-          return `${other.id} does not know of ${key} what ${id} knows`
-        }
+export const replicasEqual: EventuallyProperty = eventually('all replicas are equal', (view) => {
+  const nodes = present(view)
+  const byMember = new Map(nodes.map((node) => [node.state.identity.id, node]))
+  for (const { id, state } of nodes) {
+    const areAllPresent = othersOf(state).every((other) => byMember.has(other.id))
+    for (const [position, { key, siblings }] of state.items) {
+      const isStray = state.strays.has(position)
+      if (isStray && areAllPresent) return `${id} still has a copy of ${key}`
+      for (const home of ownersAt(state.history.ring, position, replicaCount(state, key))) {
+        const other = byMember.get(home)
+        if (other === undefined || knowsAll(other.state, position, siblings, isStray)) continue
+        return `${other.id} does not know of ${key} what ${id} knows`
       }
     }
-    return undefined
-  },
-  { atEnd: true },
-)
+  }
+  return undefined
+})
 
 /**
  * Whether the node has the same versions or, compared with a stray copy, at least as many. A missing item equals a

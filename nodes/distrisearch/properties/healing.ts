@@ -68,54 +68,40 @@ function coordinatorIsHeard(withinMs: Millis): Property {
     }
     return coordinators.size > 1 ? `${[...coordinators].join(' and ')} both coordinate` : undefined
   }
-  return eventually('every member hears one coordinator', check, { atEnd: true })
+  return eventually('every member hears one coordinator', check)
 }
 
-const votersAreMembers = eventually(
-  'the voters are members',
-  (view) => {
-    if (lostMembers(view).length > 0) return undefined
-    const members = liveMembers(view)
-    const seated = members.filter(({ state }) => state.control.server !== null)
-    for (const { id, state } of seated) {
-      const absent = state.control.server!.configuration.servers.find(
-        (voter) => !seated.some((one) => one.id === voter),
-      )
-      if (absent !== undefined) return `${id} counts ${absent} as a voter, which is not a voting member`
-    }
-    const expected = [5, 3, 1].find((count) => count <= members.length) ?? 0
-    return seated.length === expected ? undefined : `${seated.length} of ${members.length} members vote`
-  },
-  { atEnd: true },
-)
+const votersAreMembers = eventually('the voters are members', (view) => {
+  if (lostMembers(view).length > 0) return undefined
+  const members = liveMembers(view)
+  const seated = members.filter(({ state }) => state.control.server !== null)
+  for (const { id, state } of seated) {
+    const absent = state.control.server!.configuration.servers.find((voter) => !seated.some((one) => one.id === voter))
+    if (absent !== undefined) return `${id} counts ${absent} as a voter, which is not a voting member`
+  }
+  const expected = [5, 3, 1].find((count) => count <= members.length) ?? 0
+  return seated.length === expected ? undefined : `${seated.length} of ${members.length} members vote`
+})
 
 /** That the remaining members then hold every file is checked by the properties of the storage. */
-const copiesAreReplaced = eventually(
-  'the copies of a lost node are replaced',
-  (view) => {
-    const [lost] = lostMembers(view)
-    const members = liveMembers(view)
-    if (lost === undefined || needsOperator(view)) return undefined
-    const { downSinceMs, storage } = members[0]!.state
-    const hasFailover = downSinceMs !== undefined
-    if (!hasFailover || members.length < storage.quorums.replicas) return undefined
-    return `${lost} is lost and still in the ring`
-  },
-  { atEnd: true },
-)
+const copiesAreReplaced = eventually('the copies of a lost node are replaced', (view) => {
+  const [lost] = lostMembers(view)
+  const members = liveMembers(view)
+  if (lost === undefined || needsOperator(view)) return undefined
+  const { downSinceMs, storage } = members[0]!.state
+  const hasFailover = downSinceMs !== undefined
+  if (!hasFailover || members.length < storage.quorums.replicas) return undefined
+  return `${lost} is lost and still in the ring`
+})
 
-const nodesReturn = eventually(
-  'a node that returns is a member again',
-  (view, history) => {
-    const inputs = history.map(({ input }) => input as SearchInput)
-    const askedToLeave = new Set(inputs.flatMap((input) => (input.action === 'leave' ? [input.node] : [])))
-    const out = reachable(view).find(
-      ({ id, state: { storage } }) => storage.history.gone.has(storage.identity.id) && !askedToLeave.has(id),
-    )
-    return out && `${out.id} is up and was not asked to leave, but is not a member`
-  },
-  { atEnd: true },
-)
+const nodesReturn = eventually('a node that returns is a member again', (view, history) => {
+  const inputs = history.map(({ input }) => input as SearchInput)
+  const askedToLeave = new Set(inputs.flatMap((input) => (input.action === 'leave' ? [input.node] : [])))
+  const out = reachable(view).find(
+    ({ id, state: { storage } }) => storage.history.gone.has(storage.identity.id) && !askedToLeave.has(id),
+  )
+  return out && `${out.id} is up and was not asked to leave, but is not a member`
+})
 
 /** `heardWithinMs` is how old a member's latest roster may be. */
 export function healingProperties(heardWithinMs: Millis): readonly Property[] {

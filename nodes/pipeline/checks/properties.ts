@@ -3,20 +3,16 @@ import { risingCount } from '../../rising-count.ts'
 import { clientState, gatewayState, workerState } from './looking.ts'
 
 /** Despite crashes, every live client gets the results of all its uploads. */
-const allAnswered: EventuallyProperty = eventually(
-  'all sessions of living clients are answered',
-  (view) => {
-    for (const node of view.nodes) {
-      const client = clientState(node)
-      if (client === undefined) continue
-      if (client.attempt !== null) return `${node.id} waits for answers`
-      for (const { json, reason } of client.results.values())
-        if (json === null) return `${node.id} has no answers: ${reason}`
-    }
-    return undefined
-  },
-  { atEnd: true },
-)
+const allAnswered: EventuallyProperty = eventually('all sessions of living clients are answered', (view) => {
+  for (const node of view.nodes) {
+    const client = clientState(node)
+    if (client === undefined) continue
+    if (client.attempt !== null) return `${node.id} waits for answers`
+    for (const { json, reason } of client.results.values())
+      if (json === null) return `${node.id} has no answers: ${reason}`
+  }
+  return undefined
+})
 
 /**
  * Only for real processes, where the run waits for it. In simulation, a slow clock can delay an upload past the end.
@@ -30,21 +26,17 @@ export const allSent: EventuallyProperty = eventually('clients have sent all tha
 })
 
 /** Every stage frees the state of finished and aborted sessions. */
-const nothingLeft: EventuallyProperty = eventually(
-  'nothing is kept of sessions that are over',
-  (view) => {
-    const served = new Set(view.nodes.flatMap((node) => [...(gatewayState(node)?.keeper.sessions.keys() ?? [])]))
-    // Check the gateway too, since stages may keep any session that it has open. Real runs end before sessions expire.
-    if (served.size > 0 && view.truth !== undefined && view.nodes.every((node) => !clientState(node)?.attempt))
-      return 'the gateway keeps a session that no client is using'
-    for (const node of view.nodes)
-      for (const { step, sessions } of workerState(node)?.store.keepers.values() ?? [])
-        for (const session of sessions.keys())
-          if (!served.has(session)) return `stage ${step} has something of a session that is over`
-    return undefined
-  },
-  { atEnd: true },
-)
+const nothingLeft: EventuallyProperty = eventually('nothing is kept of sessions that are over', (view) => {
+  const served = new Set(view.nodes.flatMap((node) => [...(gatewayState(node)?.keeper.sessions.keys() ?? [])]))
+  // Check the gateway too, since stages may keep any session that it has open. Real runs end before sessions expire.
+  if (served.size > 0 && view.truth !== undefined && view.nodes.every((node) => !clientState(node)?.attempt))
+    return 'the gateway keeps a session that no client is using'
+  for (const node of view.nodes)
+    for (const { step, sessions } of workerState(node)?.store.keepers.values() ?? [])
+      for (const session of sessions.keys())
+        if (!served.has(session)) return `stage ${step} has something of a session that is over`
+  return undefined
+})
 
 /** Coverage properties. A passing sweep means little unless it reached these situations. */
 const coverage: readonly SometimesProperty[] = [

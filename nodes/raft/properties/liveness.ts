@@ -80,18 +80,14 @@ const MAX_MISSED_ROUNDS = 5
  * The leader gives up on an unresponsive joining server, which blocks all other membership changes (dissertation,
  * section 4.2.1). A responsive one may take as long as it needs.
  */
-export const joiningEnds: EventuallyProperty = eventually(
-  'a new server that does not answer is given up',
-  (view) => {
-    for (const node of view.nodes) {
-      const { joining, round = 0 } = serverState(node)?.leadership ?? {}
-      if (joining && round - joining.progress.ackedRound > MAX_MISSED_ROUNDS)
-        return `${node.id} still waits for ${joining.progress.id} to catch up`
-    }
-    return undefined
-  },
-  { atEnd: true },
-)
+export const joiningEnds: EventuallyProperty = eventually('a new server that does not answer is given up', (view) => {
+  for (const node of view.nodes) {
+    const { joining, round = 0 } = serverState(node)?.leadership ?? {}
+    if (joining && round - joining.progress.ackedRound > MAX_MISSED_ROUNDS)
+      return `${node.id} still waits for ${joining.progress.id} to catch up`
+  }
+  return undefined
+})
 
 /** The time allowed for an election after the faults end, and then for each request. */
 const GRACE_MS = 1_500

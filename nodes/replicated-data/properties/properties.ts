@@ -23,20 +23,16 @@ function documents(view: ClusterView): readonly Document[] {
 }
 
 /** All replicas converge, regardless of delivery order, including on changes made after the faults ended. */
-export const replicasAgree: EventuallyProperty = eventually(
-  'replicas agree',
-  (view) => {
-    const all = documents(view)
-    const other = all.findIndex((document) => !samePlain(all[0], document))
-    if (other < 0) return undefined
-    const field = (['likes', 'title', 'tags'] as const).find((name) => !samePlain(all[0]![name], all[other]![name]))!
-    const [first, second] = [0, other].map(
-      (index) => `${replicasOf(view)[index]!.id} has ${canonical(all[index]![field])}`,
-    )
-    return `the replicas differ in ${field}: ${first}, but ${second}`
-  },
-  { atEnd: true },
-)
+export const replicasAgree: EventuallyProperty = eventually('replicas agree', (view) => {
+  const all = documents(view)
+  const other = all.findIndex((document) => !samePlain(all[0], document))
+  if (other < 0) return undefined
+  const field = (['likes', 'title', 'tags'] as const).find((name) => !samePlain(all[0]![name], all[other]![name]))!
+  const [first, second] = [0, other].map(
+    (index) => `${replicasOf(view)[index]!.id} has ${canonical(all[index]![field])}`,
+  )
+  return `the replicas differ in ${field}: ${first}, but ${second}`
+})
 
 const changeOf = ({ input }: Operation): Change => input as Change
 const isLost = ({ outcome }: Operation): boolean => outcome === 'fail'

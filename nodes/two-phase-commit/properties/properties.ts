@@ -36,15 +36,11 @@ export const atomicity: HistoryProperty = afterwards('a transfer is done everywh
 })
 
 /** After the faults end, the coordinator is up, so every prepared transaction is resolved. */
-export const nobodyInDoubt: EventuallyProperty = eventually(
-  'nobody stays in doubt',
-  (view) => {
-    // This also matches transfers in normal progress, but only a stuck one matches at every check.
-    const waiting = view.nodes.find((node) => (participantState(node)?.prepared.size ?? 0) > 0)
-    return waiting === undefined ? undefined : `${waiting.id} does not know what became of a transfer`
-  },
-  { atEnd: true },
-)
+export const nobodyInDoubt: EventuallyProperty = eventually('nobody stays in doubt', (view) => {
+  // This also matches transfers in normal progress, but only a stuck one matches at every check.
+  const waiting = view.nodes.find((node) => (participantState(node)?.prepared.size ?? 0) > 0)
+  return waiting === undefined ? undefined : `${waiting.id} does not know what became of a transfer`
+})
 
 /** Coverage properties. A passing sweep means little unless it reached these situations. */
 export const commitSightings: readonly SometimesProperty[] = [

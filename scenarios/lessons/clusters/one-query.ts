@@ -11,10 +11,8 @@ export const LESSON_PIPELINE = {
 /** One batch at a time is easier to follow. */
 export const LESSON_CLIENT = { gateway: 'gateway', window: 1, askEveryMs: 1_000 } as const
 
-export const resultsArrive: Property = eventually(
-  'the client gets its results',
-  (_view, history) => (history.some(({ outcome }) => outcome === 'ok') ? undefined : 'c1 has no results'),
-  { atEnd: true },
+export const resultsArrive: Property = eventually('the client gets its results', (_view, history) =>
+  history.some(({ outcome }) => outcome === 'ok') ? undefined : 'c1 has no results',
 )
 
 /** The part of a pipeline that computes one answer, and counts rejected rows as every pipeline must. */
