@@ -50,18 +50,23 @@ export interface ResolvedRole extends Role {
 export interface ResolvedService {
   readonly name: string
   readonly machine: () => AnyMachine
-  readonly crashes: boolean
+  readonly crashes: boolean | undefined
   readonly file?: string
 }
 
 export interface Definition extends Omit<AsyncScenarioDefinition, 'roles' | 'services'> {
   readonly roles: readonly ResolvedRole[]
   readonly services: readonly ResolvedService[]
+  readonly gateway: boolean
+  readonly maxSilenceMs: number | false
   /** The file that has the definition. */
   readonly file: string
   /** The global object of the file that has the definition. */
   readonly realm: Scope
 }
+
+/** Longer than the usual heartbeats and timeouts, and about as long as a user waits. */
+const DEFAULT_MAX_SILENCE_MS = 60_000
 
 const HOST_NAME = /^[a-z][\w.-]*$/i
 
@@ -105,7 +110,7 @@ const aDefinition = record({
     always: valuesOf(aFunction),
     eventually: valuesOf(aFunction),
     gateway: aFlag,
-    maxSilenceMs: aFactor,
+    maxSilenceMs: (value) => (value === false ? undefined : aFactor(value)),
     workLimit: aFactor,
     exactlyOnce: aFunction,
     properties: someProperties,
@@ -126,6 +131,8 @@ export function resolveDefinition(given: AsyncScenarioOptions, call: Error): Def
   if (mistake !== undefined) throw new UsageError('bad-scenario', `${owner}: ${mistake}`)
   return {
     ...given,
+    gateway: given.gateway ?? true,
+    maxSilenceMs: given.maxSilenceMs ?? DEFAULT_MAX_SILENCE_MS,
     file: pathOf(undefined, call),
     realm: globalScopeOf(given),
     roles: Object.entries(given.roles).map(([name, one]) => resolveRole(name, one, call)),
@@ -151,10 +158,10 @@ function findMistake(given: AsyncScenarioOptions): string | undefined {
   const unserved = findUnservedPage(given)
   if (unserved !== undefined) return unserved
   if (roles.some(explores)) return findExploreMistake(given)
-  const tooLong = (['durationMs', 'maxSilenceMs'] as const).find((name) => (given[name] ?? 0) > MAX_TIMEOUT_MS)
+  const tooLong = (['durationMs', 'maxSilenceMs'] as const).find((name) => Number(given[name]) > MAX_TIMEOUT_MS)
   if (tooLong !== undefined) return `${tooLong} is ${given[tooLong]}, but the limit is ${MAX_TIMEOUT_MS} (24 days).`
-  if (given.faults?.kinds?.includes('dead-connection') === true && given.maxSilenceMs === undefined)
-    return 'faults.kinds has "dead-connection", which needs maxSilenceMs.'
+  if (given.faults?.kinds?.includes('dead-connection') === true && given.maxSilenceMs === false)
+    return 'faults.kinds has "dead-connection", but maxSilenceMs is false.'
   const hasRead = roles.some(({ read }) => read !== undefined)
   if (given.exactlyOnce !== undefined && !hasRead) return 'exactlyOnce needs a role with read.'
   if (roles.some(hasActions)) return undefined
@@ -213,5 +220,5 @@ function resolveService(
   }
   if ('machine' in service) return { name, machine: () => service.machine(name), crashes: false }
   const spec = specOf(service.run, service, call)
-  return { name, machine: () => machineOf(spec), crashes: service.crashes === true, file: spec.file }
+  return { name, machine: () => machineOf(spec), crashes: service.crashes, file: spec.file }
 }

@@ -1,5 +1,5 @@
 import { NETWORK } from '../explore/scenario/define-scenario.ts'
-import type { FailurePolicy, Scenario, ScenarioInput, Topology } from '../explore/scenario/scenario.ts'
+import type { FailurePolicy, FaultMenu, Scenario, ScenarioInput, Topology } from '../explore/scenario/scenario.ts'
 import { planOperations } from '../explore/scenario/topology.ts'
 import { unknownHosts } from '../nodejs/builtins/sockets/unknown-hosts.ts'
 import { running } from '../nodejs/host/current.ts'
@@ -10,7 +10,7 @@ import { type Baseline, measureBaseline } from './checks/baseline.ts'
 import { createProperties, listChecks, supervisors } from './checks/properties.ts'
 import { RunSupervisor } from './checks/supervisor.ts'
 import { type Definition, resolveDefinition } from './definition.ts'
-import { createFaultModel } from './fault-model.ts'
+import { createFaultModel, refuseUntargetedCrashes } from './fault-model.ts'
 import { unknownHost } from './io/host.ts'
 import { forwardSavedFunctions } from './isolation/saved-functions.ts'
 import { explores } from './explore-option.ts'
@@ -73,6 +73,8 @@ function createActingScenario(definition: Definition, common: Pick<Scenario, 'na
   const sites = new Sites()
   const hasPage = roles.some(({ page }) => page !== undefined)
   let baseline: Baseline | undefined
+  /** Which roles store data, and so crash, is known only with the baseline. */
+  let faults: FaultMenu = createFaultModel(definition)
   const getBaseline = (): Baseline => {
     if (baseline !== undefined) return baseline
     prepareProcess(definition)
@@ -81,7 +83,10 @@ function createActingScenario(definition: Definition, common: Pick<Scenario, 'na
       (one) => !isArrival(one),
     )
     const input = { definition, layout, sites, settings, operations }
-    baseline = measureBaseline(input, settings.durationMs * DEFAULTS.calmAt)
+    const measured = measureBaseline(input, settings.durationMs * DEFAULTS.calmAt)
+    refuseUntargetedCrashes(definition, measured.storing)
+    faults = createFaultModel(definition, measured.storing)
+    baseline = measured
     return baseline
   }
   let survey: Survey | undefined
@@ -94,7 +99,7 @@ function createActingScenario(definition: Definition, common: Pick<Scenario, 'na
       supervisors.set(world.nodes, supervisor)
       return supervisor
     }
-    return { protocol: {}, nodes, traffic, supervise }
+    return { protocol: {}, nodes, traffic, supervise, faults }
   }
   const scenario: Scenario = {
     ...common,
@@ -107,7 +112,7 @@ function createActingScenario(definition: Definition, common: Pick<Scenario, 'na
     network: { ...NETWORK, ...definition.network },
     calmAt: DEFAULTS.calmAt,
     evidence: definition.evidence ?? DEFAULT_EVIDENCE,
-    faults: createFaultModel(definition),
+    faults,
     workload: createWorkload(layout),
     topology,
     properties: () => properties,

@@ -131,7 +131,10 @@ export interface Role<Instance = any> {
   readonly explore?: boolean | ExploreOptions
   /** With `false`, its tabs have no IndexedDB, so that a library uses its fallback. Default: true. */
   readonly indexedDB?: boolean
-  /** Whether the role is meant to survive crashes, because it uses `node.storage` or needs no memory. Default: false. */
+  /**
+   * Whether the nodes are killed and lose power. By default they are if they store data, which is when they use
+   * `node.storage` or a database, or write a file. The disk of such a node can then be full too.
+   */
   readonly crashes?: boolean
   /** The environment variables of the modules that the node imports. The host's variables are not inherited. */
   readonly env?: Readonly<Record<string, string>>
@@ -233,16 +236,16 @@ export interface AsyncScenarioDefinition<Roles = Readonly<Record<string, Role>>>
   readonly longOutages?: boolean
   /**
    * Whether the servers are behind a proxy. It answers some requests with 429 or 502 to 504, closes sockets and streams
-   * cleanly, and sends connections for a role's name to any of its nodes. Default: false.
+   * cleanly, and sends connections for a role's name to any of its nodes. Default: true.
    */
   readonly gateway?: boolean
-  /** Lets connections die without a reset. A client must notice that within this time. By default, none dies so. */
-  readonly maxSilenceMs?: number
+  /** How soon a client must notice that a connection has died without a reset. With `false`, none dies so. Default: 60,000. */
+  readonly maxSilenceMs?: number | false
   /** Multiplies the budget of work, beyond which a run fails as a livelock or an endless loop. Default: 1. */
   readonly workLimit?: number
   /** Turns a binary message into text or plain data, for reports. */
   readonly decode?: (bytes: Uint8Array) => unknown
-  /** Default: network faults, pauses and clock skew, and crashes of the roles that allow them. */
+  /** Default: faults of the network and of a proxy, pauses and clock skew. Roles that store data also get crashes and full storage. */
   readonly faults?: FaultMenu
   /** Default: 1 to 10 ms latency, with 1% of datagrams lost and 1% duplicated. */
   readonly network?: Partial<NetworkOptions>

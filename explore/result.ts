@@ -10,7 +10,7 @@ import type { Facts, ScriptPlan } from './scenario/directed-search.ts'
 import type { RunCoverage } from './coverage.ts'
 import type { ModelPath } from './model-path.ts'
 import type { HistoryExplanation } from './explain/explanation.ts'
-import type { DeploymentOption, Exploration, StepCoverage } from './scenario/survey.ts'
+import type { Exploration, StepCoverage } from './scenario/survey.ts'
 import type { StrategyName } from './strategies/names.ts'
 import type { Doubt, Remark } from '../checks/remarks.ts'
 
@@ -116,7 +116,6 @@ export interface RunResult {
   readonly gaps?: readonly string[] | undefined
   /** The kinds of step that its async nodes have, and whether each met a fault. */
   readonly steps?: readonly StepCoverage[] | undefined
-  readonly unsetOptions?: SweepSummary['unsetOptions']
   readonly exploration?: SweepSummary['exploration']
   /** How the simulation of programs differed from production. A script test has these among its facts. */
   readonly notices?: readonly Remark[] | undefined
@@ -252,8 +251,6 @@ export interface SweepSummary {
   readonly coverage?: RunCoverage | undefined
   /** For async nodes: each kind of step, and in how many runs of all passes it met a fault. */
   readonly steps?: readonly StepCoverage[] | undefined
-  /** For async nodes with a server: the options about its deployment that the scenario does not set. */
-  readonly unsetOptions?: readonly DeploymentOption[] | undefined
   /** For a page with `explore`: what its user has reached. Its `steps` are the changes that the sweep has planned. */
   readonly exploration?: Exploration | undefined
   readonly firstSeed: number

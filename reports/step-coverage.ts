@@ -1,5 +1,5 @@
 import type { SweepSummary } from '../explore/result.ts'
-import type { DeploymentOption, Exploration, StepCoverage } from '../explore/scenario/survey.ts'
+import type { Exploration, StepCoverage } from '../explore/scenario/survey.ts'
 import { sectionLines } from './coverage.ts'
 import { knownLines } from './known.ts'
 import type { Style } from './text/style.ts'
@@ -9,16 +9,8 @@ import { safe } from './text/text.ts'
 /** About twenty lines. The summary's `exploration` has them all. */
 const MAX_NAMES = 40
 
-const UNTRIED_WITHOUT: Readonly<Record<DeploymentOption, string>> = {
-  gateway: 'errors of a proxy (gateway)',
-  maxSilenceMs: 'dead connections (maxSilenceMs)',
-}
-
 /** What a sweep of async nodes has tried, and what not. After a failure, only what an explorer has reached is left. */
-export function stepCoverageLines(
-  { steps = [], unsetOptions = [], exploration, verdict }: SweepSummary,
-  style: Style,
-): readonly string[] {
+export function stepCoverageLines({ steps = [], exploration, verdict }: SweepSummary, style: Style): readonly string[] {
   if (exploration !== undefined) return explorationLines(exploration, verdict === 'violated' ? [] : steps, style)
   if (steps.length === 0 || verdict === 'violated') return []
   const ordinary = steps.filter(({ isRecovery }) => isRecovery !== true)
@@ -30,7 +22,6 @@ export function stepCoverageLines(
     ],
     'no fault at': listUntried(ordinary),
     recovery: listUntried(ofRecovery).map((name) => `no fault at ${name}`),
-    'not set': unsetOptions.length === 0 ? [] : [unsetOptions.map((name) => UNTRIED_WITHOUT[name]).join(', ')],
   }
   return sectionLines(sections, style)
 }

@@ -55,8 +55,6 @@ export class PagePipes {
   readonly host: IoHost
   readonly kernel: ProcessKernel
   readonly tasks: TaskQueue
-  /** When a fault of the storage last showed in this page. */
-  storageFailedAtMs = -Infinity
   private readonly browserTasks: TaskQueue
   private readonly outgoing = new Map<Api, Pipe>()
   private readonly incoming = new Map<Api, Pipe>()
@@ -96,7 +94,7 @@ export class PagePipes {
   }
 
   noteStorageFailure(): void {
-    this.storageFailedAtMs = this.host.elapsedMs
+    this.host.storageFailedAtMs = this.host.elapsedMs
   }
 
   /** Like `reach`, for a step that the browser takes for the page, with none of the page's code on the stack. */

@@ -15,6 +15,7 @@ import { readText, refuseDifferentRerun, refuseSharing } from './isolation.ts'
 import { type QuietResult, QuietRun } from './quiet-run.ts'
 import type { Contacts } from '../steps/contacts.ts'
 import { type UsualWork, WORK_ENDS } from '../run/work.ts'
+import { findStoring, type Storing } from '../steps/storing.ts'
 
 /** The result of the run without faults. Its `usage` is what the nodes do when they have no actions. */
 export interface Baseline extends QuietResult {
@@ -29,6 +30,7 @@ export interface Baseline extends QuietResult {
   readonly values: ReadonlySet<string>
   readonly hasLateGlobals: boolean
   readonly kinds: readonly NamedKind[]
+  readonly storing: Storing
   readonly idleEventsPerSecond: number
   /** The timers that it did not wait for, so that their steps are unknown. */
   readonly unreachedTimers: readonly PendingTimer[]
@@ -121,6 +123,7 @@ export function measureBaseline(input: RunInput, faultPhaseMs: Millis): Baseline
     values,
     hasLateGlobals: [...state.processes.values()].some(({ hasLateGlobals }) => hasLateGlobals),
     kinds,
+    storing: findStoring(state, world, kinds),
     work: isOverworked ? 'too much' : state.work.most,
     contacts: state.contacts,
   }

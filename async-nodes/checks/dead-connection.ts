@@ -5,7 +5,9 @@ import type { ActionRecord } from '../run/actions.ts'
 import type { Outgoing } from '../run/connection-log.ts'
 import type { Finding } from './finding.ts'
 import { kindOfRequest } from './message-words.ts'
-import type { Reaction } from './reactions.ts'
+
+const BEACON_ADVICE = 'If nothing needs the response, send the request with keepalive: true or as a beacon.'
+const OPT_OUT = 'If connections cannot die silently where this code runs, set maxSilenceMs: false.'
 
 /** A connection that has died without a reset. */
 export interface DeadConnection {
@@ -23,10 +25,6 @@ export interface DeadConnection {
   closing?: Closing
   /** Whether the client has opened it, or made its request, again. */
   isReplaced: boolean
-  /** Whether the client has aborted or repeated its request, and so had not abandoned it. */
-  showsWaiting: boolean
-  /** Set once a request has failed too late. */
-  reaction?: Reaction
 }
 
 interface Closing {
@@ -35,10 +33,6 @@ interface Closing {
   closedAtMs?: Millis
   /** Whether the client has reconnected only after that event. */
   wasAwaited?: boolean
-}
-
-export function isRequest({ socket: { stage } }: DeadConnection): boolean {
-  return stage === 'requested' || stage === 'answered'
 }
 
 export function describeSilence(dead: DeadConnection, maxSilenceMs: Millis, actions: Iterable<ActionRecord>): Finding {
@@ -59,12 +53,13 @@ export function describeSilence(dead: DeadConnection, maxSilenceMs: Millis, acti
         `${rule} Reconnect without waiting for the close event.`,
       ],
     }
+  const isRequest = socket.stage === 'requested' || socket.stage === 'answered'
   const waits = noticedAtMs === undefined ? 'still waits' : `waited until ${seconds(noticedAtMs)}`
   return {
     shape: `${node.role} waits on a dead connection`,
     kind,
     summary: `${node.id} ${waits} on ${connection}`,
     nodes: [node.id],
-    because: [`${rule} Give it a heartbeat or a timeout.`],
+    because: [`${rule} Give it a heartbeat or a timeout.`, ...(isRequest ? [BEACON_ADVICE] : []), OPT_OUT],
   }
 }

@@ -37,14 +37,14 @@ export class Deadlines {
   private longestRetryMs = 0
 
   constructor({ definition, operations }: RunInput, state: RunState, world: World, baseline: Baseline) {
-    const { maxRecoveryMs, maxSilenceMs = 0 } = definition
+    const { maxRecoveryMs, maxSilenceMs } = definition
     const { calmAtMs = 0, faults = [] } = world.options
     this.state = state
     this.world = world
     this.baseline = baseline
     this.hasFixedLimit = maxRecoveryMs !== undefined
     const usualMs = BASE_RECOVERY_MS + Math.min(calmAtMs, MAX_BACK_OFF_MS) + 2 * baseline.longestTimerMs
-    const silenceMs = faults.some(({ kind }) => kind === 'dead-connection') ? maxSilenceMs : 0
+    const silenceMs = faults.some(({ kind }) => kind === 'dead-connection') ? maxSilenceMs || 0 : 0
     this.recoveryMs = (maxRecoveryMs ?? usualMs) + silenceMs
     const timed = operations.filter(({ isFinal }) => isFinal !== true)
     this.lastPlannedMs = timed.reduce((lastMs, { atMs }) => Math.max(lastMs, atMs), calmAtMs)

@@ -10,7 +10,7 @@ export const supervisors = new WeakMap<ClusterView['nodes'], Pick<RunSupervisor,
 /** The checks without an assertion that apply to the roles' own actions. */
 export function listChecks(definition: Definition): readonly CheckName[] {
   const applies: Readonly<Record<CheckName, boolean>> = {
-    'dead connections are noticed': definition.maxSilenceMs !== undefined,
+    'dead connections are noticed': definition.maxSilenceMs !== false,
     'nodes start and actions finish': true,
     'replicas converge': definition.roles.some(({ read }) => read !== undefined),
     'exactly once': definition.exactlyOnce !== undefined,

@@ -1,24 +1,20 @@
 import type { Fault } from '../../sim/faults/faults.ts'
 import { effectOnPage, isTabFault } from '../../sim/faults/tab-faults.ts'
-import type { Millis, NodeId } from '../../sim/machine/machine.ts'
+import type { Millis } from '../../sim/machine/machine.ts'
 import type { SimulatedNode } from '../../sim/node/node.ts'
-import type { Step } from '../../sim/traffic/step.ts'
 import type { TrafficObserver } from '../../sim/traffic/traffic.ts'
 import type { World } from '../../sim/world.ts'
 import type { RunState } from '../run/process.ts'
 import { AFTER_ACTION_MS, type ClientObserver, type ConnectionLog, type Outgoing } from '../run/connection-log.ts'
-import { type DeadConnection, describeSilence, isRequest } from './dead-connection.ts'
+import { type DeadConnection, describeSilence } from './dead-connection.ts'
 import type { Finding } from './finding.ts'
-import { Reaction } from './reactions.ts'
 
 /** A client that reconnects within this time of a close event was waiting for it. It is a common cap on that delay. */
 const RECONNECT_MS = 30_000
-/** After this time, Node's `fetch` gives up by itself, whether or not any code waits for it. */
-const FETCH_TIMEOUT_MS = 300_000
 
 /**
  * Checks that clients notice a dead connection within `maxSilenceMs`: they close it, or open it or its request again.
- * A request may also be abandoned, so one that hangs is a violation only once its node shows that it was waiting.
+ * Nothing shows whether code still waits for a request, so only a beacon may hang.
  */
 export class SilenceWatch implements TrafficObserver, ClientObserver {
   private readonly world: World
@@ -28,8 +24,6 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
   private readonly dead = new Map<Outgoing, DeadConnection>()
   /** The faults during which a node cannot notice anything. */
   private readonly pauses: Extract<Fault, { readonly node: string; readonly forMs: Millis }>[] = []
-  /** Until then, a node may still repeat a request that `failUnanswered` has ended. */
-  private watchesUntilMs = -Infinity
 
   constructor(world: World, state: RunState, maxSilenceMs: Millis) {
     this.world = world
@@ -46,45 +40,12 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
     const mayWaitForClose = ({ closing, isReplaced }: DeadConnection): boolean =>
       closing !== undefined && !isReplaced && nowMs <= (closing.closedAtMs ?? Infinity) + RECONNECT_MS
     const isOpen = (one: DeadConnection): boolean => one.noticedAtMs === undefined && !this.isLate(one)
-    return nowMs < this.watchesUntilMs || this.listAwaited().some((one) => isOpen(one) || mayWaitForClose(one))
+    return this.listAwaited().some((one) => isOpen(one) || mayWaitForClose(one))
   }
 
   listOverdue(): readonly Finding[] {
-    return this.describe(this.listAwaited().filter((one) => this.isLate(one) && this.hasWaited(one)))
-  }
-
-  /** Like `listOverdue`, but also has the requests that still hang, although nothing shows that their nodes wait. */
-  listCauses(): readonly Finding[] {
-    return [...this.listOverdue(), ...this.describe(this.listUnanswered())]
-  }
-
-  private describe(connections: readonly DeadConnection[]): readonly Finding[] {
-    return connections.map((one) => describeSilence(one, this.maxSilenceMs, this.state.actions.values()))
-  }
-
-  /**
-   * Ends the requests that still hang, as TCP would in the end, to see whether their nodes react. That may repair a
-   * node, so call it after all other checks. Returns whether there was one.
-   */
-  failUnanswered(): boolean {
-    const { world } = this
-    const unanswered = this.listUnanswered()
-    for (const { node, peer, socket, socketId } of unanswered) {
-      // The failure of an earlier request may have ended the process.
-      if (!node.up || this.log.socketsOf(node).get(socketId) !== socket) continue
-      const event = { kind: 'failed', socket: socketId, error: 'ETIMEDOUT' } as const
-      world.kernels.heard(node, peer, event, world.kernels.nextMessage(), 0)
-      this.watchesUntilMs = world.nowMs + this.maxSilenceMs
-    }
-    return this.watchesUntilMs > world.nowMs
-  }
-
-  handled(node: NodeId): void {
-    for (const { reaction } of this.dead.values()) reaction?.handled(node)
-  }
-
-  stepped(step: Step): void {
-    for (const { reaction } of this.dead.values()) reaction?.stepped(step)
+    const overdue = this.listAwaited().filter((one) => this.isLate(one))
+    return overdue.map((one) => describeSilence(one, this.maxSilenceMs, this.state.actions.values()))
   }
 
   faultBegan(fault: Fault): void {
@@ -107,7 +68,6 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
         site: () => conversation.site?.label,
         waitsFromMs: isAwaited ? world.nowMs : undefined,
         isReplaced: false,
-        showsWaiting: false,
       })
     }
   }
@@ -126,17 +86,12 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
         if (other.node === node && this.replaces(socket, other)) this.replace(other)
   }
 
-  ended(node: SimulatedNode, socket: Outgoing, isByClient: boolean): void {
+  ended(node: SimulatedNode, socket: Outgoing): void {
     const dead = this.dead.get(socket)
     if (dead === undefined) return this.noteFailedAttempt(node, socket)
     const { nowMs } = this.world
     if (dead.closing !== undefined) dead.closing.closedAtMs = nowMs
-    if (dead.noticedAtMs !== undefined) return
-    const hasWaited = dead.waitsFromMs !== undefined && this.hasWaited(dead)
-    dead.noticedAtMs = nowMs
-    if (dead.waitsFromMs === undefined || !this.isLate(dead)) return
-    dead.showsWaiting = hasWaited || (isByClient && nowMs - socket.sinceMs < FETCH_TIMEOUT_MS - AFTER_ACTION_MS)
-    if (!dead.showsWaiting) dead.reaction = new Reaction(node, this.state)
+    dead.noticedAtMs ??= nowMs
   }
 
   /** A client that tries to reach the server again has moved on, even if a fault keeps it from getting there. */
@@ -161,35 +116,18 @@ export class SilenceWatch implements TrafficObserver, ClientObserver {
     const { node, closing } = dead
     dead.isReplaced = true
     dead.noticedAtMs ??= atMs
-    // A request that is repeated although no user has asked for it was still needed.
-    dead.showsWaiting ||= !this.hasActed(node, atMs - AFTER_ACTION_MS)
     if (closing?.closedAtMs === undefined || this.hasActed(node, closing.closedAtMs)) return
     closing.wasAwaited = atMs >= closing.closedAtMs && atMs <= closing.closedAtMs + RECONNECT_MS
     if (closing.wasAwaited) dead.noticedAtMs = closing.closedAtMs
-  }
-
-  private hasWaited(dead: DeadConnection): boolean {
-    const { node, socket, noticedAtMs, showsWaiting, reaction } = dead
-    if (!isRequest(dead) || showsWaiting || reaction?.hasOccurred === true) return true
-    if (noticedAtMs !== undefined) return false
-    const process = this.state.processes.get(node.id)
-    // A service has no actions or page by which it could show that it waits.
-    if (process === undefined || !process.hasStarted) return true
-    return (process.runningAction?.startMs ?? Infinity) <= socket.sinceMs
   }
 
   private hasActed({ id }: SimulatedNode, sinceMs: Millis): boolean {
     return (this.state.processes.get(id)?.begun.at(-1)?.startMs ?? -Infinity) >= sinceMs
   }
 
-  private listUnanswered(): readonly DeadConnection[] {
-    return this.listAwaited().filter((one) => one.noticedAtMs === undefined && this.isLate(one))
-  }
-
   private listAwaited(): readonly DeadConnection[] {
-    // A process that has ended waits for nothing, unless it has already shown that it did.
-    const isCurrent = ({ node, incarnation, reaction }: DeadConnection): boolean =>
-      (node.up && node.incarnation === incarnation) || reaction?.hasOccurred === true
+    // A process that has ended waits for nothing.
+    const isCurrent = ({ node, incarnation }: DeadConnection): boolean => node.up && node.incarnation === incarnation
     return [...this.dead.values()].filter(
       (one) => one.waitsFromMs !== undefined && !one.socket.isBeacon && isCurrent(one),
     )

@@ -25,7 +25,6 @@ import { Replicas } from './replicas.ts'
 import { SilenceWatch } from './silence.ts'
 import { TimerLeaks } from './timer-leaks.ts'
 import { listUnfinished } from './unfinished.ts'
-import { listUnsetOptions } from '../steps/unset-options.ts'
 import { remark } from '../../checks/remarks.ts'
 
 /** The checks that need no assertion, in the order in which they apply. One may fail because an earlier one has. */
@@ -84,7 +83,7 @@ export class RunSupervisor implements Supervisor {
     this.deadlines = new Deadlines(input, state, world, baseline)
     this.actingAgain = new ActingAgain(input, state, world, baseline, this.deadlines.recoveryMs)
     this.coverage = new StepCoverageLog(world, baseline.kinds, baseline.unreachedTimers, state.log)
-    this.silence = maxSilenceMs === undefined ? undefined : new SilenceWatch(world, state, maxSilenceMs)
+    this.silence = maxSilenceMs === false ? undefined : new SilenceWatch(world, state, maxSilenceMs)
     if (longOutages !== false) {
       const connections = new ConnectionRecovery(state, world, baseline, this.actingAgain, this.deadlines.recoveryMs)
       this.usage = { connections, timers: new TimerLeaks(state, world, baseline) }
@@ -99,7 +98,6 @@ export class RunSupervisor implements Supervisor {
 
   handled(node: NodeId): void {
     this.replicas.forget(node)
-    this.silence?.handled(node)
     reportFailingStart(this.world.node(node), this.baseline.failingStarts, this.state, this.world)
     if (this.world.options.trace !== true) return
     const process = listReplicas(this.state).find(({ id }) => id === node)
@@ -129,10 +127,6 @@ export class RunSupervisor implements Supervisor {
       return false
     }
     this.verdict ??= this.findFailing([verdictOf('actions succeed again', this.actingAgain.judge(this.repeatLater()))])
-    if (this.verdict === undefined && this.silence?.failUnanswered() === true) {
-      deadlines.restart()
-      return false
-    }
     this.verdict ??= this.findFailing(this.judgeTraffic())
     this.hasEnded = true
     return true
@@ -160,7 +154,7 @@ export class RunSupervisor implements Supervisor {
   }
 
   describeCoverage(): RunCoverage {
-    return { steps: this.coverage.list(), unsetOptions: listUnsetOptions(this.input.definition, this.baseline.kinds) }
+    return { steps: this.coverage.list() }
   }
 
   explain(violation: Violation): Violation {
@@ -194,12 +188,7 @@ export class RunSupervisor implements Supervisor {
   private findFailing(verdicts: Iterable<Verdict | undefined>): Verdict | undefined {
     for (const verdict of verdicts) {
       if (verdict === undefined) continue
-      // A request that hangs is the likely cause of any other violation.
-      const causes = (this.silence?.listCauses() ?? []).map((cause) =>
-        verdictOf('dead connections are noticed', cause)!,
-      )
-      const failing = [...causes, verdict].find((one) => !this.failures.passes(this.violationOf(one)))
-      if (failing !== undefined) return failing
+      if (!this.failures.passes(this.violationOf(verdict))) return verdict
     }
     return undefined
   }

@@ -109,7 +109,6 @@ export class ExplorerSupervisor implements Supervisor {
     })
     return {
       steps: [...names].map(coverageOf),
-      unsetOptions: [],
       missedFaults,
       ...(tour && { exploration: tour.exploration }),
     }

@@ -19,6 +19,10 @@ export class IoHost {
   readonly payloads: Uint8Array[] | undefined
   /** Collects what is stored under the name of a credential, for reports to mask. Undefined unless the run is traced. */
   private readonly storedSecrets: unknown[] | undefined
+  /** Whether the code has read or written `node.storage`. */
+  hasUsedStorage = false
+  /** When a fault last made `node.storage` or the storage of a tab fail. */
+  storageFailedAtMs = -Infinity
   /** True while `read` or an invariant runs. */
   isInspected = false
   /** How often such a function has tried to use the network or the disk. */

@@ -4,6 +4,7 @@ import { fileError } from '../../nodejs/host/errors.ts'
 import { decodeData, encodeData } from '../data.ts'
 import type { NodeStorage } from '../types.ts'
 import type { IoHost } from './host.ts'
+import { DiskError } from '../../sim/machine/machine.ts'
 
 /** A key with its encoded value, or alone for a deletion. */
 export type StorageRecord = readonly [key: string, text?: string]
@@ -45,14 +46,26 @@ export class JournalStorage implements NodeStorage {
 
   #read<Result>(lookUp: () => Result): Promise<Result> {
     this.#host.guard()
+    this.#host.hasUsedStorage = true
     return this.#inOrder(this.#host.program.sleep(READ_MS), lookUp)
   }
 
   async #write(record: StorageRecord): Promise<void> {
     this.#host.guard()
+    this.#host.hasUsedStorage = true
     this.#host.noteStored(record[0], record[1])
-    appendRecord(this.#journal, this.#host.program.ctx.disk, record)
+    this.#append(record)
     await this.#inOrder(this.#sync(record[0]), () => this.#apply(record))
+  }
+
+  #append(record: StorageRecord): void {
+    try {
+      appendRecord(this.#journal, this.#host.program.ctx.disk, record)
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error
+      this.#host.storageFailedAtMs = this.#host.elapsedMs
+      throw fileError(error.code, 'write', NODE_STORAGE_PATH)
+    }
   }
 
   /** Unlike `disk.sync()`, this does not hold back later messages, which would hide an early acknowledgement. */

@@ -47,7 +47,7 @@ export interface Outgoing {
   isReused: boolean
   /** Whether a browser keeps it for later requests. Node's `fetch` closes its own within seconds. */
   isIdle: boolean
-  /** Whether its latest request is a beacon, whose result no code can see. */
+  /** Whether its latest request is a beacon or has `keepalive`, which says that nothing waits for it. */
   isBeacon: boolean
   /** Whether the client has sent a close frame. */
   isClosing: boolean
@@ -62,7 +62,7 @@ export interface ClientObserver {
   /** Called when a client writes to a connection, after its stage has been updated. */
   wrote(node: SimulatedNode, socket: Outgoing): void
   /** Called when a client closes a connection, or is told that it has ended. */
-  ended(node: SimulatedNode, socket: Outgoing, isByClient: boolean): void
+  ended(node: SimulatedNode, socket: Outgoing): void
 }
 
 /** A standing connection that has ended, and that no action had opened. */
@@ -85,6 +85,8 @@ interface Client {
   /** The latest outcome of a request or a connection. */
   outcome: { readonly isFailure: boolean; readonly atMs: Millis } | undefined
   hasLostRaceWithClose: boolean
+  /** Whether the latest call of Node's `fetch` had `keepalive`, by method and path. Empty in a browser. */
+  readonly keepalives: Map<string, boolean>
 }
 
 interface Ending {
@@ -153,6 +155,11 @@ export class ConnectionLog implements KernelObserver {
   /** Call this before each request that a browser writes. */
   markRequest(id: NodeId, socket: number, isBeacon: boolean): void {
     this.clientOf(this.world.node(id)).sockets.get(socket)!.isBeacon = isBeacon
+  }
+
+  /** Call this for each call of Node's `fetch`, which chooses its socket later. */
+  markFetch(id: NodeId, request: string, hasKeepalive: boolean): void {
+    this.clientOf(this.world.node(id)).keepalives.set(request, hasKeepalive)
   }
 
   socketsOf(node: SimulatedNode): ReadonlyMap<number, Outgoing> {
@@ -255,6 +262,7 @@ export class ConnectionLog implements KernelObserver {
     if (!isFirstWrite) client.attemptsMs.push(nowMs)
     const request = `${line.method} ${line.path}`
     Object.assign(socket, { stage: 'requested', request, head: '', isReused: !isFirstWrite, isIdle: false, sinceMs })
+    socket.isBeacon = client.keepalives.get(request) ?? socket.isBeacon
     socket.address = client.addresses.requested(line.method, line.path + line.query, server, attempt)
   }
 
@@ -274,7 +282,7 @@ export class ConnectionLog implements KernelObserver {
     const client = this.clientOf(node)
     const socket = client.sockets.get(id)!
     const atMs = this.world.nowMs
-    this.observer?.ended(node, socket, isByClient)
+    this.observer?.ended(node, socket)
     client.sockets.delete(id)
     const route = listAddresses(socket).at(-1)
     const wasStanding = socket.stage === 'subscribed' || socket.stage === 'other protocol'
@@ -299,6 +307,7 @@ export class ConnectionLog implements KernelObserver {
         lastConnectedMs: -Infinity,
         outcome: undefined,
         hasLostRaceWithClose: false,
+        keepalives: new Map(),
       })
     return this.clients.get(node)!
   }

@@ -46,7 +46,7 @@ export class FaultReach implements TrafficObserver {
     return this.hasReached(id) && (isConnectionFailure(error) || this.log.hasFailedSince(id, sinceMs))
   }
 
-  /** Libraries wrap the errors of IndexedDB, so what counts is that the storage has failed during the work. */
+  /** Libraries wrap the errors of storage, so what counts is that the storage has failed during the work. */
   explainsByStorage(error: unknown, failedAtMs: Millis, sinceMs: Millis): boolean {
     return failedAtMs >= sinceMs && bugBehind(error) === undefined
   }

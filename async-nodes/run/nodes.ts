@@ -39,9 +39,7 @@ export function createNodes(input: RunInput, hasLateGlobals: boolean): RunNodes 
   const members = layout.listMembers(settings)
   const idsOf = (role: ResolvedRole): readonly string[] =>
     members.filter((one) => one.role === role).map(({ id }) => id)
-  const balanced = definition.roles.filter(
-    (role) => definition.gateway === true && role.count !== undefined && !isTab(role),
-  )
+  const balanced = definition.roles.filter((role) => definition.gateway && role.count !== undefined && !isTab(role))
   const aliases = new Map(balanced.map((role) => [role.name, idsOf(role)]))
   const profileNames = new Set(definition.roles.flatMap(({ browser }) => browser ?? []))
   const profiles = new Map([...profileNames].map((name) => [name, new Profile(name)]))
@@ -110,6 +108,6 @@ export function createNodes(input: RunInput, hasLateGlobals: boolean): RunNodes 
 /** Pages come from the first server, so that their relative URLs reach it. */
 function choosePageUrl({ services, gateway }: Definition, members: readonly Member[]): string {
   const server = members.find(({ role }) => !isTab(role))
-  const host = (gateway === true ? server?.role.name : server?.id) ?? services[0]?.name ?? 'localhost'
+  const host = (gateway ? server?.role.name : server?.id) ?? services[0]?.name ?? 'localhost'
   return `http://${host}/`
 }

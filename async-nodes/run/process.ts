@@ -11,6 +11,7 @@ import type { Definition, ResolvedRole } from '../definition.ts'
 import { fatal, IoHost } from '../io/host.ts'
 import { createNode } from '../io/node.ts'
 import { createWebSocketClass } from '../io/sockets.ts'
+import { watchFetch } from '../io/watch-fetch.ts'
 import { NodeScope } from '../isolation/scope.ts'
 import type { Member, PlannedAction } from '../layout.ts'
 import type { AsyncNode, Draw, NodeNote, Page } from '../types.ts'
@@ -148,11 +149,6 @@ export class NodeProcess {
     return this.hasActionsLeft || this.runningAction !== undefined
   }
 
-  /** Undefined unless the node shows a page. */
-  get pageHtml(): string | undefined {
-    return this.tab?.page?.window['document'].documentElement?.outerHTML as string | undefined
-  }
-
   /** Whether the node shows a page that is not an error page. */
   get hasGoodPage(): boolean {
     return this.tab?.page !== undefined && this.outage === undefined
@@ -170,6 +166,10 @@ export class NodeProcess {
   /** Says so if the tab has loaded page after page without getting through `start`. */
   get endlessStart(): string | undefined {
     return this.navigations?.describeEndlessStart()
+  }
+
+  get hasUsedStorage(): boolean {
+    return this.host.hasUsedStorage
   }
 
   get hasLateGlobals(): boolean {
@@ -280,7 +280,10 @@ export class NodeProcess {
     this.startError = this.run.processes.get(this.id)?.startError
     this.run.processes.set(this.id, this)
     this.sites = new ProcessSites(program, this.run.sites, this.run.siteNeedsOf(this.role.name, this.id))
-    globals['fetch'] = this.sites.watchFetch(globals['fetch'] as typeof fetch)
+    globals['fetch'] = watchFetch(globals['fetch'] as typeof fetch, ({ method, path, hasKeepalive }) => {
+      this.sites.remember(method, path)
+      this.run.log.markFetch(this.id, `${method} ${path}`, hasKeepalive)
+    })
     globals['WebSocket'] = createWebSocketClass(this.host)
     // Clients that were written for browsers do not connect without this.
     Object.assign(globals['navigator'] as object, { onLine: true })
@@ -425,7 +428,7 @@ export class NodeProcess {
   private readonly findExcuse = (error: unknown, sinceMs: Millis): Excuse | undefined => {
     const { reach, definition } = this.run
     if (reach.explains(error, this.id, sinceMs)) return 'fault'
-    if (reach.explainsByStorage(error, this.tab?.pipes.storageFailedAtMs ?? -Infinity, sinceMs)) return 'fault'
+    if (reach.explainsByStorage(error, this.host.storageFailedAtMs, sinceMs)) return 'fault'
     if (this.role.site !== undefined && reach.explainsMissingElement(error, this.id)) return 'fault'
     // Anything may go wrong on an error page, or on a page that lacks one of its scripts.
     if (this.tab?.page?.isIncomplete === true && reach.hasReached(this.id)) return 'fault'

@@ -7,8 +7,6 @@ import type { Program } from '../../nodejs/host/program.ts'
 import type { Timeout } from '../../nodejs/host/timers.ts'
 import { type Capture, captureStack, type Sites } from './sites.ts'
 
-const PATH_OF_URL = /^(?:\w+:\/\/[^/?#]*)?([^?#]*)/
-
 export interface PendingTimer {
   readonly lengthMs: Millis
   readonly remainingMs: Millis
@@ -52,15 +50,6 @@ export class ProcessSites {
     }
   }
 
-  watchFetch(nodeFetch: typeof fetch): typeof fetch {
-    return new Proxy(nodeFetch, {
-      apply: (target, self, items: Parameters<typeof fetch>) => {
-        if (this.locatesSteps()) this.rememberRequest(...items)
-        return Reflect.apply(target, self, items)
-      },
-    })
-  }
-
   /** Call this while the code that makes the request is on the stack. */
   remember(method: string, path: string): void {
     if (this.locatesSteps()) this.requests.set(`${method} ${path}`, this.find(captureStack()))
@@ -71,15 +60,6 @@ export class ProcessSites {
     if (capture !== undefined && !this.timers.has(timer))
       this.timers.set(timer, this.find(capture, timer._repeat ?? undefined))
     return this.timers.get(timer)
-  }
-
-  /** Invalid arguments are left for `fetch` to refuse. */
-  private rememberRequest(input: unknown, init?: RequestInit): void {
-    const request = input instanceof Request ? input : undefined
-    const url = input instanceof URL ? input.href : (request?.url ?? input)
-    const method: unknown = init?.method ?? request?.method ?? 'GET'
-    if (typeof url !== 'string' || typeof method !== 'string') return
-    this.remember(method.toUpperCase(), PATH_OF_URL.exec(url)![1] || '/')
   }
 
   private findForCall(bytes: Uint8Array | undefined): CallSite | undefined {

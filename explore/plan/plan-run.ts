@@ -14,6 +14,8 @@ export { type PlanChoice, planOf } from './drawn-plan.ts'
  */
 export function planRun(scenario: Scenario, seed: number, settings: Settings, choice: PlanChoice = {}): RunPlan {
   checkScenario(scenario)
+  // The fault model of async nodes depends on their run without faults.
+  scenario.asyncNodes?.survey?.()
   const { strategy = 'default' } = choice
   for (const planner of plannersOf(kindOf(scenario, seed, settings), strategy) ?? []) {
     const plan = planner({ scenario, seed, settings, choice })

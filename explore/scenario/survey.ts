@@ -18,9 +18,6 @@ export interface StepKind {
   readonly fanOut?: number
 }
 
-/** The options of a scenario that turn on further faults. */
-export type DeploymentOption = 'gateway' | 'maxSilenceMs'
-
 /** What a run of async nodes without faults has shown. Their faults are planned from it. */
 export interface Survey {
   /** In the order of their first steps. */
@@ -114,8 +111,6 @@ export interface Exploration {
 /** What one run has tried. */
 export interface RunCoverage {
   readonly steps: readonly StepCoverage[]
-  /** The options that would affect these steps, and that the scenario does not set. */
-  readonly unsetOptions: readonly DeploymentOption[]
   readonly exploration?: Exploration
   /** 1 if the run of an explored page has a change, and could not be compared with its reference. */
   readonly missedFaults?: number

@@ -67,7 +67,6 @@ export interface SweepPart {
   /** The coverage of each run in seed order, for guided search. */
   readonly shown?: readonly Shown[] | undefined
   readonly steps?: SweepSummary['steps']
-  readonly unsetOptions?: SweepSummary['unsetOptions']
   readonly exploration?: SweepSummary['exploration']
   /** What the runs of a script test exercised. */
   readonly facts?: Facts | undefined
@@ -144,7 +143,6 @@ export class Tally {
   private readonly facts = new Map<string, number>()
   private check: SearchResult | undefined
   private steps: SweepPart['steps']
-  private unsetOptions: SweepPart['unsetOptions']
   private exploration: SweepPart['exploration']
   private lesson: unknown
   private unknown = 0
@@ -188,7 +186,6 @@ export class Tally {
     if (part.facts !== undefined) this.addFacts(part.facts)
     if (part.check !== undefined) this.addCheck(part.check)
     if (part.steps !== undefined) this.steps = mergeSteps(this.steps ?? [], part.steps)
-    this.unsetOptions ??= part.unsetOptions
     this.exploration ??= part.exploration
     this.runs += part.runs
     this.events += part.events
@@ -258,7 +255,7 @@ export class Tally {
       ...(this.renamed.size === 0 ? {} : { renamed: [...this.renamed.values()] }),
       ...(this.facts.size === 0 ? {} : { facts: sorted(this.facts) }),
       ...(this.check === undefined ? {} : { check: this.check }),
-      ...(this.steps === undefined ? {} : { steps: this.steps, unsetOptions: this.unsetOptions }),
+      ...(this.steps === undefined ? {} : { steps: this.steps }),
       ...(this.exploration === undefined ? {} : { exploration: this.exploration }),
       ...(this.lesson === undefined ? {} : { lesson: this.lesson }),
       ...(this.shown.length === 0 ? {} : { shown: this.shown }),

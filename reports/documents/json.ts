@@ -68,7 +68,6 @@ interface SweepFields {
   readonly known?: SweepSummary['known']
   readonly coverage?: SweepSummary['coverage']
   readonly steps?: SweepSummary['steps']
-  readonly unsetOptions?: SweepSummary['unsetOptions']
   readonly exploration?: SweepSummary['exploration']
   readonly firstSeed: string
   readonly runs: number

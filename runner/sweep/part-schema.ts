@@ -113,7 +113,6 @@ export const sweepPartSchema: z.ZodType<SweepPart> = z.looseObject({
     )
     .max(MAX_ITEMS)
     .optional(),
-  unsetOptions: z.array(z.enum(['gateway', 'maxSilenceMs'])).optional(),
   exploration: z
     .object({ screens: texts, writes: texts, refusedWrites: texts, unsentForms: texts, unusedControls: texts })
     .optional(),

@@ -224,7 +224,7 @@ export class TabNetwork {
       isHead: method === 'HEAD',
       keepalive,
       // Like a beacon, a document or a script cannot be given a timeout, so the page is not to blame if it hangs.
-      isBeacon: isBeacon || request.destination !== undefined,
+      isBeacon: isBeacon || keepalive || request.destination !== undefined,
     }
     const parts: Buffer[] = []
     let store: ((body: Buffer) => void) | undefined
