@@ -9,6 +9,7 @@ const someOptions = record({
     starts: listOf((value) => aText(value) ?? anAddress(value)),
     values: valuesOf(anyText),
     avoid: listOf(aName),
+    skip: listOf(aName),
   },
 })
 

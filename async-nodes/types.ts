@@ -154,6 +154,11 @@ export interface ExploreOptions {
   readonly values?: Readonly<Record<string, string>>
   /** The controls to leave alone, by their name or the address of their link. A string matches a part, in any letter case. */
   readonly avoid?: readonly (string | RegExp)[]
+  /**
+   * What Petrel need not judge: a request, such as `POST /api/views`, or one change, such as `GET /api/tip fails`. A string
+   * must be the whole name that the result shows.
+   */
+  readonly skip?: readonly (string | RegExp)[]
 }
 
 /** One load of a role's `page`. */

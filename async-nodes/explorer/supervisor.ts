@@ -1,4 +1,5 @@
 /** Follows one run of the exploring user, and judges it once the user has finished. */
+import { describeDoubt, type Doubt, remark } from '../../checks/remarks.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import type { FailurePolicy, Supervisor } from '../../explore/scenario/scenario.ts'
 import type { RunCoverage, StepCoverage } from '../../explore/scenario/survey.ts'
@@ -12,14 +13,16 @@ import type { Finding } from '../checks/finding.ts'
 import { type Broken, checkInvariant, describeThrown, type Invariant } from '../checks/invariants.ts'
 import type { Check } from '../checks/supervisor.ts'
 import type { RunState } from '../run/process.ts'
+import type { Remark } from './checks/comparison.ts'
 import { judgeChange } from './checks/judge.ts'
-import { changeOf, describeChange } from './plan/changes.ts'
+import { type Change, changeOf, describeChange } from './plan/changes.ts'
+import { isRequired, nameOf } from './plan/experiments.ts'
+import { doubtUnlessSkipped } from './plan/skips.ts'
 import type { Tour } from './plan/tour.ts'
 import { describeStep } from './user/steps.ts'
 import type { Visit } from './user/visit.ts'
 import { type PageError, startsBlank } from './user/visit-log.ts'
 import type { Conditions, QuietVisits } from './visits.ts'
-import { remark as asRemark } from '../../checks/remarks.ts'
 
 export interface ExplorerRun {
   readonly world: World
@@ -38,6 +41,9 @@ interface Verdict {
 
 const NOTHING_COMPARED = 'no run could be compared with the same steps without its change.'
 
+/** Code throws these when it is wrong. Any other error may be the way in which a page passes on a failed request. */
+const MISTAKES: ReadonlySet<string> = new Set(['TypeError', 'ReferenceError', 'RangeError'])
+
 const BLANK_START: Verdict = {
   check: { builtIn: 'the page is not blank' },
   finding: {
@@ -53,12 +59,15 @@ export class ExplorerSupervisor implements Supervisor {
   private verdict: Verdict | undefined
   /** The change whose run has been compared. */
   private compared: string | undefined
+  /** The change of this run if its comparison was undecided. A doubt then says why. */
+  private undecided: string | undefined
   private hasEnded = false
 
   constructor(run: ExplorerRun) {
     this.run = run
     run.world.traffic!.observers.push({ faultBegan: (fault) => void (this.fault = fault) })
-    for (const warning of run.tour?.warnings ?? []) this.warn(warning)
+    for (const one of run.tour?.remarks ?? []) run.world.nodes[0]!.notices.add(one)
+    for (const doubt of run.tour?.doubts ?? []) this.doubt(doubt)
   }
 
   get deadlineMs(): Millis {
@@ -92,14 +101,19 @@ export class ExplorerSupervisor implements Supervisor {
     return this.brokenInvariants.get(property)
   }
 
+  /** Only the gaps that all runs have in common count, so each run lists the changes that it leaves to the others. */
   listGaps(): readonly string[] {
-    const gap = this.run.tour?.gap ?? (this.compared === undefined ? NOTHING_COMPARED : undefined)
-    return gap === undefined ? [] : [gap]
+    const { tour } = this.run
+    if (tour?.gap !== undefined) return [tour.gap]
+    const required = new Set(tour?.experiments.filter(isRequired).map(nameOf))
+    const own = this.compared ?? this.undecided
+    const left = [...required].filter((name) => name !== own)
+    return [...left.map(describeUnjudged), ...(own === undefined ? [NOTHING_COMPARED] : [])]
   }
 
   describeCoverage(): RunCoverage {
     const { tour } = this.run
-    const planned = tour?.experiments.map(({ change, request, step }) => describeChange(change, request, step)) ?? []
+    const planned = tour?.experiments.map(nameOf) ?? []
     const names = new Set([...planned, ...(this.compared === undefined ? [] : [this.compared])])
     const missedFaults = this.compared === undefined ? this.run.world.faultDriver.plan.length : 0
     const coverageOf = (name: string): StepCoverage => ({
@@ -124,11 +138,19 @@ export class ExplorerSupervisor implements Supervisor {
 
   private judgeErrors(): readonly Verdict[] {
     const { log } = this.run.visit
-    const { errors } = log
-    for (const { thrown } of errors.filter(({ followsMeasuring }) => followsMeasuring))
-      this.warn(`The page throws ${describeThrown(thrown)}. It had just asked for a size or a canvas, which tabs lack.`)
-    const verdicts = errors.filter(({ followsMeasuring }) => !followsMeasuring).map(verdictOfError)
+    const verdicts = this.withoutMeasuring(log.errors).map((error) => verdictOfError(error, undefined))
     return verdicts.length === 0 && startsBlank(log) ? [BLANK_START] : verdicts
+  }
+
+  /** An error that may come from the lack of layout is no failure, but the code after it has not run. */
+  private withoutMeasuring(errors: readonly PageError[]): readonly PageError[] {
+    for (const { thrown } of errors.filter(({ followsMeasuring }) => followsMeasuring))
+      this.doubt({
+        problem: `The page throws ${describeThrown(thrown)}. It had just asked for a size or a canvas, which tabs lack.`,
+        remedy:
+          "Replace that code with the role's modules option. If it does not matter, accept the error with mayFail.",
+      })
+    return errors.filter(({ followsMeasuring }) => !followsMeasuring)
   }
 
   private judgeChange(): readonly Verdict[] {
@@ -139,30 +161,33 @@ export class ExplorerSupervisor implements Supervisor {
     const { seed: luck, network, syncMs, scheduling } = world.options
     const conditions: Conditions = { luck, network: network!, syncMs: syncMs!, scheduling }
     const change = changeOf(this.fault, steps)
+    const changed = describeChange(change, log.target, steps[log.target.step]!)
     const reference = (): typeof log => visits.reference(steps, conditions)
     const judged = judgeChange(change, log, { reference, later: () => visits.later(steps, conditions) })
-    if (judged === undefined) return []
-    const changed = describeChange(change, log.target, steps[log.target.step]!)
-    if (judged.remark?.level !== 'undecided') this.compared = changed
-    const usualPlaces = new Set(reference().errors.map(({ crash }) => crash.place))
-    const thrown = log.errors
-      .filter(({ crash }) => !usualPlaces.has(crash.place))
-      .map((one) => describeThrown(one.thrown))
-    const { remark } = judged
-    if (remark !== undefined && remark.level !== 'failure') this.warn(`When ${changed}, ${remark.text}.`)
-    if (remark?.level !== 'failure') {
-      for (const text of thrown) this.warn(`When ${changed}, the page throws ${text}.`)
-      return []
-    }
-    const because = thrown.map((text) => `The page has also thrown ${text}.`)
-    const { isWrite, resource } = log.target
+    if (judged?.remark?.level === 'undecided') this.undecided = changed
+    else if (judged !== undefined) this.compared = changed
+    const isUsual = ({ crash }: PageError): boolean => reference().errors.some((one) => one.crash.place === crash.place)
+    const errors = this.withoutMeasuring(log.errors.filter((one) => !isUsual(one)))
+    const mistakes = errors.filter(({ thrown }) => MISTAKES.has(thrown.name))
+    const others = errors.filter((one) => !mistakes.includes(one)).map(({ thrown }) => describeThrown(thrown))
+    for (const text of others) this.noteHarmless(`When ${changed}, the page throws ${text}.`)
+    const ofScreen = judged?.remark === undefined ? [] : this.applyRemark(judged.remark, change, changed, others)
+    return [...mistakes.map((error) => verdictOfError(error, changed)), ...ofScreen]
+  }
+
+  private applyRemark(seen: Remark, change: Change, changed: string, thrown: readonly string[]): readonly Verdict[] {
+    const sentence = `When ${changed}, ${seen.text}.`
+    if (seen.level === 'harmless') this.noteHarmless(sentence)
+    if (seen.level === 'undecided') this.doubt(doubtUnlessSkipped(sentence, seen.remedy, changed))
+    if (seen.level !== 'failure') return []
+    const { isWrite, resource } = this.run.visit.log.target!
     const finding = {
       shape: change,
-      kind: remark.cause ?? (isWrite ? changed : resource),
-      summary: `when ${changed}, ${remark.text}`,
-      because,
+      kind: seen.cause ?? (isWrite ? changed : resource),
+      summary: `when ${changed}, ${seen.text}`,
+      because: [...thrown.map((text) => `The page has also thrown ${text}.`), ...(seen.advice ? [seen.advice] : [])],
     }
-    return [{ check: { builtIn: remark.check }, finding }]
+    return [{ check: { builtIn: seen.check }, finding }]
   }
 
   private judgeEventually(): readonly Verdict[] {
@@ -179,16 +204,29 @@ export class ExplorerSupervisor implements Supervisor {
     return { ...described, property, because, operations: [], atMs: this.run.world.nowMs }
   }
 
-  private warn(sentence: string): void {
+  private noteHarmless(sentence: string): void {
     const { nodes, secrets } = this.run.world
-    nodes[0]!.notices.add(asRemark('judged harmless', secrets.mask(sentence)))
+    nodes[0]!.notices.add(remark('judged harmless', secrets.mask(sentence)))
+  }
+
+  private doubt({ problem, remedy }: Doubt): void {
+    const { nodes, secrets } = this.run.world
+    nodes[0]!.doubts.set(problem, secrets.mask(remedy))
   }
 }
 
-function verdictOfError({ thrown, crash }: PageError): Verdict {
-  const advice = 'No fault was injected. If this error is expected, accept it with mayFail.'
+function describeUnjudged(change: string): string {
+  const remedy = 'Use the default number of runs, and a server that begins each run with the same data'
+  return describeDoubt(doubtUnlessSkipped(`no run has judged what happens when ${change}.`, remedy, change))
+}
+
+/** `changed` describes the run's change, if it has one. */
+function verdictOfError({ thrown, crash }: PageError, changed: string | undefined): Verdict {
+  const cause = changed === undefined ? 'No fault was injected.' : 'The same steps without that change do not throw it.'
   // The first sentence of a crash says that the process has ended, which a tab does not.
-  const because = [...crash.because.slice(1), advice]
-  const finding = { shape: withoutValues(thrown.heading), place: crash.place, summary: describeThrown(thrown), because }
+  const because = [...crash.because.slice(1), `${cause} If this error is expected, accept it with mayFail.`]
+  const error = describeThrown(thrown)
+  const summary = changed === undefined ? error : `when ${changed}, the page throws ${error}`
+  const finding = { shape: withoutValues(thrown.heading), place: crash.place, summary, because }
   return { check: { builtIn: 'the page throws no error' }, finding }
 }

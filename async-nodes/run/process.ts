@@ -333,7 +333,7 @@ export class NodeProcess {
       history.invoke(arrival.id, arrival.input)
       history.ok(arrival.id, null)
     }
-    if (this.visitor !== undefined) await this.visitor.arrive(program)
+    if (this.visitor !== undefined) await this.visitor.arrive(this.tab!)
     const loadDelayMs = this.tab?.chooseLoadDelayMs() ?? 0
     if (loadDelayMs > 0) await program.sleep(loadDelayMs)
     const startMs = this.host.elapsedMs

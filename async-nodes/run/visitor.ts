@@ -9,7 +9,7 @@ export interface Visitor {
   attach(world: World): void
   chooseFirstAddress(ofRole: URL): URL
   /** Called before each load. */
-  arrive(program: Program): Promise<void>
+  arrive(tab: Tab): Promise<void>
   /** Called once a page has loaded and the role's `start` has returned. A navigation ends it at any `await`. */
   continueOn(tab: Tab): Promise<void>
   /** Called for each request that the tab sends to a server. The listener hears of the response before the page does. */

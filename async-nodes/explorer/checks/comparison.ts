@@ -11,6 +11,7 @@ export const PAGE_CHECKS = [
   'the page survives a failed request',
   'a failed write does not look saved',
   'a failed write keeps the typed text',
+  'a response keeps the typed text',
   'a value is stored once',
   'a late response leaves no stale data',
 ] as const
@@ -24,11 +25,15 @@ export type Remark =
       readonly text: string
       /** Identifies the cause, if that is not the changed request. */
       readonly cause?: string
+      /** For a failure that a deliberate design can have too. */
+      readonly advice?: string
     }
-  /** What an acceptable design can show too. */
-  | { readonly level: 'warning'; readonly text: string }
-  /** A warning that the comparison lacks what it needs. */
-  | { readonly level: 'undecided'; readonly text: string }
+  /** What breaks no rule, but may surprise. */
+  | { readonly level: 'harmless'; readonly text: string }
+  /** The comparison lacks what it needs, so the verdict is UNKNOWN. The remedy is a sentence without its full stop. */
+  | { readonly level: 'undecided'; readonly text: string; readonly remedy: string }
+
+export const SHOW_STORED_DATA = 'Let the server store it, and return it in a response that the page reads'
 
 /** A visit that has ended with its `look`. */
 export type WholeVisit = VisitLog & Required<Pick<VisitLog, 'final' | 'reloaded'>>

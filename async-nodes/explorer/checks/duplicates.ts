@@ -1,12 +1,23 @@
 /** Judges the server's data after a response was lost, or the user has pressed twice. */
-import { type Comparison, countStored, isStored, type Remark } from './comparison.ts'
+import { hasSent } from '../user/requests.ts'
+import { type Comparison, countStored, isStored, type Remark, SHOW_STORED_DATA, type WholeVisit } from './comparison.ts'
 
-/** Whether any response after the reload shows what the step has typed. Otherwise a duplicate could not be seen. */
-export function canSeeDuplicates({ reference, markers }: Comparison): boolean {
-  return markers.some((marker) => isStored(reference, marker))
+export function judgeDuplicates(comparison: Comparison): Remark | undefined {
+  const { reference, markers } = comparison
+  const canSeeDuplicates = markers.some((marker) => isStored(reference, marker))
+  return canSeeDuplicates ? findDuplicate(comparison) : findUnseenRepeat(comparison)
 }
 
-export function judgeDuplicates({ run, reference, markers }: Comparison): Remark | undefined {
+/** A write that was sent only once cannot have been stored twice. A second login does no harm. */
+function findUnseenRepeat({ run, reference, target, step, markers }: Comparison): Remark | undefined {
+  const countWrites = ({ requests }: WholeVisit): number =>
+    requests.filter((one) => one.route === target.route && markers.some((marker) => hasSent(one, marker))).length
+  if (step.hasPassword || countWrites(run) <= countWrites(reference)) return undefined
+  const text = 'the page sends it again, and no response shows whether the server has stored it twice'
+  return { level: 'undecided', text, remedy: SHOW_STORED_DATA }
+}
+
+function findDuplicate({ run, reference, markers }: Comparison): Remark | undefined {
   for (const marker of markers) {
     const usualCounts = countStored(reference, marker)
     for (const [route, count] of countStored(run, marker)) {

@@ -1,12 +1,14 @@
 /** Judges a page after one of its requests has failed before it reached the server. */
 import { withoutNames } from '../../../explore/run/fingerprint.ts'
 import type { Line, View } from '../page/screen.ts'
-import { hasSucceeded, isRepeatOf } from '../user/requests.ts'
-import { countMarker, MARKER } from '../user/values.ts'
-import { type Comparison, isStored, linesOf, type Remark } from './comparison.ts'
+import { hasSent, hasSucceeded, isRepeatOf } from '../user/requests.ts'
+import { MARKER } from '../user/values.ts'
+import { type Comparison, isStored, linesOf, type Remark, SHOW_STORED_DATA } from './comparison.ts'
 import { CONTENT, CONTROLS, difference, EVERYTHING, intersect, quote, showsMarker, subtract } from './lines.ts'
 
 const SURVIVES = 'the page survives a failed request'
+/** A timer up to this length has fired while the user waited, so it has had its chance to end the waiting. */
+const MAX_RETRY_MS = 60_000
 
 /** The checks are in the order of their causes: an error page loses the typed text too, and is reported alone. */
 export function judgeFailure(comparison: Comparison): Remark | undefined {
@@ -26,18 +28,28 @@ function wasRepeated({ run, target }: Comparison): boolean {
 
 /** Whether the page has shown any text that it shows neither before the failure nor without it. */
 function hasSaidSomething(comparison: Comparison): boolean {
+  const { final, shownTexts } = comparison.run
+  const finalTexts = new Set(final.lines.map(({ text }) => text))
+  const passing = [...shownTexts].filter((text) => !finalTexts.has(text))
+  return showsMessage(comparison) || hasUnusualText(comparison, passing)
+}
+
+/** Whether such a text is still there at the end. */
+function showsMessage(comparison: Comparison): boolean {
+  const lasting = comparison.steady(comparison.run.final, ['text']).map(({ text }) => text)
+  return hasUnusualText(comparison, lasting)
+}
+
+function hasUnusualText(comparison: Comparison, texts: readonly string[]): boolean {
   const { run, reference, step } = comparison
   const views = [step.before?.view, step.ready, run.waiting, reference.steps.at(-1)!.before?.view, reference.final]
   const usual = new Set([
     ...reference.shownTexts,
     ...views.flatMap((view) => view?.lines.map(({ text }) => text) ?? []),
   ])
-  const lasting = comparison.steady(run.final, ['text']).map(({ text }) => text)
-  const finalTexts = new Set(run.final.lines.map(({ text }) => text))
-  const passing = [...run.shownTexts].filter((text) => !finalTexts.has(text))
   // A time or a count in a usual text is no message.
   const usualShapes = new Set([...usual].map(withoutNames))
-  return [...lasting, ...passing].some((text) => !usualShapes.has(withoutNames(text)))
+  return texts.some((text) => !usualShapes.has(withoutNames(text)))
 }
 
 function findBlankPage(comparison: Comparison): Remark | undefined {
@@ -58,7 +70,7 @@ function findErrorScreen(comparison: Comparison): Remark | undefined {
   const isWholeScreen = lasting.length > 0 && intersect(lasting, controls).length === 0
   const text = `the screen is replaced by ${quote(message)}`
   // A screen without its data may well be an error message.
-  if (!target.isWrite) return isWholeScreen ? { level: 'warning', text } : undefined
+  if (!target.isWrite) return isWholeScreen ? { level: 'harmless', text } : undefined
   const failure = { level: 'failure', check: SURVIVES, cause: withoutNames(quote(message.slice(0, 1))) } as const
   if ((isWholeScreen || hasFormVanished(comparison)) && listLostMarkers(comparison).length > 0)
     return { ...failure, text: `${text}, and the typed text is lost` }
@@ -104,9 +116,8 @@ function findLooksSaved(comparison: Comparison): Remark | undefined {
 /** The write may be one that does not matter to the user, such as a count of views, or a stand-in may have dropped it. */
 function findUnseenWrite(comparison: Comparison): Remark | undefined {
   if (!looksAsAfterSuccess(comparison) || hasSaidSomething(comparison)) return undefined
-  const text =
-    'the page looks as it does after a success. No reload shows what that write changes, so this was not judged'
-  return { level: 'undecided', text }
+  const text = 'the page looks as it does after a success, and no reload shows what that write changes'
+  return { level: 'undecided', text, remedy: SHOW_STORED_DATA }
 }
 
 function findLostText(comparison: Comparison): Remark | undefined {
@@ -119,7 +130,7 @@ function findLostText(comparison: Comparison): Remark | undefined {
 /** A form for a password is often cleared on purpose, so there the text must be one that the server would have kept. */
 function listLostMarkers({ run, reference, step, markers }: Comparison): readonly string[] {
   const isSaved = (marker: string): boolean =>
-    run.requests.some((one) => one.isWrite && hasSucceeded(one) && countMarker(one.body, marker) > 0)
+    run.requests.some((one) => one.isWrite && hasSucceeded(one) && hasSent(one, marker))
   const isWorthKeeping = (marker: string): boolean =>
     (step.step.verb === 'submit' && !step.hasPassword) || isStored(reference, marker)
   const isShown = (marker: string): boolean => showsMarker(run.final, marker) || showsMarker(run.reloaded, marker)
@@ -147,7 +158,20 @@ function findStuck(comparison: Comparison): Remark | undefined {
   const isOfWaiting = ({ type, text }: Line): boolean =>
     type === 'shape' ? !reference.final.boxes.has(text) : type === 'text' && !MARKER.test(text)
   const signs = lasting.filter(isOfWaiting)
+  return signs.length === 0 || showsMessage(comparison) ? undefined : judgeEndlessWait(comparison, signs)
+}
+
+function judgeEndlessWait({ run, reference }: Comparison, signs: readonly Line[]): Remark {
+  const { routes, longestTimerMs } = run.pending!
+  const hasOwnRequest = routes.some((route) => !reference.pending!.routes.includes(route))
+  const text = `the page still looks as it did while it was waiting: ${quote(signs)}`
+  if (hasOwnRequest || longestTimerMs > MAX_RETRY_MS)
+    return {
+      level: 'undecided',
+      text: `${text}. A pending ${hasOwnRequest ? 'request' : 'timer'} may change that later`,
+      remedy: 'Show a message, or try again within a minute',
+    }
   // A deliberate fallback, such as "Unknown author", cannot be told from "Loading".
-  if (signs.length === 0 || hasSaidSomething(comparison)) return undefined
-  return { level: 'warning', text: `the page still looks as it did while it was waiting: ${quote(signs)}` }
+  const advice = 'If the page is meant to stay like this without a message, accept the failure with known.'
+  return { level: 'failure', check: SURVIVES, text: `${text}, and it has stopped trying`, advice }
 }

@@ -2,7 +2,7 @@
 import type { Change } from '../plan/changes.ts'
 import type { VisitLog } from '../user/visit-log.ts'
 import { Comparison, isWhole, type Remark } from './comparison.ts'
-import { canSeeDuplicates, judgeDuplicates } from './duplicates.ts'
+import { judgeDuplicates } from './duplicates.ts'
 import { judgeFailure } from './failed-request.ts'
 import { hasSameIntent, judgeLateResponse, judgeTyping } from './late-response.ts'
 
@@ -15,7 +15,8 @@ interface Judge {
 }
 
 const ALWAYS = (): boolean => true
-const DUPLICATES: Judge = { applies: canSeeDuplicates, judge: judgeDuplicates, readsScreens: false }
+const hasTypedText = ({ markers }: Comparison): boolean => markers.length > 0
+const DUPLICATES: Judge = { applies: hasTypedText, judge: judgeDuplicates, readsScreens: false }
 const JUDGES: Readonly<Record<Change, Judge>> = {
   failure: { applies: ALWAYS, judge: judgeFailure, readsScreens: true },
   'lost response': DUPLICATES,

@@ -1,6 +1,6 @@
 /** Judges a page after a response has come later than the user's next step. */
 import type { Line } from '../page/screen.ts'
-import { carriesData, isFromScript, type PageRequest } from '../user/requests.ts'
+import { carriesData, hasSent, isFromScript, type PageRequest } from '../user/requests.ts'
 import { usesControl } from '../user/steps.ts'
 import { countMarker, LATE_MARKER } from '../user/values.ts'
 import type { VisitLog } from '../user/visit-log.ts'
@@ -73,7 +73,8 @@ function findOvertakenRead(
   const loadedPlaces = listLoadedPlaces(comparison)
   // Any other place may be a log of what has arrived, for which the order of arrival is right.
   const isView = showsChoice(comparison) || differing.some(({ place }) => loadedPlaces.has(place))
-  return isView ? { level: 'failure', check: CHECK, text } : { level: 'warning', text }
+  if (isView) return { level: 'failure', check: CHECK, text }
+  return { level: 'undecided', text, remedy: 'Unless that is a log of what has arrived, ignore the older response' }
 }
 
 /** Whether the screen says what the user has chosen last: in a field, in its address, or by marking a control. */
@@ -93,13 +94,17 @@ function listLoadedPlaces({ reference }: Comparison): ReadonlySet<string> {
 export function judgeTyping({ run }: Comparison): Remark | undefined {
   const { lateFields, waiting, final, requests } = run
   const wasShown = waiting !== undefined && showsMarker(waiting, LATE_MARKER)
-  const wasSent = requests.some(({ body }) => countMarker(body, LATE_MARKER) > 0)
+  const wasSent = requests.some((one) => one.isWrite && hasSent(one, LATE_MARKER))
   const countIn = (lines: readonly Line[]): number =>
     lines.filter(({ text }) => countMarker(text, LATE_MARKER) > 0).length
   const keepsFields = lateFields !== undefined && lateFields.left === lateFields.typed
   if (!wasShown || wasSent || !keepsFields || countIn(final.lines) >= countIn(waiting.lines)) return undefined
-  // Many forms are cleared after a success on purpose.
-  return { level: 'warning', text: 'the response erases what the user has typed meanwhile' }
+  return {
+    level: 'failure',
+    check: 'a response keeps the typed text',
+    text: 'the response erases what the user has typed meanwhile',
+    advice: 'Make the field read-only while the page waits, or replace its text only if that has not changed.',
+  }
 }
 
 function listAsked({ requests }: VisitLog): readonly PageRequest[] {

@@ -4,7 +4,7 @@ import { carriesData, hasSucceeded, isFromScript, type PageRequest } from '../us
 import { type ControlStep, keyOf, type UserStep, usesControl } from '../user/steps.ts'
 import { countMarker } from '../user/values.ts'
 import { listNewMarkers, type StepRecord, type VisitLog } from '../user/visit-log.ts'
-import type { Change } from './changes.ts'
+import { type Change, describeChange } from './changes.ts'
 import { listWays } from './paths.ts'
 import { isSignOut, type Walker } from './walker.ts'
 
@@ -34,14 +34,27 @@ interface Target {
 /** What a kind of control sends: a write if it has one. */
 type Effects = ReadonlyMap<string, PageRequest>
 
-/** A failed write has shown the most bugs, and typing can only give a warning. */
-const RANKS = { failedWrite: 0, duplicate: 1, overtakenInStep: 1, pair: 2, failedRead: 3, lateInStep: 5, typing: 6 }
+/** A failed write has shown the most bugs. The changes that a PASS needs come before all others. */
+// oxfmt-ignore
+const RANKS = {
+  failedWrite: 0, secondPress: 1, lostResponse: 2, typingInWrite: 3,
+  overtakenInStep: 4, pair: 5, failedRead: 6, lateInStep: 8, typingInRead: 9,
+}
 /** The second steps that are tried for one request. */
 const MAX_SECOND_STEPS = 5
 /** One response that shows a value is enough, and another one guards against a list that is cut short. */
 const MAX_READS = 2
 /** Walks have fewer steps than this, so a second step with such a number types values of its own. */
 const FIRST_SECOND_NUMBER = 600
+
+export function nameOf({ change, request, step }: Experiment): string {
+  return describeChange(change, request, step)
+}
+
+/** Whether a PASS needs it. A late response can meet many second steps, so those are only sampled. */
+export function isRequired({ change, request }: Experiment): boolean {
+  return request.isWrite && change !== 'late response'
+}
 
 export function listExperiments(logs: readonly VisitLog[], walker: Walker): readonly Experiment[] {
   const targets = listTargets(logs, walker)
@@ -91,11 +104,12 @@ function listTargets(logs: readonly VisitLog[], walker: Walker): readonly Target
 function listSingleChanges({ log, request, record }: Target, isNew: boolean): readonly (readonly [Change, number])[] {
   const changes: (readonly [Change, number])[] = []
   const sendsMarker = listNewMarkers(log, request).length > 0
-  if (sendsMarker && ['submit', 'click'].includes(record.step.verb)) changes.push(['second press', RANKS.duplicate])
+  if (sendsMarker && ['submit', 'click'].includes(record.step.verb)) changes.push(['second press', RANKS.secondPress])
   if (!isFromScript(request)) return changes
-  if (sendsMarker) changes.push(['lost response', RANKS.duplicate + 1])
+  if (sendsMarker) changes.push(['lost response', RANKS.lostResponse])
   if (isNew) changes.push(['failure', request.isWrite ? RANKS.failedWrite : RANKS.failedRead])
-  if (isNew && record.after!.view.lines.some(({ type }) => type === 'field')) changes.push(['typing', RANKS.typing])
+  const hasField = record.after!.view.lines.some(({ type }) => type === 'field')
+  if (isNew && hasField) changes.push(['typing', request.isWrite ? RANKS.typingInWrite : RANKS.typingInRead])
   const later = log.requests.slice(log.requests.indexOf(request) + 1)
   const rivals = later.filter((one) => one.step === request.step && isFromScript(one))
   const isOvertaken = rivals.some(({ route }) => route === request.route)

@@ -7,10 +7,10 @@ import { type ControlStep, type UserStep } from '../user/steps.ts'
 import type { Conditions, QuietVisits } from '../visits.ts'
 import { ScriptGuide } from '../user/guide.ts'
 import { createFault } from './changes.ts'
-import type { Experiment } from './experiments.ts'
+import { type Experiment, isRequired } from './experiments.ts'
 import type { Tour } from './tour.ts'
 
-/** With their references, so many experiments take about a CPU minute in a small application, and cover its writes. */
+/** With their references, so many experiments take about a CPU minute in a small application. More writes add to them. */
 const DEFAULT_EXPERIMENTS = 45
 /** The fault can strike this long after the steps of the reference have ended. The user waits longer than that anyway. */
 const FAULT_MARGIN_MS = 60_000
@@ -22,14 +22,19 @@ interface Script {
 }
 
 export function countDefaultRuns({ experiments, mishaps }: Tour): number {
-  return Math.max(1, Math.min(experiments.length, DEFAULT_EXPERIMENTS) + mishaps.length)
+  return Math.max(1, countDefaultExperiments(experiments) + mishaps.length)
+}
+
+function countDefaultExperiments(experiments: readonly Experiment[]): number {
+  return Math.min(experiments.length, Math.max(DEFAULT_EXPERIMENTS, experiments.filter(isRequired).length))
 }
 
 /** Each seed is one experiment. Seeds beyond the last repeat them with other random values. */
 export function planSeed(tour: Tour, visits: QuietVisits, usual: Conditions, seed: number): ExplorerPlan {
   const { experiments, mishaps } = tour
   // An error without any fault may come from what a tab lacks, so the findings of the experiments go first.
-  const all = [...experiments.slice(0, DEFAULT_EXPERIMENTS), ...mishaps, ...experiments.slice(DEFAULT_EXPERIMENTS)]
+  const count = countDefaultExperiments(experiments)
+  const all = [...experiments.slice(0, count), ...mishaps, ...experiments.slice(count)]
   const position = Math.max(0, seed - 1)
   const conditions = { ...usual, luck: usual.luck + Math.floor(position / Math.max(1, all.length)) }
   const chosen = all[position % all.length] ?? [[{ verb: 'open' }]]

@@ -1,16 +1,19 @@
 /** The walks through an application without faults, and what the sweep learns from them. */
+import { type Doubt, type Remark, remark } from '../../../checks/remarks.ts'
 import type { Exploration } from '../../../explore/scenario/survey.ts'
 import type { ExploreOptions } from '../../types.ts'
 import type { Guide } from '../user/guide.ts'
-import { carriesData, hasSucceeded, type PageRequest } from '../user/requests.ts'
+import { carriesData, hasSucceeded } from '../user/requests.ts'
 import { describeControl, type UserStep } from '../user/steps.ts'
 import { listOwnWrites, type PlannedStep, startsBlank, type VisitLog } from '../user/visit-log.ts'
 import type { Conditions, QuietVisit, QuietVisits } from '../visits.ts'
 import { describeRequest } from './changes.ts'
-import { addressToRead, type Experiment, listExperiments } from './experiments.ts'
+import { listDoubts, nameIn } from './doubts.ts'
+import { addressToRead, type Experiment, listExperiments, nameOf } from './experiments.ts'
 import { findGap, hasLogin } from './gaps.ts'
 import { screenOf } from './kinds.ts'
 import { listWays } from './paths.ts'
+import { Skips } from './skips.ts'
 import { type Goal, Walker } from './walker.ts'
 
 export interface Tour {
@@ -18,7 +21,8 @@ export interface Tour {
   /** For each different error or crash of the walks: the ways to it, shortest first. */
   readonly mishaps: readonly Experiment['ways'][]
   readonly exploration: Exploration
-  readonly warnings: readonly string[]
+  readonly remarks: readonly Remark[]
+  readonly doubts: readonly Doubt[]
   /** Why the walks cannot support a pass. */
   readonly gap: string | undefined
 }
@@ -27,9 +31,8 @@ export interface Tour {
 const MAX_WALKS = 8
 /** Each may render a whole screen on the server. */
 const MAX_FINAL_READS = 20
-const FIRST_SERVER_ERROR = 500
 
-export function makeTour(visits: QuietVisits, { starts = [] }: ExploreOptions, conditions: Conditions): Tour {
+export function makeTour(visits: QuietVisits, { starts = [], skip }: ExploreOptions, conditions: Conditions): Tour {
   const walker = new Walker(starts, hasLogin(visits.role))
   const walks: QuietVisit[] = []
   while (walks.length < MAX_WALKS && walker.beginWalk()) {
@@ -39,13 +42,20 @@ export function makeTour(visits: QuietVisits, { starts = [] }: ExploreOptions, c
     if (walks.length === 1 && walk.log.steps[0]?.after === undefined) break
   }
   const logs = walks.map(({ log }) => log)
-  const experiments = listExperiments(logs, walker)
+  const skips = new Skips(skip)
+  const possible = listExperiments(logs, walker)
+  const isSkipped = (one: Experiment): boolean => skips.has(describeRequest(one.request, one.step), nameOf(one))
+  const skipped = new Set(possible.filter(isSkipped))
+  const gap = findGap(logs, possible.length > 0, visits.role)
+  const doubts = listDoubts(logs, walker, skips)
   return {
-    experiments,
+    experiments: possible.filter((one) => !skipped.has(one)),
     mishaps: listMishaps(walks),
     exploration: describeExploration(logs, walker),
-    warnings: listServerErrors(logs),
-    gap: findGap(logs, experiments.length > 0, visits.role),
+    remarks: describeSkips([...skipped], skips),
+    // A gap is the cause of most doubts beside it.
+    doubts: gap === undefined ? doubts : [],
+    gap,
   }
 }
 
@@ -97,11 +107,12 @@ function describeExploration(logs: readonly VisitLog[], walker: Walker): Explora
   }
 }
 
-function listServerErrors(logs: readonly VisitLog[]): readonly string[] {
-  const failed = logs.flatMap(({ requests }) => requests).filter(({ status = 0 }) => status >= FIRST_SERVER_ERROR)
-  return [...new Set(failed.map(({ route, status }) => `${route} was answered with ${status} without any fault.`))]
-}
-
-function nameIn({ steps }: VisitLog, request: PageRequest): string {
-  return describeRequest(request, steps[request.step]!.step)
+function describeSkips(skipped: readonly Experiment[], skips: Skips): readonly Remark[] {
+  const names = [...new Set(skipped.map(nameOf))]
+  return [
+    ...(names.length === 0 ? [] : [remark('user choice', `explore.skip leaves out: ${names.join('; ')}.`)]),
+    ...skips.unused.map((entry) =>
+      remark('unused entry', `The entry ${String(entry)} of explore.skip matched nothing.`),
+    ),
+  ]
 }

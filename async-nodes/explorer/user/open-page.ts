@@ -1,5 +1,6 @@
 /** One load of the page, as the exploring user meets it. */
 import type { Program } from '../../../nodejs/host/program.ts'
+import type { ProgramTimers } from '../../../nodejs/host/timers.ts'
 import type { Millis } from '../../../sim/machine/machine.ts'
 import { type HeaderPairs, REQUEST_DEFAULTS } from '../../browser/network/messages.ts'
 import type { Tab } from '../../browser/tab.ts'
@@ -42,6 +43,12 @@ export class OpenPage {
   /** Whether the browser is fetching the document that will replace this one. */
   get isLeaving(): boolean {
     return this.tab.documents.navigation !== undefined
+  }
+
+  /** The length of the longest pending timer, or 0. */
+  get longestTimerMs(): Millis {
+    const { timeouts } = this.program.family.members[0]!.timers as ProgramTimers
+    return Math.max(0, ...timeouts.map((timer) => timer._idleTimeout))
   }
 
   /** Whether the content has changed since the last call. */

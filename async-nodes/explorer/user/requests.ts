@@ -3,7 +3,7 @@ import type { Head } from '../../../nodejs/builtins/http/fetch/exchange.ts'
 import { httpStep } from '../../../sim/protocols/http-steps.ts'
 import { listValues, requestHeader, type ResponseListener, type TabRequest } from '../../browser/network/messages.ts'
 import { libraries } from '../libraries.ts'
-import { MARKER } from './values.ts'
+import { countMarker, MARKER } from './values.ts'
 
 /** `steps` lasts from the first step until the reload. The requests of a role's `start` are apart. */
 export type Phase = 'start' | 'steps' | 'reload' | 'reads'
@@ -58,6 +58,11 @@ function isChannel({ url }: TabRequest): boolean {
 
 export function carriesData({ request }: PageRequest): boolean {
   return (request.destination === undefined || request.destination === 'document') && !isChannel(request)
+}
+
+/** Whether a typed marker is in the body or in the address. */
+export function hasSent({ request, body }: PageRequest, marker: string): boolean {
+  return countMarker(body, marker) > 0 || countMarker(request.url.href, marker) > 0
 }
 
 export function isRepeatOf(first: PageRequest, later: PageRequest): boolean {

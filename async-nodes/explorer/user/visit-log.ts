@@ -5,9 +5,8 @@ import type { Millis } from '../../../sim/machine/machine.ts'
 import { isBlank, type View } from '../page/screen.ts'
 import type { Gesture } from './hands.ts'
 import type { KnownOffer } from './offers.ts'
-import { hasSucceeded, type PageRequest } from './requests.ts'
+import { hasSent, hasSucceeded, type PageRequest } from './requests.ts'
 import type { UserStep } from './steps.ts'
-import { countMarker } from './values.ts'
 
 export interface PlannedStep {
   /** The id of its operation. */
@@ -53,6 +52,8 @@ export interface VisitLog {
   /** The screen once retries are over, and after the reload that follows. */
   final?: View
   reloaded?: View
+  /** What could still change the final screen: the requests that have not ended, and the page's timers. */
+  pending?: { readonly routes: readonly string[]; readonly longestTimerMs: Millis }
   /** After `keep typing`: how many fields took the text, and how many of them were still there at the end. */
   lateFields?: { readonly typed: number; readonly left: number }
   /** Set if the user has taken all steps. */
@@ -77,7 +78,7 @@ export function listOwnWrites({ requests, steps }: VisitLog): readonly PageReque
 /** The typed markers that a write is the first to send. An earlier step than its own may have typed them. */
 export function listNewMarkers({ steps, requests }: VisitLog, write: PageRequest): readonly string[] {
   const earlier = requests.filter((one) => one.step < write.step && one.isWrite && hasSucceeded(one))
-  const isNew = (marker: string): boolean => earlier.every(({ body }) => countMarker(body, marker) === 0)
+  const isNew = (marker: string): boolean => !earlier.some((one) => hasSent(one, marker))
   const typed = steps.slice(0, write.step + 1).flatMap(({ markers }) => markers)
-  return write.isWrite ? typed.filter((marker) => countMarker(write.body, marker) > 0 && isNew(marker)) : []
+  return write.isWrite ? typed.filter((marker) => hasSent(write, marker) && isNew(marker)) : []
 }

@@ -11,8 +11,9 @@ import type { Tab } from '../../browser/tab.ts'
 import type { ResolvedRole } from '../../definition.ts'
 import type { Visitor } from '../../run/visitor.ts'
 import { hasOwnStart } from '../../role-check.ts'
-import type { DomElement } from '../page/dom.ts'
-import type { Screen } from '../page/screen.ts'
+import type { DomElement, DomWindow } from '../page/dom.ts'
+import { readScreen, type Screen, type View } from '../page/screen.ts'
+import type { OuterSheets } from '../page/styles.ts'
 import { findOffer, type Guide } from './guide.ts'
 import { Hands } from './hands.ts'
 import { listOffers, type LiveOffer } from './offers.ts'
@@ -60,6 +61,7 @@ export class Visit implements Visitor {
   private readonly plan: VisitPlan
   private readonly linkedSheets = new Map<string, PageRequest>()
   private world!: World
+  private tab!: Tab
   private phase: Phase = 'start'
   private page: OpenPage | undefined
   private hasArrived = false
@@ -67,6 +69,7 @@ export class Visit implements Visitor {
   private activeMs = 0
   /** The requests of earlier steps and earlier pages are not waited for. */
   private firstAwaited = 0
+  private firstOfPage = 0
   private lateFields: readonly DomElement[] | undefined
 
   constructor(role: ResolvedRole, plan: VisitPlan) {
@@ -91,9 +94,12 @@ export class Visit implements Visitor {
   }
 
   /** The user comes once the servers are up. */
-  async arrive(program: Program): Promise<void> {
+  async arrive(tab: Tab): Promise<void> {
+    const { program } = tab.pipes.host
+    this.tab = tab
     this.page = undefined
     this.firstAwaited = this.log.requests.length
+    this.firstOfPage = this.log.requests.length
     if (this.hasArrived) return
     this.hasArrived = true
     const { nodes, kernels } = this.world
@@ -113,7 +119,7 @@ export class Visit implements Visitor {
     this.activeMs = this.world.nowMs
     return recordResponse(record, (isFirst) => {
       this.activeMs = this.world.nowMs
-      if (isFirst && record === log.target) log.waiting = this.page?.readScreen().view
+      if (isFirst && record === log.target) log.waiting = this.readView()
     })
   }
 
@@ -131,14 +137,24 @@ export class Visit implements Visitor {
     else await this.takeSteps(page)
   }
 
-  private enter(tab: Tab): OpenPage {
+  /** A page may get a response while it is still loading, before the user has entered it. */
+  private readView(): View | undefined {
+    const { page } = this.tab
+    return page && readScreen(page.window as DomWindow, this.listSheets()).view
+  }
+
+  private listSheets(): OuterSheets {
     const site = this.role.site!()
     const findLinked = (address: string): string | undefined =>
       this.linkedSheets.get(address)?.answer ??
       ('findFile' in site && URL.canParse(address)
         ? site.findFile(new URL(address).pathname)?.body.toString()
         : undefined)
-    const page = new OpenPage(tab, { built: 'styles' in site ? site.styles : [], findLinked })
+    return { built: 'styles' in site ? site.styles : [], findLinked }
+  }
+
+  private enter(tab: Tab): OpenPage {
+    const page = new OpenPage(tab, this.listSheets())
     put(page.window, 'alert', (text: unknown) => void this.log.shownTexts.add(`alert: ${String(text)}`))
     put(page.window, 'prompt', () => this.answerPrompt())
     this.page = page
@@ -205,6 +221,8 @@ export class Visit implements Visitor {
     await this.pause(page, RETRIES_END_MS + (this.plan.isLater === true ? LATER_MS.beforeReload : 0))
     await this.waitUntilQuiet(page)
     log.final = page.readScreen().view
+    const routes = log.requests.slice(this.firstOfPage).flatMap(({ isPending, route }) => (isPending ? route : []))
+    log.pending = { routes, longestTimerMs: page.longestTimerMs }
     if (lateFields !== undefined)
       log.lateFields = { typed: lateFields.length, left: lateFields.filter(({ isConnected }) => isConnected).length }
     this.lateFields = undefined

@@ -18,6 +18,8 @@ describe('a page fails once', () => {
     ['form', 'error boundary', /^the page survives .* replaced by "Error 503", and the typed text is lost/],
     ['form', 'retries without a key', /^a value is stored once: when POST \/api\/notes loses its response, .* 2 times/],
     ['form', 'stays enabled', /^a value is stored once: .* the user presses twice, .* 2 times/],
+    ['form', 'spinner', /^the page survives a failed request: .* while it was waiting: "<progress.* stopped trying/],
+    ['form', 'clears later', /^a response keeps the typed text: .* keeps typing, the response erases/],
     ['folders', 'buttons, stale', /^a late response leaves no stale data: .* in place of/],
     ['folders', 'links, stale', /^a late response leaves no stale data: .* where a reload shows/],
     ['folders', 'search, stale', /^a late response leaves no stale data: when GET \/api\/notes\?q is answered late/],
@@ -42,20 +44,16 @@ describe('a page passes', () => {
     ['form', 'correct'],
     ['rows', 'correct'],
   ])('without a warning: %s, "%s"', async (name, variant) => {
-    expect(await explore(name, variant)).toMatchObject({ failures: [], warnings: [] })
+    expect(await explore(name, variant)).toMatchObject({ failures: [], warnings: [], doubts: [] })
   })
 
-  test.each([
-    [
-      'form',
-      'spinner',
-      /^When GET \/api\/notes fails, the page still looks as it did while it was waiting: "<progress/,
-    ],
-    ['form', 'error page', /^When GET \/api\/notes fails, the screen is replaced by "Something went wrong"/],
-    ['form', 'clears later', /keeps typing, the response erases what the user has typed meanwhile/],
-    ['folders', 'buttons, log', /is answered late, the page shows "The last to arrive: \w+" in place of/],
-  ])('with a warning, since an acceptable design may look the same: %s, "%s"', async (name, variant, warning) => {
-    expect(await explore(name, variant)).toMatchObject({ failures: [], warnings: [expect.stringMatching(warning)] })
+  test('with a warning, if it shows an error screen in place of data that it could not read', async () => {
+    const warning = /^When GET \/api\/notes fails, the screen is replaced by "Something went wrong"/
+    expect(await explore('form', 'error page')).toMatchObject({
+      failures: [],
+      doubts: [],
+      warnings: [expect.stringMatching(warning)],
+    })
   })
 })
 
@@ -71,16 +69,6 @@ test('an error page is one failure, whichever write leads to it', async () => {
   const { failures, exploration } = await exploreAll(explored({ page }))
   expect(exploration.writes).toEqual(['POST /api/notes', 'POST /api/echo'])
   expect(failures).toEqual([expect.stringContaining('the screen is replaced by "Crashed"')])
-})
-
-test('a write whose effect no reload shows is not judged, and the pass says so', async () => {
-  const page = createPage(
-    '<button>Like</button>',
-    `find('button').onclick = () => fetch('/api/echo', { method: 'POST' })`,
-  )
-  const { warnings, judged } = await exploreAll(explored({ page }))
-  expect(warnings).toEqual([expect.stringContaining('No reload shows what that write changes')])
-  expect(judged).toEqual([])
 })
 
 test('text that one step has typed is followed into the write of a later click', async () => {
@@ -122,17 +110,17 @@ describe('an uncaught error', () => {
       find('#load').onclick = () => fetch('/api/notes').then((response) => response.json())`,
     )
 
-  test('fails the run that has no fault, and is a warning after a failed request', async () => {
+  test('fails the run that has no fault, and is a warning if it only passes on a failed request', async () => {
     const { failures, warnings } = await exploreAll(explored({ page: page() }))
     expect(failures).toEqual([expect.stringMatching(/^the page throws no error: TypeError: .*'likes'.*app\.js:1/)])
     expect(warnings).toEqual([expect.stringMatching(/^When GET \/api\/notes fails, the page throws SyntaxError/)])
   })
 
-  test('is a warning if the page has just asked for a size, which a browser would have given it', async () => {
+  test('is a doubt if the page has just asked for a size, which a browser would have given it', async () => {
     const script = `find('button').onclick = ({ target }) => [][target.getBoundingClientRect().width - 1].focus()`
     expect(await exploreAll(explored({ page: createPage('<button>Slide</button>', script) }))).toMatchObject({
       failures: [],
-      warnings: [expect.stringContaining('It had just asked for a size')],
+      doubts: [expect.stringContaining('It had just asked for a size')],
     })
   })
 

@@ -1,7 +1,9 @@
 import { readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { defineAsyncScenario, executeRun, outsidePromises, planRun, role } from '../../../index.ts'
+import { simulate } from '../../../runner/vitest/simulate.ts'
 import { ROOT } from '../../support/compiler.ts'
+import { sized } from '../../support/extended.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 
 /** A correct server with notes in two folders. It stores each key once, and `/api/session` takes any password but "secret" as wrong. */
@@ -69,9 +71,15 @@ export async function exploreAll(scenario) {
   return {
     failures: [...byCause.values()],
     warnings: [...new Set(results.flatMap(({ notices = [] }) => notices))],
+    doubts: [...new Set(results.flatMap(({ doubts = [] }) => doubts.map(({ problem }) => problem)))],
     judged: results.flatMap(({ steps }) => steps.filter(({ runsWithFault }) => runsWithFault > 0)),
     exploration: results[0].exploration,
   }
+}
+
+/** The verdict of the whole plan. The extended tests repeat it with other random values. */
+export function sweepWhole(scenario) {
+  return simulate(scenario, sized({}, { runs: 300 }), 'test')
 }
 
 /** Only walks through the page. */

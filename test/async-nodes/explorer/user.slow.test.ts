@@ -144,7 +144,7 @@ describe('a sweep is UNKNOWN', () => {
     if (sessionStorage.user) showNotes()
     else find('form').onsubmit = (event) => {
       event.preventDefault()
-      const logIn = call('POST', '/session', { password: find('[type=password]').value })
+      const logIn = call('POST', '/session', Object.fromEntries(new FormData(event.target)))
       logIn.then(() => ((sessionStorage.user = 'a'), showNotes()), () => toast('Wrong'))
     }`
   const sweep = (tab) => simulate(explored(tab), {}, 'test')
