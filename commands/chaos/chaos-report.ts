@@ -10,11 +10,12 @@ import { count, duration, plural, seedText } from '../../reports/text/words.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { print, printJson, warn } from '../../runner/terminal/output.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
-import { evidenceOf, isVisible } from '../../runner/chaos/judge.ts'
-import { isSeenLast } from '../../runner/chaos/last-look.ts'
+import { evidenceOf } from '../../runner/chaos/judge.ts'
 import { INSTEAD } from '../../runner/chaos/real.ts'
 import type { ChaosRun } from '../../runner/chaos/run.ts'
-import { describeMissingFaults, describeMissingNotes, MIN_CONCLUSIVE_RUNS } from '../../explore/sweep/fault-evidence.ts'
+import { describeMissingFaults } from '../../explore/sweep/fault-evidence.ts'
+import { describeDoubt } from '../../checks/remarks.ts'
+import { listDoubts, listNotJudged } from './doubts.ts'
 
 export interface ChaosReport {
   readonly settings: Settings
@@ -40,7 +41,9 @@ interface Failure {
 interface Outcome {
   readonly verdict: VerdictName
   readonly reason: string | undefined
-  readonly warnings: readonly string[]
+  /** The number of runs in which each entry of `known` has accepted a violation. */
+  readonly known: { readonly [entry: string]: number }
+  readonly notJudged: readonly string[]
   readonly failures: readonly Failure[]
   readonly operations: { readonly ok: number; readonly fail: number; readonly info: number; readonly medianOk: number }
   readonly made: { readonly [kind: string]: number }
@@ -69,16 +72,19 @@ function outcomeOf(scenario: Scenario, runs: readonly ChaosRun[], how: ChaosRepo
   const counts = runs.map(({ operations }) => operations.ok).sort((one, other) => one - other)
   const medianOk = counts[counts.length >> 1] ?? 0
   const wanted = evidenceOf(scenario, how.settings)
-  const reason =
+  const gap =
     runs.find(({ verdict }) => verdict === 'unknown')?.reason ??
     (medianOk < wanted
       ? `no evidence: only ${medianOk} operations succeeded in the median run, but ${scenario.name} requires ${wanted}; ${how.interrupted ? 'the run was interrupted' : adviceFor(runs, how.settings.clients, scenario.defaults.clients)}`
       : missingFaultsReason(scenario, runs, how))
+  const reasons = [...(gap === undefined ? [] : [gap]), ...listDoubts(scenario, runs, how).map(describeDoubt)]
+  const reason = reasons.length === 0 ? undefined : reasons.join(' ')
   const sum = (kind: 'ok' | 'fail' | 'info') => runs.reduce((total, { operations }) => total + operations[kind], 0)
   return {
     verdict: failures.length > 0 ? 'violated' : reason === undefined ? 'ok' : 'unknown',
     reason,
-    warnings: how.nemesis?.length === 0 ? [] : describeMissingNotes(listMissingNotes(scenario, runs)),
+    known: countKnown(scenario, runs),
+    notJudged: listNotJudged(scenario, how.settings),
     failures,
     operations: { ok: sum('ok'), fail: sum('fail'), info: sum('info'), medianOk },
     made: summed(runs.map(({ made }) => made)),
@@ -95,11 +101,9 @@ function missingFaultsReason(scenario: Scenario, runs: readonly ChaosRun[], how:
   return gap && `no evidence: ${gap}`
 }
 
-/** A few runs may miss a rare note by chance. That of a leader is needed before any fault. */
-function listMissingNotes({ faults }: Scenario, runs: readonly ChaosRun[]): readonly string[] {
-  const candidates = runs[0]?.missingNotes ?? []
-  const neverWritten = candidates.filter((note) => runs.every(({ missingNotes }) => missingNotes?.includes(note)))
-  return runs.length >= MIN_CONCLUSIVE_RUNS ? neverWritten : neverWritten.filter((note) => note === faults.leads)
+function countKnown({ known = [] }: Scenario, runs: readonly ChaosRun[]): Outcome['known'] {
+  const runsWith = (entry: string): number => runs.filter((run) => run.known?.includes(entry)).length
+  return Object.fromEntries(known.map(String).map((entry) => [entry, runsWith(entry)]))
 }
 
 /** A system that refuses most operations, or leaves them unanswered among many clients, is not short of time. */
@@ -170,7 +174,7 @@ function documentOf(scenario: Scenario, runs: readonly ChaosRun[], outcome: Outc
     scenario: scenario.name,
     verdict,
     ...(reason === undefined ? {} : { reason }),
-    ...(outcome.warnings.length > 0 && { warnings: outcome.warnings }),
+    ...(Object.keys(outcome.known).length > 0 && { known: outcome.known }),
     firstSeed: seedText(runs[0]?.seed ?? 0),
     runs: runs.length,
     events: runs.reduce((sum, { events }) => sum + events, 0),
@@ -195,16 +199,9 @@ function documentOf(scenario: Scenario, runs: readonly ChaosRun[], outcome: Outc
     sometimes: {},
     faults: made,
     notForReal: { instead: madeInstead, left: notMade },
-    notJudged: notJudged(scenario),
+    notJudged: outcome.notJudged,
     histories: runs.flatMap(({ historyFile }) => (historyFile === '' ? [] : [historyFile])),
   }
-}
-
-function notJudged(scenario: Scenario): readonly string[] {
-  return scenario
-    .properties(scenario.defaults)
-    .filter((property) => property.kind !== 'sometimes' && !isVisible(property) && !isSeenLast(scenario, property))
-    .map(({ name }) => name)
 }
 
 const WORDS = { ok: 'PASS', violated: 'FAIL', unknown: 'UNKNOWN' } as const
@@ -234,7 +231,8 @@ function textOf(
         .join(', ') || 'none'
     }`,
     ...notForReal(outcome),
-    ...outcome.warnings.map((warning) => `  warning     ${warning}`),
+    ...(outcome.notJudged.length === 0 ? [] : [`  not judged  only in simulation: ${outcome.notJudged.join('; ')}`]),
+    ...listSeenKnown(outcome).map(([entry, times]) => `  known       ${entry}  (${plural(times, 'run')})`),
     '',
     ...outcome.failures.flatMap((failure) => failureLines(failure)),
     lastLine(outcome, exitCode),
@@ -263,9 +261,15 @@ function failureLines({ seed, violation, count: times, history, again }: Failure
   ]
 }
 
-function lastLine({ verdict, reason, failures }: Outcome, exitCode: number): string {
+/** Real runs are few and never repeat, so an entry that did not occur is no sign of a fix. */
+function listSeenKnown({ known }: Outcome): readonly (readonly [entry: string, runs: number])[] {
+  return Object.entries(known).filter(([, times]) => times > 0)
+}
+
+function lastLine(outcome: Outcome, exitCode: number): string {
+  const { verdict, reason, failures } = outcome
   const words = {
-    ok: 'all checked properties held',
+    ok: listSeenKnown(outcome).length === 0 ? 'all checked properties held' : 'only known failures occurred',
     violated: `${plural(failures.length, 'kind of failure', 'kinds of failure')} found`,
     unknown: `inconclusive: ${reason}`,
   }

@@ -8,6 +8,7 @@ import { loadCatalogue } from '../../runner/project/catalogue.ts'
 import { endLeftServers } from '../../runner/chaos/servers/left-servers.ts'
 import type { ChaosOptions } from './chaos-options.ts'
 import { reportChaos } from './chaos-report.ts'
+import { withoutKnown } from '../../runner/chaos/known.ts'
 import type { ChaosRun } from '../../runner/chaos/run.ts'
 import { DataDirectoryInUse, type DataLock, lockDataDirectory } from '../../runtime/host/data/data-lock.ts'
 import { listenForInterruption } from '../../runner/terminal/interruption.ts'
@@ -97,7 +98,7 @@ async function runAll(
     const folder = join(directory, `seed-${seedText(seed)}`)
     rmSync(folder, { recursive: true, force: true })
     const ended = (): number => finished.reduce((sum, { operations }) => sum + operations.ok + operations.fail, 0)
-    const run = await runOne({
+    const judged = await runOne({
       seed,
       directory: folder,
       temporaryFolder: isKept(options) ? undefined : directory,
@@ -110,6 +111,7 @@ async function runAll(
             `chaos ${scenario.name}: run ${finished.length + 1}, seed ${seedText(seed)}, ${ended() + now} operations`,
         ),
     })
+    const run = withoutKnown(scenario, judged)
     finished.push(kept(scenario, run, options, signal.aborted))
     if (options.keep !== true) rmSync(folder, { recursive: true, force: true })
     if (options.bail === true && run.verdict === 'violated') break

@@ -66,8 +66,16 @@ export function judgeRun(
       reason ??= `${busy}: the host was too busy to check "${missing[0]!.property}"`
     else violations.push(...missing)
   }
+  return judgementOf(
+    violations.sort((one, other) => one.atMs - other.atMs),
+    reason,
+  )
+}
+
+/** `reason` says why a run without violations is no pass. */
+export function judgementOf(violations: readonly Violation[], reason: string | undefined): Judgement {
   const verdict = violations.length > 0 ? 'violated' : reason === undefined ? 'ok' : 'unknown'
-  return { verdict, reason, violations: violations.sort((one, other) => one.atMs - other.atMs) }
+  return { verdict, reason, violations }
 }
 
 /** Returns violations for the client-visible liveness properties that do not hold yet. */

@@ -4,7 +4,7 @@ import type { Violation } from '../../checks/verdict.ts'
 import type { RunPlan } from '../../explore/result.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import type { Millis } from '../../sim/machine/machine.ts'
-import { isVisible, neverCame, type Judgement } from './judge.ts'
+import { isVisible, judgementOf, neverCame, type Judgement } from './judge.ts'
 
 /** How long to wait without progress. Real nodes on a busy host settle more slowly than simulated ones. */
 const SETTLE_TIMEOUT_MS = 20_000
@@ -33,6 +33,13 @@ export function isSeenLast({ real }: Scenario, property: Property): boolean {
   return real?.looksInside === true && isOfTheEnd && !isVisible(property)
 }
 
+/** What the final states show. */
+export interface FinalState {
+  readonly violations: readonly Violation[]
+  /** Why a property could not be decided. */
+  readonly undecided?: string | undefined
+}
+
 /**
  * Polls the nodes' states until the final-state properties hold, or returns their violations after a timeout. History
  * properties are checked last, because clients may still receive responses until then.
@@ -45,7 +52,7 @@ export async function lastLook({
   signal,
   progress,
   leftOutMs = () => 0,
-}: AtRest): Promise<readonly Violation[]> {
+}: AtRest): Promise<FinalState> {
   const properties = scenario.properties(plan.settings).filter((property) => isSeenLast(scenario, property))
   const ofHistory = properties.filter(({ kind }) => kind === 'history')
   const finish = scenario.real?.clientsFinish
@@ -55,9 +62,10 @@ export async function lastLook({
   let last = progress?.()
   while (open.length + ofHistory.length > 0 && !signal.aborted) {
     const view = await look()
-    const violationsOf = (property: Property): readonly Violation[] => brokenIn(property, recorder.history, view)
-    open = open.filter((property) => violationsOf(property).length > 0)
-    if (open.length === 0 && ofHistory.every((property) => violationsOf(property).length === 0)) return []
+    const stateOf = (property: Property): FinalState => judgeFinal(property, recorder.history, view)
+    const holds = (property: Property): boolean => isSettled(stateOf(property))
+    open = open.filter((property) => mustStillHold(property) || !holds(property))
+    if ([...open, ...ofHistory].every(holds)) return { violations: [] }
     const current = progress?.()
     if (current !== last) {
       movedMs = performance.now()
@@ -66,27 +74,40 @@ export async function lastLook({
     last = current
     const stillMs = performance.now() - movedMs
     const isOver = stillMs - (leftOutMs() - stalledBeforeMs) >= SETTLE_TIMEOUT_MS || stillMs >= MAX_SETTLE_MS
-    if (isOver) return [...open, ...ofHistory].flatMap(violationsOf)
+    if (isOver) return joinStates([...open, ...ofHistory].map(stateOf))
     await new Promise((resolve) => setTimeout(resolve, POLL_MS))
   }
-  return []
+  return { violations: [] }
 }
 
-function brokenIn(property: Property, history: History, view: ClusterView): readonly Violation[] {
+function mustStillHold(property: Property): boolean {
+  return property.kind === 'eventually' && property.atEnd !== false
+}
+
+function isSettled({ violations, undecided }: FinalState): boolean {
+  return violations.length === 0 && undecided === undefined
+}
+
+function joinStates(states: readonly FinalState[]): FinalState {
+  const undecided = states.find((state) => state.undecided !== undefined)?.undecided
+  return { violations: states.flatMap(({ violations }) => violations), undecided }
+}
+
+function judgeFinal(property: Property, history: History, view: ClusterView): FinalState {
   if (property.kind === 'history') {
     const verdict = property.check(history, view)
-    return verdict.verdict === 'violated' ? verdict.violations : []
+    if (verdict.verdict === 'unknown') return { violations: [], undecided: verdict.reason }
+    return { violations: verdict.verdict === 'violated' ? verdict.violations : [] }
   }
-  if (property.kind !== 'eventually') return []
+  if (property.kind !== 'eventually') return { violations: [] }
   const missing = property.check(view, history, property.memory?.())
-  return missing === undefined ? [] : [neverCame(property.name, missing, view.nowMs)]
+  return { violations: missing === undefined ? [] : [neverCame(property.name, missing, view.nowMs)] }
 }
 
-/** Adds final-state violations to a result. If the host stalled, they make it inconclusive instead. */
-export function withLastLook(judgement: Judgement, found: readonly Violation[], busy: string | undefined): Judgement {
-  const [first] = found
-  if (first === undefined) return judgement
-  if (busy === undefined) return { ...judgement, verdict: 'violated', violations: [...judgement.violations, ...found] }
-  if (judgement.verdict === 'violated') return judgement
-  return { ...judgement, verdict: 'unknown', reason: `${busy}: the host was too busy to check "${first.property}"` }
+/** Adds the final state to a result. If the host stalled, its violations make the result inconclusive instead. */
+export function withLastLook(judgement: Judgement, found: FinalState, busy: string | undefined): Judgement {
+  const [first] = found.violations
+  if (first === undefined || busy === undefined)
+    return judgementOf([...judgement.violations, ...found.violations], judgement.reason ?? found.undecided)
+  return judgementOf(judgement.violations, `${busy}: the host was too busy to check "${first.property}"`)
 }

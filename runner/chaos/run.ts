@@ -1,12 +1,11 @@
 import type { ClusterView } from '../../checks/property.ts'
-import type { Violation } from '../../checks/verdict.ts'
 import type { RunPlan } from '../../explore/result.ts'
 import { UnavailableError } from '../terminal/unavailable-error.ts'
 import { unlessAborted } from '../terminal/interruption.ts'
 import { Cluster } from './cluster.ts'
 import { HistoryFile } from './history-file.ts'
 import { evidenceOf, judgeRun, missingOf, type Broken, type Judgement } from './judge.ts'
-import { EXCUSED_MS, lastLook, withLastLook } from './last-look.ts'
+import { EXCUSED_MS, type FinalState, lastLook, withLastLook } from './last-look.ts'
 import { Lateness } from './lateness.ts'
 import { BorrowedBroker, type RabbitMqChoice } from './rabbitmq/borrowed-broker.ts'
 import { ChaosRecorder } from './recorder.ts'
@@ -56,6 +55,8 @@ export interface ChaosRun extends Judgement {
   readonly notMade: ReadonlyMap<string, number>
   /** The notes that the fault model names and that no node wrote. */
   readonly missingNotes?: readonly string[]
+  /** The entries of `known` that have accepted a violation, which `violations` then lacks. */
+  readonly known?: readonly string[]
 }
 
 const POLL_MS = 100
@@ -105,7 +106,7 @@ export async function runOnce(request: ChaosRunRequest): Promise<ChaosRun> {
   const trouble = (): string | undefined => file.problem ?? hostErrors[0]
   const startedMs = performance.now()
   let endMs = 0
-  let finalViolations: readonly Violation[] = []
+  let finalState: FinalState = { violations: [] }
   try {
     await unlessAborted(cluster.open(), signal)
     await cluster.settle(signal)
@@ -119,14 +120,14 @@ export async function runOnce(request: ChaosRunRequest): Promise<ChaosRun> {
       await untilCalm(request, plan, { now, recorder, lateness, startedMs, trouble })
       // Do not time out while a server or the broker is still starting.
       const progress = (): unknown => (broker?.isAway === true || !cluster.isWhole ? now() : recorder.ended)
-      finalViolations = await lastLook({ scenario, plan, recorder, look, signal, progress, leftOutMs })
+      finalState = await lastLook({ scenario, plan, recorder, look, signal, progress, leftOutMs })
       endMs = now()
       await cluster.stopClients()
     } else {
       await untilOver(request, plan, { now, recorder, lateness, startedMs, trouble })
       endMs = now()
       await cluster.stopClients()
-      finalViolations = await lastLook({ scenario, plan, recorder, look, signal, leftOutMs })
+      finalState = await lastLook({ scenario, plan, recorder, look, signal, leftOutMs })
     }
   } finally {
     for (const timer of timers) clearTimeout(timer)
@@ -146,7 +147,7 @@ export async function runOnce(request: ChaosRunRequest): Promise<ChaosRun> {
   return {
     ...withLastLook(
       judgeRun(scenario, plan, { history, broken, endMs, busy }, !signal.aborted),
-      finalViolations,
+      finalState,
       lateness.ofAtLeast(EXCUSED_MS),
     ),
     seed,

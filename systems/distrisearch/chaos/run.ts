@@ -78,7 +78,7 @@ export async function runOverHttps(request: HttpsRunRequest): Promise<ChaosRun> 
   for (const { outcome } of history) operations[outcome]++
   const seen = { history, broken, endMs: now(), busy: last.busy }
   return {
-    ...withLastLook(judgeRun(scenario, { settings }, seen, !signal.aborted), last.missing, last.busy),
+    ...withLastLook(judgeRun(scenario, { settings }, seen, !signal.aborted), { violations: last.missing }, last.busy),
     seed,
     historyFile,
     operations,

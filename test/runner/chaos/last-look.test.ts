@@ -42,20 +42,28 @@ describe('the final inspection of node states', () => {
     expect(raftKv.properties(raftKv.defaults).filter((property) => isSeenLast(raftKv, property))).toEqual([])
   })
 
-  test('is repeated until each property has held once', async () => {
-    const atTwo = eventually('two', (view) => (count(view) === 2 ? undefined : 'not two'))
+  test('is repeated until each property has held', async () => {
+    const atTwo = eventually('two', (view) => (count(view) === 2 ? undefined : 'not two'), { atEnd: false })
     const atThree = afterwards('three', (_history, view) => (count(view) >= 3 ? undefined : { summary: 'not yet' }))
     const { found, looks } = checkFinalState(atTwo, atThree)
     await vi.advanceTimersByTimeAsync(60_000)
-    expect([await found, looks()]).toEqual([[], 3])
+    expect([await found, looks()]).toEqual([{ violations: [] }, 3])
   })
 
-  test('reports properties that never held before the timeout', async () => {
+  test('is no pass if a checker cannot decide', async () => {
+    const check = () => ({ verdict: 'unknown', steps: 0, reason: 'too long' }) as const
+    const { found } = checkFinalState({ kind: 'history', name: 'order', check })
+    await vi.advanceTimersByTimeAsync(60_000)
+    const ok: Judgement = { verdict: 'ok', reason: undefined, violations: [] }
+    expect(withLastLook(ok, await found, undefined)).toMatchObject({ verdict: 'unknown', reason: 'too long' })
+  })
+
+  test('reports the properties that do not hold at the timeout', async () => {
     const never = eventually('never', () => 'it did not come')
     const once = eventually('once', (view) => (count(view) === 1 ? undefined : 'gone again'))
     const { found } = checkFinalState(never, once)
     await vi.advanceTimersByTimeAsync(60_000)
-    expect(await found).toEqual([expect.objectContaining({ property: 'never', summary: 'it did not come' })])
+    expect((await found).violations.map(({ summary }) => summary)).toEqual(['it did not come', 'gone again'])
   })
 
   test('extends the timeout while the host stalls nodes', async () => {
@@ -64,17 +72,17 @@ describe('the final inspection of node states', () => {
     const late = eventually('late', (view) => (count(view) === 70 ? undefined : 'it did not come'))
     const { found } = checkWithStalls(halfTheTime, late)
     await vi.advanceTimersByTimeAsync(60_000)
-    expect(await found).toEqual([])
+    expect(await found).toEqual({ violations: [] })
   })
 
   test('makes the verdict violated, or unknown if the host was busy', async () => {
     const { found } = checkFinalState(eventually('never', () => 'it did not come'))
     await vi.advanceTimersByTimeAsync(60_000)
-    const violations = (await found) as Judgement['violations']
+    const { violations } = await found
     const ok: Judgement = { verdict: 'ok', reason: undefined, violations: [] }
-    expect(withLastLook(ok, [], undefined)).toBe(ok)
-    expect(withLastLook(ok, violations, undefined)).toMatchObject({ verdict: 'violated', violations })
-    expect(withLastLook(ok, violations, 'it was slow')).toEqual({
+    expect(withLastLook(ok, { violations: [] }, undefined)).toEqual(ok)
+    expect(withLastLook(ok, { violations }, undefined)).toMatchObject({ verdict: 'violated', violations })
+    expect(withLastLook(ok, { violations }, 'it was slow')).toEqual({
       verdict: 'unknown',
       reason: 'it was slow: the host was too busy to check "never"',
       violations: [],
