@@ -89,6 +89,8 @@ export interface DatabaseCopy {
   verify?(): Promise<void>
   /** Compares all tables. Returns false if the tracker has missed a write, and then reads all of them from there on. */
   confirmWrites?(): Promise<boolean>
+  /** For a store with a clock of its own: gives what is about to expire this much more time. */
+  postponeExpiry?(byMs: number): Promise<void>
   /** Frees what the copy does not need until its next `load`. */
   release?(): Promise<void>
   /** Its present rows. */

@@ -1,4 +1,5 @@
 /** The copies on which the trials of one state run. */
+import { setTimeout as delay } from 'node:timers/promises'
 import { Obstructed, OTHER_DATABASE } from '../../../stores/contract/obstacle.ts'
 import type { Ageing, CopyTracker } from '../../../stores/databases/data/ageing.ts'
 import type { DatabaseCopy, SuiteDatabase } from '../../../stores/databases/relay.ts'
@@ -20,6 +21,9 @@ const PREPARATION_ID_OFFSET = 5000 - ID_RANGES.firstId / 2
 
 /** The distance between the first id ranges of two databases. Few schemas have more counters. */
 const RANGES_PER_SERVICE = 100
+
+/** Most holds are shorter than this, and so cost nothing. */
+const FREEZE_TICK_MS = 40
 
 /** The first id range of each service. It never changes, because searches share what they have learned about ids. */
 const firstRanges = new Map<string, number>()
@@ -123,6 +127,20 @@ export class TrialDatabases {
       for (const [name, { expires, ...table }] of Object.entries((await tracker!.changes()).tables))
         tables[`${service}/${name}`] = { ...table, canExpire: expires !== undefined }
     return tables
+  }
+
+  /** Stops the clock of the keys that are about to expire, until `end` resolves. */
+  async freezeExpiryUntil(end: Promise<void>): Promise<void> {
+    const copies = Array.from(this.copies.values(), ({ copy }) => copy).filter((copy) => 'postponeExpiry' in copy)
+    if (copies.length === 0) return await end
+    const ended = end.then(() => true)
+    let lastMs = performance.now()
+    while (!(await Promise.race([ended, delay(FREEZE_TICK_MS, false, { ref: false })]))) {
+      const elapsedMs = performance.now() - lastMs
+      lastMs += elapsedMs
+      // The trial meets a broken connection again when it reads the copy, and reports it.
+      await Promise.allSettled(copies.map(async (copy) => await copy.postponeExpiry!(elapsedMs)))
+    }
   }
 
   /** Moves back the times in the copies. Returns false if the trial has written nothing that ages. */

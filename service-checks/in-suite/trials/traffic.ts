@@ -245,7 +245,8 @@ export class TrialTraffic implements Controller {
   private async hold(link: Link): Promise<void> {
     this.heldLink = link
     this.holding.resolve()
-    await this.released.promise
+    // A hold stands for a short pause, however long the rival takes, so no lock or limit may run out meanwhile.
+    await this.stage.databases.freezeExpiryUntil(this.released.promise)
     this.heldLink = undefined
   }
 }

@@ -30,6 +30,14 @@ const READ_OWNER = `${OWNER} return type(owner) == 'string' and owner or ''`
 const RELEASE = `${OWNER} if owner ~= ARGV[2] then return end
   for _, key in ipairs(redis.call('KEYS', '*')) do redis.call('DEL', key) end`
 
+/** Only keys with less time left are touched, because a new lifetime aborts a transaction that watches its key. */
+const NEAR_EXPIRY_MS = 2000
+/** The argument is the time to add. */
+const POSTPONE = `for _, key in ipairs(redis.call('KEYS', '*')) do
+    local ttl = redis.call('PTTL', key)
+    if ttl >= 0 and ttl < ${NEAR_EXPIRY_MS} then redis.call('PEXPIRE', key, ttl + ARGV[1]) end
+  end`
+
 function prolong(ttlsMs: Lifetimes['ttlsMs']): Lifetimes['ttlsMs'] {
   return ttlsMs.map(([name, ttlMs]) => [name, Math.max(ttlMs, MIN_LIFETIME_MS)])
 }
@@ -86,6 +94,10 @@ export class RedisCopy extends RelayedState implements DatabaseCopy {
 
   tables(): Promise<DatabaseImage['tables']> {
     return this.image()
+  }
+
+  async postponeExpiry(byMs: number): Promise<void> {
+    await this.connection.query('EVAL', [POSTPONE, 0, Math.ceil(byMs)])
   }
 
   /** Throws if the database is no longer this run's, or if a script has tried to leave it. */
