@@ -5,7 +5,7 @@ import { FileHashes } from '../../service-checks/in-suite/check/cache/file-hashe
 import { hashSlowly } from '../../service-checks/in-suite/check/cache/result-cache.ts'
 import type { SuiteRules } from '../../service-checks/in-suite/check/options.ts'
 
-export type Conditions = Readonly<Record<'node' | 'packages' | 'configuration' | 'options', string>>
+export type Conditions = Readonly<Record<'date' | 'node' | 'packages' | 'configuration' | 'options', string>>
 
 const LOCKFILE = /^(?:package-lock\.json|npm-shrinkwrap\.json|pnpm-lock\.yaml|yarn\.lock|bun\.lockb?)$/
 /**
@@ -34,6 +34,12 @@ function listInstalledManifests(folder: string): string[] {
   return [...listFolder(modules, /^\w/), ...scoped].map((path) => join(path, 'package.json'))
 }
 
+/** A handler may branch on the date, as for an offer that ends, in UTC or in local time. */
+function describeToday(): string {
+  const now = new Date()
+  return `${now.toISOString().split('T')[0]} ${now.toDateString()}`
+}
+
 export function readConditions(root: string, command: readonly string[], rules: SuiteRules): Conditions {
   const files = new FileHashes(root)
   const folders = listProjectFolders(root)
@@ -44,6 +50,7 @@ export function readConditions(root: string, command: readonly string[], rules: 
   const options = { ...rules, routes: undefined, exclude: undefined, shard: undefined }
   const portableCommand = command.filter((word) => !WORKER_COUNT.test(word)).map((word) => word.replaceAll(root, ''))
   return {
+    date: describeToday(),
     node: [process.version, process.platform, process.arch].join(' '),
     packages: files.hashAll([...packages, ...patches]),
     configuration: files.hashAll(folders.flatMap((folder) => listFolder(folder, CONFIGURATION))),

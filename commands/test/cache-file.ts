@@ -24,6 +24,7 @@ interface Contents {
 const REASONS = {
   damaged: 'it is damaged',
   'other build': 'Petrel has changed',
+  date: 'the date has changed',
   node: 'Node.js has changed',
   packages: 'the packages have changed',
   configuration: 'package.json or the configuration of a tool has changed',

@@ -6,8 +6,9 @@ import { fileURLToPath } from 'node:url'
 import { isOwnFile, nearFrames } from '../frames.ts'
 import { intercept } from '../native.ts'
 
-/** The paths that are not inputs. The lockfile stands for the packages. Source maps are read only to print errors. */
-const NO_INPUT = /[\\/]node_modules(?:[\\/]|$)|\.[cm]?[jt]sx?\.map$|^\/(?:proc|sys|dev)\//
+/** The paths that are not inputs: the caches of tools, and source maps, which are read only to print errors. */
+const NO_INPUT =
+  /[\\/]node_modules[\\/]\.(?:cache|vite(?:st|-temp)?)(?:[\\/]|$)|\.[cm]?[jt]sx?\.map$|^\/(?:proc|sys|dev)\//
 const CONTENT_READERS = ['readFile', 'open']
 /** Module loaders try many paths with these `fs` functions, so only the calls of the project's own code count. */
 const PROBES = ['exists', 'access', 'stat', 'lstat', 'readdir']

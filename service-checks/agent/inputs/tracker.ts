@@ -11,11 +11,13 @@ import { type Cause, InputLog } from './input-log.ts'
 import { watchFileReads, watchVariableReads } from './reads.ts'
 
 const START_UP: Cause = { kind: 'start-up' }
+const OF_ANY_TRIAL: Cause = { kind: 'trial', number: 0 }
+const IN_PACKAGE = /[\\/]node_modules[\\/]/
 
 function findCause(): Cause {
   const origin = origins.getStore()
   if (origin?.isTrial === true) return { kind: 'trial', number: origin.id }
-  if (state.isChecking) return { kind: 'trial', number: 0 }
+  if (state.isChecking) return OF_ANY_TRIAL
   const body = currentBody()
   return origin?.isOver === false && body !== undefined
     ? { kind: 'request of test', number: origin.id, test: body }
@@ -36,7 +38,7 @@ export class InputTracker {
     this.preloadOption = preloadOption
     this.settings = { root, marksFunctions: !process.env['NODE_V8_COVERAGE'] }
     this.exposeTo(globalThis)
-    watchFileReads(root, (path) => this.noteRead('files', toProjectPath(root, path)))
+    watchFileReads(root, (path) => this.noteFile(path))
     watchVariableReads((name) => this.noteRead('variables', name))
     intercept(process.getBuiltinModule('node:inspector').Session.prototype, 'post', (proceed, [method]) => {
       if (method === 'Profiler.startPreciseCoverage') this.settings = { root, marksFunctions: false }
@@ -52,6 +54,7 @@ export class InputTracker {
   /** Returns the source to run. `location` is a path or a URL. */
   mark(location: string, source: string, isInSandbox: boolean): string {
     const path = location.startsWith('file:') ? fileURLToPath(location) : location
+    if (IN_PACKAGE.test(path)) this.noteFile(path)
     // A source can pass two of Node's loaders.
     if (!isOwnFile(path) || source.includes(RAN_HOOK)) return source
     if (this.markedByPath.get(path)?.source !== source)
@@ -89,6 +92,13 @@ export class InputTracker {
     }
   }
 
+  private noteFile(path: string): void {
+    if (!this.isWatching) return
+    // A runner loads other packages when its own cache is cold, so a new one is no sign of a change. An edited one is.
+    const cause = IN_PACKAGE.test(path) ? OF_ANY_TRIAL : findCause()
+    this.log.noteRead('files', toProjectPath(this.settings.root, path), cause)
+  }
+
   private noteRead(kind: 'files' | 'variables', name: string): void {
     if (this.isWatching) this.log.noteRead(kind, name, findCause())
   }
@@ -118,7 +128,7 @@ export class InputTracker {
       const file = toProjectPath(this.settings.root, path)
       if (!isOwnFile(path) || isPreload || this.log.isLoaded(file) || !existsSync(path)) continue
       this.mayHaveOtherLoader = true
-      this.log.noteRead('files', file, { kind: 'trial', number: 0 })
+      this.log.noteRead('files', file, OF_ANY_TRIAL)
     }
   }
 }

@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { POSTGRES_BINS } from '../../support/databases.ts'
 import { EXTENDED, sized } from '../../support/extended.ts'
 import { sharedServer, startPostgres } from '../../support/real-databases.ts'
+import { writeFiles } from '../../support/temp-folder.ts'
 import { API_KEY, CACHE_FILE, checkOut } from './checkout.ts'
 import { PASSWORD, VITEST } from './support.ts'
 
@@ -74,6 +75,22 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test --cache', () => {
     const venue = await checkOutWithCache()
     venue.write(file, text)
     expect(await venue.check(['--cache', '--route', SEATS])).toMatchObject({ code: 0, reused: [] })
+  })
+
+  test.each(['cjs', 'mjs'])('finds the bug of an edit to a %s file in node_modules', async (extension) => {
+    const file = `src/node_modules/statuses.${extension}`
+    const withPackage = (status: number, cache = '') => {
+      const venue = checkOut('venue', server(), { cache })
+      const source = extension === 'cjs' ? `exports.failure = ${status}` : `export const failure = ${status}`
+      writeFiles(venue.folder, { [file]: source })
+      venue.edit('errors.cjs', '= 500', `= require('./${file}').failure`)
+      return venue
+    }
+    const first = withPackage(500)
+    await first.check(['--cache'])
+    const saved = first.read(CACHE_FILE)
+    expect(await withPackage(500, saved).check(['--cache'])).toMatchObject({ code: 0, reused: [NAMES, SEATS] })
+    expect(await withPackage(201, saved).check(['--cache'])).toMatchObject({ code: 1, reused: [] })
   })
 
   const RUNNERS = {

@@ -1,7 +1,8 @@
 import { tmpdir } from 'node:os'
 import { runInNewContext } from 'node:vm'
 import * as fc from 'fast-check'
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { readConditions } from '../../../commands/test/cache-conditions.ts'
 import { callOrRecall } from '../../../service-checks/agent/hashing/remembered.ts'
 import { markUnits, RAN_HOOK } from '../../../service-checks/agent/inputs/code-units.ts'
 import { InputLog } from '../../../service-checks/agent/inputs/input-log.ts'
@@ -208,4 +209,15 @@ test('the index of a table has exactly its values', () => {
   const names = Array.from({ length: 4000 }, (_, at) => `name${at + 100}`)
   const stored = names.filter((_, at) => at % 2 === 0)
   expect(findStoredValues(names, [tableOf(stored.map((name) => ({ name })))])).toEqual(stored)
+})
+
+test('saved results hold only on the day on which they were saved', () => {
+  onTestFinished(() => void vi.useRealTimers())
+  const conditionsAt = (time: string) => {
+    vi.setSystemTime(time)
+    return readConditions(process.cwd(), ['npm', 'test'], {})
+  }
+  const first = conditionsAt('2030-01-01T12:01:00Z')
+  expect(conditionsAt('2030-01-01T12:02:00Z')).toEqual(first)
+  expect(conditionsAt('2030-01-02T12:01:00Z')).not.toEqual(first)
 })
