@@ -13,13 +13,13 @@ import { projectCopier } from './support/stored-project.ts'
 
 const ENV = { ...process.env, PETREL_POSTGRES_BIN: POSTGRES_BINS[0] }
 const NEVER_SEEN = 'race: absent || absent'
-const BANK_STATUS = 'lost: pay (loss at bank) in bank/POST /charges'
+const BANK_STATUS = 'lost: pay (error status at bank) in bank/POST /charges'
 /** These archived cases ignore the status of their fake, even when fixed. Releases up to 0.4 did not find that bug. */
 const UNCHECKED_STATUSES: Readonly<Record<string, string>> = {
   'memory-stall': BANK_STATUS,
   'postgres-stall': BANK_STATUS,
   'memory-fakes': BANK_STATUS,
-  'postgres-atLeastOnce': 'lost: pay (loss at mail) in mail/POST /receipts',
+  'postgres-atLeastOnce': 'lost: pay (error status at mail) in mail/POST /receipts',
 }
 
 type Case = readonly [name: string, reported: Reported]
@@ -41,6 +41,21 @@ function expectPass(result: JobResult | undefined): void {
     neverCalled: list,
     notes: list,
     warnings: list,
+  })
+}
+
+/** The entry as releases up to 0.9 wrote it. They took an error status for a loss, and left out the fault of a crash. */
+function formerEntry(entry: string): string {
+  if (!entry.startsWith('crash: ')) return entry.replace('error status at', 'loss at')
+  return entry.replace(/, (?:(?:loss|error status|stall) at \S+|kill|leak|retry)\)$/, ')')
+}
+
+/** Takes the upgrade step: an entry is replaced by those that the report now offers for the same finding. */
+function acceptAgain(entries: readonly string[], { findings = [] }: JobResult): readonly string[] {
+  const offered = findings.flatMap(({ known }) => known)
+  return entries.flatMap((entry) => {
+    const successors = offered.filter((one) => formerEntry(one) === entry)
+    return successors.length > 0 ? successors : [entry]
   })
 }
 
@@ -89,14 +104,15 @@ describe.each(releasesWith('operations'))('checks of operations from %s', { time
         .replace(/\d+$/, '\\d+')
       return new RegExp(`^${source.replace(/ during .*/, '.*')}$`)
     })
-    const [byText, byPattern, unaccepted] = run(
-      { name, known: [...findings, NEVER_SEEN], regressions: [token!] },
+    const [byPattern, unaccepted] = run(
       { name, known: patterns.map(({ source }) => ({ pattern: source })), isDefined: true },
       { name, known: [NEVER_SEEN] },
     )
+    const entries = acceptAgain(findings, unaccepted!)
+    const [byText] = run({ name, known: [...entries, NEVER_SEEN], regressions: [token!] })
     expectPass(byText)
     expect(occurrences(byText!)).toEqual({
-      ...Object.fromEntries(findings.map((id) => [id, true])),
+      ...Object.fromEntries(entries.map((id) => [id, true])),
       [NEVER_SEEN]: false,
     })
     expectPass(byPattern)

@@ -3,10 +3,10 @@
  * entries that reports offer add the cause and the data, so that they do not accept the next bug.
  */
 import { omitQueueIndexes } from '../../reports/operations/queued-jobs.ts'
+import { needsFault } from '../../results/operation-results.ts'
 import { unique } from '../data/lists.ts'
 import { findMocksOfFile, pathOf, shortPath } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'
-import type { TrialResult } from '../data/trial.ts'
 import { type Anomaly, checkOf, idOf, namesIn } from '../judge/anomaly.ts'
 
 type KnownSpec = Pick<Spec, 'operations' | 'services'>
@@ -37,9 +37,14 @@ export function findEqualEntry(entries: readonly string[], entry: string): strin
   return [entry, withoutCallees].find((form) => entries.includes(form))
 }
 
-function causeOf({ trial: { kind }, hit }: TrialResult): readonly string[] {
-  if (kind === 'lose' || kind === 'stall') return [`${kind === 'lose' ? 'loss' : 'stall'} at ${hit?.service}`]
-  return kind === 'kill' || kind === 'retry' || kind === 'leak' || kind === 'replicas' ? [kind] : []
+/** The kind of fault that a trial has needed. An entry accepts no trial with another kind, or without any. */
+function causeOf({ symptom, result: { trial, hit } }: Anomaly): readonly string[] {
+  const { kind, status } = trial
+  if (kind === 'lose') return [`${status === undefined ? 'loss' : 'error status'} at ${hit?.service}`]
+  if (kind === 'stall') return [`stall at ${hit?.service}`]
+  // The id of a stale read names the lag itself.
+  if (kind === 'lag' && symptom.kind === 'stale read') return []
+  return needsFault(trial) || kind === 'replicas' ? [kind] : []
 }
 
 /** The entry without its paths. It has no line numbers, which move. */
@@ -47,10 +52,11 @@ function headOf(spec: KnownSpec, anomaly: Anomaly): string {
   const { symptom, result } = anomaly
   if (symptom.kind === 'crash') {
     const operations = unique(namesIn(spec, result)).sort().join(', ')
-    return `crash: ${symptom.service}${operations === '' ? '' : ` during ${operations}`} (${symptom.shape})`
+    const details = [symptom.shape, ...causeOf(anomaly)].join(', ')
+    return `crash: ${symptom.service}${operations === '' ? '' : ` during ${operations}`} (${details})`
   }
   const isPlain = symptom.kind === checkOf(anomaly) || symptom.kind === 'no serial order'
-  const details = [...(isPlain ? [] : [symptom.kind]), ...causeOf(result)]
+  const details = [...(isPlain ? [] : [symptom.kind]), ...causeOf(anomaly)]
   return `${idOf(spec, anomaly)}${details.length === 0 ? '' : ` (${details.join(', ')})`}`
 }
 

@@ -11,7 +11,7 @@ const TOKENS = JSON.parse(readFileSync(new URL('former-tokens.json', import.meta
 >
 const program = (name: string) => ({ run: new URL(`apps/${name}.mjs`, import.meta.url), faults: false })
 const services = { aws: program('stub'), api: program('producer') }
-const CALLS_ENTRY = 'repeated: order (loss at aws) in aws/POST /'
+const CALLS_ENTRIES = ['loss', 'error status'].map((fault) => `repeated: order (${fault} at aws) in aws/POST /`)
 
 useVerboseReports()
 
@@ -39,7 +39,7 @@ test('a token of a check still shows its finding', async () => {
 
 test.each([
   ['options name a queue by itself', { atLeastOnce: ['aws/credits'] }],
-  ['a baseline that names the calls to a queue still accepts its findings', { known: [CALLS_ENTRY] }],
+  ['a baseline that names the calls to a queue still accepts its findings', { known: CALLS_ENTRIES }],
 ])('%s', async (_name, options) => {
   expect((await checkRoute('/', { services, fakes: ['aws'], ...options })).report).toBe('it passed')
 })

@@ -179,6 +179,28 @@ describe('an entry of known', () => {
     ])
   })
 
+  test('accepts its symptom only under the kind of fault that it needed', () => {
+    const { result } = first
+    const trials = [
+      { kind: 'lose' },
+      { kind: 'lose', status: 502 },
+      { kind: 'stall' },
+      { kind: 'kill' },
+      { kind: 'lag' },
+      { kind: 'delay' },
+    ] as const
+    for (const found of [first, crash('metrics failed', 19)]) {
+      const anomalies = trials.map((trial) => ({
+        ...found,
+        result: { ...result, trial: { ...result.trial, ...trial } },
+      }))
+      for (const accepted of anomalies) {
+        const entries = knownEntriesFor(specWith(), [accepted])
+        expect(anomalies.filter((anomaly) => accepts(entries, anomaly))).toEqual([accepted])
+      }
+    }
+  })
+
   test('may be an id or a pattern for it, as before', () => {
     expect([['half done: a'], [/^half done: a$/], [/loss/], ['half done: b']].map((known) => accepts(known))).toEqual([
       true,
