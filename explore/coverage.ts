@@ -1,4 +1,4 @@
-import { counted } from '../checks/plain.ts'
+import { describeDoubt, type Doubt, type Remark, remark } from '../checks/remarks.ts'
 import type { DirectedSearch, Facts, SearchOutline, SearchResult } from './scenario/directed-search.ts'
 import { type CallPhase, type UndeclaredCall, undeclaredCalls, undeclaredText } from './undeclared.ts'
 import { BODY_OBJECTS_ADVICE } from './scenario/async-nodes.ts'
@@ -19,8 +19,8 @@ export interface RunCoverage {
   readonly known: Readonly<Record<string, number>>
   /** Further remarks, such as differences from production. */
   readonly notes: readonly string[]
-  /** Reasons to doubt the pass. */
-  readonly warnings: readonly string[]
+  /** What needs attention, although it casts no doubt on the pass. */
+  readonly warnings: readonly Remark[]
   /** For both checks: what the operations call in vain, unless it is in `ignore`. */
   readonly undeclared?: readonly UndeclaredCall[]
 }
@@ -32,10 +32,13 @@ export interface RunCoverage {
 // oxfmt-ignore
 export type FactKind =
   | 'possible' | 'tried' | 'faulted' | 'write' | 'late write' | 'source'
-  | 'status' | 'server' | 'called' | 'exit' | 'unprovoked exit' | 'timer'
-  | 'window' | 'target' | 'succeeded' | 'refused' | 'watched' | 'examined' | 'status read' | 'requests read'
-  | 'matched' | 'unmatched' | 'swallowed' | 'ended at known' | 'notice' | 'warning' | 'unknown'
-  | 'unanswered' | 'unreadable'
+  | 'status' | 'server' | 'called' | 'exit'
+  | 'window' | 'target' | 'succeeded' | 'refused' | 'watched' | 'examined' | 'status read' | 'expects errors' | 'requests read'
+  | 'matched' | 'unmatched' | 'ended at known' | 'unknown'
+  | 'unanswered' | 'unreadable' | RemarkFact
+
+/** The facts whose only detail is a `Remark`. A notice is printed among the notes, and a warning stands out. */
+export type RemarkFact = 'notice' | 'warning'
 
 const SEPARATOR = '\u001f'
 const MAX_EXAMPLES = 3
@@ -76,10 +79,10 @@ export class Coverage {
     return this.facts[factKey(kind, ...details)] ?? 0
   }
 
-  /** The reasons why a pass would prove nothing. Empty if there are none. */
+  /** The reasons why a pass would prove nothing, or could be wrong. Empty if there are none. */
   gaps(): readonly string[] {
     const known = this.count('ended at known')
-    const undeclared = this.outline?.needsDeclaredHosts === true ? this.undeclared() : []
+    const undeclared = this.undeclared()
     return [
       ...(undeclared.length > 0 ? [undeclaredText(undeclared)] : []),
       ...this.list('unreadable').map(
@@ -91,7 +94,7 @@ export class Coverage {
         ? ['every run ended at a known failure.']
         : []),
       ...this.list('window')
-        .flatMap(([window]) => this.gapOf(window) ?? [])
+        .flatMap(([window]) => this.gapOf(window) ?? this.doubtsAbout(window).map(describeDoubt))
         .slice(0, MAX_EXAMPLES),
       ...this.list('unmatched').flatMap(([call]) =>
         this.count('matched', call) > 0 || this.runs === 1 ? [] : `${call} matched nothing in any run.`,
@@ -100,8 +103,8 @@ export class Coverage {
   }
 
   /** What the simulator itself has to say about the runs, such as what a database engine leaves out. */
-  notices(): readonly string[] {
-    return this.list('notice').map(([notice]) => notice)
+  notices(): readonly Remark[] {
+    return this.remarks('notice')
   }
 
   summary(): RunCoverage {
@@ -159,6 +162,7 @@ export class Coverage {
   private refusalsOf(window: string): string | undefined {
     const refusals = this.list('refused', window).map(([text]) => text)
     if (refusals.length === 0 || this.count('succeeded', window) > 0) return undefined
+    if (this.count('expects errors', window) > 0) return undefined
     return `request in ${this.nameOf(window)} ever succeeded, even without faults (${refusals.slice(0, MAX_EXAMPLES).join('; ')})`
   }
 
@@ -174,48 +178,37 @@ export class Coverage {
     const isIgnored =
       this.count('watched', window) > 0 && this.count('examined', window) + this.count('requests read') === 0
     if (refusals === undefined || !isIgnored) return undefined
-    return `no ${refusals}, and the test never examined the responses. Fix the requests, or assert their status if the refusal is intended.`
+    return `no ${refusals}, and the test never examined the responses. Fix the requests. If they are meant to fail, pass { expectsErrors: true } to withFaults.`
   }
 
-  private doubtAbout(window: string): string | undefined {
-    if (this.gapOf(window) !== undefined) return undefined
+  private doubtsAbout(window: string): readonly Doubt[] {
     const refusals = this.refusalsOf(window)
     const isDeliberate =
       this.list('refused', window).every(([text]) => / got 4(?!04)\d\d$/.test(text)) &&
       this.count('status read', window) > 0
-    if (refusals !== undefined && !isDeliberate) return `No ${refusals}.`
-    if (this.count('target', window, 'step') > 0) return undefined
-    return `No request or file write met a fault in ${this.nameOf(window)}, which only slept.`
+    if (refusals !== undefined && !isDeliberate) {
+      const remedy = 'Fix the requests. If they are meant to fail, pass { expectsErrors: true } to withFaults.'
+      return [{ problem: `no ${refusals}.`, remedy }]
+    }
+    if (this.count('target', window, 'step') > 0) return []
+    const problem = `no request or file write met a fault in ${this.nameOf(window)}, which only slept.`
+    const remedy = 'Send the requests inside it. To stop a service that is idle, use sim.service(name).kill() instead.'
+    return [{ problem, remedy }]
   }
 
-  private warnings(): readonly string[] {
-    const groups = [
-      this.list('window').flatMap(([window]) => this.doubtAbout(window) ?? []),
-      this.list('swallowed').map(
-        ([error]) => `Promise.allSettled caught "${error}". Use sim.allSettled, which tolerates only network errors.`,
-      ),
-      this.list('unprovoked exit').map(
-        ([service]) =>
-          `${service} exited with an error ${counted(this.count('unprovoked exit', service), 'time')} without any fault.`,
-      ),
-      this.list('timer').map(
-        ([service, ms]) =>
-          `sim.settle() returned while ${service} had a timer of ${Number(ms) / 1000} s pending. If that is a retry, raise "quiet".`,
-      ),
-    ]
+  private warnings(): readonly Remark[] {
     const unseen = Object.keys(this.known).filter((entry) => this.known[entry] === 0 && this.runs > 1)
-    const undeclared = this.outline?.needsDeclaredHosts === true ? [] : this.undeclared()
-    return [
-      ...(undeclared.length > 0 ? [undeclaredText(undeclared)] : []),
-      ...groups.flatMap((group) => group.slice(0, MAX_EXAMPLES)),
-      ...unseen.map(describeUnseen),
-      ...(this.outline?.warnings ?? []),
-      ...this.list('warning').map(([warning]) => warning),
-    ]
+    return [...unseen.map(describeUnseen), ...(this.outline?.warnings ?? []), ...this.remarks('warning')]
+  }
+
+  /** Facts travel as plain text. `Evidence` accepts nothing but remarks for these kinds. */
+  private remarks(kind: RemarkFact): readonly Remark[] {
+    return this.list(kind).map(([text]) => text as Remark)
   }
 }
 
 /** The warning about an entry of `known` or of the baseline that no run has matched. */
-export function describeUnseen(entry: string): string {
-  return `The known failure "${entry}" did not occur. If it is fixed, remove it from "known", or from the baseline with petrel accept.`
+export function describeUnseen(entry: string): Remark {
+  const advice = 'If it is fixed, remove it from "known", or from the baseline with petrel accept.'
+  return remark('unused entry', `The known failure "${entry}" did not occur. ${advice}`)
 }

@@ -43,16 +43,18 @@ function importsText(runner: Runner, isCommonJs: boolean, detected: Detected): s
   ].join('\n')
 }
 
-function testsText(runner: Runner, { port }: Trial): string {
+function testsText(runner: Runner, { port, status }: Trial): string {
+  const hasHomePage = status !== undefined && status < 400
+  const faultOptions = hasHomePage ? '' : ', { expectsErrors: true }'
   const origin = port === undefined ? "`http://api:${sim.service('api').port()}`" : `'http://api:${port}'`
   return `test('the service recovers from faults', () =>
-  simulation({ services, runs: 20 }, async (sim) => {
+  simulation({ services }, async (sim) => {
     // Replace this request and the last assertion with something that must hold for your service.
     const request = async () => (await fetch(${origin}, { redirect: 'manual' })).status
     const before = await request()
     ${runner === 'node' ? 'assert.ok(before < 500, `status ${before}`)' : 'expect(before).toBeLessThan(500)'}
 
-    await sim.withFaults(['network', 'crash', 'deploy'], () => sim.allSettled([request(), request()]))
+    await sim.withFaults(() => sim.allSettled([request(), request()])${faultOptions})
     await sim.settle()
 
     const after = await request()
@@ -63,7 +65,6 @@ function testsText(runner: Runner, { port }: Trial): string {
 test.skip('operations stay consistent under races and faults', () =>
   checkOperations({
     services,
-    failOn: 'error',
     setup: (${port === undefined ? 'sim' : ''}) => ({ api: ${origin} }),
     operations: {
       order: ({ api }) => fetch(\`\${api}/orders\`, { method: 'POST' }),

@@ -4,6 +4,7 @@ import { resolve } from 'node:path'
 import { problemsOf } from '../../service-checks/results/check-result.ts'
 import { RACE_KINDS } from '../../service-checks/results/operation-results.ts'
 import type { RouteCoverage, SuiteOutcome } from '../../service-checks/results/suite-results.ts'
+import { remark } from '../../checks/remarks.ts'
 import type { VerdictName } from '../../checks/verdict.ts'
 import type { CheckRecord } from '../../service-checks/reports/documents/check-record.ts'
 import { reportPage } from '../../service-checks/reports/findings/page.ts'
@@ -108,7 +109,10 @@ function buildReport(check: FinishedCheck, known: KnownSecrets, manifestPath: st
  * checked.
  */
 function asShard(report: CheckReport): CheckReport {
-  const warnings = [...report.warnings, 'This is one shard. petrel merge gives the verdict of the whole check.']
+  const warnings = [
+    ...report.warnings,
+    remark('user choice', 'This is one shard. petrel merge gives the verdict of the whole check.'),
+  ]
   const hasOwnProblem = problemsOf(report.result).some(({ kind }) => kind !== 'too few routes')
   if (report.verdict !== 'unknown' || hasOwnProblem) return { ...report, warnings }
   return { ...report, warnings, verdict: 'ok', problems: [] }

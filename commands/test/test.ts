@@ -213,5 +213,6 @@ async function runUntilDecided(
     laterCalls: listCalls('laterCalls'),
     withheldCalls: listCalls('withheldCalls'),
     unmatchedPatterns: findUnmatchedPatterns(ledger.rules, ledger.seenRoutes),
+    unmatchedRoutes: findUnmatchedPatterns({ ...ledger.rules, exclude: [] }, ledger.seenRoutes),
   }
 }

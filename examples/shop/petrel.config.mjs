@@ -7,7 +7,6 @@ export default defineJourneys({
     bank: httpFake({ 'POST /charges': { status: 'succeeded' } }),
   },
   journeys: 'journeys/',
-  failOn: 'error',
   // The shop's clients repeat a payment until they get a response.
   retryable: ['POST /orders/:id/payment'],
   // Petrel reads database servers and native SQLite by itself, but not this WebAssembly build.

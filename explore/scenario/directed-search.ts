@@ -1,3 +1,4 @@
+import type { Remark } from '../../checks/remarks.ts'
 import type { ChoiceFault } from '../../sim/faults/faults.ts'
 
 /** What a run of a script test does, apart from the faults that its plan lists. */
@@ -86,14 +87,12 @@ export interface SearchResult {}
 /** What a sweep needs to know about the result of a finite search. */
 export interface SearchOutline {
   readonly notes: readonly string[]
-  readonly warnings: readonly string[]
+  readonly warnings: readonly Remark[]
   /** Why a search without failures is no pass. */
   readonly problems: readonly string[]
   readonly faults: { readonly tried: number; readonly possible: number }
   /** How often each entry of `known` occurred. */
   readonly known: Readonly<Record<string, number>>
-  /** True if a call to an undeclared host prevents a pass. Otherwise it is a warning. */
-  readonly needsDeclaredHosts: boolean
   /** Further fields for the summary that the user gets. */
   readonly details: object
 }

@@ -11,10 +11,9 @@ import { UsageError } from '../../sim/validation/usage-error.ts'
 import { Place } from '../../nodejs/helpers/place.ts'
 import type { CheckRecord } from '../../service-checks/reports/documents/check-record.ts'
 import type { Story } from '../../reports/failure/story.ts'
-import { listGuesses } from '../../service-checks/reports/findings/guesses.ts'
 import { type CheckReport, failureOfStory, reportedFinding } from '../../service-checks/reports/findings/report.ts'
 import { findingLines } from '../../service-checks/reports/findings/text.ts'
-import { describeCheck, problemTexts } from '../../service-checks/reports/operations/check-text.ts'
+import { describeCheck, listGuesses, problemTexts } from '../../service-checks/reports/operations/check-text.ts'
 import { partsOf } from '../../service-checks/reports/operations/parts.ts'
 import { warn } from '../terminal/output.ts'
 import { stillExists } from './find-config.ts'
@@ -115,7 +114,7 @@ export function recordOf({ definedIn, sourceFiles = [] }: CheckSource, outcome: 
     findings,
     routes: result?.routes,
     routeCoverage: outcome.routeCoverage,
-    guesses: result && listGuesses({ result, failures }),
+    guesses: result && listGuesses(result),
     notes: result && describeCheck(result).notes,
     unusedKnown,
   }

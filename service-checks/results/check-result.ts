@@ -1,7 +1,9 @@
 /** The result of a check of operations or routes. Its verdict, its baseline and every output follow from it. */
+import { castsDoubt, type Guess } from './excuses.ts'
 import type { JourneysResult, UncheckedReason } from './journey-results.ts'
 import type { OperationsResult, UnknownReason } from './operation-results.ts'
 import type { Obstacle } from '../../stores/contract/obstacle.ts'
+import type { Remark } from '../../checks/remarks.ts'
 import type { VerdictName } from '../../checks/verdict.ts'
 
 /** How far a route was checked. One that has findings may have gaps too. */
@@ -70,12 +72,13 @@ export type Problem =
   | { readonly kind: 'search'; readonly reason: UnknownReason }
   | { readonly kind: 'route'; readonly route: string; readonly gap: RouteGap }
   | ({ readonly kind: 'crash' } & JourneysResult['crashes'][number])
+  | { readonly kind: 'guesses'; readonly guesses: readonly Guess[] }
   | { readonly kind: 'too few routes'; readonly checked: number; readonly total: number }
 
 /** A result in sentences. */
 export interface CheckText {
   readonly notes: readonly string[]
-  readonly warnings: readonly string[]
+  readonly warnings: readonly Remark[]
   /** Empty exactly if `problemsOf` is. */
   readonly problems: readonly string[]
 }
@@ -129,6 +132,13 @@ export function writingRoutes({ routes, journeys }: CheckResult): { all: string[
 }
 
 export function problemsOf(result: CheckResult): Problem[] {
+  const guesses = result.operations.guesses?.filter(castsDoubt) ?? []
+  const ofGuesses: Problem[] = guesses.length === 0 ? [] : [{ kind: 'guesses', guesses }]
+  return [...listGapsInCheck(result), ...ofGuesses]
+}
+
+/** What the check should have tried, and has not. */
+function listGapsInCheck(result: CheckResult): Problem[] {
   const { unit, routes, operations, journeys } = result
   const ofSearch = operations.unknown.map((reason): Problem => ({ kind: 'search', reason }))
   // Every gap of an operation comes from one of these reasons.
@@ -137,11 +147,9 @@ export function problemsOf(result: CheckResult): Problem[] {
   const preventsPass = ({ status }: RouteResult, { reason }: RouteGap): boolean => {
     // The search says itself why it has ended early.
     if (reason === 'not finished') return ofSearch.length === 0
-    // A request that Petrel has moved to another state need not work there.
-    if (reason === 'fails alone') return status === 'not checked'
-    // Checks of journeys have always passed with this gap.
-    if (reason === 'steps missed') return journeys === undefined
-    return reason === 'does not replay' || reason === 'unsupported'
+    if (reason === 'does not replay' || reason === 'unsupported' || reason === 'steps missed') return true
+    // A route that was checked elsewhere need not work in every state to which Petrel has moved its request.
+    return status === 'not checked' && !NOT_WRITING.has(reason)
   }
   const ofRoutes = routes.flatMap((route) =>
     route.gaps
@@ -168,7 +176,7 @@ export function unusedKnownOf(result: CheckResult): string[] {
   if (unit === 'operation') return unseen
 
   const names = routes.map(({ name }) => name)
-  const isWhole = problemsOf(result).length === 0 && routes.every(({ status }) => status !== 'excluded')
+  const isWhole = listGapsInCheck(result).length === 0 && routes.every(({ status }) => status !== 'excluded')
   return unseen.filter((entry) => {
     const named = routesIn(entry, names)
     if (named === undefined) return false

@@ -1,6 +1,6 @@
 /**
  * The table of excuses: the rules that drop a difference from a serial run, or make it only a warning. A guess may keep a
- * difference from failing the check, but every report shows it.
+ * difference from failing the check, but every report shows it, and most guesses prevent a pass.
  */
 
 /**
@@ -66,6 +66,23 @@ export type GuessId = { [Id in ExcuseId]: (typeof EXCUSE_EVIDENCE)[Id] extends '
 /** The parameter's type makes the compiler ask for a row for each reason. Only old results have `recorded` and `job`. */
 export function isGuess(id: ExcuseId | 'recorded' | 'job' | undefined): id is GuessId {
   return EXCUSE_EVIDENCE[id as ExcuseId] === 'guessed'
+}
+
+/**
+ * These state Petrel's model of other systems, and assume nothing about the application: a provider follows HTTP and
+ * honours idempotency keys, and a key is gone when it expires.
+ */
+const RULES_OF_THE_MODEL: ReadonlySet<GuessId> = new Set([
+  'reading call',
+  'overwriting call',
+  'idempotency key',
+  'mail key',
+  'expires',
+])
+
+/** Only the user can say whether such a difference is a bug, so it rules out a pass. */
+export function castsDoubt({ rule }: Guess): boolean {
+  return !RULES_OF_THE_MODEL.has(rule)
 }
 
 /** A difference that only a guess keeps from being an error. Of stored texts it has only plain words, since others might be credentials. */

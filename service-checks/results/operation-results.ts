@@ -454,7 +454,7 @@ export interface OperationsResult {
   readonly repaired: readonly string[]
   readonly omissions: readonly Omission[]
   readonly remarks: readonly Remark[]
-  /** The differences that a guess has dropped. Those that it has made warnings are in their findings. */
+  /** The differences that a guess has dropped, or has made warnings. */
   readonly guesses?: readonly Guess[]
   /** The conflicting pairs of routes that `petrel test` has not raced. */
   readonly unracedPairs?: readonly UnracedPair[]

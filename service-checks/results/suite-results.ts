@@ -59,6 +59,8 @@ export interface SuiteOutcome {
   readonly droppedIndexes?: readonly DroppedIndex[] | undefined
   /** The patterns in the options that match no route of the tests. */
   readonly unmatchedPatterns?: readonly string[] | undefined
+  /** Those of them that ask for a check, which has therefore not been made. */
+  readonly unmatchedRoutes?: readonly string[] | undefined
 }
 
 /** The POST, PUT, PATCH and DELETE routes that the application's framework lists. */

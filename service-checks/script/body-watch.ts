@@ -1,5 +1,5 @@
-import type { FactKind } from '../../explore/coverage.ts'
 import { bugBehind, messageOf } from '../../nodejs/client-errors.ts'
+import type { PlainFact } from './evidence.ts'
 import type { ScriptRun } from './script-run.ts'
 
 const OUTCOME_MEMBERS = ['status', 'ok', 'statusText', 'headers', 'json', 'text', 'body', 'clone']
@@ -12,7 +12,7 @@ export function watchFetch(run: ScriptRun, scope: typeof globalThis): void {
   scope.fetch = function fetch(...items) {
     const windows = [...run.windows]
     if (windows.length === 0 || evidence.faults > 0) return send(...items)
-    const add = (kind: FactKind, ...details: string[]): void =>
+    const add = (kind: PlainFact, ...details: string[]): void =>
       windows.forEach(({ number }) => evidence.add(kind, number, ...details))
     const answered = (response: Response): Response => {
       if (response.status < 400) return response
@@ -30,7 +30,7 @@ export function watchFetch(run: ScriptRun, scope: typeof globalThis): void {
       return response
     }
     return send(...items).then(answered, (error: unknown) => {
-      if (evidence.faults === 0 && !evidence.hasManualFaults) {
+      if (!evidence.hasHadFault) {
         add('refused', messageOf(error).slice(0, MAX_MESSAGE_LENGTH))
         if (/ENOTFOUND|ECONNREFUSED|Invalid URL/.test(messageOf(error))) add('watched')
       }
@@ -39,7 +39,7 @@ export function watchFetch(run: ScriptRun, scope: typeof globalThis): void {
   }
 }
 
-/** Returns a wrapper for the body's turns, which warns of the assertions that `Promise.allSettled` swallows. */
+/** Returns a wrapper for the body's turns, which notices the assertions that `Promise.allSettled` swallows. */
 export function watchAllSettled(run: ScriptRun, { Promise: owner }: typeof globalThis): (turn: () => void) => void {
   const { allSettled } = owner
   function watched(this: PromiseConstructor, values: Iterable<unknown>): Promise<unknown> {
@@ -47,7 +47,9 @@ export function watchAllSettled(run: ScriptRun, { Promise: owner }: typeof globa
       for (const result of results) {
         const bug = result.status === 'rejected' ? bugBehind(result.reason) : undefined
         const text = bug && `${bug.name}: ${bug.message}`.replaceAll(/\s+/g, ' ').slice(0, MAX_MESSAGE_LENGTH)
-        if (text !== undefined) run.evidence.add('swallowed', text.trim())
+        if (text === undefined) continue
+        const remedy = 'Use sim.allSettled, which tolerates only network errors, or catch the error.'
+        run.evidence.doubt({ problem: `Promise.allSettled caught "${text.trim()}".`, remedy })
       }
       return results
     })

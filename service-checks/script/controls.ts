@@ -1,3 +1,4 @@
+import { remark } from '../../checks/remarks.ts'
 import { END_OF_FAULT_WINDOW } from '../../sim/events/trace.ts'
 import { inspect } from 'node:util'
 import { deserialize, serialize } from 'node:v8'
@@ -6,13 +7,24 @@ import type { Fault, FaultNow } from '../../sim/faults/faults.ts'
 import { rejectUnknownNodes } from '../../sim/faults/unknown-nodes.ts'
 import type { HistoryRecorder, PlainData } from '../../sim/machine/machine.ts'
 import { isWrite } from '../../sim/protocols/steps.ts'
-import { aCount, aFunction, type Check, fits, listOf, mustPass, oneOf, record } from '../../sim/validation/checked.ts'
+import {
+  aCount,
+  aFlag,
+  aFunction,
+  type Check,
+  fits,
+  listOf,
+  mustPass,
+  oneOf,
+  record,
+} from '../../sim/validation/checked.ts'
 import { bugBehind, isConnectionFailure, messageOf } from '../../nodejs/client-errors.ts'
 import { adopt } from '../../nodejs/host/realm/adopt.ts'
 import { FAULT_GROUPS } from './candidates.ts'
 import { toMs } from './duration.ts'
 import { FaultWindow } from './fault-window.ts'
 import { manualFaults } from './manual-faults.ts'
+import { listPendingTimers, type PendingTimer } from './pending-timers.ts'
 import type { ScriptRun } from './script-run.ts'
 import { DRAIN_MS, serviceHandle, type Track } from './service-handle.ts'
 import { aSelector, effectOf } from './step.ts'
@@ -20,9 +32,11 @@ import { TEST_NODE } from './test-node.ts'
 import type { Duration, FaultGroup, FaultOptions, Simulation } from './types.ts'
 import { stalled } from './failures.ts'
 
-const DEFAULT_FAULTS: readonly FaultGroup[] = ['network', 'crash', 'deploy', 'pause']
+const DEFAULT_FAULTS: readonly FaultGroup[] = ['network', 'crash', 'deploy', 'pause', 'http-error']
 /** Matches the source of a check that calls `find` and asserts nothing, so that undefined means "not found". */
 const ENDS_IN_SEARCH = /^(?![^]*(?:expect|assert|throw|should))[^]*\.find(?:Last)?\(/
+/** A timer that has been set again this often since the faults ended belongs to a poll, and not to a retry. */
+const MAX_TIMER_ROUNDS = 3
 const FIRST_RETRY_MS = 50
 const RETRIES_AT_LONGEST_INTERVAL = 30
 
@@ -30,7 +44,7 @@ const aDuration = fits('a duration', (value) => toMs(value as Duration) >= 0)
 const someSelectors: Check = (value) => (Array.isArray(value) ? listOf(aSelector) : aSelector)(value)
 const FAULT_ARGUMENTS = record({
   required: { faults: listOf(oneOf(FAULT_GROUPS)), work: aFunction },
-  optional: { maxFaults: aCount, only: someSelectors, except: someSelectors },
+  optional: { maxFaults: aCount, expectsErrors: aFlag, only: someSelectors, except: someSelectors },
 })
 const SETTLE_OPTIONS = record({ optional: { quiet: aDuration, max: aDuration } })
 const EVENTUALLY_ARGUMENTS = record({ required: { check: aFunction }, optional: { timeout: aDuration } })
@@ -42,8 +56,6 @@ export class Controls {
   /** The calls that have not settled. */
   readonly pending = new Set<{ readonly name: string }>()
   sleeping = 0
-  /** Reports the timers that the last `settle` did not wait for. */
-  reportTimers: (() => void) | undefined
   private readonly run: ScriptRun
   private readonly fail: (error: unknown) => void
   private readonly manualFaults: Fault[] = []
@@ -115,6 +127,7 @@ export class Controls {
     mustPass(FAULT_ARGUMENTS, { faults, work, ...options }, 'bad-option', 'sim.withFaults')
     const { run } = this
     const window = new FaultWindow(run, run.evidence.opened(), faults, options)
+    if (options.expectsErrors === true) run.evidence.add('expects errors', window.number)
     this.mark(`withFaults(${faults.join(', ')})`)
     run.windows.add(window)
     run.followPromises()
@@ -155,9 +168,26 @@ export class Controls {
       for (const replica of run.services.replicas) if (!replica.node.ended) run.services.start(replica)
     })
     await this.recover(this.manualFaults)
-    const fromUs = run.world.nowUs
-    await run.until(() => Math.min(fromUs + maxUs, Math.max(fromUs, run.lastActiveUs) + quietUs))
-    this.reportTimers = run.evidence.settled(quietUs / 1000)
+    const untilQuiet = (): Promise<void> => {
+      const fromUs = run.world.nowUs
+      return run.until(() => Math.min(fromUs + maxUs, Math.max(fromUs, run.lastActiveUs) + quietUs))
+    }
+    await untilQuiet()
+    const pendingTimers = (): readonly PendingTimer[] =>
+      listPendingTimers(run, run.evidence.firstWindowUs, quietUs / 1000)
+    if (options.max !== undefined) return pendingTimers().forEach((timer) => this.noteCutOff(timer))
+    for (let round = 0; round < MAX_TIMER_ROUNDS && pendingTimers().length > 0; round++) {
+      const waitMs = pendingTimers().reduce((longestMs, { leftMs }) => Math.max(longestMs, leftMs), 0)
+      run.extendTimeLimit(waitMs + maxUs / 1000)
+      await run.sleep(waitMs)
+      await untilQuiet()
+    }
+  }
+
+  private noteCutOff({ service, durationMs }: PendingTimer): void {
+    const seconds = Number(durationMs.toPrecision(2)) / 1000
+    const text = `sim.settle() returned while ${service} had a timer of ${seconds} s pending. Without "max", it waits for that.`
+    this.run.evidence.remark('warning', remark('user choice', text))
   }
 
   private async sleep(ms: number): Promise<void> {
@@ -201,10 +231,10 @@ export class Controls {
           method === 'eventually' &&
           (result === null || result === 0 || (result === undefined && ENDS_IN_SEARCH.test(String(check))))
         )
-          run.evidence.add(
-            'warning',
-            `sim.eventually accepted ${String(result)}. To wait for a truthy value, use sim.waitFor.`,
-          )
+          run.evidence.doubt({
+            problem: `sim.eventually accepted ${String(result)}, so it may not have waited at all.`,
+            remedy: 'To wait for a truthy value, use sim.waitFor. Otherwise return true.',
+          })
         if (method === 'waitFor' ? result : result !== false) return result
         throw new Error(`sim.${method}: the check still returned ${inspect(result)} after ${timeoutMs} ms`)
       } catch (error) {

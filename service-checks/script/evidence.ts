@@ -1,26 +1,26 @@
-import { type FactKind, factKey } from '../../explore/coverage.ts'
-import { processOf } from '../../nodejs/machine.ts'
+import { describeDoubt, type Doubt, type Remark } from '../../checks/remarks.ts'
+import { type FactKind, factKey, type RemarkFact } from '../../explore/coverage.ts'
 import { isWrite } from '../../sim/protocols/steps.ts'
 import type { RunParts } from './candidates.ts'
 import { type Step, stepName } from './step.ts'
 import { TEST_NODE } from './test-node.ts'
-import { describeDoubt } from '../../checks/remarks.ts'
 
 const MAX_REASON_LENGTH = 160
-/** A timer longer than this is assumed to be a scheduled job rather than a retry. */
-const MAX_RETRY_MS = 900_000
+
+export type PlainFact = Exclude<FactKind, RemarkFact>
 
 /** Records what one run exercised. `explore/coverage.ts` draws conclusions from all runs together. */
 export class Evidence {
   readonly facts: Record<string, number> = {}
   /** The number of faults that `withFaults` calls have injected. */
   faults = 0
+  hasManualFaults = false
   /** The number of fault windows (calls of `withFaults`) opened so far. */
   windows = 0
-  hasManualFaults = false
+  /** When the first of them began. */
+  firstWindowUs = Infinity
   private readonly run: RunParts
   private readonly openWindows = new Set<number>()
-  private firstWindowUs = Infinity
   /** Writes seen before the first `withFaults` call. They count as background work, not as effects of its requests. */
   private readonly earlierWrites = new Set<string>()
   private readonly sources = new Map<string, NonNullable<Step['source']>>()
@@ -29,12 +29,31 @@ export class Evidence {
     this.run = run
   }
 
-  add(kind: FactKind, ...details: readonly (string | number)[]): void {
+  add(kind: PlainFact, ...details: readonly (string | number)[]): void {
+    this.count(kind, ...details)
+  }
+
+  /** Adds a sentence to the summary of a pass. */
+  remark(kind: RemarkFact, text: Remark): void {
+    this.count(kind, text)
+  }
+
+  /** Rules out a pass. */
+  doubt(doubt: Doubt): void {
+    this.count('unknown', describeDoubt(doubt))
+  }
+
+  /** Whether the test or the search has injected any fault so far. */
+  get hasHadFault(): boolean {
+    return this.faults > 0 || this.hasManualFaults
+  }
+
+  private count(kind: FactKind, ...details: readonly (string | number)[]): void {
     const key = this.run.world.secrets.mask(factKey(kind, ...details))
     this.facts[key] = (this.facts[key] ?? 0) + 1
   }
 
-  addForWindows(kind: FactKind, ...details: readonly (string | number)[]): void {
+  addForWindows(kind: PlainFact, ...details: readonly (string | number)[]): void {
     for (const number of this.openWindows) this.add(kind, number, ...details)
   }
 
@@ -83,40 +102,19 @@ export class Evidence {
       this.add('target', number, kind === 'sleep' ? kind : needsFile && kind !== 'file' ? 'no file' : 'step')
   }
 
-  /** Returns a function that, at the end of the run, reports the timers that have still not fired. */
-  settled(quietMs: number): () => void {
-    const { services, world } = this.run
-    const sinceMs = (world.nowUs - this.firstWindowUs) / 1000
-    const pending = services.replicas.flatMap(({ node, plan }) => {
-      const timers = node.up ? processOf(node.machine)?.timers : undefined
-      return (timers?.timeouts ?? [])
-        .filter(
-          (timer) => timer.hasRef() && timer._repeat === null && timers!.program.ctx.now - timer._idleStart <= sinceMs,
-        )
-        .filter(({ _idleTimeout }) => _idleTimeout > quietMs && _idleTimeout <= MAX_RETRY_MS)
-        .map((timer) => ({ timer, timers: timers!, service: plan.name }))
-    })
-    return () => {
-      for (const { timer, timers, service } of pending)
-        if (timers.isArmed(timer)) this.add('timer', service, Number(timer._idleTimeout.toPrecision(2)))
-    }
-  }
-
   finish(unmatchedCalls: readonly string[]): void {
     const { world, services } = this.run
     for (const [name, { file, line }] of this.sources) this.add('source', name, `${file}:${line}`)
-    const isUnprovoked = this.faults === 0 && !this.hasManualFaults
-    for (const { node, reason } of world.processes.stops) {
+    for (const { node, reason } of world.processes.stops)
       this.add('exit', services.nameOf(node), reason.slice(0, MAX_REASON_LENGTH))
-      if (isUnprovoked) this.add('unprovoked exit', services.nameOf(node))
-    }
     for (const { node, plan, kind } of services.replicas) {
       if (kind === 'server') this.add('server', plan.name)
       if (node.exitReason !== undefined && plan.ready !== 'exit') this.add('exit', plan.name, node.exitReason)
     }
-    for (const node of world.nodes) for (const notice of node.notices) this.add('notice', notice)
-    for (const { doubts } of world.nodes)
-      for (const [problem, remedy] of doubts) this.add('unknown', describeDoubt({ problem, remedy }))
+    for (const { notices, doubts } of world.nodes) {
+      for (const notice of notices) this.remark('notice', notice)
+      for (const [problem, remedy] of doubts) this.doubt({ problem, remedy })
+    }
     if (this.faults === 0) for (const call of unmatchedCalls) this.add('unmatched', call)
   }
 }

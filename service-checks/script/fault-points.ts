@@ -1,3 +1,4 @@
+import { remark } from '../../checks/remarks.ts'
 import type { ChoiceFault } from '../../sim/faults/faults.ts'
 import { isWrite, type StepRequest } from '../../sim/protocols/steps.ts'
 import { draw, mixText } from '../../sim/random/mix.ts'
@@ -77,6 +78,7 @@ const LOST_LONG_POLL_WEIGHT = 4
 const MIN_POLLS = 6
 const MAX_HASHED_BYTES = 4096
 const MAX_POINTS = 2000
+const TOO_MANY_POINTS = remark('stated limit', `Only the first ${MAX_POINTS} steps are enumerated. Split the test.`)
 
 interface Series {
   count: number
@@ -128,14 +130,16 @@ export class FaultPoints {
     const isNovel = !series.sizes.has(size) && series.points < MAX_SIZES[writes ? 'write' : 'read']
     const isDifferent = series.hashes.size > contents
     if (writes && isDifferent && contents === MAX_DIFFERENT_WRITES && kind !== 'response' && evidence.faults === 0)
-      evidence.add(
+      evidence.remark(
         'notice',
-        `Only random runs reach ${stepName(step)} after its first ${MAX_DIFFERENT_WRITES} occurrences.`,
+        remark(
+          'stated limit',
+          `Only random runs reach ${stepName(step)} after its first ${MAX_DIFFERENT_WRITES} occurrences.`,
+        ),
       )
     const isEarly = series.count <= MAX_REPEATED_WRITES || (isDifferent && contents < MAX_DIFFERENT_WRITES)
     if (!isNovel && !((writes || kind === 'sleep') && isEarly)) return
-    if (this.points.length >= MAX_POINTS)
-      return evidence.add('warning', `Only the first ${MAX_POINTS} steps are enumerated. Split the test.`)
+    if (this.points.length >= MAX_POINTS) return evidence.remark('warning', TOO_MANY_POINTS)
     series.sizes.add(size)
     series.points++
     const rank = this.ranks.get(id) ?? 0

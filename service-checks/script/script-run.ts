@@ -1,3 +1,4 @@
+import { remark } from '../../checks/remarks.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import type { ScriptPlan } from '../../explore/scenario/directed-search.ts'
 import type { Flow, Segment } from '../../sim/delivery/connection.ts'
@@ -21,6 +22,7 @@ import { fileStep, filterOf, matcherOf, messageStep, sleepStep, type Step, stepN
 import { TEST_NODE } from './test-node.ts'
 import { Traffic } from './traffic.ts'
 import type { StepSelector } from './types.ts'
+import { UnprovokedExits } from './unprovoked-exits.ts'
 import { BODY_OBJECTS_ADVICE } from '../../explore/scenario/async-nodes.ts'
 
 /** The timer that resumes the body when something that it waits for has happened. */
@@ -31,6 +33,10 @@ const READY_WITHIN_US = 120_000_000
 const MAX_EXTENSIONS = 1000
 const MAX_STEPS_PER_HANDLER = 64
 const MAX_LISTED_STEPS = 10_000
+const NO_SERVICES = remark(
+  'user choice',
+  `No fault was possible, because this test has no services. ${BODY_OBJECTS_ADVICE}`,
+)
 
 interface Waiter {
   /** The current estimate of when the wait ends. It is evaluated after every event. */
@@ -72,6 +78,7 @@ export class ScriptRun implements Director {
   readonly planned = new Map<string, ChoiceFault>()
   readonly evidence: Evidence = new Evidence(this)
   readonly outside: OutsideCalls = new OutsideCalls(this.evidence)
+  readonly exits: UnprovokedExits = new UnprovokedExits(this, this.evidence)
   readonly points: FaultPoints | undefined
   /** The requests and file writes since the body began. Undefined until then. */
   steps: Step[] | undefined
@@ -120,6 +127,11 @@ export class ScriptRun implements Director {
     this.aliases = plans.filter(({ nodes }) => nodes.length > 1).map(({ name }) => name)
   }
 
+  /** True in the runs of `checkOperations` and `checkJourneys`, whose body is Petrel's own. */
+  get isCheck(): boolean {
+    return this.script?.experiment !== undefined
+  }
+
   route(from: Endpoint, host: NodeId, port: number): NodeId {
     return this.services.route(from, host, port)
   }
@@ -130,6 +142,9 @@ export class ScriptRun implements Director {
 
   unanswered(call: Unanswered): void {
     this.outside.add(call)
+    if (this.isCheck || call.request === undefined) return
+    const problem = `The fake ${call.host} has no route for ${call.request}, so what follows its response was not tested.`
+    this.evidence.doubt({ problem, remedy: "Add the route. The route '*' answers all other requests." })
   }
 
   maskName(name: string): string {
@@ -210,6 +225,7 @@ export class ScriptRun implements Director {
     const plan = this.services.planOf(node)
     const program = processOf(node.machine)?.program
     if (plan === undefined || program === undefined) return false
+    this.exits.noteThrown(node)
     // Petrel also stops programs itself, for example in an endless loop. A restart must not hide that.
     if (!program.hasCrashed) return this.onStop?.(node, error) === true
     if (plan.restartOnCrash !== true) this.onCrash?.(node, error)
@@ -221,8 +237,8 @@ export class ScriptRun implements Director {
     const points = this.points?.list()
     const hasMissed = this.world.scheduler.faultsMissed > 0
     this.outside.finish(this.traffic)
-    if (this.services.replicas.length === 0)
-      evidence.add('notice', `No fault was possible, because this test has no services. ${BODY_OBJECTS_ADVICE}`)
+    if (this.services.replicas.length === 0) evidence.remark('notice', NO_SERVICES)
+    if (this.isCheck) this.exits.listDoubts().forEach((doubt) => evidence.doubt(doubt))
     evidence.finish([...this.traps].map(({ call }) => call))
     if (script?.role === 'single' && !hasMissed) evidence.add('tried')
     if (script?.role === 'baseline')
@@ -287,6 +303,7 @@ export class ScriptRun implements Director {
     const { world, services, test } = this
     this.listener?.stepped(cause)
     this.handlerWrites = 0
+    this.exits.update()
     this.isOver ||= world.findings.length > 0
     if (this.isOver) return
     this.injector.flush()

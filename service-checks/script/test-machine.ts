@@ -79,7 +79,6 @@ async function runBody({ spec, body, timeLimitMs }: Script, run: ScriptRun, prog
     )
   try {
     await (bodyHook.current ?? ((work) => work()))(() => body(controls.sim, run))
-    controls.reportTimers?.()
   } catch (error) {
     return fail(error)
   }
@@ -88,6 +87,8 @@ async function runBody({ spec, body, timeLimitMs }: Script, run: ScriptRun, prog
   if (pending().length > 0)
     return run.fail(mistake(`the body returned before ${pending().join(', ')} had finished. Add "await".`))
   await run.until(() => (program.references > 1 || controls.sleeping > 0 ? endedUs + LINGER_US : 0))
+  const exit = run.isCheck ? undefined : run.exits.findFailure()
+  if (exit !== undefined) return run.fail(exit)
   const [trap] = run.traps
   // Other faults may have kept the request from being sent, so with `withFaults` the sweep decides from all runs.
   if (trap !== undefined && run.evidence.windows === 0)

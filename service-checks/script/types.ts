@@ -54,6 +54,8 @@ export interface FaultOptions {
   readonly maxFaults?: number
   /** Injects faults only at these steps. */
   readonly only?: StepSelector | readonly StepSelector[]
+  /** Says that every request of the work is meant to fail, as with 404. Otherwise that makes the verdict UNKNOWN. */
+  readonly expectsErrors?: boolean
   /** Injects no faults at these steps. */
   readonly except?: StepSelector | readonly StepSelector[]
 }
@@ -73,7 +75,7 @@ export interface ServiceOptions extends NodeProgramOptions {
   readonly ready?: number | RegExp | 'exit'
   /** Services that must be ready before this one first starts. Databases always start first. */
   readonly dependsOn?: readonly string[]
-  /** Restarts the service after an uncaught error, instead of failing the test. */
+  /** Restarts the service instead of failing the test, after an uncaught error or an exit that no fault explains. */
   readonly restartOnCrash?: boolean
   /** The version that a deploy starts. Its options replace the service's own, except that `env` is merged. */
   readonly next?: NodeProgramOptions & { readonly run?: string | FileUrl }
@@ -113,13 +115,14 @@ export interface Simulation {
     work: () => Result,
     options?: FaultOptions,
   ): Promise<Awaited<Result>>
-  /** Like the other overload, with the fault groups `network`, `crash`, `deploy` and `pause`. */
+  /** Like the other overload, with the fault groups `network`, `crash`, `deploy`, `pause` and `http-error`. */
   withFaults<Result>(work: () => Result, options?: FaultOptions): Promise<Awaited<Result>>
   /** Like `Promise.allSettled`, but tolerates only network errors and timeouts. It rejects with any other error. */
   allSettled<Value>(values: Iterable<Value>): Promise<PromiseSettledResult<Awaited<Value>>[]>
   /**
    * Ends all faults, restarts stopped services, and waits until no TCP data was sent and no file written for `quiet`
    * (default: 10 s). Services that poll are never quiet, so it waits no longer than `max` (default: 3 times `quiet`).
+   * Unless `max` is given, it then waits for the timeouts of up to 15 minutes that were set since `withFaults` began.
    */
   settle(options?: { readonly quiet?: Duration; readonly max?: Duration }): Promise<void>
   /** Advances virtual time. */

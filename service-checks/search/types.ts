@@ -61,7 +61,7 @@ export interface OperationsSetup<Context> {
   readonly deriveArguments?: boolean
   /** Classifies responses, for APIs that report errors with status 200. Return undefined to go by the status. */
   readonly outcome?: (response: OperationResponse, operation: string) => OperationOutcome | undefined
-  /** The lowest severity that fails the check. With `'error'`, warnings are only printed. Default: `'warning'`. */
+  /** The lowest severity that fails the check. Default: `'error'`, with which warnings are only printed. */
   readonly failOn?: Severity
   /** Findings that do not fail the test, as the report names them. */
   readonly known?: readonly (string | RegExp)[]

@@ -1,3 +1,4 @@
+import { remark } from '../../checks/remarks.ts'
 import { STATUS_CODES } from 'node:http'
 import { mustPass, oneOf } from '../../sim/validation/checked.ts'
 import { bugBehind, messageOf } from '../../nodejs/client-errors.ts'
@@ -40,6 +41,21 @@ export async function within<Result>(
   }
 }
 
+/**
+ * Helpers often assert the status or parse the body, which fails for the errors that faults cause. If the service has
+ * answered with a success, the helper may instead have found a wrong response.
+ */
+function noteThrown({ traffic, evidence }: ScriptRun, beganMs: number, what: string): void {
+  const { sentMs, receivedMs, status } = traffic.testHttp
+  const hasSucceeded = sentMs >= beganMs && receivedMs > sentMs && status !== undefined && status < 400
+  if (!hasSucceeded)
+    return evidence.remark('warning', remark('judged harmless', `${what}, which counts as an unknown outcome.`))
+  evidence.doubt({
+    problem: `${what} after a response with status ${status}, which may be wrong.`,
+    remedy: 'If the response is right, return it from the operation, and classify it with "outcome".',
+  })
+}
+
 /** Calls an operation, and classifies what comes back. */
 export async function callOperation(
   run: ScriptRun,
@@ -62,9 +78,7 @@ export async function callOperation(
       const bug = bugBehind(error)
       if (bug?.name === 'ReferenceError' || bug?.name === 'UsageError') throw error
       const message = messageOf(error).replaceAll(/\s+/g, ' ').slice(0, MAX_MESSAGE_LENGTH)
-      // Helpers often assert the status or parse the body, which fails for the errors that faults cause.
-      if (bug !== undefined)
-        run.evidence.add('warning', `${operation} threw "${bug.name}: ${message}", which counts as an unknown outcome.`)
+      if (bug !== undefined) noteThrown(run, beganMs, `${operation} threw "${bug.name}: ${message}"`)
       return message
     }
   }
@@ -80,10 +94,9 @@ export async function callOperation(
     if (status < 500) outcome = (await spec.outcome?.(response, operation)) ?? usual
   } catch (error) {
     if (usual === 'ok') throw error
-    run.evidence.add(
-      'warning',
-      `"outcome" threw "${messageOf(error).slice(0, MAX_MESSAGE_LENGTH)}" for an error response of ${operation}.`,
-    )
+    // The status alone makes it a refusal, which is the outcome that allows the least.
+    const text = `"outcome" threw "${messageOf(error).slice(0, MAX_MESSAGE_LENGTH)}" for an error response of ${operation}.`
+    run.evidence.remark('warning', remark('advice', text))
   }
   mustPass(anOutcome, outcome, 'bad-option', 'the result of "outcome"')
   if (status === spec.operations[operation]!.expectedStatus) outcome = 'ok'

@@ -92,6 +92,6 @@ import { ${['checkJourneys', ...factoriesOf(detected)].join(', ')} } from 'petre
 ${servicesText(detected, trial, folder, readFile)}
 
 // The time budget is for a first look. A check that reaches it lists what it has left out, and does not pass.
-test('the API stays consistent', () => checkJourneys({ services, journeys: '.', failOn: 'error', timeBudget: '10m' }))
+test('the API stays consistent', () => checkJourneys({ services, journeys: '.', timeBudget: '10m' }))
 `
 }

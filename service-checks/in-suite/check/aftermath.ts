@@ -51,7 +51,7 @@ export async function gradeByAftermath(
     return { ...finding, warningReasons }
   }
   const known = unique(finding.known.map(entryForWarnings))
-  return { ...finding, severity: 'warning', failsCheck: spec.failOn !== 'error', warningReasons: reasons, known }
+  return { ...finding, severity: 'warning', failsCheck: spec.failOn === 'warning', warningReasons: reasons, known }
 }
 
 /** Whether later requests may yet turn a warning with this reason into an error. */

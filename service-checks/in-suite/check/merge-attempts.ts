@@ -85,5 +85,7 @@ function reviseResult(
   const known = { ...result.known }
   for (const entry of knownWarnings)
     known[entry] = findings.filter(({ finding }) => finding.known.some((own) => findEqualEntry([entry], own))).length
-  return { ...result, trials, known, unknown: [...result.unknown, ...vanished], repaired: [] }
+  const guessesOfWarnings = findings.filter(isReported).flatMap(({ finding }) => finding.guesses ?? [])
+  const guesses = [...(result.guesses ?? []), ...guessesOfWarnings]
+  return { ...result, trials, known, guesses, unknown: [...result.unknown, ...vanished], repaired: [] }
 }

@@ -87,7 +87,7 @@ export function specFor(
     ] as const
   })
   return {
-    ...specOf({ failOn: 'error', ...rules, services: {}, fakes, operations: {} }),
+    ...specOf({ ...rules, services: {}, fakes, operations: {} }),
     services,
     // A later request may turn a warning into an error, so the ledger applies the entries for warnings.
     known: (rules.known ?? []).filter((entry) => !isEntryForWarnings(entry)),

@@ -1,6 +1,6 @@
 /** Words what guesses have kept from being errors: one entry for each rule. */
 import type { Guess, GuessId } from '../../results/excuses.ts'
-import { NUMBERED_MASK } from '../operations/differences.ts'
+import { listGuesses } from '../operations/check-text.ts'
 import { type Offer, optionText } from '../operations/hints.ts'
 import type { CheckReport } from './report.ts'
 
@@ -41,15 +41,8 @@ const CHANGES: Readonly<Record<Guess['change'], string>> = {
   other: 'matches no serial run',
 }
 
-export function listGuesses({ result, failures }: Pick<CheckReport, 'result' | 'failures'>): readonly Guess[] {
-  const ofWarnings = failures.flatMap(({ violation }) => violation.finding?.guesses ?? [])
-  const all = [...(result.operations.guesses ?? []), ...ofWarnings]
-  // The number of a mask differs between runs, so options must not depend on it.
-  return all.map((guess) => ({ ...guess, path: guess.path.replaceAll(NUMBERED_MASK, '*') }))
-}
-
 export function describeGuesses(report: CheckReport): readonly GuessEntry[] {
-  const all = listGuesses(report)
+  const all = listGuesses(report.result)
   return Object.entries(ASSUMPTIONS).flatMap(([rule, assumption]) => {
     const guesses = all.filter((guess) => guess.rule === rule)
     if (guesses.length === 0) return []

@@ -1,6 +1,7 @@
 import { type CheckResult, type CheckText, problemsOf, verdictOf } from '../../results/check-result.ts'
 import { DAMAGES } from '../../results/finding-cause.ts'
 import { OPERATION_CHECKS, type OperationFinding, type ReportedFinding } from '../../results/operation-results.ts'
+import type { Remark } from '../../../checks/remarks.ts'
 import { failsCheck } from '../../../checks/verdict.ts'
 import { differsOnlyInTimes } from '../../../sim/encoding/time-cells.ts'
 import type { RouteCoverage } from '../../results/suite-results.ts'
@@ -39,7 +40,7 @@ export interface CheckReport extends CheckText {
   /** Worst first. */
   readonly failures: readonly CheckFailure[]
   /** From the simulator, such as what a database engine leaves out. Unlike the `notes` of the check, a pass shows them. */
-  readonly notices?: readonly string[]
+  readonly notices?: readonly Remark[]
   readonly routeCoverage?: RouteCoverage | undefined
   readonly undeclared?: readonly UndeclaredCall[] | undefined
   readonly reportPath?: string | undefined

@@ -172,7 +172,7 @@ export function reportBody(report: CheckReport, style: Style, options: TextOptio
     [
       ...problems.flatMap((problem) => wrapped('Unknown', problem)),
       ...[...urgentNotes, ...warnings].flatMap((warning) => wrapped('Note', warning)),
-      ...(failsOnWarnings ? wrapped('Note', "There are only warnings, which pass with failOn: 'error'.") : []),
+      ...(failsOnWarnings ? wrapped('Note', "There are only warnings, which fail because of failOn: 'warning'.") : []),
     ],
     [
       ...totalsOf(report).flatMap(([label, text]) => wrapped(label, text)),

@@ -14,7 +14,6 @@ function outlineCheck(result: CheckResult): SearchOutline {
     ...describeCheck(result),
     faults: faultsOf(operations),
     known: operations.known,
-    needsDeclaredHosts: journeys !== undefined,
     details,
   }
 }

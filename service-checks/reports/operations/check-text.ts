@@ -9,9 +9,13 @@ import {
   unusedKnownOf,
   writingRoutes,
 } from '../../results/check-result.ts'
+import { type Remark, remark } from '../../../checks/remarks.ts'
+import { describeUnseen } from '../../../explore/coverage.ts'
+import type { Guess } from '../../results/excuses.ts'
 import type { UnracedPair } from '../../results/operation-results.ts'
 import { journeyNotes } from '../journeys/notes.ts'
 import { plural } from '../../../reports/text/words.ts'
+import { NUMBERED_MASK } from './differences.ts'
 import { trialNotes, unconfirmedText, unknownText } from './notes.ts'
 import { obstacleText, sharedObstacleText } from './obstacles.ts'
 import { literalList } from './words.ts'
@@ -53,18 +57,30 @@ export function describeCheck(result: CheckResult): CheckText {
       ...describeUnracedPairs(unracedPairs),
     ],
     warnings: [
-      ...(!journeys?.selected?.length
-        ? []
-        : [`This result holds only for ${journeys.selected.join(', ')}. The other routes were not checked.`]),
-      ...unusedKnownOf(result).map(
-        (entry) =>
-          `The known failure "${entry}" did not occur. If it is fixed, remove it from "known", or from the baseline with petrel accept.`,
-      ),
+      ...describeSelection(journeys?.selected ?? []),
+      ...unusedKnownOf(result).map(describeUnseen),
       ...summarizeUnracedPairs(unracedPairs),
-      ...operations.repaired.map((id) => `${unconfirmedText(id)} Background work probably repairs it.`),
+      // The same trial has been judged again, in a new world and with the full wait.
+      ...operations.repaired.map((id) =>
+        remark('judged harmless', `${unconfirmedText(id)} Background work probably repairs it.`),
+      ),
     ],
     problems: problemTexts(result, problemsOf(result)),
   }
+}
+
+export function listGuesses({ operations }: CheckResult): readonly Guess[] {
+  return (operations.guesses ?? []).map(withStablePath)
+}
+
+/** The number of a mask differs between runs, so options must not depend on it. */
+function withStablePath(guess: Guess): Guess {
+  return { ...guess, path: guess.path.replaceAll(NUMBERED_MASK, '*') }
+}
+
+function describeSelection(routes: readonly string[]): Remark[] {
+  if (routes.length === 0) return []
+  return [remark('user choice', `This result holds only for ${routes.join(', ')}. The other routes were not checked.`)]
 }
 
 function describeUnracedPairs(pairs: readonly UnracedPair[]): string[] {
@@ -72,11 +88,12 @@ function describeUnracedPairs(pairs: readonly UnracedPair[]): string[] {
   return byTitle(items).map(([why, names]) => `Not raced, because ${why}: ${names.join(', ')}.`)
 }
 
-function summarizeUnracedPairs(pairs: readonly UnracedPair[]): string[] {
+function summarizeUnracedPairs(pairs: readonly UnracedPair[]): Remark[] {
   if (pairs.length === 0) return []
   const names = pairs.slice(0, MAX_NAMED_PAIRS).map(({ routes }) => routes.join(' || '))
   const more = pairs.length > names.length ? ` and ${pairs.length - names.length} more` : ''
-  return [`Not raced, although they share tables: ${names.join(', ')}${more}. To race a pair, send both in one test.`]
+  const text = `Not raced, although they share tables: ${names.join(', ')}${more}. To race a pair, send both in one test.`
+  return [remark('stated limit', text)]
 }
 
 /** The names that have each title, in their order. */
@@ -119,8 +136,11 @@ export function problemTexts(result: CheckResult, problems: readonly Problem[]):
   }))
   const ofRoutes = byTitle(reasons).map(([why, names]) => {
     const advice = ` Repair the service, record again, or set exclude: ${literalList(names)}.`
+    // An obstacle names its own remedy.
+    const isPlain = gaps.some(({ route, gap }) => names.includes(route) && gap.obstacle === undefined)
+    const adviceForSuite = isPlain ? ' Add a test in which it succeeds and writes, or exclude it.' : ''
     const hasTrials = result.routes.some(({ name, trials }) => names.includes(name) && trials > 0)
-    return `${names.join(', ')} could not be checked${hasTrials ? ' in full' : ''}, because ${why}.${result.journeys === undefined ? '' : advice}`
+    return `${names.join(', ')} could not be checked${hasTrials ? ' in full' : ''}, because ${why}.${result.journeys === undefined ? adviceForSuite : advice}`
   })
   const others = problems.filter((problem) => problem.kind !== 'route').map((problem) => problemText(result, problem))
   return [...new Set([...others, ...ofRoutes])]
@@ -132,6 +152,10 @@ function problemText({ routes, journeys }: CheckResult, problem: Exclude<Problem
       return unknownText(problem.reason)
     case 'crash':
       return `${problem.route} crashed a service when it was tried in a state of ${problem.journey}: ${problem.message}`
+    case 'guesses': {
+      const paths = [...new Set(problem.guesses.map((guess) => withStablePath(guess).path))].sort()
+      return `only a guess excuses the differences in ${paths.join(', ')}. List each in "strict" if it is a bug, or in "ignore" if it is harmless.`
+    }
     case 'too few routes':
       if (problem.total > 0) {
         const triedRoutes = routes.filter(({ trials }) => trials > 0).length

@@ -1,4 +1,6 @@
 /** Adds to the report of a check what only a running suite has. */
+import { type Remark, remark } from '../../../checks/remarks.ts'
+import { castsDoubt } from '../../results/excuses.ts'
 import { type BugPattern, needsFault, type OperationFinding } from '../../results/operation-results.ts'
 import type { PackageFeature, SuiteOutcome, UnsupportedPackage } from '../../results/suite-results.ts'
 import { type CheckFailure, type CheckReport, chooseTier } from '../findings/report.ts'
@@ -6,8 +8,8 @@ import { KEEP_INDEXES, nameIndexes } from '../operations/index-advice.ts'
 import { patternOf } from '../operations/patterns.ts'
 import { plural } from '../../../reports/text/words.ts'
 
-const LIMITS = 'Only simulation checks kills, timeouts, jobs, memory: petrel record'
-const OPTIONS = 'Options such as "ignore" and "known" go into petrel-test.json.'
+const LIMITS = remark('stated limit', 'Only simulation checks kills, timeouts, jobs, memory: petrel record')
+const OPTIONS = remark('advice', 'Options such as "ignore" and "known" go into petrel-test.json.')
 const NO_REQUESTS =
   "no request was seen. Petrel sees HTTP/1 servers, Fastify's inject, Hono, Next.js route files and tRPC callers, in Node.js."
 const RERUN_OBSTACLES = {
@@ -59,12 +61,23 @@ function describeNoRequests(otherTestScripts: readonly string[]): string {
   return `${NO_REQUESTS} The API tests may be in another script of package.json: ${otherTestScripts.join(', ')}.`
 }
 
-function listWarnings(outcome: SuiteOutcome): string[] {
-  const { status, wasStuck, rerunPreventedBy, laterCalls = [], unmatchedPatterns = [] } = outcome
-  const warnings = unmatchedPatterns.map(
-    (pattern) => `The pattern "${pattern}" matches no route that the tests have sent.`,
-  )
-  const { skippedPairs = 0, skippedSearches = 0, withoutSiblings = [], droppedIndexes = [] } = outcome
+function describeUnmatched(pattern: string): string {
+  return `The pattern "${pattern}" matches no route that the tests have sent.`
+}
+
+function listWarnings(outcome: SuiteOutcome): Remark[] {
+  const { unmatchedPatterns = [], unmatchedRoutes = [] } = outcome
+  const unusedPatterns = unmatchedPatterns.filter((pattern) => !unmatchedRoutes.includes(pattern))
+  return [
+    ...unusedPatterns.map((pattern) => remark('unused entry', describeUnmatched(pattern))),
+    ...listLimitsOfSearch(outcome).map((text) => remark('stated limit', text)),
+    ...listSideEffects(outcome).map((text) => remark('advice', text)),
+  ]
+}
+
+function listLimitsOfSearch(outcome: SuiteOutcome): string[] {
+  const { skippedPairs = 0, skippedSearches = 0, withoutSiblings = [] } = outcome
+  const warnings: string[] = []
   if (skippedPairs > 0)
     warnings.push(`To bound the cost, Petrel has left ${plural(skippedPairs, 'pair')} for --thorough.`)
   else if (skippedSearches > 0)
@@ -73,6 +86,13 @@ function listWarnings(outcome: SuiteOutcome): string[] {
     warnings.push(
       `No race of two rows with one parent was tried for ${withoutSiblings.join(', ')}. That needs a test with two rows on which the request succeeds.`,
     )
+  return warnings
+}
+
+/** A route that any of these has kept from its trials has a gap of its own. A dropped index can only add findings. */
+function listSideEffects(outcome: SuiteOutcome): string[] {
+  const { status, wasStuck, rerunPreventedBy, laterCalls = [], droppedIndexes = [] } = outcome
+  const warnings: string[] = []
   if (droppedIndexes.length > 0)
     warnings.push(`The tests have dropped the unique indexes on ${nameIndexes(droppedIndexes)}. ${KEEP_INDEXES}`)
   if (wasStuck === true)
@@ -138,22 +158,24 @@ export function withSuiteOutcome(
   const lacksDatabase = report.result.routes.some(({ gaps }) =>
     gaps.some(({ obstacle }) => obstacle?.kind === 'no database'),
   )
-  const { unsupportedPackages = [] } = outcome
+  const { unsupportedPackages = [], unmatchedRoutes = [] } = outcome
   // A route that Petrel has not seen cannot be marked as unchecked.
   const hidingRoutes = unsupportedPackages.filter(({ feature }) => feature === 'requests')
   const otherPackages = unsupportedPackages.filter(({ feature }) => feature !== 'requests')
   const problems = [
     problemOf(outcome),
     ...hidingRoutes.map(describeUnsupported),
+    ...unmatchedRoutes.map((pattern) => `${describeUnmatched(pattern)} Correct it, or add a test of that route.`),
     ...(outcome.requests === 0 ? [describeNoRequests(otherTestScripts)] : report.problems),
     lacksDatabase &&
       embeddedDatabases.length > 0 &&
       `The project uses ${embeddedDatabases.join(' and ')}, which runs inside the process and has no connections to race.`,
   ].filter((problem) => typeof problem === 'string')
+  const hasGuesses = report.result.operations.guesses?.some(castsDoubt) === true
   const warnings = [
-    ...otherPackages.map(describeUnsupported),
+    ...otherPackages.map((one) => remark('advice', describeUnsupported(one))),
     ...listWarnings(outcome),
-    report.verdict === 'violated' ? OPTIONS : LIMITS,
+    report.verdict === 'violated' || hasGuesses ? OPTIONS : LIMITS,
   ]
   const verdict = report.verdict === 'ok' && problems.length > 0 ? 'unknown' : report.verdict
   const failures = putRacesFirst(report.failures)

@@ -28,7 +28,7 @@ import { actionsOf } from './timeline.ts'
 export type { GroupFacts }
 
 export function wouldFail({ failOn }: Pick<Spec, 'failOn'>, { warning }: Anomaly): boolean {
-  return warning === undefined || failOn !== 'error'
+  return warning === undefined || failOn === 'warning'
 }
 
 export function groupFactsOf(

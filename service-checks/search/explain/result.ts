@@ -6,7 +6,7 @@ import { type Anomaly, checkOf, identityOf, idOf, namesIn } from '../judge/anoma
 import type { Judgement } from '../judge/judge.ts'
 import type { Profile } from '../learn/profile.ts'
 import { wouldFail } from './finding.ts'
-import { describeGuess } from './guesses.ts'
+import { describeGuess, listGuessedWarnings } from './guesses.ts'
 import { acceptingEntry } from './known.ts'
 import { type Checked, omissionsOf } from './omissions.ts'
 
@@ -47,6 +47,11 @@ export function resultOf(outcome: Outcome): OperationsResult {
   const guesses = [...judgements].flatMap(([result, { guessed = [] }]) =>
     guessed.map((one) => describeGuess(spec, result, one)),
   )
+  // In a running suite, later requests decide which warnings stand.
+  const warned = spec.tableUses === 'later' ? [] : anomalies.filter(findingOf)
+  const guessesOfWarnings = warned.flatMap((anomaly) =>
+    listGuessedWarnings(spec, anomaly).map((one) => describeGuess(spec, anomaly.result, one)),
+  )
 
   return {
     trials: trialCounts(outcome, tried),
@@ -62,7 +67,7 @@ export function resultOf(outcome: Outcome): OperationsResult {
         remark ? { ...remark, operations: [...remark.operations].sort() } : [],
       ),
     ),
-    guesses: distinct(guesses),
+    guesses: distinct([...guesses, ...guessesOfWarnings]),
     unknown: [...unchecked, ...unconfirmed, ...missedSteps(profile, tried)],
   }
 }

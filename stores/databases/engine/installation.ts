@@ -3,6 +3,7 @@ import fs from 'node:fs'
 import { createRequire } from 'node:module'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { emitWarning } from 'node:process'
+import { type Remark, remark } from '../../../checks/remarks.ts'
 import { compiledFile, installAdvice, unavailable } from '../../../nodejs/modules/native-cache.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 
@@ -35,7 +36,7 @@ export interface Installation {
 
 const warnings = new Set<string>()
 
-export function warnOnce(message: string): void {
+export function warnOnce(message: Remark): void {
   if (!warnings.has(message)) emitWarning(message, 'PetrelWarning')
   warnings.add(message)
 }
@@ -98,7 +99,10 @@ function findPrograms(product: Product, option: string | undefined): Installatio
     throw unavailable(`${server} is ${name} ${version}, but Petrel needs ${minVersion} or later. ${advice}`)
   if (!testedVersions.some((tested) => version.startsWith(`${tested}.`)))
     warnOnce(
-      `Petrel is not tested with ${name} ${version}, so a failure might not replay. Tested versions: ${testedVersions.join(', ')}.`,
+      remark(
+        'advice',
+        `Petrel is not tested with ${name} ${version}, so a failure might not replay. Tested versions: ${testedVersions.join(', ')}.`,
+      ),
     )
   return { directory: dirname(server), server, version }
 }

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import process from 'node:process'
 import { pathToFileURL } from 'node:url'
+import { remark } from '../../../checks/remarks.ts'
 import { HelperThread } from '../../../nodejs/builtins/helper-thread.ts'
 import { asPetrel } from '../../../nodejs/host/inline-client.ts'
 import { aFlag, aText, type Fields } from '../../../sim/validation/checked.ts'
@@ -135,7 +136,12 @@ export class ExternalServer {
     try {
       remove()
     } catch (error) {
-      warnOnce(`Scratch data may remain in ${this.store.name} until the next start: ${(error as Error).message}`)
+      warnOnce(
+        remark(
+          'advice',
+          `Scratch data may remain in ${this.store.name} until the next start: ${(error as Error).message}`,
+        ),
+      )
     }
   }
 }

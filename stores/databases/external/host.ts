@@ -1,9 +1,10 @@
 /** What a store implements in order to be simulated on a server that is already running. It runs on a helper thread. */
+import type { Remark } from '../../../checks/remarks.ts'
 import type { DatabaseAddress } from '../definition.ts'
 import type { Recovery, Shutdown } from '../engine/driver.ts'
 import type { Request, Response, Time } from '../engine/supervisor.ts'
 
-export type EngineResponse = Response & Recovery & { readonly warnings?: readonly string[] }
+export type EngineResponse = Response & Recovery & { readonly warnings?: readonly Remark[] }
 
 /** One simulated server. It answers only when the real server has come to rest, so real time decides nothing. */
 export interface Engine {

@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process'
+import { remark } from '../../../checks/remarks.ts'
 import { madeBy } from '../../contract/portable.ts'
 import { fits, mustPass, record } from '../../../sim/validation/checked.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
@@ -66,7 +67,10 @@ function findMongodb(binaries: string | undefined): Installation {
   const installation = findInstallation(PRODUCT, binaries)
   if (spawnSync(compiled('supervisor'), ['--fix-addresses']).status !== 0)
     warnOnce(
-      'This host does not let Petrel turn off address randomization, so a run with MongoDB may not replay. In Docker, pass --security-opt seccomp=unconfined.',
+      remark(
+        'advice',
+        'This host does not let Petrel turn off address randomization, so a run with MongoDB may not replay. In Docker, pass --security-opt seccomp=unconfined.',
+      ),
     )
   return installation
 }

@@ -31,7 +31,6 @@ test('routes answer on every port and scheme, and their state lasts for one run'
     expect(await call('http://api.bank.com:8080/charges/', 'POST', form)).toBe('200 {"id":2,"amount":"6"}')
     expect(await call('http://api.bank.com/users/a%20b/cards/%?q=1')).toBe('200 {"id":"a b","card":"%","q":"1"}')
     expect(await call('http://api.bank.com/topics/a:publish', 'POST')).toBe('202 ')
-    expect(await call('http://api.bank.com/topics/a:delete', 'POST')).toMatch(/^501 .*no route/)
     expect(await call('http://api.bank.com/files/a/b', 'PUT')).toBe('200 text')
     const beganMs = Date.now()
     expect([await call('http://api.bank.com/slow', 'DELETE'), Date.now() - beganMs >= 5000]).toEqual(['204 ', true])
@@ -49,6 +48,14 @@ test.each(['2', '5', '500'])('a response keeps its status text, and its whole bo
     expect(received).toEqual(['Card Declined', '5', 'sorry'])
     expect((await fetch('http://bank/charges', { method: 'HEAD' })).headers.get('content-length')).toBe(length)
   })
+})
+
+test('a request without a route gets 501, and the test gets no pass', async () => {
+  const bank = httpFake({ 'POST /topics/a:publish': 202 })
+  const run = simulation({ services: { bank }, ...quietly }, async () => {
+    expect((await fetch('http://bank/topics/a:delete', { method: 'POST' })).status).toBe(501)
+  })
+  expect(await reportOf(run)).toMatch(/verdict is unknown.*has no route for POST \/topics.*Add the route/)
 })
 
 test('an error in a route fails the test', async () => {

@@ -13,14 +13,13 @@ const bank = httpFake({ 'POST /charges': {} })
 useTemporaryReports()
 
 describe('checkOperations', () => {
-  test('passes with a warning if the service only logs the error, and prints the declaration first', async () => {
-    const printed = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-    const { report, summary } = await checkRoute('/call-and-log', { services: { bank, api: notifier(STRIPE) } })
-    const first = String(printed.mock.calls[0]?.[0])
-    printed.mockRestore()
-    expect([report, summary.undeclared]).toEqual(['it passed', [{ host: 'api.stripe.com', port: 443 }]])
-    expect(summary.warnings[0]).toContain('api.stripe.com')
-    expect(first).toContain(DECLARATION)
+  test('has no verdict if the service only logs the error, until the host is ignored', async () => {
+    const services = { bank, api: notifier(STRIPE) }
+    const { report, summary } = await checkRoute('/call-and-log', { services })
+    expect(summary.undeclared).toEqual([{ host: 'api.stripe.com', port: 443 }])
+    expect(report).toContain(DECLARATION)
+    expect(report).toContain('the verdict is unknown')
+    expect((await checkRoute('/call-and-log', { services, ignore: ['api.stripe.com'] })).report).toBe('it passed')
   })
 
   test('begins with the declaration if the operation fails', async () => {

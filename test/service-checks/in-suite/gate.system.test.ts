@@ -98,6 +98,12 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     },
   )
 
+  test('has no verdict if a route that it should check does not exist', async () => {
+    const flags = ['--json', '--route', '/tickets/:id/scan', '--route', '/typo']
+    const { code, record } = await check('bugs/ticket-gate', { variables: { VARIANT: 'fixed' }, flags })
+    expect([code, record.problems]).toEqual([2, [expect.stringContaining('"/typo" matches no route')]])
+  })
+
   test('shows a GET that a race repeats, with the options that settle it either way', async () => {
     const { code, stdout } = await (await start('bugs/sms-gateway', { flags: ['--fail-on', 'warning'] })).ended
     expect(code).toBe(0)
@@ -159,7 +165,9 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
 
   test('takes an error in a 200 response for no acknowledgement', async () => {
     const result = await check('noise/error-in-body')
-    expect(result).toMatchObject({ code: 0, findings: [], record: { guesses: [{ rule: 'error body' }] } })
+    expect(result).toMatchObject({ code: 2, findings: [], record: { guesses: [{ rule: 'error body' }] } })
+    const rules = { ignore: result.record.guesses!.map(({ path }) => path) }
+    expect(await check('noise/error-in-body', { rules })).toMatchObject({ code: 0, findings: [] })
   })
 
   test.runIf(PACKAGES).each([
@@ -169,7 +177,8 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     ['double-logout', 'double deletion'],
   ])('gives %s one warning: %s', async (name, kind) => {
     const result = await check(`noise/${name}`, { packages: PACKAGES })
-    expect(result).toMatchObject({ code: 0, record: { findings: [{ warningReasons: [{ kind }] }] } })
+    const code = isGuess(kind as ExcuseId) ? 2 : 0
+    expect(result).toMatchObject({ code, record: { findings: [{ warningReasons: [{ kind }] }] } })
   })
 
   test.runIf(PACKAGES)('retries with the cookie of the failed response', async () => {

@@ -18,6 +18,7 @@ const RULES = [
   ['rules/failed-invalidation', 'lost: PUT /page'],
   ['rules/open-limiter', race('PUT /star')],
   ['rules/redis-lock', 'stuck: POST /deposits'],
+  ['rules/short-lock', race('POST /deposits')],
   ['rules/row-lease', 'half done: POST /publish'],
   ['rules/last-active', 'half done: POST /notes.create'],
   ['rules/separate-tests', race('POST /accept', 'POST /invitations/:id/revoke')],
@@ -76,6 +77,13 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     const { code, record } = await check('rules/mocked-notice', { BUG: '1' })
     expect(code).toBe(0)
     expect(record.findings.flatMap(({ warningReasons }) => warningReasons)).toContainEqual({ kind: 'retry repairs' })
+  })
+
+  test('finds a charge that is repeated after the provider has done it and answered 502', async () => {
+    const repeatedIn = async (variables: Record<string, string>) =>
+      (await check('rules/error-after-work', variables)).record.findings.filter((one) => one.check === 'repeated')
+    expect(await repeatedIn({ BUG: '1' })).toMatchObject([{ trial: { status: 502 } }])
+    expect(await repeatedIn({})).toEqual([])
   })
 
   test('lets a lease expire before the last retry', async () => {

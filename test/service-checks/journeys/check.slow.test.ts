@@ -156,6 +156,19 @@ describe.runIf(POSTGRES_BINS.length > 0)('checkJourneys', { timeout: 600_000 }, 
     ])
   })
 
+  test('is UNKNOWN for a single writing route that was not checked, until it is excluded', async () => {
+    const signUp = { method: 'POST', path: '/users', json: { name: 'ada' }, status: 201 }
+    const journeys = folderOf({
+      'ship.json': suiteTest(8, 'shipments', { lineId: 1 }),
+      'sign-up.json': { requests: [signUp, { method: 'POST', path: '/refused', json: {}, status: 401 }] },
+    })
+    const services = servicesOf('1')
+    expect((await check(journeys, { services })).report).toMatch(
+      /unknown.*POST \/refused could not be checked.*exclude/,
+    )
+    expect((await check(journeys, { services, exclude: ['POST /refused'] })).report).toBe('it passed')
+  })
+
   test.runIf(EXTENDED)('reports each of the five bugs of the shop once', async () => {
     const { report, result } = await check('./apps/shop.json')
     const ids = Array.from(report.matchAll(/ \d\. ([a-z ]+: POST \S+(?: \|\| POST \S+)?)/g), ([, id]) =>

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { remark } from '../../../checks/remarks.ts'
 import type { OperationFinding } from '../../../service-checks/results/operation-results.ts'
 import { checkAnnotations } from '../../../service-checks/reports/documents/check-documents.ts'
 import { checksJunitDocument } from '../../../service-checks/reports/documents/check-documents.ts'
@@ -72,7 +73,7 @@ test('a warning that passes has two lines, and is no failure in any export', () 
 
 test('a warning is explained on request, or if only warnings fail the check', () => {
   expect(reportText(reportOf(WARNING), PLAIN, { isVerbose: true })).toContain('Replay: npx again')
-  expect(reportText(reportOf({ ...WARNING, failsCheck: true }), PLAIN)).toMatch(/^FAIL[^]*Replay[^]*failOn: 'error'/)
+  expect(reportText(reportOf({ ...WARNING, failsCheck: true }), PLAIN)).toMatch(/^FAIL[^]*Replay[^]*failOn: 'warning'/)
 })
 
 test('an error leads with its data, not with a time', () => {
@@ -107,7 +108,7 @@ test('SARIF gives two findings with one id their own levels, and the fingerprint
 test('a pass names what it has not compared, and what its engine leaves out', () => {
   const omissions = [{ kind: 'memory', service: 'api' }] as const
   const result = checkResultOf({ unit: 'operation', routes: [], operations: { ...mergeResults(0, [], []), omissions } })
-  const report = { ...checkReport('shop', result, []), notices: ['No deadlocks.'] }
+  const report = { ...checkReport('shop', result, []), notices: [remark('stated limit', 'No deadlocks.')] }
   expect(reportText(report, PLAIN)).toMatch(/^PASS.*No deadlocks.*the memory and the files of api/s)
 })
 

@@ -5,10 +5,12 @@ import {
   type FaultOptions,
   type RunOptions,
   simulation,
+  type Simulation,
   type SimulationBody,
   type SimulationSetup,
   type SimulationSummary,
 } from '../../../runner/testing/index.ts'
+import { sized } from '../../support/extended.ts'
 import { reportOf, useTemporaryReports } from './support.ts'
 
 const shop = { run: './apps/shop.mjs' }
@@ -16,6 +18,8 @@ const store = { run: './apps/store.mjs', faults: false }
 const post = (path: string) => fetch(`http://shop${path}`, { method: 'POST' })
 const text = async (path: string) => (await post(path)).text()
 const charges = async () => Number(await (await fetch('http://store/')).text())
+
+const TWIN = { runs: sized(3, 300) }
 
 async function run(body: SimulationBody, options: SimulationSetup & RunOptions = {}) {
   let summary!: SimulationSummary
@@ -70,11 +74,19 @@ describe('the fault search', () => {
     expect(faults.tried).toBe(faults.possible)
   })
 
-  test('injects HTTP errors only when the http-error kind is enabled', async () => {
+  test('injects HTTP errors by default, and not if the list of faults lacks them', async () => {
+    const byDefault =
+      (path: string): SimulationBody =>
+      async (sim) => {
+        await sim.withFaults(() => sim.allSettled([post(path)]))
+        await sim.settle()
+        assert.ok((await charges()) <= 1, 'charged twice')
+      }
     await run(chargesOnce('/status'), { runs: 10 })
-    expect(await reportOf(run(chargesOnce('/status', ['http-error'])))).toMatch(
-      /replaced by status 502.*502 Bad Gateway \(injected\)/,
+    expect(await reportOf(run(byDefault('/status'), { runs: 100 }))).toMatch(
+      /replaced by status 50\d.*50\d [\w ]+ \(injected\)/,
     )
+    await run(byDefault('/once'), TWIN)
   })
 })
 
@@ -132,16 +144,52 @@ describe('a simulation', () => {
     expect(await reportOf(run(chargesOnce('/retry'), { services }))).toMatch(/verdict is unknown.*got 500/)
   })
 
-  test.each<[string, SimulationBody]>([
-    ['timer of 15 s pending', chargesOnce('/backoff')],
-    ['exited with an error', (sim) => post('/exit').then(() => sim.sleep('1s'))],
-    ['Promise.allSettled caught "AssertionError', () => Promise.allSettled([post('/once').then(() => assert.fail())])],
-    ['sim.eventually accepted 0', (sim) => sim.eventually(() => 0)],
-    ['sim.eventually accepted undefined', (sim) => sim.eventually(() => [].find(Boolean))],
-    ['only slept', (sim) => sim.withFaults(() => sim.sleep('1s'))],
-    ['ever succeeded', (sim) => sim.withFaults(() => sim.allSettled([text('/typo')]))],
-  ])('warns: %s', async (warning, body) => {
-    expect((await run(body)).warnings.join()).toContain(warning)
+  const kill: SimulationBody = (sim) =>
+    sim
+      .service('shop')
+      .kill()
+      .then(() => sim.settle())
+  const typo = (sim: Simulation) => sim.allSettled([text('/typo')])
+
+  test.each<[string, SimulationBody, twin: SimulationBody]>([
+    [
+      'Promise.allSettled caught "AssertionError',
+      () => Promise.allSettled([post('/once').then(() => assert.fail())]),
+      () => Promise.allSettled([post('/once')]),
+    ],
+    ['sim.eventually accepted 0', (sim) => sim.eventually(() => 0), (sim) => sim.eventually(() => true)],
+    [
+      'sim.eventually accepted undefined',
+      (sim) => sim.eventually(() => [].find(Boolean)),
+      (sim) => sim.waitFor(() => [1].find(Boolean)),
+    ],
+    ['only slept', (sim) => sim.withFaults(() => sim.sleep('1s')), kill],
+    [
+      'ever succeeded',
+      (sim) => sim.withFaults(() => typo(sim)),
+      (sim) => sim.withFaults(() => typo(sim), { expectsErrors: true }),
+    ],
+  ])('is unknown, unlike its twin: %s', async (problem, body, twin) => {
+    const report = await reportOf(run(body))
+    expect(report).toContain('verdict is unknown')
+    expect(report).toContain(problem)
+    expect((await run(twin, TWIN)).warnings).toEqual([])
+  })
+
+  test('fails if a service exits with an error without any fault, unless it is meant to', async () => {
+    const body: SimulationBody = (sim) => post('/exit').then(() => sim.sleep('1s'))
+    expect(await reportOf(run(body))).toMatch(/VIOLATED.*shop exited with an error without any fault/)
+    await run(body, { ...TWIN, services: { shop: { ...shop, restartOnCrash: true }, store } })
+  })
+
+  test('waits in settle() for a late retry, unless "max" forbids that', async () => {
+    expect(await reportOf(run(chargesOnce('/backoff')))).toContain('charged twice')
+    await run(chargesOnce('/reminder'), TWIN)
+    const { warnings } = await run(async (sim) => {
+      await sim.withFaults(['network'], () => sim.allSettled([post('/backoff')]))
+      await sim.settle({ max: '10s' })
+    })
+    expect(warnings.join()).toContain('timer of 15 s pending')
   })
 
   test('passes without warnings when the test expects a 403 response', async () => {

@@ -168,10 +168,16 @@ describe('services', () => {
     ),
   )
 
-  test('a service may keep exiting until its dependency is up', () =>
-    once(async () => expect(await read()).toBe('1'), {
-      services: { job: { run: worker.run }, store: { ...store, ready: 80, env: { BOOT_MS: '30000' } } },
-    }))
+  test('a service may keep exiting until its dependency is up only with restartOnCrash', async () => {
+    const slowStore = { ...store, ready: 80, env: { BOOT_MS: '30000' } }
+    const start = (options: object) =>
+      once(async () => expect(await read()).toBe('1'), {
+        services: { job: { run: worker.run, ...options }, store: slowStore },
+      })
+    expect(await reportOf(start({}))).toMatch(/job exited with an error without any fault.*dependsOn/)
+    await start({ restartOnCrash: true })
+    await start({ dependsOn: ['store'] })
+  })
 
   test('a crash loop is reported with its output', async () => {
     const report = await reportOf(once(() => {}, { services: { store, worker: { ...worker, env: { BROKEN: '1' } } } }))

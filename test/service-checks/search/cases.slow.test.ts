@@ -3,12 +3,28 @@ import { postgres } from '../../../runner/testing/index.ts'
 import { POSTGRES_BINS } from '../../support/databases.ts'
 import { EXTENDED, sample } from '../../support/extended.ts'
 import { useVerboseReports } from '../script/support.ts'
-import { check, checkCase, HAS_DATABASES, offeredIn, pathOf } from './support/cases.ts'
-import { BUGS, CORRECT, ON_OTHER_STORES } from './support/reference-services.ts'
+import {
+  check,
+  checkCase,
+  type Checked,
+  HAS_DATABASES,
+  loadCase,
+  offeredIn,
+  pathOf,
+  settlingGuesses,
+} from './support/cases.ts'
+import { BUGS, CORRECT, ON_OTHER_STORES, WITH_GUESSES } from './support/reference-services.ts'
 
 useVerboseReports()
 
 const { default: PRUNING, schema: PRUNING_SCHEMA } = await import(pathOf('pruning/checks'))
+
+async function checkCorrect(name: string, isFixed: boolean): Promise<Checked> {
+  const first = await checkCase(name, isFixed)
+  if (!WITH_GUESSES.has(name)) return first
+  expect(first.verdict).toBe('UNKNOWN')
+  return await checkCase(name, isFixed, await settlingGuesses(name, first.report))
+}
 
 describe.runIf(HAS_DATABASES)('checkOperations', { timeout: 600_000 }, () => {
   test.for([...sample(BUGS, 1), ...ON_OTHER_STORES])(
@@ -18,17 +34,27 @@ describe.runIf(HAS_DATABASES)('checkOperations', { timeout: 600_000 }, () => {
       expect(bug).toMatchObject({ ids: expect.arrayContaining([finding]) })
       expect(bug.findings[0]!.damage === 'response' || bug.findings[0]!.severity === 'error').toBe(true)
       expect(bug.findings[0]!.isPossiblyHarmless).toBe(false)
-      const fix = await checkCase(name, true)
+      const fix = await checkCorrect(name, true)
       expect(fix).toMatchObject({ verdict: remaining.length === 0 ? 'PASS' : 'FAIL', ids: remaining })
     },
   )
 
   test.for(sample(CORRECT, 1))('%s passes with the offered options %j', async ([name, offered, isFixed = true]) => {
-    const first = await checkCase(name, isFixed)
+    const first = await checkCorrect(name, isFixed)
     const options = offeredIn(first.report)
     expect(Object.keys(options)).toEqual(offered)
     const { verdict } = offered.length === 0 ? first : await checkCase(name, isFixed, options)
     expect(verdict).toBe('PASS')
+  })
+
+  test.for([
+    ['real/find-or-create', 'server error', 'PASS'],
+    ['correct/audit-after', 'log', 'UNKNOWN'],
+  ] as const)('by default, the warning of %s, "%s", gives %s as in petrel test', async ([name, kind, verdict]) => {
+    const { failOn: _failOn, ...options } = await loadCase(name, name.startsWith('correct'))
+    const checked = await check(options)
+    expect(checked.verdict).toBe(verdict)
+    expect(checked.summary.findings![0]!.warningReasons).toContainEqual(expect.objectContaining({ kind }))
   })
 
   test.runIf(EXTENDED).for([

@@ -8,6 +8,7 @@ import {
   unusedKnownOf,
   verdictOf,
 } from '../../../service-checks/results/check-result.ts'
+import type { Guess, GuessId } from '../../../service-checks/results/excuses.ts'
 import type { OperationsResult, TrialCount } from '../../../service-checks/results/operation-results.ts'
 import { checkAnnotations } from '../../../service-checks/reports/documents/check-documents.ts'
 import { reportPage } from '../../../service-checks/reports/findings/page.ts'
@@ -23,6 +24,10 @@ const PAY = 'POST /orders/:id/pay'
 
 function tried(operation: string, findings: string[] = []): TrialCount {
   return { operation, kind: 'kill', rival: undefined, trials: 2, findings, hasKnownFinding: false }
+}
+
+function guessOf(rule: GuessId): Guess {
+  return { rule, operations: [PAY], trigger: 'race', path: 'orders', change: 'other' }
 }
 
 /** `POST /orders` and `POST /users` have passed. */
@@ -46,7 +51,12 @@ test.each<[string, string, Partial<RouteCoverage>, Partial<OperationsResult>]>([
   ['not checked', 'unknown', { gaps: [{ reason: 'fails alone' }] }, {}],
   ['not checked', 'unknown', { gaps: [{ reason: 'not finished' }] }, {}],
   ['not checked', 'unknown', { gaps: [STALE] }, {}],
-  ['not checked', 'ok', { gaps: [{ reason: 'never succeeded' }] }, {}],
+  ['not checked', 'unknown', { gaps: [{ reason: 'never succeeded' }] }, {}],
+  ['not checked', 'unknown', { gaps: [{ reason: 'no effect' }] }, {}],
+  ['not checked', 'ok', { gaps: [{ reason: 'no change' }] }, {}],
+  ['partly checked', 'unknown', { gaps: [{ reason: 'steps missed' }] }, { trials: [tried(PAY)] }],
+  ['passed', 'unknown', {}, { trials: [tried(PAY)], guesses: [guessOf('list order')] }],
+  ['passed', 'ok', {}, { trials: [tried(PAY)], guesses: [guessOf('idempotency key')] }],
   ['excluded', 'ok', { gaps: [STALE], isExcluded: true }, {}],
 ])('the status "%s" and the verdict %s follow from %j', (status, verdict, route, operations) => {
   const result = resultOf(route, operations)

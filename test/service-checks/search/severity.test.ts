@@ -222,9 +222,9 @@ describe('a warning', () => {
     expect(groupByCause(specWith(), adviser, [warning, error])).toEqual([[error], [warning]])
   })
 
-  test('fails the check unless failOn says otherwise', () => {
+  test('fails the check only if failOn says so', () => {
     const fails = (options = {}) => [warning, error].map((one) => findingOf(specWith(options), one).failsCheck)
-    expect([fails(), fails({ failOn: 'error' })]).toEqual([
+    expect([fails({ failOn: 'warning' }), fails()]).toEqual([
       [true, true],
       [false, true],
     ])

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { type Remark, remark } from '../../../../checks/remarks.ts'
 import type { Request, ServerEvent, Time } from '../../engine/supervisor.ts'
 import { type Engine, type EngineResponse, realLimitMs } from '../../external/host.ts'
 import { reportOf } from '../reports.ts'
@@ -20,11 +21,16 @@ const FIRST_PID = 10_000_000
 const FIRST_OBSERVER_PID = 9_000_000
 const MIN_HELD_US = 1_000_000
 
+/** Each run is still one that the server can make, so its verdict holds. */
 const WARNINGS = {
-  clock:
+  clock: remark(
+    'stated limit',
     "PostgreSQL returned today's real date, so runs may not repeat. Some SQL reads the server's clock, for example through the text 'now' as a value. Use now() there.",
-  waiters:
+  ),
+  waiters: remark(
+    'stated limit',
     'Several requests wait for one PostgreSQL lock and cannot be undone, so the server decides their order and runs may not repeat.',
+  ),
 }
 
 interface Connection {
@@ -42,7 +48,7 @@ export class PostgresEngine implements Engine, Surroundings {
   commitUs = 0
   private connections: Connection[] = []
   private readonly events: ServerEvent[] = []
-  private readonly warnings: string[] = []
+  private readonly warnings: Remark[] = []
   private readonly leaks = new ClockLeaks()
   private seed = 0
   private logins = 0

@@ -45,6 +45,7 @@ const routes = {
     await post('http://bank/charges')
     if (TARGET) await routes['/call']().catch(ignore)
   },
+  '/call-and-exit': () => post('http://bank/charges').then(() => void setTimeout(() => process.exit(1), 500)),
   '/udp': async () => createSocket('udp4').send('charge', 9000, 'bank'),
   '/raw': () => once(connect(9000, 'bank').end('\u0001charge').resume(), 'close'),
 }

@@ -9,6 +9,12 @@ const ignore = () => {}
 const read = async (paths) => {
   for (const path of paths) await (await fetch(`http://store/${path}`)).text()
 }
+/** A poll whose timer is always pending. */
+const remind = () =>
+  read('a')
+    .catch(ignore)
+    .then(() => sleep(60_000))
+    .then(remind)
 let isConnected = false
 
 const routes = {
@@ -22,6 +28,7 @@ const routes = {
   '/status': async () => (await charge()).ok || charge(),
   '/background': () => void sleep(100).then(charge).catch(ignore),
   '/backoff': () => charge().catch(() => void sleep(15_000).then(charge).catch(ignore)),
+  '/reminder': () => void remind(),
   '/crash': () => void setTimeout(() => null.length, 100),
   '/exit': () => void setTimeout(() => process.exit(1), 100),
   '/version': () => VERSION,

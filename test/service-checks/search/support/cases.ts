@@ -101,6 +101,8 @@ export async function loadCase(name: string, isFixed: boolean, description = {})
     name: name.replace('/', '-'),
     services,
     fakes: services.ext ? ['ext'] : [],
+    // The bug of some cases is only a warning.
+    failOn: 'warning',
     ...spec.test(HTTP, description),
   }
 }
@@ -115,4 +117,11 @@ export function offeredIn(report: string): Partial<Options> {
     options[name!] = Array.isArray(value) ? [...((options[name!] as string[] | undefined) ?? []), ...value] : value
   }
   return options
+}
+
+/** The `ignore` that the reason for UNKNOWN asks for if the guesses are harmless, added to that of the case. */
+export async function settlingGuesses(name: string, report: string): Promise<Partial<Options>> {
+  const [, paths] = /only a guess excuses the differences in (.*?)\. List each/.exec(report.replaceAll(/\s+/g, ' '))!
+  const { ignore = [] } = await loadCase(name, true)
+  return { ignore: [...ignore, ...paths!.split(', ')] }
 }

@@ -67,3 +67,13 @@ export const CORRECT: [name: string, offered: string[], isFixed?: boolean][] = [
   ['values/derived', []],
   ['values/jitter', []],
 ]
+
+/** The cases whose correct version has a difference that only a guess excuses. They pass once it is in `ignore`. */
+export const WITH_GUESSES: ReadonlySet<string> = new Set([
+  'masked/refused-but-done',
+  'effects/enqueue-in-tx',
+  'correct/queue-202',
+  'correct/outbox-with-backoff',
+  'correct/replica-notes',
+  'correct/request-log',
+])
