@@ -1,4 +1,4 @@
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { type CallCount, undeclaredCalls } from '../../../explore/undeclared.ts'
 import { undeclaredLines } from '../../../reports/undeclared.ts'
 import { checkJourneys, httpFake, type SimulationSummary } from '../../../runner/testing/index.ts'

@@ -79,8 +79,8 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test --cache', () => {
 
   test.each(['cjs', 'mjs'])('finds the bug of an edit to a %s file in node_modules', async (extension) => {
     const file = `src/node_modules/statuses.${extension}`
-    const withPackage = (status: number, cache = '') => {
-      const venue = checkOut('venue', server(), { cache })
+    const withPackage = (status: number, earlier = '') => {
+      const venue = checkOut('venue', server(), { cache: earlier })
       const source = extension === 'cjs' ? `exports.failure = ${status}` : `export const failure = ${status}`
       writeFiles(venue.folder, { [file]: source })
       venue.edit('errors.cjs', '= 500', `= require('./${file}').failure`)
