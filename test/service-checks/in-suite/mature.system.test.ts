@@ -2,6 +2,7 @@
 import { cpSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { castsDoubt } from '../../../service-checks/results/excuses.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { POSTGRES_BINS } from '../../support/databases.ts'
 import { EXTENDED, sample } from '../../support/extended.ts'
@@ -39,6 +40,8 @@ const GUIDES = [
   ['guides/sliding-window', race('POST /polls/:id/votes')],
 ]
 
+const WITH_GUESSES = new Set(['rules/last-active'])
+
 describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
   const postgres = sharedServer(() => startPostgres(PASSWORD))
   const redis = sharedServer(() => startRedis(PASSWORD))
@@ -56,8 +59,17 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
     return summaryOf(await startPetrel(folder, ['test', '--json', '--', 'node', `${name}.mjs`], env).ended)
   }
 
+  /** Takes the guesses of a service for harmless, if it is one of those that have any. */
+  async function checkSettled(name: string, variables: Record<string, string> = {}) {
+    const first = await check(name, variables)
+    if (!WITH_GUESSES.has(name)) return first
+    expect([first.code, first.record.problems]).toEqual([2, [expect.stringContaining('only a guess excuses')]])
+    const ignore = first.record.guesses!.filter(castsDoubt).map(({ path }) => path)
+    return await check(name, variables, { ignore })
+  }
+
   test.each([...RULES, ...sample(GUIDES, 1)])('passes %s, and finds in its twin %s', async (name, finding) => {
-    expect(await check(name)).toMatchObject({ code: 0, obstacles: [] })
+    expect(await checkSettled(name)).toMatchObject({ code: 0, obstacles: [] })
     expect(await check(name, { BUG: '1' })).toMatchObject({ code: 1, findings: expect.arrayContaining([finding]) })
   })
 
@@ -75,7 +87,8 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
 
   test('only warns of a partial write that a retry repairs', async () => {
     const { code, record } = await check('rules/mocked-notice', { BUG: '1' })
-    expect(code).toBe(0)
+    // The guess about its mock is all that prevents a pass.
+    expect([code, record.problems]).toEqual([2, [expect.stringContaining('only a guess excuses')]])
     expect(record.findings.flatMap(({ warningReasons }) => warningReasons)).toContainEqual({ kind: 'retry repairs' })
   })
 
