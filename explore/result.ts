@@ -56,6 +56,15 @@ export interface PassedFailure {
   readonly violation: Violation
   /** The entries of `known` that match it. */
   readonly entries: readonly string[]
+  /** The kinds of fault that had taken effect by then. */
+  readonly faultKinds: readonly string[]
+}
+
+/** Kinds of fault that are enough to cause a failure, and a run that has failed after them. */
+export interface Provocation {
+  readonly faultKinds: readonly string[]
+  readonly seed: number
+  readonly strategy?: Failure['strategy']
 }
 
 /** A node at the end of a run. */
@@ -112,6 +121,8 @@ export interface RunResult {
   readonly programExits?: readonly ProgramExit[] | undefined
   /** Names of the history properties that found no operation to check. */
   readonly unchecked?: readonly string[] | undefined
+  /** Whether a known failure, such as an endless loop, has ended the run before its final checks. */
+  readonly endedAtKnown?: boolean | undefined
   /** What a run of async nodes did not exercise. */
   readonly gaps?: readonly string[] | undefined
   /** The kinds of step that its async nodes have, and whether each met a fault. */
@@ -229,6 +240,8 @@ export interface Failure {
   readonly after?: readonly string[] | undefined
   /** How many of its runs had already failed otherwise. */
   readonly laterCount?: number | undefined
+  /** Each failing run has had all the kinds of fault of at least one of these. */
+  readonly needs?: readonly Provocation[] | undefined
   /** The settings it failed under. */
   readonly settings: Settings
   /** Undefined under `--no-shrink`. */
@@ -245,8 +258,8 @@ export interface SweepSummary {
   readonly bug?: string | undefined
   readonly verdict: VerdictName
   readonly reason?: string | undefined
-  /** Problems in a passing sweep that violate no property, such as timeouts in runs without faults. */
-  readonly warnings?: readonly string[] | undefined
+  /** What a passing sweep has to say that casts no doubt on its verdict. */
+  readonly warnings?: readonly Remark[] | undefined
   /** What a script test exercised. */
   readonly coverage?: RunCoverage | undefined
   /** For async nodes: each kind of step, and in how many runs of all passes it met a fault. */
@@ -277,8 +290,6 @@ export interface SweepSummary {
   readonly failures: readonly Failure[]
   /** For each entry of `known` and of the baseline: in how many runs of all passes it matched. */
   readonly known?: Readonly<Record<string, number>> | undefined
-  /** The entries that have matched only by the fingerprint of an earlier release, for `petrel accept` to rewrite. */
-  readonly renamed?: readonly RenamedEntry[] | undefined
   /** The seeds that behaved differently when they ran again. */
   readonly diverged?: readonly DivergedSeed[]
   /**
@@ -318,10 +329,4 @@ export interface FindingRecord extends Finding {
   /** Its part of the terminal report. */
   readonly text: string
   readonly location: SourceLocation | undefined
-}
-
-/** An entry of a baseline whose fingerprint an earlier release has computed, and the same entry with today's. */
-export interface RenamedEntry {
-  readonly from: string
-  readonly to: string
 }

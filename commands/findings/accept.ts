@@ -1,16 +1,18 @@
 import { relative } from 'node:path'
-import { readEntry } from '../../explore/run/known-entries.ts'
-import type { RenamedEntry } from '../../explore/result.ts'
+import { type AcceptedFailure, covers, readEntry } from '../../explore/run/known-entries.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { printable } from '../../reports/text/text.ts'
 import { listRecords, type SavedCheck } from '../../runner/project/check-records.ts'
 import { reportsFolder } from '../../runner/project/saved-page.ts'
-import { readSweepRecords, type SweepRecord } from '../../runner/project/sweep-records.ts'
+import { readSweepRecords, type SavedSweep } from '../../runner/project/sweep-records.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { print, printJson, warn } from '../../runner/terminal/output.ts'
 import { writeReport } from '../../runner/terminal/output-file.ts'
 import { styleFor } from '../../runner/terminal/style-for.ts'
 import { baselinePlaceOf, baselineText, entriesOf, readBaseline } from '../../service-checks/search/baseline.ts'
+import { findLastCommand, type Saved } from '../../runner/project/last-command.ts'
+import { plural } from '../../reports/text/words.ts'
+import type { AcceptOptions } from './findings-options.ts'
 
 /** What the latest results of a check or a scenario ask of its baseline. */
 interface Request {
@@ -18,7 +20,6 @@ interface Request {
   readonly definedIn: string
   readonly found: readonly string[]
   readonly gone: readonly string[]
-  readonly renamed?: readonly RenamedEntry[]
   readonly problems: readonly string[]
   /** What the user should know about the result. */
   readonly remarks: readonly string[]
@@ -31,15 +32,11 @@ interface Change {
   readonly removed: readonly string[]
 }
 
-/** Adds the latest findings and failures to the baseline of their project, and removes the entries that no longer occur. */
-export async function acceptCommand(folder: string | undefined, options: { readonly json?: boolean }): Promise<number> {
+/** Adds the last command's findings and failures to the baseline of their project, and removes the entries that no longer occur. */
+export async function acceptCommand(folder: string | undefined, options: AcceptOptions): Promise<number> {
   const style = styleFor(process.stdout)
-  const requests = [...listRecords(folder).map(requestOfCheck), ...readSweepRecords(folder).map(requestOfScenario)]
-  if (requests.length === 0)
-    throw new UsageError(
-      'no-such-folder',
-      `${folder ?? reportsFolder()} has no result of a check or a scenario. Run your tests or petrel run first, in this folder.`,
-    )
+  const latest = readRequests(folder, options.all === true)
+  const requests = options.only === undefined ? latest : select(latest, options.only)
   for (const { name, problems, remarks } of requests) {
     for (const problem of problems) warn(printable(`${name} has a problem that cannot be accepted: ${problem}`, style))
     for (const remark of remarks) warn(printable(`${name}: ${remark}`, style))
@@ -55,32 +52,73 @@ export async function acceptCommand(folder: string | undefined, options: { reado
   return requests.some(({ problems }) => problems.length > 0) ? ExitCode.unknown : ExitCode.pass
 }
 
+function readRequests(folder: string | undefined, takesAll: boolean): readonly Request[] {
+  const checks = listRecords(folder)
+  const scenarios = readSweepRecords(folder)
+  const results = [...checks, ...scenarios.flat()]
+  if (results.length === 0)
+    throw new UsageError(
+      'no-such-folder',
+      `${folder ?? reportsFolder()} has no result of a check or a scenario. Run your tests or petrel run first, in this folder.`,
+    )
+  const lastCommand = findLastCommand(results)
+  const isTaken = ({ command }: Saved): boolean => takesAll || command === lastCommand
+  const failing = [
+    ...checks.filter(({ record }) => record.findings.length > 0),
+    ...scenarios.flat().filter(({ found }) => found.length > 0),
+  ]
+  const leftOut = failing.filter((result) => !isTaken(result)).length
+  if (leftOut > 0)
+    warn(`left out the failures in ${plural(leftOut, 'result')} of earlier commands. --all takes them too.`)
+  return [
+    ...checks.filter(isTaken).map(requestOfCheck),
+    ...scenarios.filter((records) => records.some(isTaken)).map((records) => requestOfScenario(records, isTaken)),
+  ]
+}
+
+/** Keeps the checks and scenarios with one of these names, and the entries that have one of these texts. */
+function select(requests: readonly Request[], texts: readonly string[]): readonly Request[] {
+  const unmatched = texts.find((text) =>
+    requests.every(({ name, found }) => name !== text && !found.some((entry) => entry.includes(text))),
+  )
+  if (unmatched !== undefined) {
+    const found = requests.flatMap((request) => request.found.map((entry) => `\n  ${request.name}: ${entry}`))
+    throw new UsageError('bad-option', `--only "${unmatched}" matches no name and no failure.${found.join('')}`)
+  }
+  return requests.flatMap((request) => {
+    if (texts.includes(request.name)) return request
+    const found = request.found.filter((entry) => texts.some((text) => entry.includes(text)))
+    return found.length === 0 ? [] : { ...request, found, gone: [] }
+  })
+}
+
 function requestOfCheck({ record, definedIn }: SavedCheck): Request {
   const { name, findings, unusedKnown, problems } = record
   return { name, definedIn, found: findings.flatMap(({ known }) => known), gone: unusedKnown, problems, remarks: [] }
 }
 
 /** An entry has gone only if no sweep of the scenario has met it. */
-function requestOfScenario(records: readonly SweepRecord[]): Request {
+function requestOfScenario(saved: readonly SavedSweep[], isTaken: (result: Saved) => boolean): Request {
+  const records = saved.filter(isTaken)
+  const seen = saved.flatMap((record) => record.seen)
   const { name, definedIn } = records[0]!
-  const all = (field: 'found' | 'seen' | 'gone' | 'untried'): readonly string[] => [
+  const all = (field: 'found' | 'gone' | 'untried'): readonly string[] => [
     ...new Set(records.flatMap((record) => record[field])),
   ]
-  const gone = all('gone').filter((entry) => !all('seen').includes(entry))
-  const kept = all('untried').filter((entry) => ![...gone, ...all('seen')].includes(entry) && readEntry(entry))
+  const gone = all('gone').filter((entry) => !seen.includes(entry))
+  const kept = all('untried').filter((entry) => ![...gone, ...seen].includes(entry) && readEntry(entry))
   const remarks = records.some(({ isCutShort }) => isCutShort)
     ? ['the sweep ended at a failure, so there may be others. Run it again.']
     : kept.map((entry) => `kept "${entry}", because the sweep did not repeat that run.`)
   const problems = records.flatMap(({ problem }) => problem ?? [])
-  const renamed = records.flatMap((record) => record.renamed ?? [])
-  return { name, definedIn, found: all('found'), gone, renamed, problems, remarks }
+  return { name, definedIn, found: all('found'), gone, problems, remarks }
 }
 
-function apply({ name, definedIn, found, gone, renamed = [] }: Request): Change | undefined {
+function apply({ name, definedIn, found, gone }: Request): Change | undefined {
   const { path, file } = baselinePlaceOf(definedIn)
   const baseline = readBaseline(path)
   const before = entriesOf(baseline, file, name)
-  const kept = before.filter((entry) => !gone.includes(entry)).flatMap((entry) => currentFormsOf(entry, renamed))
+  const kept = before.filter((entry) => !gone.includes(entry))
   const candidates = [...new Set([...kept, ...found])]
   const entries = candidates.filter((_, index) => !isRedundant(index, candidates))
   const added = entries.filter((entry) => !before.includes(entry))
@@ -90,18 +128,19 @@ function apply({ name, definedIn, found, gone, renamed = [] }: Request): Change 
   return { baseline: relative('', path), check: name, added, removed }
 }
 
-function currentFormsOf(entry: string, renamed: readonly RenamedEntry[]): readonly string[] {
-  const forms = renamed.filter(({ from }) => from === entry).map(({ to }) => to)
-  return forms.length > 0 ? forms : [entry]
-}
-
-/** A fingerprint needs one entry: the first, unless that is only for a secondary failure and a later one is not. */
+/** An entry is redundant if another accepts all that it does. Of two that accept the same, the first stays. */
 function isRedundant(index: number, entries: readonly string[]): boolean {
   const failures = entries.map(readEntry)
   const own = failures[index]
   if (own === undefined) return false
-  const alike = failures.filter((other) => other?.fingerprint === own.fingerprint)
-  return own !== (alike.find((other) => other?.isSecondary === false) ?? alike[0])
+  return failures.some((other, at) => {
+    if (other?.fingerprint !== own.fingerprint || at === index) return false
+    return subsumes(other, own) && (at < index || !subsumes(own, other))
+  })
+}
+
+function subsumes(wider: AcceptedFailure, { faultKinds, isSecondary }: AcceptedFailure): boolean {
+  return faultKinds === undefined || covers(wider, { faultKinds, isSecondary })
 }
 
 function linesOf(changes: readonly Change[]): readonly string[] {

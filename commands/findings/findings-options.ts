@@ -7,6 +7,12 @@ export interface FindingsOptions {
   readonly outputFile?: string
 }
 
+export interface AcceptOptions {
+  readonly only?: readonly string[]
+  readonly all?: boolean
+  readonly json?: boolean
+}
+
 const FOLDER = 'Folder of the reports (default: PETREL_REPORT_DIR, or petrel-reports)'
 
 export function addFindings(program: Command): Command {
@@ -30,8 +36,13 @@ export function addFindings(program: Command): Command {
 export function addAccept(program: Command): Command {
   return program
     .command('accept')
-    .description('Accept the latest findings into a baseline, so that only new ones fail')
-    .addHelpText('after', examples('accept'))
+    .description("Accept the last command's failures into a baseline, so that only new ones fail")
+    .addHelpText('after', examples('accept', 'accept --only 3fa2b1c0', 'accept --all'))
     .argument('[folder]', FOLDER)
+    .option(
+      '--only <text...>',
+      'Accept only the scenarios or checks with this name, and the entries that have this text',
+    )
+    .option('--all', 'Also take the saved failures of earlier commands')
     .addOption(jsonOption())
 }

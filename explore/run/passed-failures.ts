@@ -2,7 +2,7 @@ import type { Violation } from '../../checks/verdict.ts'
 import type { PassedFailure, RunPlan } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { fingerprintOf, hasFingerprint } from './fingerprint.ts'
-import { listMatchingEntries } from './known-entries.ts'
+import { describeNearMiss, listMatchingEntries } from './known-entries.ts'
 
 /** A node restarts after each error, which is slow. After this many with no operation between them, the run ends. */
 const MAX_KNOWN_ERRORS = 100
@@ -47,12 +47,12 @@ export class PassedFailures {
   }
 
   /** Whether the run continues after this violation, whose secrets must have been masked. */
-  passes(violation: Violation): boolean {
+  passes(violation: Violation, faultKinds: readonly string[]): boolean {
     // The body of a script test cannot continue after an error, so its sweep sorts out the known failures.
     if (this.scenario.scripted === true) return false
     const fingerprint = fingerprintOf(this.scenario.name, violation)
     const isSecondary = this.list.some((earlier) => earlier.fingerprint !== fingerprint)
-    const entries = listMatchingEntries(this.scenario, violation, isSecondary)
+    const entries = listMatchingEntries(this.scenario, violation, { faultKinds, isSecondary })
     const isPlanned = this.planned?.passed.includes(fingerprint) === true
     // An entry may match only some messages of a fingerprint, so a run can both pass it and fail with it.
     const passes = this.isSought(violation)
@@ -61,13 +61,13 @@ export class PassedFailures {
     if (!passes) return false
     const isRepeat = (earlier: PassedFailure): boolean =>
       earlier.fingerprint === fingerprint && earlier.entries.length === entries.length
-    if (!this.list.some(isRepeat)) this.list.push({ fingerprint, violation, entries })
+    if (!this.list.some(isRepeat)) this.list.push({ fingerprint, violation, entries, faultKinds })
     return true
   }
 
   /** Like `passes`, for a failure that has stopped a node or the progress of time. `operations` have begun so far. */
-  passesError(violation: Violation, operations: number): boolean {
-    if (!this.passes(violation)) return false
+  passesError(violation: Violation, faultKinds: readonly string[], operations: number): boolean {
+    if (!this.passes(violation, faultKinds)) return false
     const maxErrors = this.listed.length > 0 ? MAX_NEW_ERRORS : MAX_KNOWN_ERRORS
     this.streak = { errors: operations === this.streak.operations ? this.streak.errors + 1 : 1, operations }
     this.endsRun ||= violation.wholeRun === true || this.streak.errors > maxErrors
@@ -75,12 +75,14 @@ export class PassedFailures {
   }
 
   /** Adds what came before a violation to its explanation. */
-  explain(violation: Violation): Violation {
+  explain(violation: Violation, faultKinds: readonly string[]): Violation {
     if (this.listsAll) return violation
     const because = this.list.map(
       ({ fingerprint, violation: { property, summary } }) =>
         `This run continued past another failure (${fingerprint}), which may be the cause. ${property}: ${summary}`,
     )
+    const nearMiss = describeNearMiss(this.scenario, violation, faultKinds)
+    if (nearMiss !== undefined) because.push(nearMiss)
     return because.length === 0 ? violation : { ...violation, because: [...violation.because, ...because] }
   }
 }

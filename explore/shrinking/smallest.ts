@@ -1,6 +1,6 @@
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import { samePlain } from '../../checks/plain.ts'
-import { hasFingerprint } from '../run/fingerprint.ts'
+import { fingerprintOf } from '../run/fingerprint.ts'
 import { executeRun } from '../run/run.ts'
 import type { RunPlan, RunResult } from '../result.ts'
 import type { Scenario } from '../scenario/scenario.ts'
@@ -118,7 +118,7 @@ export class Smallest {
   /** Whether the run's first violation is the failure being shrunk. */
   shows(result: RunResult): boolean {
     const first = result.violations[0]
-    return first !== undefined && hasFingerprint(this.scenario.name, first, this.fingerprint)
+    return first !== undefined && fingerprintOf(this.scenario.name, first) === this.fingerprint
   }
 
   private showing(plan: RunPlan): RunResult | undefined {
@@ -142,7 +142,7 @@ export class Smallest {
     if (first === undefined || violation === undefined) return 'miss'
     if (!this.shows(first)) {
       const { shape, place, kind } = this.result.violations[0]!
-      return hasFingerprint(this.scenario.name, { ...violation, shape, place, kind }, this.fingerprint)
+      return fingerprintOf(this.scenario.name, { ...violation, shape, place, kind }) === this.fingerprint
         ? 'near miss'
         : 'miss'
     }

@@ -1,6 +1,5 @@
 import { factKey } from '../coverage.ts'
-import { listMatchingEntries, listRenamedEntries } from '../run/known-entries.ts'
-import type { RenamedEntry } from '../result.ts'
+import { listMatchingEntries } from '../run/known-entries.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { RawFailure } from './raw-failures.ts'
 
@@ -11,19 +10,17 @@ interface Counted {
   readonly facts?: Counts | undefined
 }
 
-/** Moves the known failures of a script test to `known`. Any other run has continued past them by itself. */
+/** Moves the known failures of one run of a script test to `known`. Any other run has continued past them by itself. */
 export function withoutKnown<Part extends Counted>(part: Part, scenario: Scenario): Part {
   if (scenario.scripted !== true || (scenario.known ?? []).length === 0) return part
   const known = new Map<string, number>()
-  const renamed: RenamedEntry[] = []
-  const failures = part.failures.filter(({ violation, count, fingerprint }) => {
-    const entries = listMatchingEntries(scenario, violation)
+  const failures = part.failures.filter(({ violation, count, provocations }) => {
+    const entries = listMatchingEntries(scenario, violation, provocations[0]!)
     for (const entry of entries) known.set(entry, (known.get(entry) ?? 0) + count)
-    renamed.push(...listRenamedEntries(entries, fingerprint))
     return entries.length === 0
   })
   const facts = { ...part.facts, [factKey('ended at known')]: part.failures.length - failures.length }
-  return { ...part, failures, facts, renamed, known: Object.fromEntries(known) }
+  return { ...part, failures, facts, known: Object.fromEntries(known) }
 }
 
 /** The number of runs in which each of the scenario's entries matched. Undefined if it has none. */

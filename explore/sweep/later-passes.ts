@@ -128,14 +128,16 @@ export function passTotalsOf(strategy: StrategyName, totals: SweepTotals, wallMs
  */
 export function addLaterPass(before: SweepTotals, strategy: LaterStrategy, totals: SweepTotals): SweepTotals {
   const distinct = new Map(before.failures.map((failure) => [failure.fingerprint, failure]))
-  for (const failure of totals.failures) addFailure(distinct, { ...failure, strategy })
+  for (const failure of totals.failures) {
+    const provocations = failure.provocations.map((provocation) => ({ ...provocation, strategy }))
+    addFailure(distinct, { ...failure, provocations, strategy })
+  }
   const failures = [...distinct.values()]
   const combined: SweepTotals = {
     ...before,
     failures,
     diverged: [...before.diverged, ...totals.diverged],
     ...(totals.known && { known: addCounts(before.known, totals.known) }),
-    ...(totals.renamed && { renamed: [...(before.renamed ?? []), ...totals.renamed] }),
     ...(totals.steps && { steps: mergeSteps(before.steps ?? [], totals.steps) }),
   }
   if (failures.length > 0) return { ...combined, verdict: 'violated', reason: undefined, warnings: undefined }

@@ -1,8 +1,9 @@
 import type { Violation } from '../../checks/verdict.ts'
 import type { Recipe } from '../guided/recipe.ts'
-import type { RunResult } from '../result.ts'
+import type { Provocation, RunResult } from '../result.ts'
 import { fingerprintOf } from '../run/fingerprint.ts'
 import type { LaterStrategy } from '../strategies/names.ts'
+import { includesAll, listKindsOfEffects } from '../../sim/faults/effects.ts'
 
 /** A distinct failure, before shrinking. */
 export interface RawFailure {
@@ -13,6 +14,8 @@ export interface RawFailure {
   readonly recipes?: readonly Recipe[] | undefined
   /** The strategy of those seeds, if a later pass has run them. */
   readonly strategy?: LaterStrategy | undefined
+  /** The failing runs whose kinds of fault do not include those of another. */
+  readonly provocations: readonly Provocation[]
   readonly fingerprint: string
   readonly violation: Violation
   readonly count: number
@@ -36,11 +39,13 @@ export function listFailures(scenario: string, result: RunResult, seed: number, 
   const common = { seed, seeds: [seed], ...(recipe && { recipes: [recipe] }), count: 1 }
   const listed = passed.filter(({ entries }) => entries.length === 0)
   if (listed.length === 0) {
-    const failure = { ...common, fingerprint: fingerprintOf(scenario, first), violation: first }
+    const provocations = [{ seed, faultKinds: listKindsOfEffects(Object.keys(result.faults)) }]
+    const failure = { ...common, provocations, fingerprint: fingerprintOf(scenario, first), violation: first }
     return [passed.length === 0 ? failure : { ...failure, isSecondary: true }]
   }
-  return listed.map(({ fingerprint, violation }, index) => ({
+  return listed.map(({ fingerprint, violation, faultKinds }, index) => ({
     ...common,
+    provocations: [{ seed, faultKinds }],
     fingerprint,
     violation,
     isSecondary: fingerprint !== passed[0]!.fingerprint,
@@ -61,7 +66,14 @@ export function addFailure(failures: Map<string, RawFailure>, failure: RawFailur
   }
   const clearer = rankOf(failure) < rankOf(before) ? failure : before
   const isAlike = rankOf(failure) === rankOf(before) && failure.strategy === before.strategy
-  failures.set(failure.fingerprint, { ...clearer, ...counts, ...(isAlike && joinSeeds(before, failure)) })
+  const provocations = failure.provocations.reduce(addProvocation, before.provocations)
+  failures.set(failure.fingerprint, { ...clearer, ...counts, provocations, ...(isAlike && joinSeeds(before, failure)) })
+}
+
+/** Keeps only the provocations that include no other. Of two equal ones, the earlier stays. */
+export function addProvocation(known: readonly Provocation[], added: Provocation): readonly Provocation[] {
+  if (known.some(({ faultKinds }) => includesAll(added.faultKinds, faultKinds))) return known
+  return [...known.filter(({ faultKinds }) => !includesAll(faultKinds, added.faultKinds)), added]
 }
 
 /** Whether a failure has only been seen behind one that is not known, which may well be its cause. */

@@ -15,8 +15,6 @@ import { Coverage } from '../coverage.ts'
 import { countKnown } from './known.ts'
 import { addFailure, cutsSweepShort, listFailures, type RawFailure } from './raw-failures.ts'
 import { mergeSteps } from './step-coverage.ts'
-import { listRenamedEntries } from '../run/known-entries.ts'
-import type { RenamedEntry } from '../result.ts'
 
 /** The options of a sweep, as plain data that can be sent to a worker. */
 export interface SweepRequest extends PlanChoice {
@@ -56,7 +54,6 @@ export interface SweepPart {
   readonly metrics?: SweepSummary['metrics']
   readonly failures: readonly RawFailure[]
   readonly known?: SweepSummary['known']
-  readonly renamed?: SweepSummary['renamed']
   readonly unknown: number
   readonly unknownReason?: string | undefined
   readonly observations?: readonly Observation[] | undefined
@@ -136,7 +133,6 @@ export class Tally {
   private readonly metrics = new Map<string, { readonly min: number; readonly max: number }>()
   private readonly failures = new Map<string, RawFailure>()
   private readonly known = new Map<string, number>()
-  private readonly renamed = new Map<string, RenamedEntry>()
   private readonly diverged: DivergedSeed[] = []
   private readonly shown: Shown[] = []
   private readonly observations = new ObservationTally()
@@ -171,7 +167,6 @@ export class Tally {
       failures: listFailures(plan.scenario, result, seed, plan.script ? recipeOf(plan) : shown?.recipe),
       known:
         result.passed && Object.fromEntries(result.passed.flatMap(({ entries }) => entries.map((one) => [one, 1]))),
-      renamed: result.passed?.flatMap(({ entries, fingerprint }) => listRenamedEntries(entries, fingerprint)),
       unknown: unknown ? 1 : 0,
       unknownReason: unknown ? result.reason : undefined,
       observations: observationsOf(result, plan, seed),
@@ -205,7 +200,6 @@ export class Tally {
     }
     for (const failure of part.failures) addFailure(this.failures, failure)
     if (part.known !== undefined) addAll(this.known, part.known)
-    for (const entry of part.renamed ?? []) this.renamed.set(entry.to, entry)
     this.unknown += part.unknown
     this.unknownReason ??= part.unknownReason
     for (const observation of part.observations ?? []) this.observations.add(observation)
@@ -252,7 +246,6 @@ export class Tally {
       ...(this.unknownNodes.size === 0 ? {} : { unknownNodes: sorted(this.unknownNodes) }),
       ...(this.metrics.size === 0 ? {} : { metrics: Object.fromEntries(this.metrics) }),
       ...(this.known.size === 0 ? {} : { known: sorted(this.known) }),
-      ...(this.renamed.size === 0 ? {} : { renamed: [...this.renamed.values()] }),
       ...(this.facts.size === 0 ? {} : { facts: sorted(this.facts) }),
       ...(this.check === undefined ? {} : { check: this.check }),
       ...(this.steps === undefined ? {} : { steps: this.steps }),

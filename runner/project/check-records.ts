@@ -1,6 +1,6 @@
 /** Each check saves its latest result among the reports, because test runners have no channel for data between processes. */
 import { createHash } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, relative, resolve, sep } from 'node:path'
 import { type CheckResult, problemsOf, unusedKnownOf } from '../../service-checks/results/check-result.ts'
 import type { SourceLocation } from '../../checks/verdict.ts'
@@ -19,9 +19,10 @@ import { warn } from '../terminal/output.ts'
 import { stillExists } from './find-config.ts'
 import { writeReportFile } from './report-files.ts'
 import { reportsFolder } from './saved-page.ts'
+import { identifyCommand, type Saved } from './last-command.ts'
 
 /** A record with the absolute path of the file that defines its check. */
-export interface SavedCheck {
+export interface SavedCheck extends Saved {
   readonly record: CheckRecord
   readonly definedIn: string
 }
@@ -130,7 +131,10 @@ export function saveRecord(source: CheckSource, record: CheckRecord): void {
     .slice(0, 8)
   const path = join(folder, `${record.name.replaceAll(/[^\w-]/g, '_')}-${suffix}.json`)
   try {
-    writeReportFile(path, `${JSON.stringify({ schema: 1, definedIn, record }, undefined, 2)}\n`)
+    writeReportFile(
+      path,
+      `${JSON.stringify({ schema: 1, command: identifyCommand(), definedIn, record }, undefined, 2)}\n`,
+    )
   } catch (error) {
     // Only warn, so that this error does not hide the verdict.
     warn(`could not write the result ${path}: ${String(error)}. PETREL_REPORT_DIR selects another folder.`)
@@ -160,10 +164,12 @@ export function readRecords(reports: string = reportsFolder()): readonly SavedCh
 function readRecord(folder: string, name: string): SavedCheck {
   const path = join(folder, name)
   try {
-    const { schema, definedIn, record } = JSON.parse(readFileSync(path, 'utf8')) as SavedCheck & { schema: unknown }
+    const { schema, command, definedIn, record } = JSON.parse(readFileSync(path, 'utf8')) as SavedCheck & {
+      schema: unknown
+    }
     const isWhole = [record.findings, record.problems, record.unusedKnown].every(Array.isArray)
     if (schema !== 1 || !isWhole) throw new Error('its form is unknown')
-    return { record, definedIn: resolve(folder, definedIn) }
+    return { record, definedIn: resolve(folder, definedIn), command, savedAtMs: statSync(path).mtimeMs }
   } catch (cause) {
     throw new UsageError(
       'bad-option',

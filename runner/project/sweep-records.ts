@@ -4,17 +4,18 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import type { SweepSummary } from '../../explore/result.ts'
 import { readEntry } from '../../explore/run/known-entries.ts'
-import type { RenamedEntry } from '../../explore/result.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import type { SweepRequest } from '../../explore/sweep/sweep.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { divergenceSentence, isDiverged } from '../../reports/divergence.ts'
-import { entryOf } from '../../reports/known.ts'
+import { listEntries } from '../../reports/known.ts'
 import { warn } from '../terminal/output.ts'
 import { homeOf } from './accepted.ts'
 import { stillExists } from './find-config.ts'
 import { writeReportFile } from './report-files.ts'
 import { reportsFolder } from './saved-page.ts'
+import { identifyCommand, type Saved } from './last-command.ts'
+import { isInPackage } from '../../nodejs/modules/resolve-file.ts'
 
 /** What one sweep says about the baseline of its scenario. */
 export interface SweepRecord {
@@ -30,13 +31,13 @@ export interface SweepRecord {
   readonly gone: readonly string[]
   /** The entries that it has not matched, and whose run it did not include. */
   readonly untried: readonly string[]
-  /** The entries that it has matched by a fingerprint of an earlier release. */
-  readonly renamed?: readonly RenamedEntry[] | undefined
   /** Whether it ended at a failure, so that there may be others. */
   readonly isCutShort: boolean
   /** Why it has no verdict. */
   readonly problem?: string | undefined
 }
+
+export interface SavedSweep extends SweepRecord, Saved {}
 
 /** Who has made a sweep, and how. */
 export interface SweepOrigin extends Pick<SweepRequest, 'listsAll'> {
@@ -48,6 +49,18 @@ export interface SweepOrigin extends Pick<SweepRequest, 'listsAll'> {
 }
 
 const FOLDER = 'failures'
+const SCHEMA = 2
+const WITHOUT_FAULTS = 'an earlier version of Petrel did not record which faults its failures need. Run it again.'
+const EDITED = 'its code has changed since it failed. Run it again.'
+
+/** A record as it is saved. */
+interface Document {
+  readonly schema: number
+  readonly command?: string
+  /** If there are failures: a hash of each of the scenario's files, by its path relative to the record. */
+  readonly code?: Readonly<Record<string, string | undefined>>
+  readonly record: SweepRecord
+}
 
 /** Replaces the earlier record of the same test or command. */
 export function saveSweepRecord(scenario: Scenario, summary: SweepSummary, origin: SweepOrigin): void {
@@ -57,13 +70,26 @@ export function saveSweepRecord(scenario: Scenario, summary: SweepSummary, origi
   const test = origin.testName === undefined ? [] : [relative(folder, origin.usedIn), origin.testName]
   const hash = createHash('sha256').update(JSON.stringify([definedIn, scenario.name, ...test]))
   const path = join(folder, `${scenario.name.replaceAll(/[^\w-]/g, '_')}-${hash.digest('hex').slice(0, 8)}.json`)
+  const files = record.found.length === 0 ? [] : listOwnFiles(scenario, record.definedIn)
+  const code = Object.fromEntries(files.map((file) => [relative(folder, file), hashFile(file)]))
+  const document: Document = { schema: SCHEMA, command: identifyCommand(), code, record: { ...record, definedIn } }
   try {
-    writeReportFile(path, `${JSON.stringify({ schema: 1, record: { ...record, definedIn } }, undefined, 2)}\n`)
+    writeReportFile(path, `${JSON.stringify(document, undefined, 2)}\n`)
   } catch (error) {
     // Only warn, so that this error does not hide the verdict. After a clean pass, nothing is lost.
     if (record.found.length + record.gone.length > 0)
       warn(`could not write the result ${path}: ${String(error)}. PETREL_REPORT_DIR selects another folder.`)
   }
+}
+
+function listOwnFiles({ sourceFiles = [], asyncNodes }: Scenario, definedIn: string): readonly string[] {
+  const files = [definedIn, ...sourceFiles, ...(asyncNodes?.listLoadedFiles() ?? [])]
+  return files.filter((file) => !isInPackage(file))
+}
+
+function hashFile(path: string): string | undefined {
+  const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() === true
+  return isFile ? createHash('sha256').update(readFileSync(path)).digest('hex') : undefined
 }
 
 function recordOf(scenario: Scenario, summary: SweepSummary, origin: SweepOrigin): SweepRecord {
@@ -78,12 +104,10 @@ function recordOf(scenario: Scenario, summary: SweepSummary, origin: SweepOrigin
     name: scenario.name,
     definedIn: homeOf(scenario, origin.usedIn),
     isOfTest: origin.testName !== undefined,
-    found: problem === undefined ? failures.map(entryOf) : [],
+    found: problem === undefined ? failures.flatMap(listEntries) : [],
     seen: Object.keys(known).filter((entry) => !unseen.includes(entry)),
     gone,
     untried: unseen.filter((entry) => !gone.includes(entry)),
-    // An old fingerprint may stand for several of today's, and a partial sweep may not have met them all.
-    renamed: isWhole ? summary.renamed : undefined,
     isCutShort,
     problem,
   }
@@ -91,7 +115,8 @@ function recordOf(scenario: Scenario, summary: SweepSummary, origin: SweepOrigin
 
 function hasTried(summary: SweepSummary, entry: string): boolean {
   const accepted = readEntry(entry)
-  if (accepted === undefined) return true
+  // An entry of an earlier release accepts nothing, so nothing is lost with it.
+  if (accepted?.seed === undefined || accepted.faultKinds === undefined) return true
   const { seed, strategy = 'default' } = accepted
   const pass = summary.passes.find((one) => one.strategy === strategy)
   return pass !== undefined && seed >= summary.firstSeed && seed < summary.firstSeed + pass.runs
@@ -101,14 +126,12 @@ function hasTried(summary: SweepSummary, entry: string): boolean {
  * The records of each scenario whose file still exists. Several tests may sweep one scenario. If `petrel run` has swept
  * it too, only the one of the two that ran last counts, because the other may predate a fix.
  */
-export function readSweepRecords(reports: string = reportsFolder()): readonly (readonly SweepRecord[])[] {
+export function readSweepRecords(reports: string = reportsFolder()): readonly (readonly SavedSweep[])[] {
   const folder = join(reports, FOLDER)
   const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith('.json')) : []
-  const newestFirst = names
-    .map((name) => ({ path: join(folder, name), savedAtMs: statSync(join(folder, name)).mtimeMs }))
-    .sort((a, b) => b.savedAtMs - a.savedAtMs)
-  const byScenario = new Map<string, readonly SweepRecord[]>()
-  for (const record of newestFirst.map(({ path }) => readRecord(path))) {
+  const newestFirst = names.map((name) => readRecord(join(folder, name))).sort((a, b) => b.savedAtMs - a.savedAtMs)
+  const byScenario = new Map<string, readonly SavedSweep[]>()
+  for (const record of newestFirst) {
     const { definedIn, name, isOfTest } = record
     if (!stillExists(definedIn)) continue
     const key = JSON.stringify([name, definedIn])
@@ -118,12 +141,21 @@ export function readSweepRecords(reports: string = reportsFolder()): readonly (r
   return [...byScenario.keys()].sort().map((key) => byScenario.get(key)!)
 }
 
-function readRecord(path: string): SweepRecord {
+function readRecord(path: string): SavedSweep {
   try {
-    const { schema, record } = JSON.parse(readFileSync(path, 'utf8')) as { schema: unknown; record: SweepRecord }
+    const { schema, command, code = {}, record } = JSON.parse(readFileSync(path, 'utf8')) as Document
     const isWhole = [record.found, record.seen, record.gone, record.untried].every(Array.isArray)
-    if (schema !== 1 || !isWhole) throw new Error('its form is unknown')
-    return { ...record, definedIn: resolve(dirname(path), record.definedIn) }
+    if (![1, SCHEMA].includes(schema) || !isWhole) throw new Error('its form is unknown')
+    const folder = dirname(path)
+    const saved = {
+      ...record,
+      definedIn: resolve(folder, record.definedIn),
+      command,
+      savedAtMs: statSync(path).mtimeMs,
+    }
+    if (schema === 1 && record.found.length > 0) return { ...saved, found: [], problem: WITHOUT_FAULTS }
+    const isEdited = Object.entries(code).some(([file, hash]) => hashFile(resolve(folder, file)) !== hash)
+    return isEdited ? { ...saved, found: [], gone: [], problem: EDITED } : saved
   } catch (cause) {
     const message = `${path} is not a result of this version of Petrel. Delete it and run the scenario again.`
     throw new UsageError('bad-option', message, { cause })

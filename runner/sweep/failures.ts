@@ -15,6 +15,7 @@ import { withBaseline } from '../../explore/causes/baseline.ts'
 import { isLaterStrategy } from '../../explore/strategies/names.ts'
 import { followsNewFailure, inOrderOfReport, MAX_SHRUNK } from '../../explore/sweep/raw-failures.ts'
 import { controlShrinking, type ShrinkControl } from './shrink-control.ts'
+import { listNeededFaults } from '../../explore/sweep/needed-faults.ts'
 
 /** A failure with the run that shows it best: the shrunk one if there is one. */
 export interface TracedFailure {
@@ -96,6 +97,9 @@ function traced(job: FailureJob, raw: RawFailure, shrunk: Failure['shrunk']): Tr
   const fingerprint = isFixed ? undefined : raw.fingerprint
   const violation = result.violations[0] ?? raw.violation
   const { strategy = request.strategy, isSecondary, after, laterCount } = raw
+  // Planted bugs cannot be accepted, and the findings of a check have entries of another form.
+  const isAcceptable = request.settings.bug === undefined && scenario.search?.isFinite !== true
+  const needs = isAcceptable ? listNeededFaults(scenario, request, raw, shrunk && result) : undefined
   return {
     plan,
     result,
@@ -111,6 +115,7 @@ function traced(job: FailureJob, raw: RawFailure, shrunk: Failure['shrunk']): Tr
       count: raw.count,
       ...(isSecondary === true && { isSecondary }),
       ...(after !== undefined && { after, laterCount }),
+      needs,
       settings: request.settings,
       shrunk: shrunk === undefined ? undefined : { ...shrunk, result },
       token: tokenOfCode(job.code(), scenario, { plan, result, fingerprint, wire: request.wire }),

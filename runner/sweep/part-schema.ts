@@ -70,6 +70,7 @@ export const rawFailureSchema = z.looseObject({
   seed,
   seeds: z.array(seed).min(1).max(1000),
   recipes: z.array(recipeSchema).max(1000).optional(),
+  provocations: z.array(z.object({ faultKinds: z.array(name).max(MAX_ITEMS), seed })).max(MAX_ITEMS),
   fingerprint: name,
   violation: violationSchema,
   count,
@@ -97,10 +98,6 @@ export const sweepPartSchema: z.ZodType<SweepPart> = z.looseObject({
   metrics: z.record(name, z.object({ min: z.number(), max: z.number() })).optional(),
   failures: z.array(rawFailureSchema).max(MAX_ITEMS),
   known: z.record(z.string(), count).optional(),
-  renamed: z
-    .array(z.object({ from: sentence, to: sentence }))
-    .max(MAX_ITEMS)
-    .optional(),
   unknown: count,
   unknownReason: sentence.optional(),
   observations: z

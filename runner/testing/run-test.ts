@@ -15,11 +15,11 @@ import { type CallSite, describeDoubt, SimulationFailure } from '../vitest/failu
 import { seedRange } from '../vitest/options.ts'
 import { type SearchOptions, sweepInTest } from '../vitest/simulate.ts'
 import type { CurrentTest } from './test-runner.ts'
-import type { SweepSummary } from '../../explore/result.ts'
+import type { RunResult, SweepSummary } from '../../explore/result.ts'
 import { fingerprintOf } from '../../explore/run/fingerprint.ts'
 import { Coverage } from '../../explore/coverage.ts'
 import type { SimulationSummary } from '../../service-checks/results/simulation-summary.ts'
-import { listMatchingEntries } from '../../explore/run/known-entries.ts'
+import { listMatchingEntries, writeEntry } from '../../explore/run/known-entries.ts'
 import { listWarnings } from '../../reports/known.ts'
 import { describeChange } from '../project/dependencies.ts'
 import { withVariable } from '../terminal/shell-command.ts'
@@ -31,6 +31,7 @@ import { undeclaredLines, withUndeclared } from '../../reports/undeclared.ts'
 import { bodyHookFor, failIfUnawaited } from './runner-state.ts'
 import { describePass, describeReach } from '../../reports/step-coverage.ts'
 import { followsNewFailure, MAX_SHRUNK } from '../../explore/sweep/raw-failures.ts'
+import { listKindsOfEffects } from '../../sim/faults/effects.ts'
 
 export interface Job {
   readonly scenario: Scenario
@@ -148,8 +149,8 @@ async function replay(job: Job, token: string, codeHash: string): Promise<void> 
   const [violation] = result.violations
   const fingerprint = violation && fingerprintOf(scenario.name, violation)
   const isRegression = job.options.regressions?.some((given) => regressionToken(given) === token) === true
-  if (isRegression && violation && listMatchingEntries(scenario, violation, result.passed !== undefined).length > 0)
-    return
+  const circumstances = { faultKinds: faultKindsOf(result), isSecondary: result.passed !== undefined }
+  if (isRegression && violation && listMatchingEntries(scenario, violation, circumstances).length > 0) return
   if (violation !== undefined)
     await fail(job, { scenario: scenario.name, seed, token, violation, plan, result, codeHash, fingerprint })
   if (process.env['PETREL_REPLAY'])
@@ -165,6 +166,10 @@ async function replay(job: Job, token: string, codeHash: string): Promise<void> 
     warn(`${scenario.name} may not be deterministic: ${VANISHED}. ${VANISHED_ADVICE}`)
 }
 
+function faultKindsOf({ faults }: RunResult): readonly string[] {
+  return listKindsOfEffects(Object.keys(faults))
+}
+
 export async function fail(job: Job, ...stories: readonly Story[]): Promise<never> {
   throw await errorOf(job, stories, '')
 }
@@ -177,10 +182,12 @@ async function errorOf(
   const { reportFailure } = await import('../vitest/report.ts')
   const reports = stories.length > 1 ? [`${scenario.name} has ${stories.length} different failures.\n`] : []
   for (const story of stories) {
-    const hint =
-      scenario.search?.isFinite === true
-        ? ''
-        : `\n  To search past this failure, add known: ['${story.fingerprint}'].\n`
+    const entry = writeEntry({
+      fingerprint: story.fingerprint!,
+      faultKinds: faultKindsOf(story.result),
+      isSecondary: false,
+    })
+    const hint = scenario.search?.isFinite === true ? '' : `\n  To search past this failure, add known: ['${entry}'].\n`
     reports.push((await reportFailure(scenario, story, test.command)) + hint)
   }
   const { failureOfStory, reportedFinding } = await import('../../service-checks/reports/findings/report.ts')
