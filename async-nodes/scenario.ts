@@ -118,6 +118,7 @@ function createActingScenario(definition: Definition, common: Pick<Scenario, 'na
     properties: () => properties,
     prepare: () => outsidePromises(getBaseline),
     asyncNodes: {
+      givenFaults: definition.faults,
       build: () => roles.forEach(({ build }) => build?.()),
       ...(hasPage && { defaultRuns: WITH_PAGE.runs }),
       survey: getSurvey,

@@ -260,6 +260,8 @@ export interface SweepSummary {
   readonly reason?: string | undefined
   /** What a passing sweep has to say that casts no doubt on its verdict. */
   readonly warnings?: readonly Remark[] | undefined
+  /** True if the scenario has no property that a run could violate, so that only errors can fail it. */
+  readonly hasNoProperty?: true | undefined
   /** What a script test exercised. */
   readonly coverage?: RunCoverage | undefined
   /** For async nodes: each kind of step, and in how many runs of all passes it met a fault. */

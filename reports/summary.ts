@@ -182,6 +182,8 @@ function exitLine(summary: SweepSummary, exitCode: number): string {
   const why = reason === undefined ? '' : `: ${reason}`
   switch (verdict) {
     case 'ok':
+      if (summary.hasNoProperty === true)
+        return `  no node threw in ${plural(runs, 'run')}, and the scenario has no property to check (exit ${exitCode})`
       return `  every property held in ${runs === 1 ? 'the run' : `all ${count(runs)} runs`} (exit ${exitCode})`
     case 'violated':
       return `  ${plural(failures.length, 'kind of failure', 'kinds of failure')} found (exit ${exitCode})`

@@ -104,8 +104,8 @@ async function outcomeOf(
       ),
   })
   const { strategy, merge, wallMs } = pass!
-  const { diverged, ...totals } = merge.totals()
-  const passes = [passTotalsOf(strategy, { ...totals, diverged }, wallMs)]
+  const { diverged, doubts: _doubts, missingNotes: _missingNotes, ...totals } = merge.totals()
+  const passes = [passTotalsOf(strategy, merge.totals(), wallMs)]
   const failures = totals.failures.map((raw, place) => {
     progress.draw(() => `shrinking: ${place} of ${totals.failures.length} done`)
     const isShrunk = options.shrink !== false && place < MAX_SHRUNK && !signal.aborted

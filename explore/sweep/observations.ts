@@ -1,6 +1,7 @@
 import { hasAnswer, type Operation } from '../../checks/history.ts'
 import { describeRefusal, isTransient } from '../../sim/delivery/refusals.ts'
 import type { RunPlan, RunResult } from '../result.ts'
+import { counted } from '../../checks/plain.ts'
 
 export const OBSERVATION_KINDS = [
   'succeeded',
@@ -20,6 +21,7 @@ export const OBSERVATION_KINDS = [
   'missing note',
   'notice',
   'doubt',
+  'ended at known',
 ] as const
 
 export type ObservationKind = (typeof OBSERVATION_KINDS)[number]
@@ -34,6 +36,10 @@ export interface Observation {
   readonly seed: number
   count: number
   runs: number
+}
+
+export interface Observed {
+  readonly observations: readonly Observation[]
 }
 
 /** Per kind, so that messages with random contents cannot fill the memory. */
@@ -66,6 +72,23 @@ export class ObservationTally {
   }
 }
 
+/** The most frequent first. */
+export function ofKind({ observations }: Observed, kind: ObservationKind): readonly Observation[] {
+  return observations.filter((one) => one.kind === kind).sort((a, b) => b.count - a.count)
+}
+
+export function seedOf({ seed }: Pick<Observation, 'seed'>): string {
+  return `(seed 0x${seed.toString(16)})`
+}
+
+export function exitDetails(exit: Observation): string {
+  return `${counted(exit.runs, 'run')}: ${exit.example} ${seedOf(exit)}.`
+}
+
+export function describeError(error: Observation): string {
+  return `${counted(error.count, 'operation')} ended with "${error.example}" ${seedOf(error)}.`
+}
+
 function shortestFirst(a: Observation, b: Observation): number {
   return a.key.length - b.key.length || (a.key < b.key ? -1 : 1)
 }
@@ -95,6 +118,7 @@ export function observationsOf(result: RunResult, plan: RunPlan, seed: number): 
   for (const note of result.missingNotes ?? []) observe('missing note', note)
   for (const notice of result.notices ?? []) observe('notice', notice)
   for (const { problem, remedy } of result.doubts ?? []) observe('doubt', problem, remedy)
+  if (result.endedAtKnown === true) observe('ended at known', '')
   if (result.verdict === 'unknown') observe('undecided', '')
   return tally.all().map((one) => Object.assign(one, { runs: 1 }))
 }

@@ -2,14 +2,22 @@ import { counted } from '../../checks/plain.ts'
 import { databaseLimits } from '../plan/programs.ts'
 import type { SweepSummary } from '../result.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'
-import { MAX_KEYS, type Observation, type ObservationKind } from './observations.ts'
+import {
+  describeError,
+  exitDetails,
+  MAX_KEYS,
+  type Observation,
+  type ObservationKind,
+  ofKind,
+  seedOf,
+} from './observations.ts'
 import type { Coverage } from '../coverage.ts'
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import { subjectOf } from '../scenario/topology.ts'
 import { describeMissingFaults, describeMissingNotes, MIN_CONCLUSIVE_RUNS } from './fault-evidence.ts'
 import { allowedKinds } from '../faults/fault-menu.ts'
 import { describeUntestedTraffic } from './step-coverage.ts'
-import { conclude } from '../../checks/remarks.ts'
+import { conclude, describeDoubt, type Doubt, type Remark, remark } from '../../checks/remarks.ts'
 
 /** The totals that decide the verdict of a sweep without violations. */
 export interface Evidence extends Pick<
@@ -20,6 +28,9 @@ export interface Evidence extends Pick<
   readonly unknownReason: string | undefined
   readonly medianOk: number
   readonly observations: readonly Observation[]
+  readonly doubts: readonly Doubt[]
+  /** The notes that the fault model names and that no run has written. */
+  readonly missingNotes: readonly string[]
   readonly coverage?: Coverage | undefined
 }
 
@@ -59,19 +70,33 @@ export function verdictWithoutViolations(
         untestedTraffic(scenario, settings, evidence))
   if (gap !== undefined)
     return { verdict: 'unknown', reason: [`no evidence: ${gap}`, ...likelyCauses(evidence)].join(' ') }
-  const doubts = ofKind(evidence, 'doubt').map(({ key, example }) => ({ problem: key, remedy: example }))
-  if (doubts.length > 0) return conclude(doubts.slice(0, MAX_LISTED), [])
-  const warnings = [
+  const doubts = [...evidence.doubts, ...(scenario.evidence === 0 ? [] : listUnanswered(evidence))]
+  return conclude(doubts.slice(0, MAX_LISTED), listRemarks(scenario, evidence))
+}
+
+function listRemarks(scenario: Scenario, evidence: Evidence): readonly Remark[] {
+  const limits = (): readonly Remark[] => databaseLimits(scenario).map((text) => remark('stated limit', text))
+  const failed = onlyEver(evidence, 'unsuccessful', 'succeeded').slice(0, MAX_LISTED)
+  return [
     // The coverage of a script test has these limits among its notes.
-    ...(coverage?.summary().warnings ?? databaseLimits(scenario)),
-    ...onlyEver(evidence, 'unsuccessful', 'succeeded').slice(0, MAX_LISTED).map(neverSucceeded),
-    ...missingNotes(evidence),
-    ...ofKind(evidence, 'notice').map(({ key }) => key),
-    ...crashLoops(evidence),
-    ...ofKind(evidence, 'refused on sockets').map(describeRefused),
-    ...listed(evidence, 'error without faults', (one) => `Although no fault was injected, ${describeError(one)}`),
+    ...(evidence.coverage?.summary().warnings ?? limits()),
+    // The properties have judged each rejection, unless `evidence: 0` accepts operations without an answer.
+    ...failed.map((one) => remark(wasRejected(one, evidence) ? 'judged harmless' : 'user choice', neverSucceeded(one))),
+    // A notice was a remark before it became the key of an observation.
+    ...ofKind(evidence, 'notice').map(({ key }) => key as Remark),
+    // Only a message between two versions, or from a damaged disk, is refused without failing its run.
+    ...ofKind(evidence, 'refused on sockets').map((one) => remark('judged harmless', describeRefused(one))),
   ]
-  return warnings.length === 0 ? { verdict: 'ok' } : { verdict: 'ok', warnings }
+}
+
+function listUnanswered(evidence: Evidence): readonly Doubt[] {
+  const unanswered = onlyEver(evidence, 'unsuccessful', 'succeeded').filter((one) => !wasRejected(one, evidence))
+  const remedy = 'Run more seeds, or make sure that the system answers it.'
+  return unanswered.map((one) => ({ problem: neverSucceeded(one), remedy }))
+}
+
+function wasRejected({ key }: Pick<Observation, 'key'>, evidence: Evidence): boolean {
+  return ofKind(evidence, 'rejected').some((one) => one.key === key)
 }
 
 /** Something without which a sweep cannot pass, and which none of its first runs has had. */
@@ -110,8 +135,7 @@ function untestedTraffic(scenario: Scenario, settings: Settings, evidence: Evide
 
 function missingNotes(evidence: Evidence): readonly string[] {
   if (evidence.runs < MIN_CONCLUSIVE_RUNS || evidence.nemesis?.length === 0) return []
-  const neverWritten = ofKind(evidence, 'missing note').filter(({ runs }) => runs === evidence.runs)
-  return describeMissingNotes(neverWritten.map(({ key }) => key))
+  return describeMissingNotes(evidence.missingNotes)
 }
 
 function commonGap(evidence: Evidence): string | undefined {
@@ -151,8 +175,7 @@ function untested(settings: Settings, evidence: Evidence): string | undefined {
  */
 function isPlausible({ key, count, runs }: Observation, { operations }: Settings, evidence: Evidence): boolean {
   if (count >= RARE_FRACTION * operations * evidence.runs) return false
-  if (ofKind(evidence, 'rejected').some((one) => one.key === key))
-    return runs < Math.max(MIN_REJECTING_RUNS, evidence.runs)
+  if (wasRejected({ key }, evidence)) return runs < Math.max(MIN_REJECTING_RUNS, evidence.runs)
   return count < MIN_RARE_ATTEMPTS && runs < Math.max(MIN_RUNS, evidence.runs)
 }
 
@@ -176,7 +199,7 @@ function likelyCauses(evidence: Evidence): readonly string[] {
     ...(names.length === 0 ? [] : [`Messages were sent to nodes that do not exist: ${names.join(', ')}.`]),
     ...missingNotes(evidence),
     ...ofKind(evidence, 'notice').map(({ key }) => key),
-    ...crashLoops(evidence),
+    ...evidence.doubts.slice(0, MAX_LISTED).map(describeDoubt),
     ...listed(evidence, 'exit', (one) => `${one.key} exited in ${exitDetails(one)}`),
     ...listed(evidence, 'client error', describeError),
     ...ofKind(evidence, 'refused on sockets').map(describeRefused),
@@ -188,27 +211,6 @@ function describeRefused(refused: Observation): string {
   return `${refused.example} ${seedOf(refused)}.`
 }
 
-function crashLoops(evidence: Evidence): readonly string[] {
-  return listed(evidence, 'crash loop', (one) => `${one.key} kept exiting in ${exitDetails(one)}`)
-}
-
-function exitDetails(exit: Observation): string {
-  return `${counted(exit.runs, 'run')}: ${exit.example} ${seedOf(exit)}.`
-}
-
-function describeError(error: Observation): string {
-  return `${counted(error.count, 'operation')} ended with "${error.example}" ${seedOf(error)}.`
-}
-
 function listed(evidence: Evidence, kind: ObservationKind, format: (one: Observation) => string): readonly string[] {
   return ofKind(evidence, kind).slice(0, MAX_LISTED).map(format)
-}
-
-/** The most frequent first. */
-function ofKind({ observations }: Evidence, kind: ObservationKind): readonly Observation[] {
-  return observations.filter((one) => one.kind === kind).sort((a, b) => b.count - a.count)
-}
-
-function seedOf({ seed }: Pick<Observation, 'seed'>): string {
-  return `(seed 0x${seed.toString(16)})`
 }

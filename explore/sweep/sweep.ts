@@ -8,13 +8,15 @@ import { executeRun, type RunMode } from '../run/run.ts'
 import type { DivergedSeed, RunPlan, RunResult, SweepSummary } from '../result.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'
 import { type Checkpoints, thinCheckpoints } from '../run/token-content.ts'
-import { type Observation, observationsOf, ObservationTally } from './observations.ts'
+import { type Observation, observationsOf, ObservationTally, ofKind } from './observations.ts'
 import { type EarlyGap, findEarlyGap, verdictWithoutViolations } from './sweep-verdict.ts'
 import type { Facts, ResultReader, SearchResult } from '../scenario/directed-search.ts'
 import { Coverage } from '../coverage.ts'
 import { countKnown } from './known.ts'
 import { addFailure, cutsSweepShort, listFailures, type RawFailure } from './raw-failures.ts'
 import { mergeSteps } from './step-coverage.ts'
+import { listDoubtsOfRuns } from './doubts.ts'
+import type { Doubt } from '../../checks/remarks.ts'
 
 /** The options of a sweep, as plain data that can be sent to a worker. */
 export interface SweepRequest extends PlanChoice {
@@ -260,6 +262,10 @@ export class Tally {
 export interface SweepTotals extends Omit<SweepSummary, 'failures' | 'wallMs' | 'diverged' | 'passes'> {
   readonly failures: readonly RawFailure[]
   readonly diverged: SweepPart['diverged']
+  /** Why its runs rule out a PASS, whatever those of other passes do. */
+  readonly doubts: readonly Doubt[]
+  /** The notes that the fault model names and that no run has written. */
+  readonly missingNotes: readonly string[]
 }
 
 /** Merges the parts of a sweep. Add them in seed order. */
@@ -319,14 +325,18 @@ export class SweepMerge {
       check,
       ...part
     } = this.part()
-    const names = this.scenario
-      .properties(this.settings)
-      .flatMap((property) => (property.kind === 'sometimes' ? [property.name] : []))
+    const properties = this.scenario.properties(this.settings)
+    const names = properties.flatMap((property) => (property.kind === 'sometimes' ? [property.name] : []))
+    // The assertions of a script test are in its body.
+    const hasNoProperty = properties.length === names.length && this.scenario.scripted !== true
     const medianOk = medianOf(okCounts, part.runs)
     const known = countKnown(this.scenario, part.known)
     const coverage =
       (facts ?? this.scenario.search) && new Coverage({ facts, check, known, runs: part.runs }, this.scenario.search)
     const latencyMs = latenciesOf(latencyCounts)
+    const doubts = listDoubtsOfRuns({ observations }, part.runs)
+    const neverWritten = ofKind({ observations }, 'missing note').filter(({ runs }) => runs === part.runs)
+    const missingNotes = neverWritten.map(({ key }) => key)
     return {
       scenario: this.scenario.name,
       ...(this.settings.bug !== undefined && { bug: this.settings.bug }),
@@ -338,6 +348,8 @@ export class SweepMerge {
             unknownReason,
             medianOk,
             observations,
+            doubts,
+            missingNotes,
             coverage,
           })),
       ...(coverage && { coverage: coverage.summary() }),
@@ -345,6 +357,9 @@ export class SweepMerge {
       ...(known && { known }),
       operations: { ...operations, medianOk },
       ...(latencyMs === undefined ? {} : { latencyMs }),
+      ...(hasNoProperty && { hasNoProperty }),
+      doubts,
+      missingNotes,
       neverSeen: names.filter((name) => part.sometimes[name] === undefined),
     }
   }

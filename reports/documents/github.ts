@@ -65,7 +65,7 @@ export function commandsOf(all: readonly Annotation[]): readonly string[] {
 }
 
 function annotationsOf(summary: SweepSummary): readonly Annotation[] {
-  const { scenario, failures, neverSeen, runs, verdict, reason } = summary
+  const { scenario, failures, verdict, reason } = summary
   const readable = failures.map((failure) => ({ ...failure, violation: readableViolation(failure) }))
   const found = readable.map(({ violation, count, token, seed, firstSeed, strategy, finding }): Annotation =>
     finding
@@ -85,13 +85,8 @@ function annotationsOf(summary: SweepSummary): readonly Annotation[] {
   const diverged: readonly Annotation[] = isDiverged(summary)
     ? [{ level: 'error', title: `${scenario}: not deterministic`, text: divergenceSentence(summary) }]
     : []
-  const unseen = neverSeen.map((name): Annotation => ({
-    level: 'warning',
-    title: `${scenario}: never seen`,
-    text: `${name} was not seen in ${plural(runs, 'run')}`,
-  }))
   const warnings = listWarnings(summary).map((text): Annotation => ({ level: 'warning', title: scenario, text }))
-  return [...diverged, ...found, ...unknown, ...warnings, ...unseen]
+  return [...diverged, ...found, ...unknown, ...warnings]
 }
 
 /** The event at which the violation was detected, if known. */

@@ -8,6 +8,8 @@ import type { SweepPart, SweepRequest, SweepTotals } from '../../explore/sweep/s
 import { VANISHED } from '../../reports/divergence.ts'
 import { describeFailures, type FailureJob, type TracedFailure } from './failures.ts'
 import type { SweepPass } from './sweep.ts'
+import { conclude } from '../../checks/remarks.ts'
+import { listDoubtsOfSweep, listNeverSeen } from '../../explore/sweep/doubts.ts'
 
 /** The result of one scenario's sweep, as needed for its report. */
 export interface ScenarioOutcome {
@@ -22,29 +24,41 @@ export interface ScenarioOutcome {
   readonly token?: string | undefined
 }
 
+export interface ConclusionJob extends Omit<FailureJob, 'firstSeed'> {
+  /** True for one shard or one chosen seed, which need not reach all that the scenario asks of a sweep. */
+  readonly isPartial?: boolean
+}
+
 /** Shrinks the failures of a sweep and creates their tokens. */
-export async function concludeSweep(
-  job: Omit<FailureJob, 'firstSeed'>,
-  passes: readonly SweepPass[],
-): Promise<ScenarioOutcome> {
+export async function concludeSweep(job: ConclusionJob, passes: readonly SweepPass[]): Promise<ScenarioOutcome> {
   const { scenario, request } = job
   const totalsByPass = passes.map(({ strategy, merge, wallMs }) => ({ strategy, wallMs, totals: merge.totals() }))
   const [first, ...later] = totalsByPass
   let totals = first!.totals
   for (const pass of later) totals = addLaterPass(totals, pass.strategy as LaterStrategy, pass.totals)
-  const { diverged: differing, ...rest } = job.signal.aborted ? asInterrupted(totals) : totals
+  const allTotals = totalsByPass.map((pass) => pass.totals)
+  const concluded = job.signal.aborted ? asInterrupted(totals) : withDoubts(job, totals, allTotals)
+  const { diverged: differing, doubts: _doubts, missingNotes: _missingNotes, ...rest } = concluded
   // Shrinking relies on runs that repeat.
   const shrink = job.shrink && differing.length === 0
   const failures = await describeFailures({ ...job, shrink, firstSeed: totals.firstSeed }, totals.failures)
   const diverged = differing.length > 0 || job.otherCode === true ? differing : listVanished(failures)
   const summary: SweepSummary = {
     ...rest,
+    neverSeen: listNeverSeen(allTotals),
     wallMs: first!.wallMs,
     passes: totalsByPass.map((pass) => passTotalsOf(pass.strategy, pass.totals, pass.wallMs)),
     failures: failures.map(({ failure }) => failure),
     ...((request.verify === true || diverged.length > 0) && { diverged }),
   }
   return { scenario, request, passes, part: passes[0]!.merge.part(), summary, failures }
+}
+
+function withDoubts(job: ConclusionJob, totals: SweepTotals, passes: readonly SweepTotals[]): SweepTotals {
+  if (totals.verdict !== 'ok') return totals
+  const ofSweep = job.isPartial === true ? [] : listDoubtsOfSweep(job.scenario, job.request, passes)
+  const firstOfRuns = passes.flatMap(({ doubts }) => doubts).slice(0, 1)
+  return { ...totals, ...conclude([...firstOfRuns, ...ofSweep], totals.warnings ?? []) }
 }
 
 function asInterrupted(totals: SweepTotals): SweepTotals {

@@ -12,7 +12,6 @@ import { print, warn } from '../terminal/output.ts'
 import { styleFor } from '../terminal/style-for.ts'
 import { scenarioCode } from '../vitest/code.ts'
 import { type CallSite, describeDoubt, SimulationFailure } from '../vitest/failure.ts'
-import { seedRange } from '../vitest/options.ts'
 import { type SearchOptions, sweepInTest } from '../vitest/simulate.ts'
 import type { CurrentTest } from './test-runner.ts'
 import type { RunResult, SweepSummary } from '../../explore/result.ts'
@@ -124,7 +123,7 @@ export async function conclude(
   const style = styleFor({})
   const lines = report ?? (coverage === undefined ? [] : coverageLines(coverage, style))
   if (exercised !== undefined) await options.onSummary?.(exercised)
-  const message = describeDoubt(summary, seedRange(options).single)
+  const message = describeDoubt(summary)
   if (message !== undefined)
     throw new SimulationFailure(
       withUndeclared([safe(message, style), ...lines].join('\n') + describeReach(summary, style), coverage, style),

@@ -53,14 +53,8 @@ export function fileOf({ file }: CallSite): string {
 }
 
 /** The error message for a sweep without a failure, or undefined if it passed. */
-export function describeDoubt(summary: SweepSummary, single: boolean): string | undefined {
-  if (summary.verdict !== 'ok') return `${summary.scenario}: the verdict is unknown: ${summary.reason}`
-  if (single || summary.neverSeen.length === 0) return undefined
-  const names = summary.neverSeen.map((name) => `"${name}"`).join(', ')
-  return (
-    `${summary.scenario}: these "sometimes" properties were not reached in ${summary.runs} runs: ${names}. ` +
-    'Run more seeds, make the condition more likely, or remove the property.'
-  )
+export function describeDoubt(summary: SweepSummary): string | undefined {
+  return summary.verdict === 'ok' ? undefined : `${summary.scenario}: the verdict is unknown: ${summary.reason}`
 }
 
 /** Builds the report of a sweep's first failure. Its command reruns the test, because a config file need not list the test's scenario. */

@@ -121,7 +121,7 @@ async function judge(
   if (await replayIfRequested(scenario, code, site, options.expectFail === true)) return
   const outcome = await sweepInTest(scenario, searchOptions(options), code, signal)
   const { summary } = outcome
-  const { runs, single } = seedRange(options)
+  const { runs } = seedRange(options)
   const [failure] = summary.failures
   if (options.expectFail === true) {
     if (failure === undefined) {
@@ -138,7 +138,7 @@ async function judge(
     return
   }
   if (!wantsFailure(options)) saveTestRecord(scenario, summary, options, site, testName)
-  const message = failure === undefined ? describeDoubt(summary, single) : await reportFirstFailure(outcome, code, site)
+  const message = failure === undefined ? describeDoubt(summary) : await reportFirstFailure(outcome, code, site)
   const next = wantsFailure(options)
     ? ''
     : describeOtherFailures(summary, options, (variables) => testCommand(variables, site))

@@ -6,7 +6,6 @@ export type SocketRule =
   | 'no address'
   | 'no connection'
   | 'wrong address'
-  | 'unchecked address'
   | 'too large'
   | 'invalid'
   | 'stripped'
@@ -15,15 +14,15 @@ export type SocketRule =
 /** A message that would not arrive as it was sent if the machines ran on sockets. */
 export interface Refusal {
   readonly rule: SocketRule
-  /** The type of the message. Empty if the rule concerns an introduction. */
+  /** The type of the message. */
   readonly type: string
   readonly from: NodeId
   readonly to: NodeId
-  /** The error of the encoder or the schema, the field, the transport or the address. */
+  /** The error of the encoder or the schema, the field or the transport. */
   readonly detail?: string | undefined
 }
 
-/** The property that fails if a message is refused before any fault. */
+/** The property that fails if a message is refused, and no fault explains that. */
 export const SOCKETS_PROPERTY = 'sockets carry every message'
 
 /** Whether a correct protocol can break this rule now and then, as when it answers a client after a restart. */
@@ -43,8 +42,6 @@ export function describeRefusal({ rule, type, from, to, detail = '' }: Refusal):
       return `On sockets, ${from} could not send "${type}" to the ${detail} ${to}, which is not its peer and has no stream open to it. Reply on the transport of the request, and through the node that was asked`
     case 'wrong address':
       return `On sockets, "${type}" from ${from} would not reach ${to}, because one has introduced the other at a wrong address. Correct that address`
-    case 'unchecked address':
-      return `${from} introduces ${to} at ${detail}, which Petrel cannot check. Give the node ${to} its address`
     case 'too large':
       return `"${type}" from ${from} is too large for a ${detail}, and sockets drop it. Split it`
     case 'invalid':

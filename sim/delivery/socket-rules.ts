@@ -10,7 +10,7 @@ import { describeBadName, maxDatagramPayloadBytes } from '../sockets/sizes.ts'
 import { UsageError } from '../validation/usage-error.ts'
 import { examineDecodedCopy } from './decoded-copy.ts'
 import { Reach } from './reach.ts'
-import { describeRefusal, type Refusal, SOCKETS_PROPERTY, type SocketRule } from './refusals.ts'
+import { describeRefusal, isTransient, type Refusal, SOCKETS_PROPERTY, type SocketRule } from './refusals.ts'
 
 /** The time in which news of a node must reach the nodes that it sends to. Gossip takes a few rounds. */
 const INTRODUCTION_GRACE_US = 5_000_000
@@ -37,7 +37,7 @@ export type ArrivalRule = Extract<SocketRule, 'not open' | 'wrong address'>
 
 /**
  * Applies the rules of `sim/sockets` to simulated nodes, so that a message meets the fate that it would have on sockets.
- * A correct protocol can have a message refused after a fault, but a refusal before any fault fails the run.
+ * A refusal fails the run, unless a fault explains it.
  */
 export class SocketRules {
   /** The first refusal for each rule and type of message. */
@@ -82,7 +82,9 @@ export class SocketRules {
     this.reach.introduce(node, peer, address)
     const other = this.host.find(peer)
     if (address === undefined || other === undefined || other.spec.address !== undefined) return
-    this.record('unchecked address', node, other, '', `${address.host}:${address.port}`)
+    if (!this.areEnforced || !this.isHosted(node)) return
+    const problem = `${node.id} introduces ${peer} at ${address.host}:${address.port}, which Petrel cannot check.`
+    node.doubts.set(problem, `Give the node ${peer} its address in the scenario's topology.`)
   }
 
   /** Call within the sender's handler, where a real node throws. */
@@ -139,8 +141,7 @@ export class SocketRules {
     if (!this.areEnforced || !this.isHosted(from)) return
     const refusal = { rule, type, from: from.id, to: to.id, detail }
     this.list(refusal)
-    // An unchecked address refuses no message.
-    if (rule === 'unchecked address' || !this.host.isUndisturbed) return
+    if (!this.host.isUndisturbed && mayFollowFault(refusal, from, to)) return
     // Nodes that introduce each other do so at different times, so the first message can be merely early.
     if (rule === 'not open' && this.reach.hasIntroduced(from, to))
       this.host.queue.pushIntroductionDue(this.host.nowUs + INTRODUCTION_GRACE_US, refusal)
@@ -181,4 +182,9 @@ export class SocketRules {
   isHosted(node: SimulatedNode): boolean {
     return !this.isCatchAll && node.machine?.onKernel === undefined
   }
+}
+
+/** Most runs do not encode their messages, so they would hide a refusal of the content that did not fail this run. */
+function mayFollowFault(refusal: Refusal, from: SimulatedNode, to: SimulatedNode): boolean {
+  return isTransient(refusal) || from.upgraded !== to.upgraded || from.diskHarmed
 }

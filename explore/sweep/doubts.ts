@@ -1,0 +1,89 @@
+/** The reasons why a sweep without violations is still no PASS. */
+import { counted } from '../../checks/plain.ts'
+import type { Doubt } from '../../checks/remarks.ts'
+import { listKindsOfEffects } from '../../sim/faults/effects.ts'
+import type { FaultKind } from '../../sim/faults/faults.ts'
+import type { Scenario } from '../scenario/scenario.ts'
+import { describeMissingNotes, MIN_CONCLUSIVE_RUNS } from './fault-evidence.ts'
+import { describeError, exitDetails, type Observed, ofKind } from './observations.ts'
+import type { SweepRequest, SweepTotals } from './sweep.ts'
+
+/** What some runs of one pass have done. No other run can make up for it. */
+export function listDoubtsOfRuns(observed: Observed, runs: number): readonly Doubt[] {
+  const endedAtKnown = ofKind(observed, 'ended at known').filter((one) => one.runs > runs / 2)
+  return [
+    ...ofKind(observed, 'doubt').map(({ key, example }) => ({ problem: key, remedy: example })),
+    ...ofKind(observed, 'crash loop').map((one) => ({
+      problem: `After the faults had ended, ${one.key} kept exiting in ${exitDetails(one)}`,
+      remedy: 'Make it recover, or leave that kind of fault out of the fault model.',
+    })),
+    ...ofKind(observed, 'error without faults').map((one) => ({
+      problem: `Although no fault was injected, ${describeError(one)}`,
+      remedy: 'Fix its cause. If the error is intended, catch it and return it as the result of the operation.',
+    })),
+    ...endedAtKnown.map((one) => ({
+      problem: `${one.runs} of ${counted(runs, 'run')} ended at a known failure, before their final checks.`,
+      remedy: 'Fix that failure, or leave out the action or the fault that causes it.',
+    })),
+  ]
+}
+
+/** What the scenario asks for, and no pass of a whole sweep has had. */
+export function listDoubtsOfSweep(
+  scenario: Scenario,
+  { nemesis }: SweepRequest,
+  passes: readonly SweepTotals[],
+): readonly Doubt[] {
+  const unused = scenario.evidence === 0 ? [] : listUnusedKinds(scenario, nemesis, passes)
+  // The scenario's conditions and notes may well need the faults that `nemesis` leaves out.
+  if (nemesis !== undefined) return unused
+  return [...listUnreached(passes), ...unused, ...(scenario.evidence === 0 ? [] : listMissingNotes(passes))]
+}
+
+export function listNeverSeen(passes: readonly Pick<SweepTotals, 'neverSeen'>[]): readonly string[] {
+  return inEvery(passes.map(({ neverSeen }) => neverSeen))
+}
+
+function listUnreached(passes: readonly SweepTotals[]): readonly Doubt[] {
+  const names = listNeverSeen(passes)
+  if (names.length === 0) return []
+  const problem = `These "sometimes" properties were not reached in ${describeRuns(passes)}: ${quote(names)}.`
+  return [{ problem, remedy: 'Run more seeds, make the condition more likely, or remove the property.' }]
+}
+
+function listUnusedKinds(
+  scenario: Scenario,
+  nemesis: readonly FaultKind[] | undefined,
+  passes: readonly SweepTotals[],
+): readonly Doubt[] {
+  // A script test asks for faults with `withFaults`, which its coverage checks.
+  if (passes[0]!.runs < MIN_CONCLUSIVE_RUNS || scenario.scripted === true) return []
+  const { kinds = [], without = [] } =
+    scenario.asyncNodes === undefined ? scenario.faults : (scenario.asyncNodes.givenFaults ?? {})
+  const listed = nemesis ?? kinds.filter((kind) => !without.includes(kind))
+  const effective = listKindsOfEffects(passes.flatMap(({ faults }) => Object.keys(faults)))
+  const unused = listed.filter((kind) => !effective.includes(kind))
+  if (unused.length === 0) return []
+  const problem = `These kinds of fault are listed, but never took effect in ${describeRuns(passes)}: ${quote(unused)}.`
+  return [{ problem, remedy: 'Run more seeds, give them something to hit, or remove them from the list.' }]
+}
+
+function listMissingNotes(passes: readonly SweepTotals[]): readonly Doubt[] {
+  if (passes[0]!.runs < MIN_CONCLUSIVE_RUNS) return []
+  const remedy = 'So no fault was aimed there. Correct the name, remove it from the fault model, or run more seeds.'
+  const notes = inEvery(passes.map(({ missingNotes }) => missingNotes))
+  return describeMissingNotes(notes).map((problem) => ({ problem, remedy }))
+}
+
+function inEvery([first = [], ...others]: readonly (readonly string[])[]): readonly string[] {
+  return first.filter((name) => others.every((names) => names.includes(name)))
+}
+
+function describeRuns(passes: readonly SweepTotals[]): string {
+  const runs = passes.reduce((sum, pass) => sum + pass.runs, 0)
+  return counted(runs, 'run')
+}
+
+function quote(names: readonly string[]): string {
+  return names.map((name) => `"${name}"`).join(', ')
+}
