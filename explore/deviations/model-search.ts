@@ -34,6 +34,8 @@ export class ModelSearch {
   undecided: string | undefined
   /** The names of the properties that a run of this model could violate. */
   readonly breakable = new Set<string>()
+  /** The number of runs that each entry of `known` has matched. */
+  readonly known: Record<string, number> = {}
   private readonly maxDeviations: number
   /** The names of the `sometimes` properties that have held. All searches of a check share it. */
   private readonly seen: Set<string>
@@ -126,6 +128,8 @@ export class ModelSearch {
     const plan = { ...whole, operations: whole.operations.slice(0, schedule.startsUs.length) }
     const result = executeRun(model.scenario, plan)
     this.events += result.events
+    for (const entry of new Set(result.passed?.flatMap(({ entries }) => entries)))
+      this.known[entry] = (this.known[entry] ?? 0) + 1
     if (result.verdict === 'violated') this.counterexample = { plan, result, deviations: schedule.deviations }
     else if (result.verdict === 'unknown') this.undecided ??= result.reason
     else if (steered.hasFailed && result.passed === undefined)

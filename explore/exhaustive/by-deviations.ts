@@ -6,6 +6,7 @@ import { executeRun } from '../run/run.ts'
 import type { SearchLimit } from './bounds.ts'
 import type { CheckedWorkload, ExhaustiveResult, SearchMonitor, SearchStop } from './result.ts'
 import { stepsOfTrace } from './steps/step.ts'
+import { addCounts } from '../sweep/known.ts'
 
 /** A model, and the most deviations with which it is explored. */
 export interface BoundedModel {
@@ -75,9 +76,10 @@ function sumOf(searches: readonly ModelSearch[], total: 'states' | 'events' | 'r
 
 function totalsOf(
   searches: readonly ModelSearch[],
-): Pick<ExhaustiveResult, 'states' | 'steps' | 'runs' | 'terminalStates'> {
+): Pick<ExhaustiveResult, 'states' | 'steps' | 'runs' | 'terminalStates' | 'known'> {
   const runs = sumOf(searches, 'runs')
-  return { states: sumOf(searches, 'states'), steps: sumOf(searches, 'events'), runs, terminalStates: runs }
+  const known = addCounts(...searches.map((search) => search.known))
+  return { states: sumOf(searches, 'states'), steps: sumOf(searches, 'events'), runs, terminalStates: runs, known }
 }
 
 function workloadOf({ model, completeDeviations }: ModelSearch): CheckedWorkload {

@@ -49,6 +49,8 @@ export interface ExhaustiveResult {
   readonly unbreakable?: readonly string[]
   /** `sometimes` properties that held in no state. */
   readonly neverSeen: readonly string[]
+  /** For each entry of `known` that has matched: the number of paths that it has ended, or of runs that continued past it. */
+  readonly known: Readonly<Record<string, number>>
 }
 
 /** One workload of a search by deviations, and how far it was explored. */

@@ -10,8 +10,9 @@ import type { ExhaustiveResult, SearchMonitor, SearchStop } from './result.ts'
 import { SleepSets } from './sleep-sets.ts'
 import type { Action } from './steps/action.ts'
 import type { Step } from './steps/step.ts'
-import type { SmallSystem } from './system.ts'
+import { originOf, type SmallSystem } from './system.ts'
 import { type Branch, type Outcome, SmallWorld } from './world.ts'
+import { KnownFailures } from './known-failures.ts'
 
 /** Explores every state within the bounds, breadth first, so a counterexample is as short as possible. */
 export function exploreAll(
@@ -60,6 +61,7 @@ class Search {
   /** Numbers the states in the order of their discovery, which is also the order of their expansion. */
   private readonly visited = new FingerprintTable()
   private readonly queue: Rows
+  private readonly known: KnownFailures
   /** The edge by which each state was first reached. */
   private readonly edges = new Rows(EDGE_WIDTH)
   /** The state that is being expanded, and the edge that is being followed. After a violation, that edge leads to it. */
@@ -81,6 +83,7 @@ class Search {
     this.bounds = bounds
     this.monitor = monitor
     this.sleepSets = bounds.partialOrder ? new SleepSets(bounds.within !== undefined) : undefined
+    this.known = new KnownFailures(originOf(world.system)?.scenario)
     this.queue = new Rows(world.width)
     this.row = new Int32Array(world.width)
   }
@@ -156,14 +159,16 @@ class Search {
     return branches.some((branch) => world.perform(row, action, branch) && world.hasGlobalEffect(row, branch))
   }
 
-  /** Visits the state at the end of `edge`. Returns false if the state constraint excludes it. */
+  /** Visits the state at the end of `edge`. Returns false if the state constraint or a known failure excludes it. */
   private reach({ row, violation, unknown }: Outcome): boolean {
     const { world, visited, sleepSets } = this
     if (this.bounds.within?.(world.watch.views.show(row)) === false) {
       this.cutBy.add('within')
       return false
     }
-    this.violation = violation ?? (sleepSets && world.watch.observeEveryNode(row))
+    const found = violation ?? (sleepSets && world.watch.observeEveryNode(row))
+    if (this.isKnown(found, row)) return false
+    this.violation = found
     if (this.violation !== undefined) return true
     this.undecided ??= unknown
     const print = world.hasher.of(row)
@@ -186,7 +191,13 @@ class Search {
       isTerminal,
     )
     this.undecided ??= unknown
-    this.violation = violation
+    this.violation = this.isKnown(violation, row) ? undefined : violation
+  }
+
+  private isKnown(violation: Violation | undefined, row: Row): boolean {
+    if (violation === undefined) return false
+    const { budgets, columns } = this.world.parts
+    return this.known.accepts(violation, budgets.all[row[columns.budget]!]!.spent)
   }
 
   private checkLimits(): SearchStop | undefined {
@@ -226,6 +237,7 @@ class Search {
       leftOut: watch.listNotJudged().filter((name) => name !== violation?.property),
       unbreakable: watch.listUnbreakable(),
       neverSeen: watch.listNeverSeen(),
+      known: this.known.counts,
     } as const
     if (violation !== undefined) {
       const { path, draws } = this.replayPath()
@@ -249,7 +261,7 @@ class Search {
 
   /** Returns a reason if a search without a violation is still no pass. */
   private findDoubt(): string | undefined {
-    if (this.visited.size === 0) return 'nothing was checked: "within" excludes every initial state'
+    if (this.visited.size === 0) return 'nothing was checked: "within" or a known failure excludes every initial state'
     const node = this.world.transitions.findUnrepeatableNode()
     if (node === undefined) return undefined
     return `a handler of ${node} gave two results for the same state and input; keep all mutable data in its state, and use ctx.random and ctx.now`

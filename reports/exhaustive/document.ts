@@ -23,8 +23,16 @@ function fieldsOf(report: ExhaustiveReport): object {
   }
 }
 
-function conclusionFields({ verdict, violation, path, reason, leftOut, neverSeen }: Conclusion): object {
-  return { verdict, violation, ...(path.length === 0 ? {} : { path }), reason, notJudged: leftOut, neverSeen }
+function conclusionFields({ verdict, violation, path, reason, leftOut, neverSeen, known }: Conclusion): object {
+  return {
+    verdict,
+    violation,
+    ...(path.length === 0 ? {} : { path }),
+    reason,
+    notJudged: leftOut,
+    neverSeen,
+    ...(Object.keys(known).length > 0 && { known }),
+  }
 }
 
 function orderFields({ settings, seed, bounds, result, wallMs }: OrderPass): object {

@@ -3,6 +3,7 @@ import type { Bounds } from '../../explore/exhaustive/bounds.ts'
 import type { ExhaustiveResult } from '../../explore/exhaustive/result.ts'
 import type { PlannedOperation, Settings } from '../../explore/scenario/scenario.ts'
 import type { Story } from '../failure/story.ts'
+import { addCounts } from '../../explore/sweep/known.ts'
 
 /** The search that tries every order of steps. */
 export interface OrderPass {
@@ -38,7 +39,7 @@ export interface ExhaustiveReport {
 
 export type Conclusion = Pick<
   ExhaustiveResult,
-  'verdict' | 'violation' | 'path' | 'plan' | 'reason' | 'leftOut' | 'unbreakable' | 'neverSeen'
+  'verdict' | 'violation' | 'path' | 'plan' | 'reason' | 'leftOut' | 'unbreakable' | 'neverSeen' | 'known'
 >
 
 /** What the searches of a report show together. */
@@ -61,6 +62,7 @@ export function conclusionOf({ everyOrder, byDeviations }: ExhaustiveReport): Co
     reason: doubt?.reason,
     leftOut,
     unbreakable: leftOut,
+    known: addCounts(first.known, second.known),
     neverSeen: second.neverSeen.filter((name) => unseenByFirst.has(name)),
   }
 }

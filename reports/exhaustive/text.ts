@@ -4,6 +4,7 @@ import { safe, wrap } from '../text/text.ts'
 import { describeDeviations, deviationFigures } from './by-deviations.ts'
 import { describeOrders, orderFigures, pathLines } from './every-order.ts'
 import { type Conclusion, conclusionOf, type ExhaustiveReport } from './report.ts'
+import { plural } from '../text/words.ts'
 
 const WORDS = { ok: 'PASS', violated: 'FAIL', unknown: 'UNKNOWN' } as const
 /** The widths of `PASS ` and of the labels, by which continued lines are indented. */
@@ -44,7 +45,7 @@ function paragraph(lines: readonly string[]): string {
 
 function headLines(
   report: ExhaustiveReport,
-  { verdict, violation, unbreakable = [] }: Conclusion,
+  { verdict, violation, unbreakable = [], known }: Conclusion,
   style: Style,
 ): readonly string[] {
   const colour = colours(style)
@@ -54,7 +55,7 @@ function headLines(
   const name = bug === undefined ? report.scenario : `${report.scenario} --bug ${bug}`
   const [first, ...others] =
     violation === undefined
-      ? [...listCoverage(report), ...describeUnbreakable(unbreakable)]
+      ? [...listCoverage(report), ...describeKnown(known), ...describeUnbreakable(unbreakable)]
       : [`> ${violation.property}: ${violation.summary}`]
   const sentences = [`${word} ${name} ${first}`, ...others.map((one) => ' '.repeat(HEAD_INDENT) + one)]
   const lines = sentences.flatMap((line) => wrap(safe(line, style), columnsOf(style), HEAD_INDENT))
@@ -69,6 +70,11 @@ function listCoverage({ everyOrder, byDeviations }: ExhaustiveReport): readonly 
   return everyOrder === undefined || isReplaced ? ofRuns : [describeOrders(everyOrder), ...ofRuns]
 }
 
+function describeKnown(known: Conclusion['known']): readonly string[] {
+  const entries = Object.keys(known).length
+  return entries === 0 ? [] : [`apart from ${plural(entries, 'known failure')}`]
+}
+
 function describeUnbreakable(names: readonly string[]): readonly string[] {
   if (names.length === 0) return []
   return [
@@ -76,10 +82,11 @@ function describeUnbreakable(names: readonly string[]): readonly string[] {
   ]
 }
 
-function conclusionFigures({ reason, leftOut, neverSeen }: Conclusion): readonly string[] {
+function conclusionFigures({ reason, leftOut, neverSeen, known }: Conclusion): readonly string[] {
   return [
     ...(reason === undefined ? [] : [`  unknown     ${reason}`]),
     ...(leftOut.length === 0 ? [] : [`  not judged  ${leftOut.join(', ')}`]),
     ...(neverSeen.length === 0 ? [] : [`  never seen  ${neverSeen.join(', ')}`]),
+    ...Object.entries(known).map(([entry, times]) => `  known       ${entry} (${plural(times, 'time')})`),
   ]
 }
