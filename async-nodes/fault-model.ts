@@ -6,6 +6,7 @@ import { isTab } from './role-check.ts'
 import { BROWSER_ROLE, USUAL_TAB_FAULT_KINDS } from '../sim/faults/tab-faults.ts'
 import { GATEWAY_FAULT_KINDS } from '../sim/faults/connection-faults.ts'
 import type { Storing } from './steps/storing.ts'
+import { allowedKinds } from '../explore/faults/fault-menu.ts'
 
 /** The faults that any distributed system must expect. */
 const COMMON_KINDS: readonly FaultKind[] = [
@@ -25,7 +26,8 @@ const COMMON_KINDS: readonly FaultKind[] = [
   'clock-skew',
 ]
 /** An object that keeps its data in memory would always fail after these, so only some roles get them. */
-const CRASH_KINDS: readonly FaultKind[] = ['kill', 'power-loss', 'crash-in-output', 'crash-in-recovery']
+const CRASH_KINDS = ['kill', 'power-loss', 'crash-in-output', 'crash-in-recovery'] as const
+const RESTART_KINDS = [...CRASH_KINDS, 'deploy'] as const
 /** Any browser refuses a write now and then. The other faults of its storage destroy data, so a scenario must list them. */
 const REFUSED_WRITE_KINDS: readonly FaultKind[] = ['storage-abort', 'storage-full']
 const NOTHING_STORED: Storing = { onDisk: [], inDatabase: [], inBrowser: [] }
@@ -56,6 +58,14 @@ export function refuseUntargetedCrashes(definition: Definition, storing: Storing
   )
 }
 
+/** The roles whose processes a fault of this model can end. */
+export function listRestarting({ roles }: Definition, model: FaultMenu): readonly string[] {
+  const kinds = allowedKinds({ menu: model, nemesis: undefined })
+  const crashing = RESTART_KINDS.flatMap((kind) => (kinds.includes(kind) ? (model.roles?.[kind] ?? []) : []))
+  const reloading = kinds.includes('reload') || kinds.includes('close') ? roles.filter(isTab) : []
+  return [...crashing, ...reloading.map(({ name }) => name)]
+}
+
 function listCrashing({ roles, services }: Definition, { onDisk, inDatabase }: Storing): readonly string[] {
   const stores = (name: string): boolean => onDisk.includes(name) || inDatabase.includes(name)
   return [...roles, ...services].filter(({ name, crashes }) => crashes ?? stores(name)).map(({ name }) => name)
@@ -63,7 +73,7 @@ function listCrashing({ roles, services }: Definition, { onDisk, inDatabase }: S
 
 function isUntargeted(kind: FaultKind, definition: Definition, storing: Storing): boolean {
   const hasOwnRoles = kind in (definition.faults?.roles ?? {})
-  return CRASH_KINDS.includes(kind) && !hasOwnRoles && listCrashing(definition, storing).length === 0
+  return CRASH_KINDS.some((crash) => crash === kind) && !hasOwnRoles && listCrashing(definition, storing).length === 0
 }
 
 function createGeneralModel(definition: Definition, storing: Storing): FaultMenu {
@@ -78,7 +88,7 @@ function createGeneralModel(definition: Definition, storing: Storing): FaultMenu
   ]
   // Only roles are checked for noticing a dead connection, and only if there is a limit.
   const watched = maxSilenceMs === false ? [] : roles.map((role) => role.name)
-  const ofCrashes = Object.fromEntries([...CRASH_KINDS, 'deploy'].map((kind) => [kind, crashing]))
+  const ofCrashes = Object.fromEntries(RESTART_KINDS.map((kind) => [kind, crashing]))
   const ofFullDisks = faults.kinds === undefined && { 'disk-full': filling }
   return {
     kinds: [...COMMON_KINDS, ...ofDeployment, ...CRASH_KINDS].filter(

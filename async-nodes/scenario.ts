@@ -10,7 +10,7 @@ import { type Baseline, measureBaseline } from './checks/baseline.ts'
 import { createProperties, listChecks, supervisors } from './checks/properties.ts'
 import { RunSupervisor } from './checks/supervisor.ts'
 import { type Definition, resolveDefinition } from './definition.ts'
-import { createFaultModel, refuseUntargetedCrashes } from './fault-model.ts'
+import { createFaultModel, listRestarting, refuseUntargetedCrashes } from './fault-model.ts'
 import { unknownHost } from './io/host.ts'
 import { forwardSavedFunctions } from './isolation/saved-functions.ts'
 import { explores } from './explore-option.ts'
@@ -24,6 +24,8 @@ import type { Survey } from '../explore/scenario/survey.ts'
 import { Sites } from './steps/sites.ts'
 import { observeRun } from './observer.ts'
 import { createSurvey, describeActing } from './survey.ts'
+import { findSharedState } from './checks/shared-state.ts'
+import type { Doubt } from '../checks/remarks.ts'
 
 const DEFAULTS = { actions: 30, durationMs: 5000, calmAt: 0.6 }
 /** A real page makes about one run a second, so that a sweep of one screen takes about a minute. */
@@ -75,6 +77,7 @@ function createActingScenario(definition: Definition, common: Pick<Scenario, 'na
   let baseline: Baseline | undefined
   /** Which roles store data, and so crash, is known only with the baseline. */
   let faults: FaultMenu = createFaultModel(definition)
+  let doubts: readonly Doubt[] = []
   const getBaseline = (): Baseline => {
     if (baseline !== undefined) return baseline
     prepareProcess(definition)
@@ -86,6 +89,7 @@ function createActingScenario(definition: Definition, common: Pick<Scenario, 'na
     const measured = measureBaseline(input, settings.durationMs * DEFAULTS.calmAt)
     refuseUntargetedCrashes(definition, measured.storing)
     faults = createFaultModel(definition, measured.storing)
+    doubts = findSharedState(input, listRestarting(definition, faults), measured.readyMs)
     baseline = measured
     return baseline
   }
@@ -96,6 +100,7 @@ function createActingScenario(definition: Definition, common: Pick<Scenario, 'na
     const { nodes, state, traffic } = createNodes(input, baseline?.hasLateGlobals ?? true)
     const supervise: Topology['supervise'] = (world, failures = NONE_KNOWN) => {
       const supervisor = new RunSupervisor(input, state, world, getBaseline(), failures)
+      for (const { problem, remedy } of doubts) world.nodes[0]!.doubts.set(problem, remedy)
       supervisors.set(world.nodes, supervisor)
       return supervisor
     }

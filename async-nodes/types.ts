@@ -246,6 +246,11 @@ export interface AsyncScenarioDefinition<Roles = Readonly<Record<string, Role>>>
   readonly gateway?: boolean
   /** How soon a client must notice that a connection has died without a reset. With `false`, none dies so. Default: 60,000. */
   readonly maxSilenceMs?: number | false
+  /**
+   * Objects and functions that the test keeps outside the nodes on purpose, such as a log that a check reads. Any other
+   * outer variable that changes, and that several nodes use or that survives a crash, makes the verdict UNKNOWN.
+   */
+  readonly shared?: readonly object[]
   /** Multiplies the budget of work, beyond which a run fails as a livelock or an endless loop. Default: 1. */
   readonly workLimit?: number
   /** Turns a binary message into text or plain data, for reports. */

@@ -15,7 +15,7 @@ export interface Storing {
 
 const BROWSER_WRITES: ReadonlySet<string | undefined> = new Set([TAB_STEPS.write, TAB_STEPS.firstWrite])
 /** Nobody expects these files to survive. */
-const TEMPORARY_FOLDER = 'tmp/'
+const TEMPORARY_FOLDER = '/tmp/'
 
 export function findStoring({ processes }: RunState, world: World, kinds: readonly NamedKind[]): Storing {
   const aims = kinds.map(({ aim }) => aim)

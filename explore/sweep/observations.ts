@@ -99,7 +99,14 @@ export function observationsOf(result: RunResult, plan: RunPlan, seed: number): 
   const tally = new ObservationTally()
   const observe: Observe = (kind, key, example = '') => {
     if (key !== undefined)
-      tally.add({ kind, key: shortened(key), example: shortened(example), seed, count: 1, runs: 1 })
+      tally.add({
+        kind,
+        key: shortened(key),
+        example: kind === 'doubt' ? example : shortened(example),
+        seed,
+        count: 1,
+        runs: 1,
+      })
   }
   // Without faults, a program's failed operation suggests a mistake. For state machines, timeouts are normal.
   const expectsNoErrors = (result.programStarts ?? 0) > 0 && Object.keys(result.faults).length === 0

@@ -35,8 +35,13 @@ export function framesUnderTest(stack: unknown): readonly StackFrame[] {
   })
 }
 
-function ownPath({ file }: StackFrame): string | undefined {
+function ownPath({ file }: Pick<StackFrame, 'file'>): string | undefined {
   const path = file.replaceAll('\\', '/')
   const relativePath = path.slice(HOME.length)
   return path.startsWith(HOME) && ownFolderOf(relativePath) !== undefined ? relativePath : undefined
+}
+
+/** Whether a script, given by its path or its URL, is a part of Petrel. */
+export function isOwnUrl(url: string): boolean {
+  return ownPath({ file: decodeURI(url.replace(/^file:\/\//, '')) }) !== undefined
 }
