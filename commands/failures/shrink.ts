@@ -72,7 +72,7 @@ async function shrinkInWorker(
   signal: AbortSignal,
 ): Promise<Shrunk> {
   const { plan, seed } = run.content
-  const failure = { seed, seeds: [seed], fingerprint, violation, count: 1 }
+  const failure = { seed, seeds: [seed], provocations: [], fingerprint, violation, count: 1 }
   const task = { kind: 'shrink', scenario: run.scenario.name, order: { settings: plan.settings } } as const
   const pool = new WorkerPool(run.catalogue, 1)
   const progress = new ProgressLine()

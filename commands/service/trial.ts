@@ -61,8 +61,8 @@ export async function startService(detected: Detected, stubbed: readonly string[
     const scenario = showingWorld(script, (given) => (world = given))
     await scenario.prepare?.()
     const { violations } = await outsidePromises(() => executeRun(scenario, planRun(scenario, 1, scenario.defaults)))
-    const { notices, output } = world.node('api')
-    start.notices.push(...notices)
+    const { output } = world.node('api')
+    start.notices.push(...world.node('api').listCaveats())
     const [violation] = violations
     if (violation === undefined && start.status! < 500) return start
     const lines = violation

@@ -9,7 +9,10 @@ import { describeError, exitDetails, type Observed, ofKind } from './observation
 import type { SweepRequest, SweepTotals } from './sweep.ts'
 
 /** What some runs of one pass have done. No other run can make up for it. */
-export function listDoubtsOfRuns(observed: Observed, runs: number): readonly Doubt[] {
+export function listDoubtsOfRuns(scenario: Scenario, observed: Observed, runs: number): readonly Doubt[] {
+  // Async nodes and the body of a script test judge each error themselves.
+  const judgesErrors = scenario.asyncNodes !== undefined || scenario.scripted === true
+  const unexplained = judgesErrors ? [] : ofKind(observed, 'error without faults')
   const endedAtKnown = ofKind(observed, 'ended at known').filter((one) => one.runs > runs / 2)
   return [
     ...ofKind(observed, 'doubt').map(({ key, example }) => ({ problem: key, remedy: example })),
@@ -17,9 +20,10 @@ export function listDoubtsOfRuns(observed: Observed, runs: number): readonly Dou
       problem: `After the faults had ended, ${one.key} kept exiting in ${exitDetails(one)}`,
       remedy: 'Make it recover, or leave that kind of fault out of the fault model.',
     })),
-    ...ofKind(observed, 'error without faults').map((one) => ({
+    ...unexplained.map((one) => ({
       problem: `Although no fault was injected, ${describeError(one)}`,
-      remedy: 'Fix its cause. If the error is intended, catch it and return it as the result of the operation.',
+      remedy:
+        'Fix its cause, or raise the timeout. If the error is intended, catch it and return it as the result of the operation.',
     })),
     ...endedAtKnown.map((one) => ({
       problem: `${one.runs} of ${counted(runs, 'run')} ended at a known failure, before their final checks.`,

@@ -52,8 +52,7 @@ class KindReducer {
   reduce({ seed, strategy, faultKinds }: Provocation): readonly string[] {
     const { scenario, request, failure } = this
     // A seed does not give the plan of a recipe, and each run that does not end takes seconds.
-    if (faultKinds.length < 2 || failure.recipes !== undefined || failure.violation.isEndless === true)
-      return faultKinds
+    if (failure.recipes !== undefined || failure.violation.isEndless === true) return faultKinds
     let plan = planRun(scenario, seed, request.settings, { ...request, strategy: strategy ?? request.strategy })
     let needed = faultKinds
     for (const kind of faultKinds) {

@@ -334,7 +334,7 @@ export class SweepMerge {
     const coverage =
       (facts ?? this.scenario.search) && new Coverage({ facts, check, known, runs: part.runs }, this.scenario.search)
     const latencyMs = latenciesOf(latencyCounts)
-    const doubts = listDoubtsOfRuns({ observations }, part.runs)
+    const doubts = listDoubtsOfRuns(this.scenario, { observations }, part.runs)
     const neverWritten = ofKind({ observations }, 'missing note').filter(({ runs }) => runs === part.runs)
     const missingNotes = neverWritten.map(({ key }) => key)
     return {

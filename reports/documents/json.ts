@@ -126,7 +126,7 @@ export function worstVerdict(verdicts: readonly VerdictName[]): VerdictName {
 }
 
 function sweepFields(summary: SweepSummary): SweepFields {
-  const { firstSeed, failures, passes, diverged: _diverged, renamed: _renamed, reason: _reason, ...rest } = summary
+  const { firstSeed, failures, passes, diverged: _diverged, reason: _reason, ...rest } = summary
   // A non-deterministic sweep cannot pass, but its violations still count.
   const isNoAnswer = isDiverged(summary) && summary.verdict === 'ok'
   const verdict = isNoAnswer ? 'unknown' : summary.verdict

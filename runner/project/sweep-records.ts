@@ -83,7 +83,7 @@ export function saveSweepRecord(scenario: Scenario, summary: SweepSummary, origi
 }
 
 function listOwnFiles({ sourceFiles = [], asyncNodes }: Scenario, definedIn: string): readonly string[] {
-  const files = [definedIn, ...sourceFiles, ...(asyncNodes?.listLoadedFiles() ?? [])]
+  const files = [definedIn, ...sourceFiles, ...(asyncNodes?.listLoadedFiles?.() ?? [])]
   return files.filter((file) => !isInPackage(file))
 }
 

@@ -165,8 +165,8 @@ async function replay(job: Job, token: string, codeHash: string): Promise<void> 
     warn(`${scenario.name} may not be deterministic: ${VANISHED}. ${VANISHED_ADVICE}`)
 }
 
-function faultKindsOf({ faults }: RunResult): readonly string[] {
-  return listKindsOfEffects(Object.keys(faults))
+function faultKindsOf(result: RunResult | undefined): readonly string[] {
+  return listKindsOfEffects(Object.keys(result?.faults ?? {}))
 }
 
 export async function fail(job: Job, ...stories: readonly Story[]): Promise<never> {

@@ -193,6 +193,11 @@ export class SimulatedNode implements Endpoint {
     const initial = this.disk.seeded?.has(absolute) ? undefined : this.machine?.mount?.initial?.read(absolute)
     return initial && new Uint8Array(initial)
   }
+
+  /** Its notices and its doubts, for a report that explains a failure. */
+  listCaveats(): readonly string[] {
+    return [...this.notices, ...Array.from(this.doubts, (sentences) => sentences.join(' '))]
+  }
 }
 
 /** The nodes that share a disk, power supply and clock with this one, including itself. */

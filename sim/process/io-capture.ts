@@ -39,12 +39,13 @@ export class IoCapture {
   /** Adds the present state of the programs, if there are any. */
   withProcesses(trace: Trace, nodes: readonly SimulatedNode[], listHalfOpen?: () => Trace['halfOpen']): Trace {
     if (this.probes.size === 0) return trace
-    const processes = nodes.flatMap(({ id, up, notices }) => {
+    const processes = nodes.flatMap((node) => {
+      const { id, up } = node
       const probe = this.probes.get(id)
       this.collectSecrets(probe)
       return probe === undefined
         ? []
-        : [{ node: id, isUp: up, notices: [...notices], awaits: up ? probe.pendingAwaits() : [] }]
+        : [{ node: id, isUp: up, notices: node.listCaveats(), awaits: up ? probe.pendingAwaits() : [] }]
     })
     return { ...trace, processes, halfOpen: listHalfOpen?.(), secrets: this.secrets }
   }

@@ -265,9 +265,14 @@ describe('a definition is refused', () => {
     [{ 'my peer': peer }, {}, 'cannot be a host name'],
     [{ peer, Peer1: { start: idle } }, {}, 'two nodes would have the host name "peer1"'],
     [{ peer }, { exactlyOnce: idle }, 'needs a role with read'],
-    [{ peer }, { faults: { kinds: ['kill'] } }, 'no role has crashes: true'],
+    [{ peer }, { maxSilenceMs: false, faults: { kinds: ['dead-connection'] } }, 'but maxSilenceMs is false'],
+    [{ peer }, { shared: ['log'] }, 'an object or a function'],
     [{ peer }, { services: { api: idle } }, "such as { run: './server.ts' }"],
   ])('%#', (roles, options, message) => {
     expect(() => define(roles, options)).toThrow(message)
+  })
+
+  test('if it lists a crash that can hit no role', async () => {
+    await expect(sweep(define({ peer }, { faults: { kinds: ['kill'] } }))).rejects.toThrow('no role stores data')
   })
 })

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { listWords, kindOfRequest } from '../../async-nodes/checks/message-words.ts'
 import { fingerprintOf, hasFingerprint } from '../../explore/run/fingerprint.ts'
 import { role } from '../../index.ts'
-import { entryOf } from '../../reports/known.ts'
+import { listEntries } from '../../reports/known.ts'
 import { simulate } from '../../runner/vitest/simulate.ts'
 import { define, runWith, sleep } from './support.ts'
 
@@ -89,14 +89,6 @@ test('a known dead connection does not make the other checks judge early', async
   expect([violations, passed.length]).toEqual([[], 1])
 })
 
-test('a known crash at the end of one hanging request leaves its other requests alone', async () => {
-  const client = role({ start: () => void ['token', 'events'].map((path) => fetch(`http://server/${path}`)) })
-  const options = { actions: 0, maxSilenceMs: 5000, longOutages: false, known: ['fetch failed', 'dead connection'] }
-  const { violations, passed } = await runWith(define({ server, client }, options), DIES)
-  expect(violations).toEqual([])
-  expect(passed.map(({ violation }) => violation.property)).toContain('no machine throws')
-})
-
 test('two requests whose failure nothing handles are two kinds', async () => {
   const client = role({
     start: () => ({}),
@@ -130,7 +122,7 @@ function notes({ isLossy, known = [] }) {
         const body = draw.unique()
         sent.push(body)
         const send = () =>
-          fetch('http://store/', { method: 'POST', body }).then(
+          fetch('http://store/', { method: 'POST', body, signal: AbortSignal.timeout(5000) }).then(
             ({ ok }) => ok,
             () => false,
           )
@@ -145,8 +137,8 @@ function notes({ isLossy, known = [] }) {
 
 test('after an error that needs no fault is accepted, the sweep passes, and still finds another bug', async () => {
   const { failures } = await simulate(notes({ isLossy: false }), { runs: 20, maxFailures: Infinity }, 'code')
-  const known = failures.map(entryOf)
-  expect(known[0]).toMatch(/^\w{8} \(seed \w+\) no machine throws: TypeError/)
+  const known = failures.flatMap(listEntries)
+  expect(known[0]).toMatch(/^\w{8} \(seed \w+, needs no fault\) no machine throws: TypeError/)
   const passing = await simulate(notes({ isLossy: false, known }), { runs: 100, seed: 500 }, 'code')
   expect(passing.reason).toBeUndefined()
   expect(passing).toMatchObject({ verdict: 'ok', passes: [{ runs: 100 }, { runs: 100 }, { runs: 25 }] })

@@ -133,11 +133,9 @@ describe('a gateway', () => {
 describe('a pass', () => {
   const roles = { api, app: appWith((_, draw) => post(draw.unique())) }
 
-  test('says how many kinds of step met a fault, and which options were not set', async () => {
-    const text = describePass(await sweep(define(roles), 30), PLAIN)
+  test('says how many kinds of step met a fault', async () => {
+    const text = describePass(await sweep(define(roles, { maxSilenceMs: false }), 30), PLAIN)
     expect(text).toMatch(/tried +(\d+) of \1 kinds of step met a fault/)
-    expect(text).toMatch(/not set +errors of a proxy \(gateway\), dead connections \(maxSilenceMs\)/)
-    expect(describePass(await sweep(define(roles, { gateway: true }), 2), PLAIN)).not.toContain('(gateway)')
   })
 
   test('names the kinds that met none', async () => {

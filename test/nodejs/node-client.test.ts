@@ -69,13 +69,16 @@ test.each<[string, () => unknown, string]>([
   ['a timeout', () => new Promise(() => {}), 'no response within 200 ms'],
   ['a truncated response', () => JSON.parse('{"a":1'), 'JSON'],
   ['a deliberate error', () => Promise.reject(new Error('status 503')), 'status 503'],
-])('%s gives the operation an unknown outcome, and a warning if no fault explains it', async (_what, work, message) => {
-  expect(await sweep(once(work))).toMatchObject({
-    verdict: 'ok',
-    operations: { ok: 4, info: 1 },
-    warnings: [expect.stringContaining(message)],
-  })
-})
+])(
+  '%s gives the operation an unknown outcome, and the sweep too if no fault explains it',
+  async (_what, work, message) => {
+    expect(await sweep(once(work))).toMatchObject({
+      verdict: 'unknown',
+      operations: { ok: 4, info: 1 },
+      reason: expect.stringContaining(message),
+    })
+  },
+)
 
 test.each<[string, NodeClientWork, string]>([
   ['needs it', () => fetch('http://n1:3000/'), 'ECONNREFUSED'],

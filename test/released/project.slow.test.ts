@@ -38,10 +38,8 @@ describe.each(releasesWith('project'))("in a user's project from %s", (release) 
   })
 })
 
-test('the failures that sweeps of 75094801 saved can be accepted', async () => {
-  const folder = unpacked('75094801', 'project')
-  const { status } = await present.call(folder, ['accept'])
-  const baseline = readFileSync(join(folder, 'petrel-baseline.json'), 'utf8')
-  expect(status).toBe(0)
-  expect(baseline).toContain('stale-cache')
+test('the failures that sweeps of 75094801 saved open, and ask for the run that shows which faults they need', async () => {
+  const { status, stderr } = await present.call(unpacked('75094801', 'project'), ['accept'])
+  expect(status).toBe(2)
+  expect(stderr.replaceAll(/\s+/g, ' ')).toMatch(/stale-cache .* which faults its failures need. Run it again/)
 })

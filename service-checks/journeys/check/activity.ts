@@ -71,7 +71,7 @@ export class ActivityWatcher {
   ): Promise<{ result: Result; activity: Omit<Activity, 'crash'> }> {
     const { run } = this
     const steps: Step[] = []
-    const noticesOf = (): string[] => run.world.nodes.flatMap(({ notices }) => [...notices])
+    const noticesOf = (): string[] => run.world.nodes.flatMap((node) => node.listCaveats())
     const earlierNotices = noticesOf()
     let schemaError: string | undefined
     run.watcher = (step) => {

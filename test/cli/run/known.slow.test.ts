@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { spawnSync } from '../../support/child-process.ts'
@@ -57,7 +57,10 @@ test('accepted failures survive an unrelated edit, and one that has gone is repo
     entriesIn(folder)
       .map((entry) => entry.slice(9))
       .sort(),
-  ).toEqual(['(seed 0x1) is short: AssertionError', '(seed 0x1, secondary) keeps all: an item is missing'])
+  ).toEqual([
+    '(seed 0x1, needs no fault) is short: AssertionError',
+    '(seed 0x1, needs no fault, secondary) keeps all: an item is missing',
+  ])
   writeFileSync(join(folder, 'petrel.config.mjs'), `// A comment that moves every line.\n\n${CONFIG}`)
   install(folder, '1.0.1', 99)
   const elsewhere = run(folder, '--seed', '50')
@@ -115,4 +118,77 @@ test.each([
   const { status, stdout, stderr } = petrel(folder, ['replay', token])
   expect(stderr).toContain('a dependency, or a file that the scenario loads, has changed')
   expect([status, stdout.includes('GONE')]).toEqual([0, true])
+})
+
+const TWO_SCENARIOS = `${CONFIG.replace('export default', 'const lists =')}
+const other = defineAsyncScenario({ name: 'other', roles: { list }, eventually: { never: () => false } })
+export default { scenarios: [lists, other] }`
+
+test('petrel accept takes the failures of the last command, and others only on request', () => {
+  const folder = createProject({ 'petrel.config.mjs': TWO_SCENARIOS })
+  run(folder, 'lists')
+  run(folder, 'other')
+  expect(petrel(folder, ['accept']).stderr).toContain('left out the failures in 1 result of earlier commands')
+  expect(entriesIn(folder)).toEqual([expect.stringContaining('never')])
+  petrel(folder, ['accept', '--all'])
+  expect(entriesIn(folder)).toHaveLength(3)
+})
+
+test('petrel accept selects failures by their text or their scenario', () => {
+  const folder = createProject({ 'petrel.config.mjs': TWO_SCENARIOS })
+  run(folder)
+  expect(petrel(folder, ['accept', '--only', 'is long'])).toMatchObject({
+    status: 64,
+    stderr: expect.stringContaining('is short'),
+  })
+  petrel(folder, ['accept', '--only', 'is short'])
+  expect(entriesIn(folder)).toEqual([expect.stringContaining('is short')])
+  petrel(folder, ['accept', '--only', 'other'])
+  expect(entriesIn(folder)).toHaveLength(2)
+})
+
+test('the test files of one vitest command count as one command', () => {
+  const testOf = (index: number) => `import { simulationTest } from 'petrel/vitest'
+import config from './petrel.config.mjs'
+simulationTest('test', config.scenarios[${index}], { runs: 4 })`
+  const folder = createProject({ 'petrel.config.mjs': TWO_SCENARIOS, 'a.test.mjs': testOf(0), 'b.test.mjs': testOf(1) })
+  vitest(folder)
+  petrel(folder, ['accept'])
+  expect(entriesIn(folder)).toHaveLength(2)
+})
+
+test('petrel accept refuses the failures of code that has changed since', () => {
+  const folder = createProject()
+  run(folder)
+  writeFileSync(join(folder, 'petrel.config.mjs'), CONFIG.replace('count < 2', 'count < 99'))
+  expect(petrel(folder, ['accept'])).toMatchObject({ status: 2, stderr: expect.stringContaining('code has changed') })
+  expect(existsSync(join(folder, 'petrel-baseline.json'))).toBe(false)
+})
+
+test('petrel accept replaces the entries of an earlier release', () => {
+  const folder = createProject()
+  const path = join(folder, 'petrel-baseline.json')
+  run(folder)
+  petrel(folder, ['accept'])
+  const current = readFileSync(path, 'utf8')
+  writeFileSync(path, current.replaceAll(', needs no fault', ''))
+  expect(run(folder)).toMatchObject({ status: 1, stdout: expect.stringMatching(/accept\s+it\s+again/) })
+  petrel(folder, ['accept'])
+  expect(readFileSync(path, 'utf8')).toBe(current)
+})
+
+test('both passes of a model check honour and report a known failure', () => {
+  const config = `import { always, defineScenario } from 'petrel'
+export default defineScenario({
+  name: 'ticks', about: 'ticks', protocol: {}, defaults: { nodes: 1, clients: 0 }, known: ['has ticked'],
+  server: () => ({
+    start: (ctx) => (ctx.setTimer('tick', 100), { ticks: 0 }), onMessage() {}, onTimer: (state) => void state.ticks++,
+  }),
+  properties: [always('is still', (view) => (view.node('n1').state?.ticks > 0 ? 'has ticked' : undefined))],
+})`
+  const folder = createProject({ 'petrel.config.mjs': config })
+  const document = JSON.parse(petrel(folder, ['run', '--exhaustive', '--json']).stdout)
+  expect(document).toMatchObject({ verdict: 'ok', secondPass: { known: { 'has ticked': expect.any(Number) } } })
+  expect(document.known['has ticked']).toBeGreaterThan(document.secondPass.known['has ticked'])
+  expect(petrel(folder, ['run', '--exhaustive', '--deviations', '1']).stdout).toMatch(/known +has ticked/)
 })

@@ -72,7 +72,7 @@ test('stopped shrinking returns the smallest failure so far', () => {
 })
 
 test('a worker stops shrinking at its deadline, and when it is interrupted', () => {
-  const failure = { seed: 1, seeds: [1], fingerprint, violation, count: 1 }
+  const failure = { seed: 1, provocations: [], seeds: [1], fingerprint, violation, count: 1 }
   const control = new ShrinkControl()
   control.stop()
   for (const reason of [{ deadlineMs: 0 }, { control: control.memory }]) {

@@ -25,7 +25,12 @@ function problemsOf(runs: readonly ChaosRun[], nemesis?: FaultKind[], interrupte
 
 test('a listed fault is a doubt if real processes cannot get it, or if many runs lack it', () => {
   expect(problemsOf([RUN], ['kill', 'bit-rot'])).toContain('lists bit-rot,')
-  expect(problemsOf(Array.from({ length: 20 }, () => RUN), ['kill', 'pause'])).toContain('lists pause,')
+  expect(
+    problemsOf(
+      Array.from({ length: 20 }, () => RUN),
+      ['kill', 'pause'],
+    ),
+  ).toContain('lists pause,')
   expect([problemsOf([RUN], ['kill', 'pause']), problemsOf([RUN])]).toEqual(['', ''])
 })
 

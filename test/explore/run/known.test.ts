@@ -7,7 +7,7 @@ import { type KnownEntry, readEntry, writeEntry } from '../../../explore/run/kno
 import { executeRun } from '../../../explore/run/run.ts'
 import { readToken } from '../../../runner/tokens/token.ts'
 import { defineScenario } from '../../../explore/scenario/define-scenario.ts'
-import { entryOf, listWarnings } from '../../../reports/known.ts'
+import { listEntries, listWarnings } from '../../../reports/known.ts'
 import { simulate } from '../../../runner/vitest/simulate.ts'
 
 /** One node that counts its ticks, and has four independent bugs. */
@@ -69,7 +69,7 @@ test('one sweep lists the failures that others hide, and their entries make it p
   expect((await simulate(flawed([]), { runs: 2 }, 'code')).failures).toHaveLength(1)
   const { failures } = await simulate(flawed([]), { runs: 2, maxFailures: Infinity }, 'code')
   expect(failures.map(({ violation }) => violation.property).sort()).toEqual([...BUGS].sort())
-  const summary = await simulate(flawed([...failures.map(entryOf), 'fixed long ago']), { runs: 2 }, 'code')
+  const summary = await simulate(flawed([...failures.flatMap(listEntries), 'fixed long ago']), { runs: 2 }, 'code')
   expect(summary.verdict).toBe('ok')
   expect(Object.values(summary.known!)).toEqual([2, 2, 2, 2, 2, 0])
   expect(listWarnings(summary)).toEqual([expect.stringContaining('"fixed long ago" did not occur')])
@@ -79,7 +79,7 @@ test('a token repeats its run whichever failures are known by then', async () =>
   const { failures } = await simulate(flawed([]), { runs: 2, maxFailures: Infinity }, 'code')
   expect(failures.at(-1)!.token).toMatch(/^v8\./)
   for (const { token, violation } of failures)
-    for (const scenario of [flawed([]), flawed(failures.map(entryOf))]) {
+    for (const scenario of [flawed([]), flawed(failures.flatMap(listEntries))]) {
       const { plan, traceHash } = readToken(scenario, token)
       expect(executeRun(scenario, plan)).toMatchObject({
         traceHash,
@@ -91,7 +91,7 @@ test('a token repeats its run whichever failures are known by then', async () =>
 test('an entry for a secondary failure does not accept it where it comes first', () => {
   const fingerprint = fingerprintOf('flawed', runOf([]).violations[0]!)
   const firstFailure = (isSecondary: boolean) =>
-    runOf([writeEntry({ fingerprint, seed: 1, strategy: undefined, isSecondary }, 'title')]).violations[0]!.property
+    runOf([writeEntry({ fingerprint, faultKinds: [], isSecondary }, 'title')]).violations[0]!.property
   expect([firstFailure(true), firstFailure(false)]).toEqual(['few ticks', 'no ticks'])
 })
 
@@ -101,7 +101,7 @@ test('a known failure at the end of a run does not make an earlier one secondary
   const scenario = { ...flawed(['third tick']), properties, defaults: { ...flawed([]).defaults, durationMs: 200 } }
   const plan = planRun(scenario, 1, scenario.defaults)
   const fingerprint = fingerprintOf('flawed', executeRun(scenario, plan).violations[0]!)
-  const known = [writeEntry({ fingerprint, seed: 1, strategy: undefined, isSecondary: true }, 'title'), 'second']
+  const known = [writeEntry({ fingerprint, faultKinds: [], isSecondary: true }, 'title'), 'second']
   expect(executeRun({ ...scenario, known }, plan).violations.map(({ property }) => property)).toEqual(['first'])
 })
 
@@ -111,6 +111,7 @@ test('an entry is read as it was written, whatever its title', async () => {
     seed: fc.maxSafeNat(),
     strategy: fc.constantFrom(undefined, 'messages' as const, 'aftermath' as const),
     isSecondary: fc.boolean(),
+    faultKinds: fc.subarray(['kill', 'http-error', 'loss']),
   })
   await fc.assert(
     fc.property(failure, fc.string(), (one, title) => void expect(readEntry(writeEntry(one, title))).toEqual(one)),

@@ -24,13 +24,16 @@ test('a sweep passes with few seeds, without requested faults, or with one that 
   expect(sweepOf(diskless, 20, { nemesis: ['clock-jump'] }).verdict).toBe('ok')
 })
 
-test('only the notes that never occur are named', () => {
+test('only the notes that never occur are named', async () => {
   const scenario = smallStore({
     defaults: { clients: 0, operations: 0 },
     server: () => ({ start: (ctx) => (ctx.note('is leader'), {}), onMessage: () => {} }),
     faults: { kinds: ['kill'], leads: 'became leader', moments: ['is leader'] },
   })
-  expect(sweepOf(scenario, 20).warnings).toEqual([expect.stringContaining('the note "became leader"')])
+  expect(await simulate(scenario, { runs: 20 }, 'code')).toMatchObject({
+    verdict: 'unknown',
+    reason: expect.stringContaining('waits for the note "became leader",'),
+  })
 })
 
 test('a test stops early if no operation succeeds', async () => {

@@ -243,14 +243,14 @@ describe('an introduction at the address of another node', () => {
     received.length = 0
     const world = new World({ seed: 1, protocol: { hi: { transport: 'datagram' } }, nodes })
     world.run(100)
-    return world.delivery.sockets.refusals.map(({ rule }) => rule)
+    return [...world.delivery.sockets.refusals.map(({ rule }) => rule), ...world.node('a').doubts.keys()]
   }
 
   test('sends datagrams to that node', () => {
     expect([worldWith(true), received]).toEqual([['wrong address'], ['c']])
   })
 
-  test('is reported as unchecked if the nodes declare no addresses', () => {
-    expect([worldWith(false), received]).toEqual([['unchecked address'], ['b']])
+  test('is a doubt if the nodes declare no addresses', () => {
+    expect([worldWith(false), received]).toEqual([['a introduces b at c:1, which Petrel cannot check.'], ['b']])
   })
 })

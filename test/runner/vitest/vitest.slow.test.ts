@@ -1,4 +1,4 @@
-import { describe, expect, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { check } from '../../../checks/linearizability/linearizable.ts'
 import { casRegister } from '../../../checks/models/cas-register.ts'
 import { executeRun, runInTurns } from '../../../explore/run/run.ts'
@@ -137,13 +137,15 @@ describe('the message of a failed simulation test', () => {
 
   test('reports unreached coverage properties unless a single seed was requested', async () => {
     const summary = await simulate(echo({ properties: [neverHappens] }), { runs: 2 })
-    expect(describeDoubt(summary, false)).toContain('not reached in 2 runs: "pigs fly"')
-    expect(describeDoubt(summary, true)).toBeUndefined()
+    expect(describeDoubt(summary)).toContain('not reached in 2 runs: "pigs fly"')
+    vi.stubEnv('PETREL_SEED', '1')
+    onTestFinished(() => void vi.unstubAllEnvs())
+    expect(describeDoubt(await simulate(echo({ properties: [neverHappens] })))).toBeUndefined()
   })
 
   test('reports an unknown verdict when too few operations succeeded', async () => {
     const summary = await simulate(echo({ evidence: 1, network: { loss: 0.5 } }), { runs: 2 })
-    expect(describeDoubt(summary, false)).toContain('echo: the verdict is unknown: no evidence')
+    expect(describeDoubt(summary)).toContain('echo: the verdict is unknown: no evidence')
   })
 
   test("has a stack trace that points to the user's file", () => {
