@@ -40,6 +40,78 @@ test.each([
   expect((await init([name], files)).obstacles![0]).toContain(remedy)
 })
 
+const COMPUTED = 'export default { ...settings }'
+const NEXT_BUILD = JSON.stringify({ config: { distDir: 'www', basePath: '/shop', output: 'standalone' } })
+const SCREENS = empty('app/about/page.tsx', 'app/pages/about.vue', 'src/routes/about/+page.svelte')
+
+test.each([
+  ['next', 'www/standalone/server.js', { 'next.config.js': COMPUTED, 'www/required-server-files.json': NEXT_BUILD }],
+  [
+    'nuxt',
+    'www/server/index.mjs',
+    {
+      'nuxt.config.ts': "export default { nitro: { preset: 'vercel' } }",
+      'www/nitro.json': '{ "preset": "node-server" }',
+      'www/server/chunks/nitro/nitro.mjs': '{ "app": { "baseURL": "/shop/" } }',
+    },
+  ],
+  [
+    '@sveltejs/kit',
+    'www/index.js',
+    { ...empty('www/handler.js', 'www/client/a.js'), 'www/server/manifest.js': 'appDir: "_app", appPath: "shop/_app"' },
+  ],
+  [
+    '@react-router/dev',
+    'www/server/index.js',
+    { 'www/server/index.js': 'var basename = "/shop";', 'www/client/assets/a.js': '' },
+  ],
+])('the folder and the base path of %s come from its build', async (name, output, files) => {
+  const { text, obstacles } = await init([name], { ...SCREENS, [output]: '', ...files })
+  expect(obstacles).toEqual([])
+  expect(text).toContain(output)
+  expect(text).toContain("page: 'http://web:3000/shop/'")
+  expect(text).toContain(name === '@react-router/dev' ? 'explore: true' : "starts: ['/shop/about']")
+})
+
+test.each([
+  [
+    'next',
+    'www/standalone/server.js',
+    {
+      'next.config.ts':
+        "const config: NextConfig = { output: 'standalone', distDir: 'www', basePath: `/shop`, i18n: { basePath: '/x' } }",
+    },
+  ],
+  [
+    'nuxt',
+    '.output/server/index.mjs',
+    {
+      'nuxt.config.ts':
+        "export default defineNuxtConfig({ app: { baseURL: '/shop/' }, postcss: { cssnano: { preset: 'default' } } })",
+    },
+  ],
+  [
+    '@sveltejs/kit',
+    'www/index.js',
+    {
+      'svelte.config.js':
+        "import adapter from '@sveltejs/adapter-node'\nexport default { kit: { adapter: adapter({ out: 'www' }), paths: { base: '/shop' } } }",
+    },
+  ],
+  [
+    '@react-router/dev',
+    'www/server/index.js',
+    {
+      'react-router.config.ts':
+        "export default { buildDirectory: 'www', basename: '/shop', future: { ssr: false } } satisfies Config",
+    },
+  ],
+])('without a build, they come from the configuration of %s', async (name, output, files) => {
+  const { text, obstacles } = await init([name], files)
+  expect(obstacles).toEqual([expect.stringContaining(`There is no ${output} yet`)])
+  expect(text).toContain("page: 'http://web:3000/shop/'")
+})
+
 test.each([
   ['@libsql/client', {}, /@libsql\/client.*better-sqlite3/],
   ['@neondatabase/serverless', {}, /@neondatabase\/serverless.*pg or postgres/],

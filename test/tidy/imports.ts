@@ -229,7 +229,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'sim',
       'index.ts',
     ],
-    packages: ['chalk', 'commander', 'cross-spawn', 'dotenv', 'jsonc-parser', 'yaml', 'zod'],
+    packages: ['acorn', 'chalk', 'commander', 'cross-spawn', 'dotenv', 'jsonc-parser', 'yaml', 'zod'],
     node: true,
   },
   labs: { project: ['labs'], packages: ['petrel'] },

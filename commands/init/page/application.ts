@@ -1,6 +1,6 @@
 /** Decides where the page comes from, and what answers it: the real server, the msw handlers, or else a stand-in. */
 import { existsSync } from 'node:fs'
-import { join, relative, resolve, sep } from 'node:path'
+import { join, posix, relative, resolve, sep } from 'node:path'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { Place } from '../../../nodejs/helpers/place.ts'
 import { isSecretName } from '../../../sim/secrets/policy.ts'
@@ -55,8 +55,9 @@ function servedApplication(project: Project, framework: Framework): Application 
     ...(AUTH_JS_PACKAGES.some((name) => project.uses(name)) && { AUTH_TRUST_HOST: 'true' }),
   }
   const detected = { ...found, env, api: programOf(project, server, found) }
+  const inBase = (address: string): string => posix.join('/', server.basePath ?? '', address)
   return {
-    tab: { page: `${SERVER_ORIGIN}/`, starts: framework.starts(project) },
+    tab: { page: SERVER_ORIGIN + inBase('/'), starts: framework.starts(project).map(inBase) },
     backend: serverText(project.root, detected, server.copies),
     build: { command: framework.buildCommand, output: server.output },
     packages: server.packages ?? [],

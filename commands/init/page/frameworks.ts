@@ -15,6 +15,8 @@ export interface BuiltServer {
   readonly command: Command
   /** The file that shows that the application has been built. */
   readonly output: string
+  /** The path below which the application lives, such as `/shop`. */
+  readonly basePath: string | undefined
   /** True if the build gives the server a package.json of its own. */
   readonly isPackage: boolean
   readonly env: Readonly<Record<string, string>>
@@ -35,6 +37,7 @@ export interface Framework {
   readonly starts: (project: Project) => readonly string[]
 }
 
+const NEXT_SETTINGS = 'required-server-files.json'
 const LOCKFILES = ['package-lock.json', 'pnpm-lock.yaml', 'yarn.lock', 'bun.lock', 'bun.lockb']
 
 const FRAMEWORKS: readonly Framework[] = [
@@ -62,13 +65,16 @@ export function frameworkOf(project: Project): Framework | undefined {
 
 function nextServer(project: Project): BuiltServer {
   const { root } = project
-  const folder = standaloneFolder(root)
+  const { distDir, basePath, output } = readNextSettings(project)
+  const folder = standaloneFolder(root, distDir)
   const file = join(folder, 'server.js')
-  const isStandalone = existsSync(file) || /['"`]standalone['"`]/.test(project.readConfig('next.config'))
-  const staticFolders = ['.next/static', ...(existsSync(join(root, 'public')) ? ['public'] : [])]
+  // The setting may have been added since the last build.
+  const isStandalone = existsSync(file) || [output, project.readSetting('next.config', 'output')].includes('standalone')
+  const staticFolders = [`${distDir}/static`, ...(existsSync(join(root, 'public')) ? ['public'] : [])]
   return {
     command: { file },
     output: file,
+    basePath,
     isPackage: true,
     env: { HOSTNAME: '0.0.0.0' },
     obstacles: isStandalone ? [] : ["The test runs the standalone server. Set output: 'standalone' in next.config."],
@@ -76,9 +82,16 @@ function nextServer(project: Project): BuiltServer {
   }
 }
 
+function readNextSettings(project: Project): { distDir: string; basePath?: string | undefined; output?: string } {
+  const distDir = project.readSetting('next.config', 'distDir') ?? '.next'
+  const built = project.findOutput(distDir, NEXT_SETTINGS)
+  if (built === undefined) return { distDir, basePath: project.readSetting('next.config', 'basePath') }
+  return { ...JSON.parse(project.read(join(built, NEXT_SETTINGS))).config, distDir: built }
+}
+
 /** The build repeats the project's path below its workspace, which Next.js takes to be the outermost folder with a lockfile. */
-function standaloneFolder(root: string): string {
-  const below = (workspace: string): string => join(root, '.next/standalone', relative(workspace, root))
+function standaloneFolder(root: string, distDir: string): string {
+  const below = (workspace: string): string => join(root, distDir, 'standalone', relative(workspace, root))
   const folders = foldersUpFrom(root)
   const built = folders.find((folder) => existsSync(join(below(folder), 'server.js')))
   const withLockfile = folders.filter((folder) => LOCKFILES.some((name) => existsSync(join(folder, name))))
@@ -86,40 +99,60 @@ function standaloneFolder(root: string): string {
 }
 
 function nuxtServer(project: Project): BuiltServer {
-  const file = join(project.root, '.output/server/index.mjs')
-  const preset = /\bpreset:\s*['"`]([\w-]+)/.exec(project.readConfig('nuxt.config'))?.[1] ?? 'node-server'
+  const expected = project.readSetting('nuxt.config', 'nitro.output.dir') ?? '.output'
+  const built = project.findOutput(expected, 'nitro.json')
+  const file = resolve(project.root, built ?? expected, 'server/index.mjs')
+  const preset: string =
+    built === undefined
+      ? (project.readSetting('nuxt.config', 'nitro.preset') ?? 'node-server')
+      : JSON.parse(project.read(join(built, 'nitro.json'))).preset
+  const runtime = ['nitro/nitro.mjs', '_/nitro.mjs', 'runtime.mjs'].map((name) =>
+    project.readIfPresent(built ?? expected, 'server/chunks', name),
+  )
+  const basePath =
+    /"baseURL": *"([^"]*)"/.exec(runtime.join())?.[1] ?? project.readSetting('nuxt.config', 'app.baseURL')
   const obstacle = `The preset ${preset} builds no Node.js server. Build with the variable NITRO_PRESET=node-server, or remove the preset from nuxt.config.`
-  const isNodeServer = /^node[-_]server$/.test(preset)
-  return { command: { file }, output: file, isPackage: true, env: {}, obstacles: isNodeServer ? [] : [obstacle] }
+  const obstacles = /^node[-_]server$/.test(preset) ? [] : [obstacle]
+  return { command: { file }, output: file, basePath, isPackage: true, env: {}, obstacles }
 }
 
 function svelteKitServer(project: Project): BuiltServer {
   const adapter = '@sveltejs/adapter-node'
+  const readSetting = (path: string): string | undefined =>
+    project.readSetting('svelte.config', `kit.${path}`) ?? project.readSetting('vite.config', path)
+  const expected = readSetting('out') ?? 'build'
+  const built = project.findOutput(expected, 'index.js', 'handler.js', 'client')
+  const file = resolve(project.root, built ?? expected, 'index.js')
+  const manifest = project.readIfPresent(built ?? expected, 'server/manifest.js')
+  // The path of the framework's own files is the base and their folder, such as `shop/_app`.
+  const [ownPath, ownFolder] = [/app_?path: *"(.*?)"/i, /app_?dir: *"(.*?)"/i].map((one) => one.exec(manifest)?.[1])
   const config = project.readConfig('svelte.config') + project.readConfig('vite.config')
-  const file = resolve(project.root, /\bout:\s*['"`]([^'"`]+)/.exec(config)?.[1] ?? 'build', 'index.js')
   const obstacle = `The test runs a Node.js server. In your SvelteKit configuration, import the adapter from '${adapter}'.`
   return {
     command: { file },
     output: file,
+    basePath: ownPath?.slice(0, -(ownFolder ?? '_app').length) ?? readSetting('paths.base'),
     isPackage: false,
     // Without its origin, SvelteKit refuses every form as cross-site.
     env: { ORIGIN: SERVER_ORIGIN },
-    obstacles: config.includes(adapter) ? [] : [obstacle],
+    obstacles: built !== undefined || config.includes(adapter) ? [] : [obstacle],
     packages: [adapter],
   }
 }
 
 function reactRouterServer(project: Project): BuiltServer {
   const { root, manifest } = project
-  const config = project.readConfig('react-router.config')
-  const folder = /\bbuildDirectory:\s*['"`]([^'"`]+)/.exec(config)?.[1] ?? 'build'
-  const build = `${folder}/server/index.js`
+  const readSetting = (path: string): string | undefined => project.readSetting('react-router.config', path)
+  const expected = readSetting('buildDirectory') ?? 'build'
+  const build = `${project.findOutput(expected, 'server/index.js', 'client/assets') ?? expected}/server/index.js`
+  const builtBase = /\b(?:const|var) basename = "(.*?)"/.exec(project.readIfPresent(build))?.[1]
   const obstacle = 'With ssr: false, the build has no server. Set ssr: true in react-router.config for this build.'
   const server = {
     output: resolve(root, build),
+    basePath: builtBase ?? readSetting('basename'),
     isPackage: false,
     env: {},
-    obstacles: /\bssr:\s*false\b/.test(config) ? [obstacle] : [],
+    obstacles: builtBase === undefined && readSetting('ssr') === 'false' ? [obstacle] : [],
   }
   const hasOwnServer = /\b(?:node|tsx)\s/.test(manifest.scripts?.['start'] ?? '')
   const [own] = hasOwnServer ? startCommands(root) : []

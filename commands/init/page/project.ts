@@ -1,8 +1,9 @@
 /** What `petrel init --page` knows about a project. */
-import { readdirSync } from 'node:fs'
+import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { readText } from '../../../runtime/text/read-text.ts'
 import type { PackageFile } from '../../service/package-file.ts'
+import { readSettings } from './settings.ts'
 
 /** Folders of packages, build output and tools. */
 const SKIPPED_FOLDER = /^(?:\.|node_modules$)/
@@ -35,6 +36,26 @@ export class Project {
   readConfig(stem: string): string {
     const path = this.files.find((one) => one.replace(/\.[cm]?[jt]s$/, '') === stem)
     return path === undefined ? '' : this.read(path).replaceAll(/^\s*\/\/.*/gm, '')
+  }
+
+  /** The first of these settings that the configuration has as a literal, by a path such as `nitro.preset`. */
+  readSetting(stem: string, ...paths: readonly string[]): string | undefined {
+    const settings = readSettings(this.readConfig(stem))
+    return paths.map((path) => settings.get(path)).find((value) => value !== undefined)
+  }
+
+  /** The folder of the latest build that has these files. It is `expected`, or else one at the top of the project. */
+  findOutput(expected: string, ...files: readonly string[]): string | undefined {
+    const others = readdirSync(this.root, { withFileTypes: true }).filter((entry) => entry.isDirectory())
+    const isBuilt = (folder: string): boolean => files.every((one) => existsSync(join(this.root, folder, one)))
+    const folders = [expected, ...others.map(({ name }) => name)].filter(isBuilt)
+    const builtAtMs = (folder: string): number => statSync(join(this.root, folder, files[0]!)).mtimeMs
+    return folders.toSorted((a, b) => builtAtMs(b) - builtAtMs(a))[0]
+  }
+
+  /** Empty if the file does not exist. */
+  readIfPresent(...path: readonly string[]): string {
+    return existsSync(join(this.root, ...path)) ? this.read(join(...path)) : ''
   }
 
   /** The files below the first of these folders that has any, relative to it. */

@@ -39,7 +39,12 @@ function buildSteps(
   return {
     command,
     obstacles: existsSync(build.output) ? [] : [missing],
-    notes: ['The test uses the last build, so build again after each change to the application.'],
+    notes: [
+      'The test uses the last build. Its verdict is UNKNOWN if a source has changed since.',
+      ...(existsSync(build.output)
+        ? []
+        : ['If your configuration computes its folder or its base path, check them in the test.']),
+    ],
   }
 }
 

@@ -10,7 +10,8 @@ export function serverText(root: string, detected: Detected, copies: BuiltServer
   const urlOf = (path: string): string => `new URL(${pathLiteral(folder, path)}, import.meta.url)`
   const readFile = (path: string): string => `readFileSync(${urlOf(path)}, 'utf8')`
   const copying = copies.map(
-    ({ from, to }) => `cpSync(${urlOf(from)}, ${urlOf(to)}, { recursive: true, force: false })`,
+    ({ from, to }) =>
+      `cpSync(${urlOf(from)}, ${urlOf(to)}, { recursive: true, force: false, preserveTimestamps: true })`,
   )
   const hasSchemaFiles = detected.servers.some(({ schemaFiles }) => schemaFiles.length > 0)
   const fileFunctions = [...(copies.length > 0 ? ['cpSync'] : []), ...(hasSchemaFiles ? ['readFileSync'] : [])]

@@ -49,7 +49,7 @@ export function reactRouterStarts(project: Project): readonly string[] {
   // The project's configuration may print too.
   const json = /^\[$[^]*^\]$/m.exec(stdout ?? '')?.[0]
   if (status !== 0 || json === undefined) return []
-  const folder = /\bappDirectory:\s*['"`]([^'"`]+)/.exec(project.readConfig('react-router.config'))?.[1] ?? 'app'
+  const folder = project.readSetting('react-router.config', 'appDirectory') ?? 'app'
   // A route without a component only answers requests.
   const isScreen = (file: string): boolean =>
     existsSync(join(root, folder, file)) && /\bexport default\b|\bas default\b/.test(project.read(join(folder, file)))
