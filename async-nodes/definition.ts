@@ -1,5 +1,6 @@
 /** Validates the definition of a scenario of async nodes, and resolves its files. */
 import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { faultMenu, someKnown, someProperties } from '../explore/scenario/checked-scenario.ts'
 import { UsageError } from '../sim/validation/usage-error.ts'
 import { aPartOfANetwork } from '../sim/checked-options.ts'
@@ -46,6 +47,8 @@ export interface ResolvedRole extends Role {
   readonly site?: () => Site | ServedSite
   /** Set if `page` is an address, from which a node serves it. */
   readonly address?: string
+  /** The file of its page, which another tool may have built. */
+  readonly entries?: readonly string[]
 }
 
 export interface ResolvedService {
@@ -53,6 +56,8 @@ export interface ResolvedService {
   readonly machine: () => AnyMachine
   readonly crashes: boolean | undefined
   readonly file?: string
+  /** Its main module, and the modules among its arguments. */
+  readonly entries?: readonly string[]
 }
 
 export interface Definition extends Omit<AsyncScenarioDefinition, 'roles' | 'services'> {
@@ -205,7 +210,7 @@ function resolveRole(name: string, given: Role, call: Error): ResolvedRole {
   // The explorer must know which controls the style sheets hide.
   const options = { keepsStyles: explores(given) }
   const build = (): void => void (needsBuild(entry) && buildPage(entry, spec, options))
-  return { ...given, name, spec, build, site: () => (site ??= new Site(entry, spec, options)) }
+  return { ...given, name, spec, build, entries: [entry], site: () => (site ??= new Site(entry, spec, options)) }
 }
 
 function resolveService(
@@ -222,5 +227,7 @@ function resolveService(
   }
   if ('machine' in service) return { name, machine: () => service.machine(name), crashes: false }
   const spec = specOf(service.run, service, call)
-  return { name, machine: () => machineOf(spec), crashes: service.crashes, file: spec.file }
+  const modules = spec.arguments.filter((one) => /\.[cm]?js$/.test(one)).map((one) => resolve(spec.place.root, one))
+  const entries = [spec.file, ...modules.filter((one) => existsSync(one))]
+  return { name, machine: () => machineOf(spec), crashes: service.crashes, file: spec.file, entries }
 }

@@ -1,4 +1,5 @@
 import type { NodeSpec, ScenarioInput } from '../../explore/scenario/scenario.ts'
+import { listStaleBuilds } from '../builds/stale-builds.ts'
 import type { Definition, ResolvedRole } from '../definition.ts'
 import { isTab } from '../role-check.ts'
 import { isArrival, type Layout, type Member, NEWCOMER } from '../layout.ts'
@@ -65,6 +66,7 @@ export function createNodes(input: RunInput, hasLateGlobals: boolean): RunNodes 
   const watch = (world: World): void => {
     if (definition.startDate !== undefined) setStartDate(world, definition.startDate)
     input.visitor?.attach(world)
+    for (const { problem, remedy } of listStaleBuilds(definition)) world.nodes[0]!.doubts.set(problem, remedy)
     const { plan, calmAtMs } = world.faultDriver
     // The report of a dead connection names the line that waits on it.
     const namesConnections = plan.some(({ kind }) => kind === 'dead-connection')
