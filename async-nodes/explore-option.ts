@@ -2,7 +2,10 @@
 import { aFlag, anyText, aText, type Check, fits, listOf, record, valuesOf } from '../sim/validation/checked.ts'
 import type { ExploreOptions, AsyncScenarioOptions, Role } from './types.ts'
 
-const aName = fits('a string or a regular expression', (value) => aText(value) === undefined || isRegExp(value))
+export const aName: Check = fits(
+  'a string or a regular expression',
+  (value) => aText(value) === undefined || isRegExp(value),
+)
 const anAddress = fits('an address of the page, such as "/invoices/new"', (value) => /^[/#?](?!\/)/.test(String(value)))
 const someOptions = record({
   optional: {

@@ -7,11 +7,12 @@ import {
   aText,
   type Check,
   fits,
+  listOf,
   record,
   valuesOf,
   wholeFrom,
 } from '../sim/validation/checked.ts'
-import { anExploreOption } from './explore-option.ts'
+import { aName, anExploreOption } from './explore-option.ts'
 import type { Page, Role } from './types.ts'
 
 /** The key of an error whose stack shows where a role was defined. A property survives `{ ...role, count: 5 }`. */
@@ -49,6 +50,7 @@ export const aRole: Check = record({
     sessionStorage: valuesOf(anyText),
     url: aText,
     explore: anExploreOption,
+    ignoreMissing: listOf(aName),
     indexedDB: aFlag,
     crashes: aFlag,
     actions: valuesOf(aFunction),

@@ -129,6 +129,11 @@ export interface Role<Instance = any> {
    * repeated with one change, such as a failed request, and compared with the same steps without it.
    */
   readonly explore?: boolean | ExploreOptions
+  /**
+   * The features that tabs lack and that do not matter to this test, such as `navigator.serviceWorker`. If the code uses
+   * any other, the verdict is UNKNOWN. A string must be the whole name that the result shows.
+   */
+  readonly ignoreMissing?: readonly (string | RegExp)[]
   /** With `false`, its tabs have no IndexedDB, so that a library uses its fallback. Default: true. */
   readonly indexedDB?: boolean
   /**

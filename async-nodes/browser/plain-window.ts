@@ -1,6 +1,6 @@
 import type { AbsentFeatures } from '../../nodejs/host/absent-features.ts'
 import { bindMethods, createEventTarget, defineHandlers, StorageEvent, type TabEvent } from './events.ts'
-import { createLocation, watchDocument, watchNavigator, watchWindow } from './missing.ts'
+import { createLocation, watchDocument, watchNavigator, watchWindow } from './missing/plain-tab.ts'
 import type { DomObject } from './page/dom.ts'
 import type { WindowSetup } from './page/window.ts'
 

@@ -5,10 +5,11 @@ import type { NodeSpec } from '../../sim/node/node.ts'
 import type { Role } from '../types.ts'
 import type { ChannelEnd } from './channels.ts'
 import { HttpCache } from './network/cache.ts'
-import { Cookies } from './network/cookies.ts'
+import { Cookies, toHeaderText } from './network/cookies.ts'
 import { Courier } from './network/courier.ts'
 import type { Destination } from './network/pool.ts'
 import type { ServedDocument } from './page/documents.ts'
+import { FIRST_ENTRY, type HistoryEntry } from './page/history-entry.ts'
 import { LockTable } from './storage/lock-table.ts'
 import { TaskQueue } from './pipes.ts'
 import { type Items, SharedArea } from './storage/storage-areas.ts'
@@ -20,6 +21,8 @@ export interface Session {
   /** Its `sessionStorage`. */
   readonly items: Items
   address?: URL
+  /** The entry of its history that has this address. */
+  entry: HistoryEntry
   /** The document that the previous page has fetched for the next load. */
   nextDocument?: ServedDocument | undefined
   /** The connections that were idle when that document had arrived. */
@@ -82,7 +85,7 @@ export class Profile {
     this.isFilled = true
     for (const { url, cookies = {}, localStorage = {} } of states) {
       for (const [name, value] of Object.entries(cookies))
-        this.cookies.set(`${name}=${value}; Path=/; Secure`, url, 'http')
+        this.cookies.set(toHeaderText(`${name}=${value}; Path=/; Secure`), url, 'http')
       for (const [key, value] of Object.entries(localStorage)) this.storage.items.set(key, value)
     }
   }
@@ -91,7 +94,7 @@ export class Profile {
   getSession(tab: NodeId, session: number, initialItems: Role['sessionStorage'] = {}): Session {
     const ofTab = this.sessions.get(tab) ?? []
     this.sessions.set(tab, ofTab)
-    ofTab[session] ??= { items: new Map(Object.entries(initialItems)), unfinishedLoads: 0 }
+    ofTab[session] ??= { items: new Map(Object.entries(initialItems)), entry: FIRST_ENTRY, unfinishedLoads: 0 }
     return ofTab[session]
   }
 }

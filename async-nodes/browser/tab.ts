@@ -7,14 +7,17 @@ import type { Page, Role } from '../types.ts'
 import { createChannelClass } from './channels.ts'
 import { createClipboard } from './clipboard.ts'
 import { ProgressEvent, StorageEvent, type TabEvent } from './events.ts'
+import { reportMissing } from './missing/verdicts.ts'
 import type { StoredResponse } from './network/cache.ts'
 import { createEventSourceClass } from './network/event-source.ts'
 import { createFetch, createRequestClass, createSendBeacon } from './network/fetch.ts'
 import type { TabRequest } from './network/messages.ts'
 import { type NetworkSetup, TabNetwork, USER_AGENT } from './network/network.ts'
+import { refererOf } from './network/request-headers.ts'
 import { createTabSocketClass } from './network/web-socket.ts'
 import { createXhrClass, XMLHttpRequestEventTarget, XMLHttpRequestUpload } from './network/xhr.ts'
 import { type Arrival, DocumentLoader, type Navigation, OWN_FILE, type ServedDocument } from './page/documents.ts'
+import { type HistoryEntry, nextEntry } from './page/history-entry.ts'
 import { LoadedPage, type PageContent } from './page/page.ts'
 import { Resources } from './page/resources.ts'
 import { ServedSite } from './page/served-site.ts'
@@ -49,6 +52,7 @@ export interface TabSetup extends Pick<NetworkSetup, 'onRequest' | 'watch'> {
   /** Called when the document of a navigation has arrived, before the page unloads. */
   readonly onLeave: (navigation: Navigation, document: ServedDocument | undefined) => void
   readonly hasIndexedDb: boolean
+  readonly ignoreMissing: NonNullable<Role['ignoreMissing']>
   /** The nodes that the name of a role reaches through a gateway. */
   readonly aliases: ReadonlyMap<string, readonly NodeId[]>
 }
@@ -73,6 +77,7 @@ export class Tab {
   private globals!: Readonly<Record<string, unknown>>
   private indexedDb: Readonly<Record<string, unknown>> | undefined
   private isHidden = false
+  private isAnnouncingUnload = false
   private isOnline: boolean
 
   constructor(host: IoHost, setup: TabSetup) {
@@ -97,6 +102,7 @@ export class Tab {
       watch,
       address: () => this.address,
       baseUrl: () => (this.page?.window['document'].baseURI as string | undefined) ?? setup.url.href,
+      clearStorage: () => this.clearStorage(),
       findFile: (request) => this.findFile(request),
       createSignal: () => new (this.page?.window['AbortController'] ?? AbortController)().signal as AbortSignal,
       createException: (message, name) =>
@@ -105,6 +111,7 @@ export class Tab {
     this.session.keptConnections = undefined
     this.resources = new Resources(this.network)
     this.documents = new DocumentLoader(this.resources)
+    host.program.absent.report = (feature) => reportMissing(feature, setup.ignoreMissing, host.program)
     host.program.cleanups.push(() => this.leaveProfile())
   }
 
@@ -142,7 +149,9 @@ export class Tab {
       await this.pipes.host.program.sleep(Math.min(RETRYING.maxWaitMs, RETRYING.firstWaitMs * 2 ** surplusLoads))
     const content = nextDocument === undefined ? await this.open(site) : { site, served: nextDocument }
     const setup = { url: content.served?.url ?? this.address, globals: this.globals, ...this.listMembers() }
-    this.page = new LoadedPage(content, this.resources, setup, (navigation) => this.navigate(navigation))
+    this.page = new LoadedPage({ ...content, entry: session.entry }, this.resources, setup, (navigation) =>
+      this.navigate(navigation),
+    )
     this.plain.showPage(this.page.window)
     if (content.served?.isOutage === true) this.noteOutage(content.served)
     const page = await this.page.run()
@@ -153,7 +162,7 @@ export class Tab {
   /** Unloads the page after the current task, and has the tab load it again. */
   reload(reason: string, arrival?: Arrival): void {
     const { program } = this.pipes.host
-    for (const task of this.listTasks({ type: 'tab signal', signal: 'unload' })) program.defer(task)
+    for (const task of this.listUnloadTasks(arrival?.navigation !== undefined)) program.defer(task)
     program.defer(() => {
       const { session, address } = this
       const { url = address, document } = arrival ?? {}
@@ -161,6 +170,7 @@ export class Tab {
         session.posted = document.isPosted ? { url, formUrl: this.chooseAddressToOpen() } : undefined
         session.keptConnections = this.network.listIdleConnections()
       }
+      session.entry = this.chooseEntry(url, arrival?.navigation)
       session.address = url
       session.nextDocument = document
       this.page = undefined
@@ -181,14 +191,7 @@ export class Tab {
     const hide = (): void => this.setHidden(true)
     switch (timer.signal) {
       case 'unload':
-        return [
-          () => this.network.beginUnload(),
-          onWindow('beforeunload'),
-          onWindow('pagehide', { persisted: false }),
-          hide,
-          onWindow('unload'),
-          () => this.network.closers.forEach((close) => close()),
-        ]
+        return this.listUnloadTasks(false)
       case 'freeze':
         return [onWindow('blur'), hide, onDocument('freeze')]
       case 'resume':
@@ -196,6 +199,36 @@ export class Tab {
       case 'network':
         return [() => this.updateOnline()]
     }
+  }
+
+  /** A page that navigates gets `beforeunload` earlier, before the request for the next document. */
+  private listUnloadTasks(hasNavigated: boolean): readonly (() => void)[] {
+    return [
+      () => this.network.beginUnload(),
+      ...(hasNavigated ? [] : [() => this.announceUnload()]),
+      () => this.dispatch({ target: 'window', type: 'pagehide', fields: { persisted: false } }),
+      () => this.setHidden(true),
+      () => this.dispatch({ target: 'window', type: 'unload' }),
+      () => this.network.closers.forEach((close) => close()),
+    ]
+  }
+
+  private announceUnload(): void {
+    this.isAnnouncingUnload = true
+    this.dispatch({ target: 'window', type: 'beforeunload' })
+    this.isAnnouncingUnload = false
+  }
+
+  /** The entry of the history for the next load. Without a navigation, the user has opened or reloaded the address. */
+  private chooseEntry(url: URL, navigation: Navigation | undefined): HistoryEntry {
+    const { address, page, session } = this
+    const current = page?.readEntry() ?? session.entry
+    const isSameAddress = url.href === address.href
+    const referrer = navigation && refererOf({ url }, address)
+    const isReload = navigation === undefined ? isSameAddress : navigation.cause === 'reload'
+    if (isReload) return { ...current, type: 'reload', referrer: referrer ?? current.referrer }
+    const replaces = navigation?.replaces === true || (isSameAddress && navigation?.post === undefined)
+    return nextEntry(current, referrer ?? '', replaces)
   }
 
   private get address(): URL {
@@ -224,10 +257,12 @@ export class Tab {
   private navigate(navigation: Navigation): void {
     const { url, post, isElsewhere = false } = navigation
     const { site, url: home, onLeave } = this.setup
+    // A browser ignores a navigation that a listener of `beforeunload` begins.
+    if (this.isAnnouncingUnload) return
     const leave = (arrival: Arrival): void => {
       // A page that is a file leaves during the call of an action, which may yet return by itself.
       this.pipes.host.program.defer(() => onLeave(navigation, arrival.document))
-      this.reload('the page navigates', arrival)
+      this.reload('the page navigates', { ...arrival, navigation })
     }
     const isFile = !(site instanceof ServedSite) && post === undefined && url.origin === home.origin
     if (url.origin !== home.origin && !this.network.isReachable(url))
@@ -235,9 +270,17 @@ export class Tab {
         'ERR_PETREL_NOT_SIMULATED',
         `The page leaves its origin for ${url.href}, which is not simulated. To follow it, add a service named "${url.hostname}".`,
       )
-    if (isElsewhere) this.documents.sendElsewhere(navigation)
-    else if (isFile) leave({ url, document: undefined })
+    if (isElsewhere) return this.documents.sendElsewhere(navigation)
+    this.announceUnload()
+    if (isFile) leave({ url, document: undefined })
     else this.documents.navigate(navigation, leave)
+  }
+
+  private clearStorage(): void {
+    const { databases } = this.setup.profile
+    this.session.items.clear()
+    this.cache.write({ key: null, newValue: null })
+    this.pipes.toBrowser('indexeddb', 'the clearing of its databases', () => databases.clear())
   }
 
   private findFile({ url, destination }: TabRequest): StoredResponse | undefined {
@@ -363,7 +406,10 @@ export class Tab {
   private leaveProfile(): void {
     const { pipes } = this
     const { locks, storage, channels } = this.setup.profile
-    if (this.page !== undefined) this.session.address = this.address
+    if (this.page !== undefined) {
+      this.session.address = this.address
+      this.session.entry = { ...this.page.readEntry(), type: 'reload' }
+    }
     storage.caches.delete(this.cache)
     for (const end of channels) if (end.page === pipes) channels.delete(end)
     pipes.toBrowser('locks', 'the release of all its locks', () => locks.remove(({ page }) => page === pipes))

@@ -138,19 +138,19 @@ export class ExplorerSupervisor implements Supervisor {
 
   private judgeErrors(): readonly Verdict[] {
     const { log } = this.run.visit
-    const verdicts = this.withoutMeasuring(log.errors).map((error) => verdictOfError(error, undefined))
+    const verdicts = this.withoutLacks(log.errors).map((error) => verdictOfError(error, undefined))
     return verdicts.length === 0 && startsBlank(log) ? [BLANK_START] : verdicts
   }
 
-  /** An error that may come from the lack of layout is no failure, but the code after it has not run. */
-  private withoutMeasuring(errors: readonly PageError[]): readonly PageError[] {
-    for (const { thrown } of errors.filter(({ followsMeasuring }) => followsMeasuring))
+  /** An error that may come from what tabs lack is no failure, but the code after it has not run. */
+  private withoutLacks(errors: readonly PageError[]): readonly PageError[] {
+    for (const { thrown, lack } of errors.filter((one) => one.lack !== undefined))
       this.doubt({
-        problem: `The page throws ${describeThrown(thrown)}. It had just asked for a size or a canvas, which tabs lack.`,
+        problem: `The page throws ${describeThrown(thrown)}. It had just asked for ${lack}, which tabs lack.`,
         remedy:
           "Replace that code with the role's modules option. If it does not matter, accept the error with mayFail.",
       })
-    return errors.filter(({ followsMeasuring }) => !followsMeasuring)
+    return errors.filter(({ lack }) => lack === undefined)
   }
 
   private judgeChange(): readonly Verdict[] {
@@ -167,7 +167,7 @@ export class ExplorerSupervisor implements Supervisor {
     if (judged?.remark?.level === 'undecided') this.undecided = changed
     else if (judged !== undefined) this.compared = changed
     const isUsual = ({ crash }: PageError): boolean => reference().errors.some((one) => one.crash.place === crash.place)
-    const errors = this.withoutMeasuring(log.errors.filter((one) => !isUsual(one)))
+    const errors = this.withoutLacks(log.errors.filter((one) => !isUsual(one)))
     const mistakes = errors.filter(({ thrown }) => MISTAKES.has(thrown.name))
     const others = errors.filter((one) => !mistakes.includes(one)).map(({ thrown }) => describeThrown(thrown))
     for (const text of others) this.noteHarmless(`When ${changed}, the page throws ${text}.`)

@@ -319,6 +319,7 @@ export class NodeProcess {
       site: role.site?.(),
       aliases: run.aliases,
       hasIndexedDb: role.indexedDB !== false,
+      ignoreMissing: role.ignoreMissing ?? [],
       onRequest: (method, { pathname }) => this.sites.remember(method, pathname),
     })
   }

@@ -1,7 +1,7 @@
 /** What to do about a feature that has no remedy of its own. */
 const REPLACE_MODULE = 'If the code needs it, replace the module that uses it with the modules option'
 
-interface AbsentFeature {
+export interface AbsentFeature {
   readonly name: string
   /** A sentence without its full stop. */
   readonly remedy: string
@@ -12,18 +12,24 @@ export class AbsentFeatures {
   /** The last one that the code looked for during its current event. */
   latest: AbsentFeature | undefined
   readonly all = new Set<string>()
-  private readonly notify: (sentence: string) => void
+  /** The features that can explain only an error that names them, by the last part of their names. */
+  private readonly minor = new Map<string, AbsentFeature>()
+  /** Tells the user of a feature. Returns false if it is a minor one. A tab has its own rules. */
+  report: (feature: AbsentFeature) => boolean
 
   constructor(notify: (sentence: string) => void) {
-    this.notify = notify
+    this.report = ({ name, remedy }) => {
+      notify(
+        `The code looked for ${name}, which is not simulated, so the runs tested only what it does without. ${remedy}.`,
+      )
+      return true
+    }
   }
 
   probed(name: string, remedy: string = REPLACE_MODULE): void {
+    if (!this.report({ name, remedy })) return void this.minor.set(name.replace(/.*\./, ''), { name, remedy })
     this.latest = { name, remedy }
     this.all.add(name)
-    this.notify(
-      `The code looked for ${name}, which is not simulated, so the runs tested only what it does without. ${remedy}.`,
-    )
   }
 
   /** Wraps an object so that every way to look for a missing member is noticed. `nameOf` selects and names the members. */
@@ -44,9 +50,15 @@ export class AbsentFeatures {
     })
   }
 
-  /** Using an absent feature throws an error that does not always name it. */
-  hintFor({ name }: Error): string | undefined {
-    if (this.latest === undefined || (name !== 'TypeError' && name !== 'ReferenceError')) return undefined
-    return `. Just before, the code looked for ${this.latest.name}, which is not simulated. ${this.latest.remedy}`
+  /** The feature whose lack may have caused an error. Using one throws an error that does not always name it. */
+  findCause({ name, message }: Pick<Error, 'name' | 'message'>): AbsentFeature | undefined {
+    if (name !== 'TypeError' && name !== 'ReferenceError') return undefined
+    const [, member = ''] = /(\w+) is not (?:defined|a function|a constructor)/.exec(message) ?? []
+    return this.minor.get(member) ?? this.latest
+  }
+
+  hintFor(error: Error): string | undefined {
+    const cause = this.findCause(error)
+    return cause && `. Just before, the code looked for ${cause.name}, which is not simulated. ${cause.remedy}`
   }
 }

@@ -10,6 +10,12 @@ export interface StoredResponse {
 interface Entry extends StoredResponse {
   readonly request: TabRequest
   readonly freshUntilMs: Millis
+  /** Until then, `stale-while-revalidate` lets the cache serve it and fetch a newer one meanwhile. */
+  readonly usableUntilMs: Millis
+}
+
+export interface CacheHit extends StoredResponse {
+  readonly isStale: boolean
 }
 
 const SAFE_METHODS = new Set(['GET', 'HEAD', 'OPTIONS'])
@@ -20,7 +26,7 @@ const UNSTORED_STATUSES = new Set([206, 304, 401, 407])
 const BYPASSING_HEADER = /^(?:if-|range$)/
 
 /**
- * The HTTP cache of a profile. It serves responses within their `max-age`. Revalidation would give the same data. The
+ * The HTTP cache of a profile. It serves responses within their lifetime. Revalidation would give the same data. The
  * requests that it is given have their `cookie` header, by which a response can vary.
  */
 export class HttpCache {
@@ -32,14 +38,18 @@ export class HttpCache {
     return this.keys.has(cacheKeyOf(request))
   }
 
-  find(request: TabRequest, nowMs: Millis): StoredResponse | undefined {
+  find(request: TabRequest, nowMs: Millis): CacheHit | undefined {
     const entry = this.entries.get(cacheKeyOf(request))
     if (entry === undefined || request.method !== 'GET' || !opensEntry(request) || mustValidate(request))
       return undefined
     const varying = listValues(entry.head, 'vary').flatMap((names) => names.toLowerCase().split(/\s*,\s*/))
     const isSame = (name: string): boolean => requestHeader(request, name) === requestHeader(entry.request, name)
     const matches = varying.every((name) => name !== '*' && isSame(name))
-    return matches && nowMs < entry.freshUntilMs ? entry : undefined
+    return matches && nowMs < entry.usableUntilMs ? { ...entry, isStale: nowMs >= entry.freshUntilMs } : undefined
+  }
+
+  clear(origin: string): void {
+    for (const key of this.keys) if (key.startsWith(`${origin}/`)) this.delete(key)
   }
 
   /** Takes the head of each response from a server. Returns a function that stores the body, if it can be reused. */
@@ -51,9 +61,12 @@ export class HttpCache {
     const directives = listValues(head, 'cache-control').join()
     if (/\bno-store\b/i.test(directives)) return undefined
     this.keys.add(key)
-    const maxAgeMs = 1000 * Number(/\bmax-age="?(\d+)/i.exec(directives)?.[1] ?? 0)
-    if (maxAgeMs === 0 || /\bno-cache\b/i.test(directives)) return undefined
-    return (body) => void this.entries.set(key, { request, head, body, freshUntilMs: nowMs + maxAgeMs })
+    const ageMs = 1000 * (Number.parseInt(listValues(head, 'age')[0] ?? '') || 0)
+    const freshUntilMs = nowMs - ageMs + readDirectiveMs(directives, 'max-age')
+    const mayBeStale = !/\bmust-revalidate\b/i.test(directives)
+    const usableUntilMs = freshUntilMs + (mayBeStale ? readDirectiveMs(directives, 'stale-while-revalidate') : 0)
+    if (usableUntilMs <= nowMs || /\bno-cache\b/i.test(directives)) return undefined
+    return (body) => void this.entries.set(key, { request, head, body, freshUntilMs, usableUntilMs })
   }
 
   private delete(key: string): void {
@@ -78,6 +91,10 @@ export function opensEntry(request: TabRequest): boolean {
 /** Whether this response shows that a write has changed what its address gives. */
 export function invalidates({ method }: TabRequest, { status }: Head): boolean {
   return !SAFE_METHODS.has(method) && status < 400
+}
+
+function readDirectiveMs(directives: string, name: string): Millis {
+  return 1000 * Number(new RegExp(`\\b${name}="?(\\d+)`, 'i').exec(directives)?.[1] ?? 0)
 }
 
 function mustValidate(request: TabRequest): boolean {

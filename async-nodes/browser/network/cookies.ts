@@ -9,7 +9,10 @@ export type CookieAccess = 'http' | 'script'
 const MAX_COOKIE_BYTES = 4096
 const MAX_LIFETIME_MS = 400 * 24 * 3_600_000
 
-let library: typeof ToughCookie | undefined
+/** A cookie is bytes. The library would trim some as white space, so those above 127 become private characters. */
+const PRIVATE_USE = 0xf700
+
+let loaded: typeof ToughCookie | undefined
 
 /** The cookies of one profile. They expire by the clock of the tab that uses them. */
 export class Cookies {
@@ -17,15 +20,29 @@ export class Cookies {
   private jar: ToughCookie.CookieJar | undefined
 
   get(url: URL, access: CookieAccess): string {
-    return this.jar?.getCookieStringSync(asSecure(url), { http: access === 'http' }) ?? ''
+    const stored = this.jar?.getCookieStringSync(asSecure(url), { http: access === 'http' }) ?? ''
+    const bytes = stored.replaceAll(/[\uf780-\uf7ff]/g, (one) => String.fromCharCode(one.charCodeAt(0) - PRIVATE_USE))
+    return access === 'http' ? bytes : Buffer.from(bytes, 'latin1').toString()
+  }
+
+  /** Removes the cookies of all hosts of the address's site. */
+  clear(url: URL): void {
+    const { jar } = this
+    if (jar === undefined) return
+    const site = siteOf(url)
+    const { cookies, ...rest } = jar.serializeSync()!
+    const others = cookies.filter(({ domain }) => siteOf({ hostname: String(domain) }) !== site)
+    this.jar = loadLibrary().CookieJar.deserializeSync({ ...rest, cookies: others })
   }
 
   /** As in a browser, an invalid cookie is ignored. `serverDate` is the `Date` header of the response that sets it. */
   set(text: string, url: URL, access: CookieAccess, serverDate?: string): void {
-    library ??= asOwnWork(() => createRequire(import.meta.url)('tough-cookie') as typeof ToughCookie)
+    const library = loadLibrary()
     this.jar ??= new library.CookieJar(undefined, { looseMode: true })
-    const cookie = library.Cookie.parse(text, { loose: true })
-    if (cookie === undefined || Buffer.byteLength(cookie.key + cookie.value) > MAX_COOKIE_BYTES) return
+    const bytes = access === 'http' ? text : toHeaderText(text)
+    const stored = bytes.replaceAll(/[\x80-\xff]/g, (one) => String.fromCharCode(one.charCodeAt(0) + PRIVATE_USE))
+    const cookie = library.Cookie.parse(stored, { loose: true })
+    if (cookie === undefined || (cookie.key + cookie.value).length > MAX_COOKIE_BYTES) return
     // A server that was configured for development names `localhost`, and has the name of its role here.
     if (cookie.domain === 'localhost') cookie.domain = null
     // The library takes a host without a dot, such as `api`, for a public suffix, and would refuse it.
@@ -38,6 +55,21 @@ export class Cookies {
       cookie.expires = new Date(lifetimeMs > 0 ? now.getTime() + Math.min(lifetimeMs, MAX_LIFETIME_MS) : 0)
     this.jar.setCookieSync(cookie, asSecure(url), { http: access === 'http', ignoreError: true, now })
   }
+}
+
+/** A header has one character for each byte, and a script's text is sent as UTF-8. */
+export function toHeaderText(text: string): string {
+  return Buffer.from(text).toString('latin1')
+}
+
+/** The domain that a host shares with the others of its owner, such as `example.com`. */
+export function siteOf({ hostname }: Pick<URL, 'hostname'>): string {
+  if (!hostname.includes('.')) return hostname
+  return loadLibrary().getPublicSuffix(hostname, { allowSpecialUseDomain: true, ignoreError: true }) ?? hostname
+}
+
+function loadLibrary(): typeof ToughCookie {
+  return (loaded ??= asOwnWork(() => createRequire(import.meta.url)('tough-cookie') as typeof ToughCookie))
 }
 
 /** Undefined for a session cookie. `Expires` is read by the clock of its sender, which can differ from the tab's. */

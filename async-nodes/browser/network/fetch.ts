@@ -9,7 +9,7 @@ import { isWindow } from '../events.ts'
 import { type Body, readBody, whenRead } from './bodies.ts'
 import { checkIntegrity } from './integrity.ts'
 import { fetchLocal, isLocal } from './local-urls.ts'
-import { type FinalHead, type HeaderPairs, REQUEST_DEFAULTS, type TabRequest } from './messages.ts'
+import { DEAF_LISTENER, type FinalHead, type HeaderPairs, REQUEST_DEFAULTS, type TabRequest } from './messages.ts'
 import type { TabNetwork } from './network.ts'
 import { isSafeHeader } from './request-headers.ts'
 
@@ -17,7 +17,6 @@ import { isSafeHeader } from './request-headers.ts'
 interface Draft extends Omit<TabRequest, 'body'> {
   readonly body: Body | Promise<Body>
   readonly signal: AbortSignal | null | undefined
-  readonly mode?: string
   readonly integrity?: string
 }
 
@@ -87,8 +86,6 @@ export function createFetch(network: TabNetwork, RequestClass: typeof Request): 
 }
 
 export function createSendBeacon(network: TabNetwork): (address: unknown, data?: unknown) => boolean {
-  const ignore = (): void => {}
-  const listener = { onHead: ignore, onData: ignore, onEnd: ignore, onError: ignore }
   return function sendBeacon(address, data) {
     const url = network.resolve(address)
     if (url === undefined || !/^https?:$/.test(url.protocol))
@@ -104,8 +101,9 @@ export function createSendBeacon(network: TabNetwork): (address: unknown, data?:
       credentials: 'include',
       keepalive: true,
       isBeacon: true,
+      mode: 'no-cors',
     } as const
-    void whenRead(body, (read) => void network.send(withBody(request, read), listener))
+    void whenRead(body, (read) => void network.send(withBody(request, read), DEAF_LISTENER))
     return true
   }
 }
@@ -133,10 +131,10 @@ function draftOf(network: TabNetwork, request: Request): Draft {
   const url = new URL(request.url)
   // Chromium streams a body only over HTTP/2, which it uses only for secure addresses.
   if (streamed.has(request) && url.protocol === 'http:') {
-    network.host.program.notice(
-      'advice',
-      'sent a stream to an http: address, which Chromium refuses. Give it an https: url.',
-    )
+    network.host.program.doubt({
+      problem: 'sent a stream to an http: address, which Chromium refuses, so that upload was never tested.',
+      remedy: 'Give it an https: url, or send the body in one piece.',
+    })
     throw typeError('Failed to fetch')
   }
   const read = async (): Promise<Body> => ({ bytes: new Uint8Array(await request.arrayBuffer()), type: undefined })

@@ -15,6 +15,7 @@ export interface TabRequest {
   /** Whether the browser sends it even if the page ends first. */
   readonly keepalive: boolean
   /** The options of `fetch` with these names. */
+  readonly mode?: string
   readonly referrer?: string
   readonly referrerPolicy?: string
   /** Set by `sendBeacon`, which gives the page no result and cannot have a timeout. */
@@ -23,6 +24,10 @@ export interface TabRequest {
   readonly destination?: 'document' | 'script' | 'style'
   /** Set for a document that the user has opened or reloaded, whose request comes from no page. */
   readonly isOpenedByUser?: boolean
+  /** Set for a document to which a link or a form leads. */
+  readonly isUsersChoice?: boolean
+  /** The addresses that have redirected to this one. */
+  readonly redirectedFrom?: readonly URL[]
 }
 
 export const REQUEST_DEFAULTS = {
@@ -50,6 +55,9 @@ export interface ResponseListener<Start extends Head = FinalHead> {
   onEnd(): void
   onError(error: Error): void
 }
+
+const ignore = (): void => {}
+export const DEAF_LISTENER: ResponseListener<Head> = { onHead: ignore, onData: ignore, onEnd: ignore, onError: ignore }
 
 export function joinListeners(...listeners: readonly ResponseListener<Head>[]): ResponseListener<Head> {
   return {

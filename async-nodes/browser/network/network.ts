@@ -7,12 +7,12 @@ import type { PagePipes } from '../pipes.ts'
 import type { HttpCache, StoredResponse } from './cache.ts'
 import { CacheLocks } from './cache-lock.ts'
 import { acceptedEncodings, type BodyDecoder, createBodyDecoder } from './content-encoding.ts'
-import type { Cookies } from './cookies.ts'
+import { type Cookies, siteOf } from './cookies.ts'
 import type { Courier } from './courier.ts'
 import { isLocal, readLocal, simulateObjectUrls } from './local-urls.ts'
 import * as messages from './messages.ts'
 import { type Destination, Pool } from './pool.ts'
-import { headersOfOptions } from './request-headers.ts'
+import { fetchMetadataOf, headersOfOptions } from './request-headers.ts'
 
 type TabRequest = messages.TabRequest
 
@@ -27,6 +27,8 @@ export interface NetworkSetup {
   readonly baseUrl: () => string
   /** The response of the host that serves the page's own files, if it has this one. */
   readonly findFile: (request: TabRequest) => StoredResponse | undefined
+  /** Empties `localStorage`, `sessionStorage` and IndexedDB. */
+  readonly clearStorage: () => void
   /** A signal of the page's own class that never aborts. */
   readonly createSignal: () => AbortSignal
   /** An exception of the page's own class. */
@@ -200,7 +202,10 @@ export class TabNetwork {
     if (isLocal(url)) return loadLocal(request, listener)
     if (!isHttp(url)) return this.later(() => listener.onError(new Error('Unknown scheme.')))
     const asSent = this.withCookies(request)
-    const local = cache.find(asSent, this.host.elapsedMs) ?? (method === 'GET' ? findFile(request) : undefined)
+    const cached = cache.find(asSent, this.host.elapsedMs)
+    // The page does not wait for this request, and never hears of it.
+    if (cached?.isStale === true) this.sendToServer({ ...request, isBeacon: true }, asSent, messages.DEAF_LISTENER)
+    const local = cached ?? (method === 'GET' ? findFile(request) : undefined)
     if (local !== undefined) return this.later(() => replay(local, listener))
     const watcher = this.setup.watch?.(request)
     if (watcher === undefined) return this.sendToServer(request, asSent, listener)
@@ -233,6 +238,7 @@ export class TabNetwork {
       onHead: (whole) => {
         const [date] = messages.listValues(whole, 'date')
         if (this.hasCredentials(request)) this.storeCookies(messages.listValues(whole, 'set-cookie'), url, date)
+        if (this.hasCredentials(request)) this.clearSiteData(request, whole)
         const head = HIDDEN_HEADERS.reduce(messages.withoutHeader, whole)
         store = cache.prepare(asSent, head, this.host.elapsedMs)
         decode = createBodyDecoder(head)
@@ -257,6 +263,16 @@ export class TabNetwork {
     return cancel
   }
 
+  /** All origins of a profile share their storage, so only the page's own origin may clear it. */
+  private clearSiteData({ url }: TabRequest, head: Head): void {
+    const { cookies, cache, address, clearStorage } = this.setup
+    const types = messages.listValues(head, 'clear-site-data').join()
+    const names = (type: string): boolean => types.includes(`"${type}"`) || types.includes('"*"')
+    if (names('cookies')) cookies.clear(this.withPageHost(url))
+    if (names('cache')) cache.clear(url.origin)
+    if (names('storage') && url.origin === address().origin) clearStorage()
+  }
+
   /** Replaces the headers that only the browser may set with the cookies of the address. */
   private withCookies(request: TabRequest): TabRequest {
     const allowed = request.headers.filter(([name]) => !messages.isForbiddenHeader(name) && name !== 'user-agent')
@@ -276,6 +292,7 @@ export class TabNetwork {
       ['accept', '*/*'],
       ['accept-encoding', acceptedEncodings(messages.requestHeader(request, 'range') !== undefined)],
       ['accept-language', this.host.program.region.locale],
+      ...fetchMetadataOf(request, page, (one) => siteOf(this.withPageHost(one))),
       ...headersOfOptions(request, page),
       ...request.headers,
     ])
@@ -322,5 +339,6 @@ function redirected(request: TabRequest, status: number, url: URL): TabRequest {
   const isDropped = (name: string): boolean =>
     (becomesGet && name.startsWith('content-')) || (name === 'authorization' && url.origin !== request.url.origin)
   const headers = request.headers.filter(([name]) => !isDropped(name))
-  return { ...request, url, headers, ...(becomesGet && { method: 'GET', body: undefined }) }
+  const redirectedFrom = [...(request.redirectedFrom ?? []), request.url]
+  return { ...request, url, headers, redirectedFrom, ...(becomesGet && { method: 'GET', body: undefined }) }
 }

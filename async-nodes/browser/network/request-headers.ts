@@ -20,6 +20,22 @@ export function headersOfOptions(request: TabRequest, page: URL): HeaderPairs {
   return referer === undefined ? ofCache : [['referer', referer], ...ofCache]
 }
 
+/** The headers by which a server learns where a request comes from, and what it is for. */
+export function fetchMetadataOf(request: TabRequest, page: URL, siteOf: (url: URL) => string): HeaderPairs {
+  const { url, destination, redirectedFrom = [], isOpenedByUser = false, isUsersChoice = false } = request
+  const addresses = [...redirectedFrom, url]
+  const isSameOrigin = addresses.every(({ origin }) => origin === page.origin)
+  const isSameSite = (): boolean => addresses.every((one) => siteOf(one) === siteOf(page))
+  const site = isOpenedByUser ? 'none' : isSameOrigin ? 'same-origin' : isSameSite() ? 'same-site' : 'cross-site'
+  const usualMode = destination === undefined ? 'cors' : destination === 'document' ? 'navigate' : 'no-cors'
+  return [
+    ['sec-fetch-site', site],
+    ['sec-fetch-mode', request.mode ?? usualMode],
+    ...(isOpenedByUser || isUsersChoice ? [['sec-fetch-user', '?1'] as const] : []),
+    ['sec-fetch-dest', destination ?? 'empty'],
+  ]
+}
+
 /** Whether a request with the mode `no-cors` keeps this header. */
 export function isSafeHeader([name, value]: readonly [string, string]): boolean {
   if (name !== 'content-type') return SAFE_HEADERS.has(name)
@@ -27,7 +43,10 @@ export function isSafeHeader([name, value]: readonly [string, string]): boolean 
 }
 
 /** The simulation has no TLS, so no request counts as a downgrade from a secure page. */
-function refererOf({ url, referrer = 'about:client', referrerPolicy }: TabRequest, page: URL): string | undefined {
+export function refererOf(
+  { url, referrer = 'about:client', referrerPolicy }: Pick<TabRequest, 'url' | 'referrer' | 'referrerPolicy'>,
+  page: URL,
+): string | undefined {
   if (referrer === '') return undefined
   const given = new URL(referrer)
   const source = given.origin === page.origin ? given : page

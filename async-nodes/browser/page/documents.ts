@@ -11,6 +11,8 @@ export interface Navigation {
   readonly cause: 'link' | 'form' | 'script' | 'reload'
   /** The body of a form that is sent with POST. Its files can be read only with a promise. */
   readonly post?: Promise<FormBody>
+  /** Whether it takes the place of the current entry of the history. */
+  readonly replaces?: boolean
   /** Whether the document is for another tab or a frame. */
   readonly isElsewhere?: boolean
 }
@@ -26,12 +28,16 @@ export interface ServedDocument {
   readonly isOutage: boolean
   /** Whether it is the outcome of a POST, so that a GET of its address may not exist. */
   readonly isPosted: boolean
+  /** The value of its `Refresh` header. */
+  readonly refresh?: string | undefined
 }
 
 /** Where a navigation has led. Without a document, the tab shows the role's own file. */
 export interface Arrival {
   readonly url: URL
   readonly document: ServedDocument | undefined
+  /** Undefined if the user has opened the address. */
+  readonly navigation?: Navigation
 }
 
 /** The answer of the host of a page that is a file, which serves that file at every address. */
@@ -110,7 +116,8 @@ export class DocumentLoader {
 }
 
 async function toRequest({ url, post, cause }: Navigation): Promise<TabRequest> {
-  const request = { ...createRequest(url, 'document'), cache: cause === 'reload' ? 'no-cache' : 'default' }
+  const cache = cause === 'reload' ? 'no-cache' : 'default'
+  const request = { ...createRequest(url, 'document'), cache, isUsersChoice: cause === 'link' || cause === 'form' }
   if (post === undefined) return request
   const { type, bytes } = await post
   return { ...request, method: 'POST', headers: [...request.headers, ['content-type', type]], body: bytes }
@@ -132,7 +139,8 @@ function toDocument(requested: URL, method: string, resource: Resource | undefin
   // A redirect keeps the fragment, unless it has one of its own.
   if (url.hash === '' && requested.hash !== '') url.hash = requested.hash
   const isPosted = resource.head.method === 'POST'
-  return { url, status: resource.head.status, html: toHtml(resource), isOutage: isOutage(resource), isPosted }
+  const [refresh] = listValues(resource.head, 'refresh')
+  return { url, status: resource.head.status, html: toHtml(resource), isOutage: isOutage(resource), isPosted, refresh }
 }
 
 function toHtml(resource: Resource): string {

@@ -4,14 +4,23 @@
  * certain: an element is visible once `scrollIntoView` has been called on it.
  */
 import { running } from '../../../nodejs/host/current.ts'
+import { Program } from '../../../nodejs/host/program.ts'
 import { type DomObject, put } from './dom.ts'
 
 type Callback = (entries: readonly object[], observer: object) => void
 
 /** Chromium reports intersections with the next frame. */
 const FRAME_MS = 16
-const NOTICE =
-  'uses IntersectionObserver, which reports nothing without layout. To test what loads when an element is seen, call its scrollIntoView() in an action.'
+const PREFETCHING =
+  'watches links with IntersectionObserver, which reports nothing without layout. So links are not prefetched.'
+const REMEDY = 'It reports an element only once an action has called its scrollIntoView()'
+
+/** Routers watch their links in order to load early what a click loads anyway. */
+function reportSilence(target: DomObject): void {
+  if (!(running instanceof Program)) return
+  if (target['localName'] === 'a') running.notice('stated limit', PREFETCHING)
+  else running.absent.probed('IntersectionObserver', REMEDY)
+}
 
 export function installIntersections(window: DomObject): void {
   /** Each observer that has targets, as a function that tells it of a scrolled element. */
@@ -33,7 +42,7 @@ export function installIntersections(window: DomObject): void {
     }
 
     observe(target: DomObject): void {
-      running?.notice('stated limit', NOTICE)
+      reportSilence(target)
       this.#unseen.add(target)
       listeners.add(this.#report)
     }

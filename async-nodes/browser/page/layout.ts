@@ -7,7 +7,7 @@ import { installUserInput } from './user-input.ts'
 
 const ignore = (): void => {}
 
-export function installLayout(window: DomObject): void {
+export function installLayout(window: DomObject, queueTask: (task: () => void) => void): void {
   const { Element, Range, HTMLDialogElement, HTMLCanvasElement, HTMLMediaElement, HTMLElement, document } = window
   const emptyBox = (): unknown => document.documentElement.getBoundingClientRect()
   class Notification extends (window['EventTarget'] as typeof EventTarget) {
@@ -44,7 +44,12 @@ export function installLayout(window: DomObject): void {
   })
   addMissing(Element.prototype, { getAnimations: () => [], animate: () => finishedAnimation(window) })
   addMissing(Range.prototype, { getClientRects: () => [], getBoundingClientRect: emptyBox })
-  addMissing(HTMLDialogElement.prototype, { show: openDialog, showModal: openDialog, close: closeDialog })
+  addMissing(HTMLDialogElement.prototype, {
+    show: openDialog,
+    showModal: openDialog,
+    close: createCloseDialog(queueTask),
+    returnValue: '',
+  })
   setAll(HTMLCanvasElement.prototype, { getContext: () => null })
   setAll(HTMLMediaElement.prototype, { load: ignore, pause: ignore, play: () => Promise.resolve() })
   installIntersections(window)
@@ -91,8 +96,10 @@ function openDialog(this: DomObject): void {
   this['open'] = true
 }
 
-function closeDialog(this: DomObject, returnValue?: string): void {
-  if (!this['open']) return
-  Object.assign(this, { open: false }, returnValue !== undefined && { returnValue })
-  this['dispatchEvent'](new this['ownerDocument'].defaultView.Event('close'))
+function createCloseDialog(queueTask: (task: () => void) => void): (returnValue?: string) => void {
+  return function close(this: DomObject, returnValue) {
+    if (!this['open']) return
+    Object.assign(this, { open: false }, returnValue !== undefined && { returnValue })
+    queueTask(() => this['dispatchEvent'](new this['ownerDocument'].defaultView.Event('close')))
+  }
 }

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import type { Program } from '../../../nodejs/host/program.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { addDefaultAction, targetsOwnTab } from './default-actions.ts'
 import type { Navigation } from './documents.ts'
@@ -10,6 +11,8 @@ import { watchForms } from './forms.ts'
 
 /** jsdom has no public way to intercept a navigation. This file has had its place from version 26 to 31. */
 const LOCATION_FILE = 'lib/jsdom/living/window/Location-impl.js'
+
+const REFRESH = /^\s*(\d+)[\d.]*(?:[\s;,]+(?:url\s*=\s*)?(['"]?)(.*?)\2)?\s*$/i
 
 /** The prototype of the object behind each `location`. A jsdom without it must not fail a run as if the page had. */
 export function loadLocationPrototype(jsdomFolder: string): DomObject {
@@ -32,16 +35,19 @@ export function watchNavigation(
   const behind = findBehind(location, locationPrototype)
   const navigateInDocument = behind['_locationObjectNavigate'].bind(behind)
   put(behind, 'reload', () => navigate({ url: new URL(location.href), cause: 'reload' }))
-  put(behind, '_locationObjectNavigate', (record: DomObject, options: unknown) => {
+  put(behind, '_locationObjectNavigate', (record: DomObject, options?: DomObject) => {
     const url = toUrl(record)
-    if (isInDocument(url)) navigateInDocument(record, options)
-    else navigate({ url, cause: 'script' })
+    const replaces = options?.['replacement'] === true || window['document'].readyState !== 'complete'
+    if (isInDocument(url) || url.protocol === 'javascript:') navigateInDocument(record, options)
+    else if (!opensApplication(url)) navigate({ url, cause: 'script', replaces })
   })
 
   addDefaultAction(window, 'click', (_event, path) => {
     const link = path.find((node) => node['matches']?.('a[href], area[href]'))
-    if (link === undefined || link['hasAttribute']('download') || !URL.canParse(link['href'])) return undefined
+    if (link === undefined || !URL.canParse(link['href'])) return undefined
     const url = new URL(link['href'])
+    // The page stays, and jsdom must not report a navigation that it lacks.
+    if (link['hasAttribute']('download') || opensApplication(url)) return () => {}
     const isFollowed = /^https?:$/.test(url.protocol) && targetsOwnTab(window, link['getAttribute']('target'))
     return isFollowed && !isInDocument(url) ? () => navigate({ url, cause: 'link' }) : undefined
   })
@@ -49,6 +55,26 @@ export function watchNavigation(
     if (to.post === undefined && to.isElsewhere !== true && isInDocument(to.url)) location.href = to.url.href
     else navigate(to)
   })
+}
+
+/** Follows a `Refresh` header, such as `5; url=/next`, of a document that has loaded. */
+export function followRefresh(
+  header: string,
+  window: DomObject,
+  program: Program,
+  navigate: (to: Navigation) => void,
+): void {
+  const [, seconds, , target = ''] = REFRESH.exec(header) ?? []
+  const { href } = window['location']
+  const url = URL.parse(target, href)
+  if (seconds === undefined || url === null || !/^https?:$/.test(url.protocol)) return
+  const cause = url.href === withoutHash(href) ? 'reload' : 'script'
+  program.wake(() => navigate({ url, cause, replaces: true }), 1000 * Number(seconds))
+}
+
+/** A browser hands an address such as `mailto:` or `tel:` to another program. */
+function opensApplication({ protocol }: URL): boolean {
+  return !/^(?:https?|about|blob|data|file|javascript):$/.test(protocol)
 }
 
 /** jsdom 31 keeps the object behind `location` private, but it is the receiver of each call. */

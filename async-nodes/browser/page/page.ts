@@ -3,7 +3,8 @@ import type { Page } from '../../types.ts'
 import type { TabEvent } from '../events.ts'
 import type { Navigation, ServedDocument } from './documents.ts'
 import type { Dom, DomObject } from './dom.ts'
-import { watchNavigation } from './navigation.ts'
+import { type HistoryEntry, showEntry } from './history-entry.ts'
+import { followRefresh, watchNavigation } from './navigation.ts'
 import type { Resources } from './resources.ts'
 import { runScripts } from './scripts.ts'
 import { loadDocument } from './served-document.ts'
@@ -22,13 +23,21 @@ export class LoadedPage {
   readonly window: DomObject
   /** Undefined if the page is the role's own file. */
   readonly served: ServedDocument | undefined
+  /** The entry of the history that the page has reached. */
+  readonly readEntry: () => HistoryEntry
   private readonly dom: Dom
+  private readonly navigate: (to: Navigation) => void
   private readonly content: PageContent
   private readonly program: Program
   private readonly scripts: ServedScripts | undefined
   private hasLoadedPartly: boolean | undefined
 
-  constructor(content: PageContent, resources: Resources, setup: WindowSetup, navigate: (to: Navigation) => void) {
+  constructor(
+    content: PageContent & { readonly entry: HistoryEntry },
+    resources: Resources,
+    setup: WindowSetup,
+    navigate: (to: Navigation) => void,
+  ) {
     const { site, served } = content
     this.content = content
     this.served = served
@@ -40,6 +49,8 @@ export class LoadedPage {
     this.dom = createWindow({ jsdom: site.jsdom, html, importModule }, this.program, setup)
     this.window = this.dom.window
     this.scripts = served && new ServedScripts(this.dom, resources)
+    this.navigate = navigate
+    this.readEntry = showEntry(this.window, content.entry, this.program.absent)
     watchNavigation(this.window, site.locationPrototype, navigate)
   }
 
@@ -54,6 +65,7 @@ export class LoadedPage {
     if (content.served === undefined) return { ...page, exports: await runScripts(this.dom, content.site, program) }
     await loadDocument(window, content.served.html, scripts!, program)
     this.hasLoadedPartly = scripts!.hasOutage
+    if (content.served.refresh !== undefined) followRefresh(content.served.refresh, window, program, this.navigate)
     return page
   }
 

@@ -1,8 +1,9 @@
 /** Runs the scripts of a page: those of its HTML file, and those that they add. */
+import { remark } from '../../../checks/remarks.ts'
 import type { Program } from '../../../nodejs/host/program.ts'
+import { ADD_SCRIPT_HOST } from '../missing/remedies.ts'
 import { type Dom, type DomObject, put } from './dom.ts'
 import type { Site } from './site.ts'
-import { remark } from '../../../checks/remarks.ts'
 
 /** How long the host of static files takes to answer. */
 const LOAD_MS = 1
@@ -15,7 +16,7 @@ export async function runScripts(dom: Dom, site: Site, program: Program): Promis
   const runFile = (element: DomObject): boolean => {
     const url = new URL(element['src'])
     const script = url.origin === window['location'].origin ? site.findScript(url.pathname) : undefined
-    if (script === undefined) program.absent.probed(`the script ${url.href}`)
+    if (script === undefined) program.absent.probed(`the script ${url.href}`, ADD_SCRIPT_HOST)
     put(window['document'], 'currentScript', element)
     if (script !== undefined) program.call(() => script.runInContext(context), undefined, [])
     put(window['document'], 'currentScript', null)
@@ -42,7 +43,11 @@ function loadAddedElements(window: DomObject, runFile: (element: DomObject) => b
     nodeName === 'SCRIPT' ? src !== '' : nodeName === 'LINK' && rel === 'stylesheet'
   const observer = new window['MutationObserver']((records: readonly DomObject[]) => {
     const added = records.flatMap(({ addedNodes }) => [...(addedNodes as DomObject[])])
-    for (const element of added.filter(isLoadable)) program.wake(() => load(element), LOAD_MS)
+    const changed = records.flatMap(({ type, target }) =>
+      type === 'attributes' && target.nodeName === 'LINK' ? target : [],
+    )
+    for (const element of new Set([...added, ...changed].filter(isLoadable))) program.wake(() => load(element), LOAD_MS)
   })
   for (const parent of [window['document'].head, window['document'].body]) observer.observe(parent, { childList: true })
+  observer.observe(window['document'], { subtree: true, attributeFilter: ['rel'] })
 }

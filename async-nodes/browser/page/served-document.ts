@@ -35,18 +35,30 @@ export async function loadDocument(
   const links = elements.filter(({ localName }) => localName === 'link')
   const parsed = elements.flatMap((element) => {
     const kind = links.includes(element) ? undefined : kindOf(element)
-    return kind === undefined ? [] : [{ timing: timingOf(element, kind), prepared: scripts.prepare(element, kind) }]
+    return kind === undefined
+      ? []
+      : [{ element, timing: timingOf(element, kind), prepared: scripts.prepare(element, kind) }]
   })
   const delayingLoad = links.map((link) => added.loadLink(link))
-  for (const { timing, prepared } of parsed) {
-    if (timing === 'blocking') await run(prepared)
+  // A script may ask for a style, so it waits for the style sheets that the parser has met by then.
+  const sheets = links.flatMap((link, index) =>
+    blocksScripts(link, window) ? [{ position: elements.indexOf(link), loaded: delayingLoad[index]! }] : [],
+  )
+  const runAfterSheets = async (prepared: Promise<RunScript>, position: number): Promise<void> => {
+    for (const sheet of sheets) if (sheet.position < position) await sheet.loaded
+    await run(prepared)
+  }
+  for (const { element, timing, prepared } of parsed) {
+    if (timing === 'blocking') await runAfterSheets(prepared, elements.indexOf(element))
     else if (timing === 'async') delayingLoad.push(run(prepared))
   }
   setReadyState('interactive')
-  for (const { timing, prepared } of parsed) if (timing === 'deferred') await run(prepared)
+  for (const { timing, prepared } of parsed) if (timing === 'deferred') await runAfterSheets(prepared, Infinity)
   document.dispatchEvent(new Event('DOMContentLoaded', { bubbles: true }))
   await Promise.all(delayingLoad)
   await added.whenLoaded()
+  // The last link has yet to fire its event.
+  await new Promise<void>((resolve) => program.defer(resolve))
   setReadyState('complete')
   window['dispatchEvent'](new Event('load'))
   window['dispatchEvent'](new window['PageTransitionEvent']('pageshow', { persisted: false }))
@@ -67,6 +79,11 @@ function show(window: DomObject, html: string): void {
     if (document.currentScript === null) return write.apply(document, texts)
     document.currentScript.after(document.createRange().createContextualFragment(texts.join('')))
   })
+}
+
+function blocksScripts(link: DomObject, window: DomObject): boolean {
+  const isApplied = /^\s*stylesheet\s*$/i.test(link['rel']) && !link['hasAttribute']('disabled')
+  return isApplied && (window['matchMedia'](link['media'] || 'all').matches as boolean)
 }
 
 function timingOf(script: DomObject, kind: ScriptKind): 'blocking' | 'async' | 'deferred' {
@@ -96,7 +113,8 @@ class AddedElements {
   private readonly scripts: ServedScripts
   /** The scripts that may still run. One that comes from `innerHTML` never does. */
   private readonly runnable = new WeakSet<DomObject>()
-  private readonly loadedLinks = new WeakSet<DomObject>()
+  /** What each link has loaded last. It loads again if its kind or its address changes. */
+  private readonly loadedLinks = new WeakMap<DomObject, string>()
   private readonly loading = new Set<Promise<void>>()
   /** The last of the scripts with `async = false`, which run in the order of their insertion. */
   private lastInOrder: Promise<void> = Promise.resolve()
@@ -108,16 +126,17 @@ class AddedElements {
     this.watchCreation(window['Range'].prototype, 'createContextualFragment')
     const observer = new window['MutationObserver']((records: readonly DomObject[]) => {
       const changed = records.flatMap(({ type, target, addedNodes }) =>
-        type === 'attributes' ? [target] : [...addedNodes],
+        type === 'attributes' ? [target].filter(isLoadable) : [...addedNodes].flatMap(listLoadable),
       )
-      for (const element of changed.flatMap(listLoadable)) if (element['isConnected']) this.load(element)
+      for (const element of changed) if (element['isConnected']) this.load(element)
     })
-    observer.observe(window['document'], { childList: true, subtree: true, attributeFilter: ['src'] })
+    observer.observe(window['document'], { childList: true, subtree: true, attributeFilter: ['src', 'rel', 'href'] })
   }
 
   async loadLink(link: DomObject): Promise<void> {
-    if (this.loadedLinks.has(link)) return
-    this.loadedLinks.add(link)
+    const wanted = `${link['rel']} ${link['getAttribute']('href')}`
+    if (this.loadedLinks.get(link) === wanted) return
+    this.loadedLinks.set(link, wanted)
     await this.scripts.loadLink(link)
   }
 
@@ -153,7 +172,11 @@ class AddedElements {
   }
 }
 
+function isLoadable({ localName }: DomObject): boolean {
+  return localName === 'script' || localName === 'link'
+}
+
 function listLoadable(node: DomObject): readonly DomObject[] {
-  if (node['localName'] === 'script' || node['localName'] === 'link') return [node]
+  if (isLoadable(node)) return [node]
   return node['firstElementChild'] ? [...(node['querySelectorAll']('script, link') as DomObject[])] : []
 }

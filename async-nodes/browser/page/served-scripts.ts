@@ -2,6 +2,7 @@
 import { callSites } from '../../../nodejs/host/call-sites.ts'
 import { ofRequest } from '../../../nodejs/host/failed-requests.ts'
 import type { Program } from '../../../nodejs/host/program.ts'
+import { ADD_SCRIPT_HOST } from '../missing/remedies.ts'
 import { listValues } from '../network/messages.ts'
 import type { TabNetwork } from '../network/network.ts'
 import { compileClassic } from './compile.ts'
@@ -93,7 +94,8 @@ export class ServedScripts {
     else if (kinds.has('modulepreload')) isLoaded = await this.modules.fetch(link['href']).then(Boolean, () => true)
     else if (kinds.has('preload') || kinds.has('prefetch')) await this.program.sleep(0)
     else return
-    this.fire(link, isLoaded ? 'load' : 'error')
+    // A script that has waited for a style sheet runs first.
+    this.program.defer(() => this.fire(link, isLoaded ? 'load' : 'error'))
   }
 
   /** Resolves to undefined if the script cannot be loaded. */
@@ -119,8 +121,8 @@ export class ServedScripts {
   private async fetchScript(address: string, kind: 'classic' | 'module'): Promise<ScriptSource | undefined> {
     if (!URL.canParse(address)) return undefined
     const url = new URL(address)
-    if (!this.network.isReachable(url)) return void this.program.absent.probed(`the script ${address}`)
-    const resource = await this.fetch(url, 'script')
+    if (!this.network.isReachable(url)) return void this.program.absent.probed(`the script ${address}`, ADD_SCRIPT_HOST)
+    const resource = await this.fetch(url, 'script', kind === 'module' ? 'cors' : 'no-cors')
     this.hasOutage ||= isOutage(resource)
     if (!isOk(resource)) return undefined
     const forbidsSniffing = listValues(resource.head, 'x-content-type-options').some((one) => /nosniff/i.test(one))
@@ -136,12 +138,12 @@ export class ServedScripts {
     return true
   }
 
-  private async fetch(url: URL, destination: 'script' | 'style'): Promise<Resource | undefined> {
+  private async fetch(url: URL, destination: 'script' | 'style', mode = 'no-cors'): Promise<Resource | undefined> {
     this.pending++
     this.requests++
     this.network.announce('GET', url)
     const resource = await new Promise<Resource | undefined>((resolve) => {
-      this.resources.fetch(createRequest(url, destination), resolve)
+      this.resources.fetch({ ...createRequest(url, destination), mode }, resolve)
     })
     this.pending--
     return resource

@@ -6,12 +6,16 @@ import type { Program } from '../../../nodejs/host/program.ts'
 import { BYTES, simulateRealm } from '../../../nodejs/host/realm/realm.ts'
 import { reclaimMemory } from '../../../nodejs/host/realm/reclaim.ts'
 import { countPromiseSteps } from '../../isolation/promise-steps.ts'
-import { watchNavigator, watchWindow } from '../missing.ts'
 import { type Dom, type DomObject, type Jsdom, type JsdomError, put } from './dom.ts'
 import { PageTargets } from './event-targets.ts'
 import { installFetch } from './fetch-promises.ts'
 import { createFormDataClass } from './form-data.ts'
+import { installNamedFields } from './form-fields.ts'
 import { installLayout } from './layout.ts'
+import { installPostMessage } from './messages.ts'
+import { watchElements } from './missing-elements.ts'
+import { watchMembers } from './missing-members.ts'
+import { installPopovers } from './popovers.ts'
 
 /** What a window begins with, and where its `import()` leads. */
 export interface WindowContent {
@@ -46,8 +50,10 @@ export function createWindow({ jsdom, html, importModule }: WindowContent, progr
   const virtualConsole = new jsdom.VirtualConsole()
   virtualConsole.on('jsdomError', (error) => report(error, program))
   // The HTML has no scripts left, so this option only makes attributes such as `onclick` and added scripts work.
-  const dom = new jsdom.JSDOM(html, { url: setup.url.href, virtualConsole, runScripts: 'dangerously' })
+  const options = { url: setup.url.href, virtualConsole, runScripts: 'dangerously', beforeParse: installNamedFields }
+  const dom = new jsdom.JSDOM(html, options)
   const { window } = dom
+  const queueTask = (task: () => void): void => void program.wake(task, 0)
   simulateWindowRealm(dom, program, importModule)
   for (const name of FROM_NODE) put(window, name, Reflect.get(globalThis, name))
   for (const name of IN_BOTH_REALMS) acceptInstances(window[name], setup.globals[name] ?? Reflect.get(globalThis, name))
@@ -59,12 +65,14 @@ export function createWindow({ jsdom, html, importModule }: WindowContent, progr
   put(window, 'FormData', createFormDataClass(window))
   installFetch(window)
   installTimers(window)
-  installLayout(window)
+  installLayout(window, queueTask)
+  installPopovers(window, queueTask)
+  installPostMessage(window, queueTask)
   Object.defineProperties(window, targets.watchDatabase(setup.window))
   Object.defineProperties(window['document'], setup.document)
   Object.defineProperties(window['navigator'], setup.navigator)
-  watchMissing(window['Window'].prototype, (members) => watchWindow(members, program.absent))
-  watchMissing(window['Navigator'].prototype, (members) => watchNavigator(members, program.absent))
+  watchMembers(window, program.absent)
+  watchElements(window, program.absent)
   program.cleanups.push(reclaimMemory)
   return dom
 }
@@ -125,8 +133,4 @@ function createConsole(window: DomObject): object {
   const describe = (item: unknown): unknown => (isOfDom(item) ? `[${(item as object).constructor.name}]` : item)
   const methods = Object.keys(real).filter((name) => typeof real[name] === 'function')
   return Object.fromEntries(methods.map((name) => [name, (...items: unknown[]) => real[name]!(...items.map(describe))]))
-}
-
-function watchMissing(prototype: object, watch: (members: object) => object): void {
-  Object.setPrototypeOf(prototype, watch(Object.create(Object.getPrototypeOf(prototype) as object) as object))
 }

@@ -199,8 +199,10 @@ function isDisabled(element: DomElement, role: ControlRole, own: Inherited): boo
 
 /** The rules of a browser's own style sheet that hide an element. */
 function defaultDisplayOf(element: DomElement): string | undefined {
-  const isClosed = element.localName === 'dialog' && !element.hasAttribute('open')
-  return isClosed || element.hasAttribute('hidden') || element.hasAttribute('popover') ? 'none' : undefined
+  const isDialog = element.localName === 'dialog'
+  const isPopover = element.hasAttribute('popover')
+  const isOpen = (isDialog && element.hasAttribute('open')) || (isPopover && element.matches(':popover-open'))
+  return ((isDialog || isPopover) && !isOpen) || element.hasAttribute('hidden') ? 'none' : undefined
 }
 
 /** How many ancestors of a control may belong to its row. */

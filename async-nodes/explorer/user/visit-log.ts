@@ -34,8 +34,8 @@ export interface PageError {
   readonly crash: Crash
   /** The index of the step during which it was thrown. */
   readonly step: number
-  /** Whether it may come from a size or a canvas that the page asked for at that instant, and that a browser has. */
-  readonly followsMeasuring: boolean
+  /** What the page has asked for at that instant, and only a browser has: a size, a canvas or a missing feature. */
+  readonly lack: string | undefined
 }
 
 export interface VisitLog {

@@ -5,6 +5,7 @@ import { crashOf, examine } from '../../../nodejs/host/thrown.ts'
 import { BROWSER_ROLE } from '../../../sim/faults/tab-faults.ts'
 import type { Millis } from '../../../sim/machine/machine.ts'
 import type { World } from '../../../sim/world.ts'
+import { isIgnored } from '../../browser/missing/verdicts.ts'
 import type { HeaderPairs, ResponseListener, TabRequest } from '../../browser/network/messages.ts'
 import { put } from '../../browser/page/dom.ts'
 import type { Tab } from '../../browser/tab.ts'
@@ -123,11 +124,15 @@ export class Visit implements Visitor {
     })
   }
 
-  noteError(error: unknown, isRejection: boolean, { place, spec }: Program): void {
+  noteError(error: unknown, isRejection: boolean, { place, spec, absent }: Program): void {
     const thrown = examine(error, place)
     const crash = crashOf({ thrown, isRejection, origin: undefined }, place, spec.file)
     const followsMeasuring = this.page?.measuredAtMs === this.world.nowMs && ERRORS_OF_EMPTY_VALUES.has(thrown.name)
-    this.log.errors.push({ thrown, crash, step: this.log.steps.length - 1, followsMeasuring })
+    const feature = absent.findCause({ name: thrown.name, message: thrown.heading })?.name
+    // The role has said that an ignored feature does not matter, so it excuses no error.
+    const followsProbe = feature !== undefined && !isIgnored(feature, this.role.ignoreMissing ?? [])
+    const lack = followsMeasuring ? 'a size or a canvas' : followsProbe ? feature : undefined
+    this.log.errors.push({ thrown, crash, step: this.log.steps.length - 1, lack })
   }
 
   async continueOn(tab: Tab): Promise<void> {

@@ -102,9 +102,18 @@ test.each([
   expect(message).toContain(remedy)
 })
 
-test('the summary names a missing feature only if the code has probed for it', async () => {
-  const warningsOf = async (start) => (await sweep(scenarioOf({ page: tab(start) }), 2)).warnings ?? []
-  expect(await warningsOf(() => typeof caches)).toEqual([expect.stringContaining('looked for caches')])
+test('a missing feature makes the verdict UNKNOWN only if the code has probed for it', async () => {
+  const sweepOf = (start) => sweep(scenarioOf({ page: tab(start) }), 2)
+  const warningsOf = async (start) => {
+    const { verdict, warnings = [] } = await sweepOf(start)
+    expect(verdict).toBe('ok')
+    return warnings
+  }
+  expect(await sweepOf(() => typeof caches)).toMatchObject({
+    verdict: 'unknown',
+    reason: expect.stringContaining('looked for caches'),
+  })
+  expect(await warningsOf(() => typeof HTMLElement)).toEqual([expect.stringContaining('looked for HTMLElement')])
   expect(await warningsOf(() => typeof MathMLElement)).toEqual([])
   expect(await warningsOf(() => typeof DOMParser)).toEqual([])
   expect(await warningsOf(() => typeof Deno)).toEqual([])

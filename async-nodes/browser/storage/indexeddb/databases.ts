@@ -48,6 +48,13 @@ export class Databases {
     this.disconnect((one) => one === page, FAILURES.aborted)
   }
 
+  /** Closes all connections, and deletes all databases. */
+  clear(): void {
+    this.disconnect(() => true, FAILURES.aborted)
+    this.byName.clear()
+    this.transactions.flush()
+  }
+
   /** Begins (`isOn`) or ends a fault. */
   apply(fault: StorageFault, isOn: boolean): void {
     switch (fault.kind) {

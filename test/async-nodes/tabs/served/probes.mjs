@@ -3,6 +3,7 @@
  * in that of `/echo`, which describes the request for it. With `keys`, the user types them in the first field.
  */
 import { patchAndLoadTwice } from './patches.page.mjs'
+import { STANDARD_PROBES } from './standard-probes.mjs'
 
 const LOG = '<script>log = []</script>'
 const AT_LOAD = `<script>addEventListener('load', () => (result = log))</script>`
@@ -39,6 +40,7 @@ export const SCRIPTS = {
 }
 
 export const PROBES = {
+  ...STANDARD_PROBES,
   'applies the patches of each load to all its targets and promises, and to no later load': {
     html: '<script type="module" src="/patches.js"></script>',
     expected: [1, 2].map((load) => ({

@@ -5,6 +5,9 @@ import { PROBES, SCRIPTS } from './probes.mjs'
 
 const HTML = { 'content-type': 'text/html; charset=utf-8' }
 
+const counts = {}
+const listMetadata = ({ headers }) => ['site', 'mode', 'dest'].map((name) => headers[`sec-fetch-${name}`])
+
 async function describe(request) {
   const { method, url, headers } = request
   const boundary = /boundary=(.*)/.exec(headers['content-type'] ?? '')?.[1]
@@ -28,7 +31,13 @@ const server = createServer(async (request, response) => {
   else if (folder === 'probe') send(200, HTML, `<!doctype html>${PROBES[decodeURIComponent(name)].html}`)
   else if (folder === 'status') send(Number(name), {})
   else if (folder === 'style.css') send(200, { 'content-type': 'text/css' }, 'p { color: teal }')
-  else if (folder === 'download') send(200, { ...HTML, 'content-disposition': 'attachment' }, 'file')
+  else if (folder === 'slow.css') setTimeout(() => send(200, { 'content-type': 'text/css' }, 'p { color: teal }'), 200)
+  else if (folder === 'headers') send(200, HTML, JSON.stringify(request.headers))
+  else if (folder === 'metadata') send(200, HTML, `<script>result = ${JSON.stringify(listMetadata(request))}</script>`)
+  else if (folder === 'count') {
+    counts[name] = (counts[name] ?? 0) + 1
+    send(200, { ...HTML, ...Object.fromEntries(searchParams) }, String(counts[name]))
+  } else if (folder === 'download') send(200, { ...HTML, 'content-disposition': 'attachment' }, 'file')
   else if (folder === 'redirect')
     send(Number(name), { location: `http://${request.headers.host}/echo`, 'set-cookie': `redirected=${name}; Path=/` })
   else if (folder === 'echo') {
