@@ -111,10 +111,10 @@ test("the build runs the bundler's plugins, names those that it leaves out, and 
   expect(site.styles).toEqual([expect.stringMatching(/\.closed\s*\{\s*display: ?none/)])
 })
 
-test('the summary says that IntersectionObserver is silent', async () => {
+test('a sweep is UNKNOWN if IntersectionObserver is silent, and says how to set it off', async () => {
   const html = '<body><script>new IntersectionObserver(() => {}).observe(document.body)</script>'
-  const { warnings } = await sweep(scenarioOf(join(createProject({ 'index.html': html }), 'index.html')), 1)
-  expect(warnings).toContainEqual(expect.stringMatching(/IntersectionObserver.*scrollIntoView/))
+  const { reason } = await sweep(scenarioOf(join(createProject({ 'index.html': html }), 'index.html')), 1)
+  expect(reason).toMatch(/IntersectionObserver.*scrollIntoView/)
 })
 
 test('scenarios that are defined together share a build, whose omitted plugins the summary names', async () => {

@@ -112,12 +112,13 @@ describe('the build', () => {
 
   test("lets a report name the line of the user's module", async () => {
     const store = `export async function save(item) {
-      await fetch('/items', { method: 'POST', body: item })
+      await fetch('/items', { method: 'POST', body: item, signal: AbortSignal.timeout(5000) })
     }`
     const page = join(createProject({ 'store.js': store }), 'store.js')
     const tab = tabOf(page, { actions: { save: ({ exports }, draw) => exports.save(draw.unique()) } })
     // The page never retries, but Chromium does.
-    const [failure] = (await sweep(define({ api, tab }, { exactlyOnce: (items) => items }), 30)).failures
+    const options = { exactlyOnce: (items) => items, gateway: false }
+    const [failure] = (await sweep(define({ api, tab }, options), 30)).failures
     expect(failureReport(storyOf(failure), PLAIN)).toMatch(/took effect 2 times[^]*POST \/items.*\s+\S*store\.js:2/)
   })
 
@@ -227,14 +228,11 @@ describe('the user of a page', () => {
   })
 
   test.each([
-    ["document.body.textContent = 'Failed'", [expect.stringContaining('on a dead connection')]],
-    ['setTimeout(() => {}, 1000)', [expect.stringContaining('on a dead connection')]],
-    ["fetch('/failed')", [expect.stringContaining('on a dead connection')]],
-    ['console.error(error)', [expect.stringContaining('on a dead connection')]],
-    ['throw error', [expect.stringContaining('on a dead connection')]],
-    ['', []],
-  ])('waits for a dead request if its failure leads to: %s', async (reaction, summaries) => {
-    const tab = tabOf(builtPage(`fetch('/items').catch((error) => { ${reaction} })`))
+    ['{}', [expect.stringContaining('on a dead connection')]],
+    ['{ signal: AbortSignal.timeout(5000) }', []],
+    ['{ keepalive: true }', []],
+  ])('must not wait for a dead request with the options %s', async (options, summaries) => {
+    const tab = tabOf(builtPage(`fetch('/items', ${options}).catch(() => {})`))
     const faults = [{ kind: 'dead-connection', node: 'tab', atMs: 0, aim: { type: 'request', role: 'tab' } }]
     const scenario = define({ api, tab }, { actions: 0, maxSilenceMs: 10_000 })
     expect(summariesOf(await runWith(scenario, { faults }))).toEqual(summaries)
