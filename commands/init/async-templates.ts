@@ -35,8 +35,6 @@ const scenario = defineAsyncScenario({
   name: 'orders',
   roles: { shop, customer },
   exactlyOnce: (orders) => orders,
-  gateway: true, // the shop is behind a proxy, which can answer 502 after the work
-  maxSilenceMs: 60_000, // connections can die silently
 })`
 
 export const ASYNC_SCENARIO: ScenarioText = {
@@ -44,5 +42,4 @@ export const ASYNC_SCENARIO: ScenarioText = {
   imports: ["import { defineAsyncScenario, role } from 'petrel'"],
   body: BODY,
   title: 'each order is stored once',
-  runs: 30,
 }

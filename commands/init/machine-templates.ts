@@ -81,12 +81,11 @@ export const register = defineScenario({
 export const TEST = `import { simulationTest } from 'petrel/vitest'
 import { register } from './register.js'
 
-simulationTest('the register never loses an acknowledged write', register, { runs: 200 })
+simulationTest('the register never loses an acknowledged write', register)
 
 // Checks that the scenario can catch a bug: this test passes only if the planted bug is found.
 simulationTest('a missing disk sync is detected', register, {
   bug: 'skips-sync',
-  runs: 200,
   expectFail: true,
 })
 `

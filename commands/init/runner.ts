@@ -26,22 +26,20 @@ export interface ScenarioText {
   /** Declares `scenario`. */
   readonly body: string
   readonly title: string
-  readonly runs?: number
 }
 
 /** A test of vitest. If the project's vitest is too old, a module that `petrel run` takes as its configuration. */
 export function scenarioScaffold(root: string, project: PackageFile | undefined, text: ScenarioText): Scaffold {
-  const { name, imports, body, title, runs } = text
+  const { name, imports, body, title } = text
   const tooOld = oldVitestNote(root, project)
   if (tooOld !== undefined) {
     const path = `simulation/${name}.ts`
     const module = `${imports.join('\n')}\n\n${body}\nexport default scenario\n`
-    const command = `npx petrel run --config ${path}${runs === undefined ? '' : ` --runs ${runs}`}`
+    const command = `npx petrel run --config ${path}`
     return { files: [[path, module]], packages: ['petrel'], commands: [command], notes: [tooOld] }
   }
   const allImports = [...imports, "import { simulationTest } from 'petrel/vitest'"]
-  const options = runs === undefined ? '' : `, { runs: ${runs} }`
-  const test = `${allImports.join('\n')}\n\n${body}\nsimulationTest('${title}', scenario${options})\n`
+  const test = `${allImports.join('\n')}\n\n${body}\nsimulationTest('${title}', scenario)\n`
   return vitestScaffold(root, [`simulation/${name}.test.ts`, test])
 }
 

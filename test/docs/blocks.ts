@@ -5,8 +5,8 @@
  *   it. A block that imports vitest or is named `….test.ts` is run by vitest.
  * - `ts no-run`: compiled only. `ts fails`: must fail when run, like a test that finds a bug.
  * - `sh`: each `petrel` or `vitest` line, with or without `npx`, is run in page order in the page's folder. It must
- *   exit with 0, or with 1 if it ends in `# exits 1`. To save time, `runs=20` overrides `--runs` for `petrel run`, and
- *   `no-shrink` disables shrinking.
+ *   exit with 0, or with 1 if it ends in `# exits 1`. To save time, `runs=20` overrides `--runs` for `petrel run`,
+ *   which may then be too short to reach every `sometimes`, and `no-shrink` disables shrinking.
  * - `html` or `jsx` with a file name: saved as a file of the project.
  * - `diff` with a file name: patches that file for the following blocks.
  * - `text prints`: the expected output of the previous block, with `…` for omissions.

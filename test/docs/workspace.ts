@@ -18,6 +18,7 @@ import { commandsOf, patched } from './blocks.ts'
 import { notPrinted } from './prints.ts'
 import type { Block } from './blocks.ts'
 import { spawnSync } from '../support/child-process.ts'
+import { needsMoreSeeds } from '../support/short-sweep.ts'
 
 const COMPILER_OPTIONS = {
   target: 'ES2022',
@@ -136,7 +137,8 @@ function runCommands({ folder }: Workspace, block: Block): readonly Outcome[] {
     const script = program === 'petrel' ? ['petrel', 'dist', 'cli.js'] : ['vitest', 'vitest.mjs']
     const { status, output } = node(folder, [join(folder, 'node_modules', ...script), ...argv])
     const wrong = `line ${line}: ${program} ${argv.join(' ')} exits with ${status}, not ${exits}\n${output}`
-    return { output, findings: status === exits ? [] : [wrong] }
+    const isTooShort = exits === 0 && argv.some((item) => item.startsWith('--runs=')) && needsMoreSeeds(status, output)
+    return { output, findings: status === exits || isTooShort ? [] : [wrong] }
   })
 }
 
