@@ -5,7 +5,7 @@ import { type Definition, listServers } from './definition.ts'
 import { isTab } from './role-check.ts'
 import { BROWSER_ROLE, USUAL_TAB_FAULT_KINDS } from '../sim/faults/tab-faults.ts'
 import { GATEWAY_FAULT_KINDS } from '../sim/faults/connection-faults.ts'
-import type { Storing } from './steps/storing.ts'
+import type { Storing } from './checks/storing.ts'
 import { allowedKinds } from '../explore/faults/fault-menu.ts'
 
 /** The faults that any distributed system must expect. */

@@ -15,7 +15,7 @@ import { readText, refuseDifferentRerun, refuseSharing } from './isolation.ts'
 import { type QuietResult, QuietRun } from './quiet-run.ts'
 import type { Contacts } from '../steps/contacts.ts'
 import { type UsualWork, WORK_ENDS } from '../run/work.ts'
-import { findStoring, type Storing } from '../steps/storing.ts'
+import { findStoring, type Storing } from './storing.ts'
 
 /** The result of the run without faults. Its `usage` is what the nodes do when they have no actions. */
 export interface Baseline extends QuietResult {

@@ -6,7 +6,12 @@ import type { FaultKind } from '../../sim/faults/faults.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import { describeMissingNotes, MIN_CONCLUSIVE_RUNS } from './fault-evidence.ts'
 import { describeError, exitDetails, type Observed, ofKind } from './observations.ts'
-import type { SweepRequest, SweepTotals } from './sweep.ts'
+import type { SweepSummary } from '../result.ts'
+
+/** What one pass has reached. */
+interface Pass extends Pick<SweepSummary, 'runs' | 'faults' | 'neverSeen'> {
+  readonly missingNotes: readonly string[]
+}
 
 /** What some runs of one pass have done. No other run can make up for it. */
 export function listDoubtsOfRuns(scenario: Scenario, observed: Observed, runs: number): readonly Doubt[] {
@@ -35,8 +40,8 @@ export function listDoubtsOfRuns(scenario: Scenario, observed: Observed, runs: n
 /** What the scenario asks for, and no pass of a whole sweep has had. */
 export function listDoubtsOfSweep(
   scenario: Scenario,
-  { nemesis }: SweepRequest,
-  passes: readonly SweepTotals[],
+  nemesis: readonly FaultKind[] | undefined,
+  passes: readonly Pass[],
 ): readonly Doubt[] {
   const unused = scenario.evidence === 0 ? [] : listUnusedKinds(scenario, nemesis, passes)
   // The scenario's conditions and notes may well need the faults that `nemesis` leaves out.
@@ -44,11 +49,11 @@ export function listDoubtsOfSweep(
   return [...listUnreached(passes), ...unused, ...(scenario.evidence === 0 ? [] : listMissingNotes(passes))]
 }
 
-export function listNeverSeen(passes: readonly Pick<SweepTotals, 'neverSeen'>[]): readonly string[] {
+export function listNeverSeen(passes: readonly Pass[]): readonly string[] {
   return inEvery(passes.map(({ neverSeen }) => neverSeen))
 }
 
-function listUnreached(passes: readonly SweepTotals[]): readonly Doubt[] {
+function listUnreached(passes: readonly Pass[]): readonly Doubt[] {
   const names = listNeverSeen(passes)
   if (names.length === 0) return []
   const problem = `These "sometimes" properties were not reached in ${describeRuns(passes)}: ${quote(names)}.`
@@ -58,7 +63,7 @@ function listUnreached(passes: readonly SweepTotals[]): readonly Doubt[] {
 function listUnusedKinds(
   scenario: Scenario,
   nemesis: readonly FaultKind[] | undefined,
-  passes: readonly SweepTotals[],
+  passes: readonly Pass[],
 ): readonly Doubt[] {
   // A script test asks for faults with `withFaults`, which its coverage checks.
   if (passes[0]!.runs < MIN_CONCLUSIVE_RUNS || scenario.scripted === true) return []
@@ -72,7 +77,7 @@ function listUnusedKinds(
   return [{ problem, remedy: 'Run more seeds, give them something to hit, or remove them from the list.' }]
 }
 
-function listMissingNotes(passes: readonly SweepTotals[]): readonly Doubt[] {
+function listMissingNotes(passes: readonly Pass[]): readonly Doubt[] {
   if (passes[0]!.runs < MIN_CONCLUSIVE_RUNS) return []
   const remedy = 'So no fault was aimed there. Correct the name, remove it from the fault model, or run more seeds.'
   const notes = inEvery(passes.map(({ missingNotes }) => missingNotes))
@@ -83,7 +88,7 @@ function inEvery([first = [], ...others]: readonly (readonly string[])[]): reado
   return first.filter((name) => others.every((names) => names.includes(name)))
 }
 
-function describeRuns(passes: readonly SweepTotals[]): string {
+function describeRuns(passes: readonly Pass[]): string {
   const runs = passes.reduce((sum, pass) => sum + pass.runs, 0)
   return counted(runs, 'run')
 }

@@ -56,7 +56,7 @@ export async function concludeSweep(job: ConclusionJob, passes: readonly SweepPa
 
 function withDoubts(job: ConclusionJob, totals: SweepTotals, passes: readonly SweepTotals[]): SweepTotals {
   if (totals.verdict !== 'ok') return totals
-  const ofSweep = job.isPartial === true ? [] : listDoubtsOfSweep(job.scenario, job.request, passes)
+  const ofSweep = job.isPartial === true ? [] : listDoubtsOfSweep(job.scenario, job.request.nemesis, passes)
   const firstOfRuns = passes.flatMap(({ doubts }) => doubts).slice(0, 1)
   return { ...totals, ...conclude([...firstOfRuns, ...ofSweep], totals.warnings ?? []) }
 }

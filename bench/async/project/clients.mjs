@@ -57,7 +57,6 @@ function createItemClients(define, role) {
       withItems(
         'status',
         outbox(200, (response) => (isFixed ? response?.ok : response)),
-        { gateway: true },
       ),
 
     'caches a rejected promise': (isFixed) =>
@@ -141,11 +140,9 @@ function createFeedClients(define, role) {
   }
 
   return {
-    'does not reconnect after a clean close': (isFixed) =>
-      withFeed('clean-close', isFixed || 'trusts a clean close', { gateway: true }),
+    'does not reconnect after a clean close': (isFixed) => withFeed('clean-close', isFixed || 'trusts a clean close'),
 
-    'never looks for the answer to a ping': (isFixed) =>
-      withFeed('silence', isFixed || 'ignores silence', { maxSilenceMs: 60_000 }),
+    'never looks for the answer to a ping': (isFixed) => withFeed('silence', isFixed || 'ignores silence'),
 
     'gains a heartbeat with each reconnect': (isFixed) => withFeed('heartbeats', isFixed || 'keeps heartbeats'),
 

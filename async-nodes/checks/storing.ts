@@ -4,7 +4,7 @@ import { TAB_STEPS } from '../../sim/faults/tab-faults.ts'
 import type { SimulatedNode } from '../../sim/node/node.ts'
 import type { World } from '../../sim/world.ts'
 import type { RunState } from '../run/process.ts'
-import type { NamedKind } from './kind-names.ts'
+import type { NamedKind } from '../steps/kind-names.ts'
 
 /** Who keeps data that is meant to outlive a process. Each list has names of roles and services. */
 export interface Storing {
