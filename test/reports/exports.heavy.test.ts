@@ -78,11 +78,10 @@ describe('JUnit', () => {
 })
 
 describe('GitHub Actions output', () => {
-  test('has an error annotation per failure and a warning per unreached coverage property', () => {
+  test('has an error annotation per failure', () => {
     expect(githubAnnotations([failing], () => ({ file: 'scenarios/raft,kv.ts', line: 12 }))).toEqual([
       '::error file=scenarios/raft%2Ckv.ts,line=12,title=raft-kv%3A linearizable(x)::' +
         'stale read: 2 operations cannot be ordered (37 of 1,000 runs, first seed 0x5eed1f, event #91)%0Anpx petrel replay v1.raft-kv.5eed1f.kQ4x',
-      '::warning file=scenarios/raft%2Ckv.ts,line=12,title=raft-kv%3A never seen::read served by a follower was not seen in 1,000 runs',
     ])
   })
 

@@ -2,6 +2,10 @@
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 const post = (body, init = {}) =>
   fetch('http://api/items', { method: 'POST', body: JSON.stringify(body), signal: AbortSignal.timeout(3000), ...init })
+const refuseErrors = (response) => {
+  if (!response.ok) throw new Error(`status ${response.status}`)
+  return response
+}
 
 export function createClients({ defineAsyncScenario, role }) {
   const define = (name, roles, options = {}) => defineAsyncScenario({ name, roles, actions: 8, ...options })
@@ -63,12 +67,14 @@ function createItemClients(define, role) {
       withItems('cached-rejection', () => {
         let config
         return async (item) => {
-          config ??= fetch('http://api/config').then((response) => response.json())
+          config ??= fetch('http://api/config', { signal: AbortSignal.timeout(3000) })
+            .then(refuseErrors)
+            .then((response) => response.json())
           await config.catch((error) => {
             if (isFixed) config = undefined
             throw error
           })
-          await post([item])
+          refuseErrors(await post([item]))
         }
       }),
 
@@ -78,7 +84,7 @@ function createItemClients(define, role) {
         return async (item) => {
           const controller = isFixed ? new AbortController() : shared
           const timer = setTimeout(() => controller.abort(), 800)
-          await post([item], { signal: controller.signal }).finally(() => clearTimeout(timer))
+          refuseErrors(await post([item], { signal: controller.signal }).finally(() => clearTimeout(timer)))
         }
       }),
   }
@@ -188,7 +194,8 @@ function createClientsWithOwnServers(define, role) {
       const follow = async (rows, position) => {
         const pending = isFixed ? [] : rows
         let text = ''
-        for await (const bytes of (await fetch(`http://api/rows?after=${position.after}`)).body) {
+        const response = await fetch(`http://api/rows?after=${position.after}`, { signal: AbortSignal.timeout(3000) })
+        for await (const bytes of refuseErrors(response).body) {
           const lines = (text + Buffer.from(bytes)).split('\n')
           text = lines.pop()
           for (const line of lines)
@@ -255,7 +262,7 @@ function createClientsWithOwnServers(define, role) {
         },
       })
       const edit = async () => {
-        const basedOn = await (await post(null)).json()
+        const basedOn = await refuseErrors(await post(null)).json()
         await post({ basedOn, stamp: isFixed ? basedOn + 1 : Date.now() })
       }
       const user = (browser) => role({ browser, start: () => ({}), actions: { edit } })

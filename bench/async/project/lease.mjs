@@ -16,7 +16,7 @@ export function createGranter() {
 export async function work(url, countsFromReply, step) {
   for (;;) {
     const askedAtMs = performance.now()
-    const number = await fetch(url)
+    const number = await fetch(url, { signal: AbortSignal.timeout(30_000) })
       .then((response) => response.json())
       .catch(() => 0)
     const expiresAtMs = (countsFromReply ? performance.now() : askedAtMs) + LEASE_MS

@@ -16,8 +16,11 @@ export function createSmallSystems({ defineAsyncScenario, role }) {
         },
         read: (orders) => orders,
       })
-      const post = (id) => fetch('http://shop/orders', { method: 'POST', body: id })
-      const order = (id) => post(id).catch(() => post(id))
+      const post = (id) => fetch('http://shop/orders', { method: 'POST', body: id, signal: AbortSignal.timeout(5000) })
+      const order = async (id) => {
+        const response = await post(id).catch(() => post(id))
+        if (!response.ok) throw new Error(`status ${response.status}`)
+      }
       const customer = role({ start: () => ({}), actions: { order: (_, draw) => order(draw.unique()) } })
       return defineAsyncScenario({ name: 'orders', roles: { shop, customer }, exactlyOnce: (orders) => orders })
     },
@@ -68,7 +71,8 @@ export function createSmallSystems({ defineAsyncScenario, role }) {
       }
       const feed = role({ start: (node) => node.listen(() => {}) })
       const reader = role({ start: () => connect(0) })
-      return defineAsyncScenario({ name: 'gives-up', roles: { feed, reader }, actions: 0 })
+      // Neither version has a heartbeat.
+      return defineAsyncScenario({ name: 'gives-up', roles: { feed, reader }, actions: 0, maxSilenceMs: false })
     },
 
     'counts a lease from its reply': (isFixed) => {

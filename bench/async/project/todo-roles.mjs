@@ -1,7 +1,6 @@
 /** Takes Petrel as an argument, so that tests and the configuration file can each pass their own import of it. */
 export function todoScenario({ defineAsyncScenario, role }, flaw, options = {}) {
   const server = role({
-    crashes: true,
     async start(node) {
       const { startServer } = await node.import('./todo.mjs')
       const state = await startServer(node.storage, flaw)
@@ -24,6 +23,8 @@ export function todoScenario({ defineAsyncScenario, role }, flaw, options = {}) 
     roles: { server, device },
     actions: 6,
     exactlyOnce: (items) => items,
+    // No version has a heartbeat.
+    maxSilenceMs: false,
     ...options,
   })
 }
