@@ -9,7 +9,7 @@ const CHAOS = ['chaos', 'forgetful', '--config', join(import.meta.dirname, 'supp
 test('a run whose faults all wait for a note that never comes is unknown, and names the note', () => {
   const { status, stdout } = petrel(folder, CHAOS)
   expect(stdout).toContain('no fault took effect')
-  expect(stdout).toContain('the note "became leader"')
+  expect(stdout).toMatch(/the\s+note\s+"became\s+leader"/)
   expect(status).toBe(2)
 })
 
