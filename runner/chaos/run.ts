@@ -53,6 +53,8 @@ export interface ChaosRun extends Judgement {
   readonly made: ReadonlyMap<string, number>
   readonly madeInstead: ReadonlyMap<string, number>
   readonly notMade: ReadonlyMap<string, number>
+  /** When each kind of fault first took effect, on the clock of the history. */
+  readonly firstFaultsMs?: ReadonlyMap<string, number>
   /** The notes that the fault model names and that no node wrote. */
   readonly missingNotes?: readonly string[]
   /** The entries of `known` that have accepted a violation, which `violations` then lacks. */
@@ -158,6 +160,7 @@ export async function runOnce(request: ChaosRunRequest): Promise<ChaosRun> {
     made: storm.made,
     madeInstead: storm.madeInstead,
     notMade: storm.notMade,
+    firstFaultsMs: storm.firstFaultsMs,
     missingNotes: listAwaitedNotes(scenario.faults).filter((note) => !storm.notes.has(note)),
   }
 }

@@ -44,6 +44,8 @@ export class Storm {
   /** The number of faults replaced by a weaker one, and of those skipped, by kind. */
   readonly madeInstead = new Map<string, number>()
   readonly notMade = new Map<string, number>()
+  /** When each kind in `made` and `madeInstead` first took effect. */
+  readonly firstFaultsMs = new Map<string, number>()
   /** The trace notes that the nodes have written. */
   readonly notes = new Set<string>()
   private readonly plan: StormPlan
@@ -104,18 +106,23 @@ export class Storm {
       return
     }
     if (!this.apply(fault)) return
-    countIn(making === 'real' ? this.made : this.madeInstead, fault.kind)
+    this.countEffect(making === 'real' ? this.made : this.madeInstead, fault.kind)
   }
 
   private makeOnService(fault: Fault): void {
     if (isCrash(fault) && this.target.restartService?.() === true) {
-      countIn(this.made, 'rabbitmq-restart')
+      this.countEffect(this.made, 'rabbitmq-restart')
       return
     }
     const onLinks = onLinksOf(fault, this.target.ids)
     for (const one of onLinks?.faults ?? []) this.apply(one)
     if (onLinks === undefined) countIn(this.notMade, fault.kind)
-    else countIn(this.madeInstead, onLinks.as)
+    else this.countEffect(this.madeInstead, onLinks.as)
+  }
+
+  private countEffect(counts: Map<string, number>, kind: string): void {
+    countIn(counts, kind)
+    if (!this.firstFaultsMs.has(kind)) this.firstFaultsMs.set(kind, this.now())
   }
 
   /** Returns false if the target was already down. */

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest'
 import { listDoubts } from '../../../commands/chaos/doubts.ts'
+import { fingerprintOf } from '../../../explore/run/fingerprint.ts'
+import { writeEntry } from '../../../explore/run/known-entries.ts'
+import { neverCame } from '../../../runner/chaos/judge.ts'
+import { withoutKnown } from '../../../runner/chaos/known.ts'
 import type { ChaosRun } from '../../../runner/chaos/run.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import type { FaultKind } from '../../../sim/faults/faults.ts'
@@ -42,4 +46,16 @@ test('a leader that never announced itself is a doubt, unless there are no fault
 
 test('an interruption is a doubt', () => {
   expect(problemsOf([RUN], undefined, true)).toContain('interrupted')
+})
+
+test('an accepted failure passes only after the kind of fault that it needed', () => {
+  const violation = neverCame('clients are served', 'none is', 5000)
+  const fingerprint = fingerprintOf(raftKv.name, violation)
+  const scenario = { ...raftKv, known: [writeEntry({ fingerprint, isSecondary: false, faultKinds: ['kill'] })] }
+  const verdictAfter = (kind: string, atMs: number) => {
+    const faults = { made: new Map([[kind, 1]]), firstFaultsMs: new Map([[kind, atMs]]) }
+    return withoutKnown(scenario, { ...RUN, ...faults, verdict: 'violated', violations: [violation] }).verdict
+  }
+  expect(verdictAfter('kill', 4000)).toBe('ok')
+  expect([verdictAfter('kill', 6000), verdictAfter('pause', 4000)]).toEqual(['violated', 'violated'])
 })
