@@ -11,7 +11,7 @@ export type RouteStatus = 'passed' | 'has findings' | 'partly checked' | 'not ch
 
 /**
  * - `no change`: its requests succeed without changing data.
- * - `bookkeeping`: a read that writes only what other reads write too.
+ * - `bookkeeping`: a read that writes only what other reads write too, or a route that writes only ignored data.
  * - `unconfirmed`: an anomaly did not occur a second time.
  * - `websocket`: the messages of an upgraded connection are not recorded.
  * - `unsupported`: its trials cannot be carried out, for the reason in `obstacle`.

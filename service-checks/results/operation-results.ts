@@ -388,6 +388,8 @@ export type UnknownReason =
       readonly kind: 'no effect'
       readonly operation: string
       readonly excused: { readonly path: string; readonly reason: ExcuseReason } | undefined
+      /** True if it changes data, and the option `ignore` covers all of that. */
+      readonly isIgnored?: true
     }
   | {
       readonly kind: 'steps missed'

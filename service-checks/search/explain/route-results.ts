@@ -5,6 +5,9 @@ import { Secrets } from '../../../reports/activity/secrets.ts'
 import { unique } from '../data/lists.ts'
 import type { Spec } from '../data/spec.ts'
 
+/** The user has chosen to leave out all that such a route writes, so it does not prevent a pass. */
+const ONLY_IGNORED: RouteGap = { reason: 'bookkeeping', detail: 'it changes only data that is in "ignore"' }
+
 /** Masks the credentials in the responses that the result quotes. */
 export function checkResultOf(parts: CheckParts): CheckResult {
   const unknown = new Secrets().redactData(parts.operations.unknown)
@@ -27,6 +30,7 @@ export function gapsOf(
   const isOwn = (label: string): boolean =>
     Object.hasOwn(spec.operations, label) ? spec.operations[label]!.name === name : label.startsWith(`${name} (`)
   const gaps = unknown.flatMap((reason): RouteGap[] => {
+    if (reason.kind === 'no effect' && reason.isIgnored === true) return isOwn(reason.operation) ? [ONLY_IGNORED] : []
     if (reason.kind === 'fails alone' || reason.kind === 'no effect' || reason.kind === 'steps missed')
       return isOwn(reason.operation) ? [{ reason: reason.kind }] : []
     const isCutShort = reason.kind === 'stopped' && (reason.untried === undefined || reason.operations.includes(name))

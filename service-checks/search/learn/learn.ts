@@ -2,7 +2,7 @@
 import type { UnknownReason } from '../../results/operation-results.ts'
 import { minus } from '../data/lists.ts'
 import { type Excuses, type Masks, NO_EXCUSES } from '../data/masks.ts'
-import { isOrderStrict, pathOf, shortPath } from '../data/paths.ts'
+import { coveredBy, isOrderStrict, pathOf, shortPath } from '../data/paths.ts'
 import type { Spec } from '../data/spec.ts'
 import { type Preparation, serialTrial, type TrialResult } from '../data/trial.ts'
 import { Comparer } from '../judge/comparer.ts'
@@ -191,10 +191,13 @@ function withoutVisibleEffect(profile: Profile, masks: Masks): Extract<UnknownRe
     const reorderings = comparer.reorderedLists(changes, idle.changes)
     if (reorderings.some((list) => isOrderStrict(pathOf(list), spec))) return []
     const [first] = effect
+    const fullEffect = new Comparer({ ...spec, ignore: [] }, masks).allDifferences(changes, idle.changes)
+    const isIgnored = fullEffect.length > 0 && fullEffect.map(pathOf).every(coveredBy(spec.ignore))
     return {
       kind: 'no effect',
       operation,
       excused: first && { path: shortPath(spec, pathOf(first)), reason: first.excuse! },
+      ...(isIgnored && { isIgnored }),
     }
   })
 }

@@ -115,7 +115,7 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel record', { timeout: 300_000 
       /wrote journeys.check\.mjs\. The service starts[^]*stand-ins in "env": API_TOKEN\.[^]*run: node journeys.check\.mjs/,
     )
     expect(read('check.mjs') + read('schema.postgres.sql')).not.toMatch(new RegExp(`planted|UNRELATED|${PASSWORD}`))
-    expect(read('check.mjs')).toMatch(/STEP: '2'[^]*failOn: 'error'/)
+    expect(read('check.mjs')).toMatch(/STEP: '2'[^]*checkJourneys/)
     const { status, stdout } = spawnSync(process.execPath, ['journeys/check.mjs'], {
       cwd: folder,
       encoding: 'utf8',

@@ -106,9 +106,9 @@ describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', { timeout: 300_000 },
     expect(stderr).toMatch(/about \d+ \w+ left for 5 more routes/)
   })
 
-  test('takes a batch at its word about the items that have failed, unless one is half done', async () => {
+  test('only asks about a batch that names the items that have failed, unless one is half done', async () => {
     const { code, report } = await check('batch', {}, {}, ['--trials', 'faults'])
-    expect([code, report]).toEqual([0, expect.stringMatching(/Guess \(error body\).* is 200 \{data.errors.0: \d/)])
+    expect([code, report]).toEqual([2, expect.stringMatching(/Guess \(error body\).* is 200 \{data.errors.0: \d/)])
     expect(await check('batch', { BUG: '1' }, {}, ['--trials', 'faults'])).toMatchObject({ code: 1 })
   })
 

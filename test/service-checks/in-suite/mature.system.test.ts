@@ -40,7 +40,13 @@ const GUIDES = [
   ['guides/sliding-window', race('POST /polls/:id/votes')],
 ]
 
-const WITH_GUESSES = new Set(['rules/last-active'])
+const WITH_GUESSES = new Set([
+  'rules/last-active',
+  'guides/database-sessions',
+  'guides/mocked-logger',
+  'guides/mocked-mailer',
+  'guides/redis-sessions',
+])
 
 describe.skipIf(POSTGRES_BINS.length === 0)('petrel test', () => {
   const postgres = sharedServer(() => startPostgres(PASSWORD))

@@ -48,9 +48,10 @@ describe.runIf(HAS_DATABASES)('a report', { timeout: 600_000 }, () => {
     expect(checked.report).not.toContain('Compared up to renaming')
   })
 
-  test('passes with its warning under failOn: error', async () => {
+  test('has no verdict under failOn: error if its warning rests on a guess', async () => {
     expect(await checkCase('causes/office', false, { failOn: 'error' }, { onlyWarning: true })).toMatchObject({
-      verdict: 'PASS',
+      verdict: 'UNKNOWN',
+      report: expect.stringContaining('only a guess excuses'),
       summary: { findings: [{ severity: 'warning' }] },
     })
   })

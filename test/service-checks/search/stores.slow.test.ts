@@ -68,7 +68,10 @@ describe.runIf(POSTGRES_BINS.length > 0 && REDIS_BIN)('with PostgreSQL and Redis
 
   test('differences in a write-only table give one finding, which the suggested ignore option suppresses', async () => {
     const operations = { restock: post('/restock'), tip: post('/tip') }
-    expect(await check('trail', { operations })).toMatch(/1 finding.*no operation reads it.*ignore: \['db\/trail'\]/)
+    expect(await check('trail', { operations })).toMatch(/verdict is unknown.*"ignore"/)
+    expect(await check('trail', { operations, failOn: 'warning' })).toMatch(
+      /1 finding.*no operation reads it.*ignore: \['db\/trail'\]/,
+    )
     expect(await check('trail', { operations, ignore: ['trail'] })).toBe('it passed')
   })
 
