@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { EXTENDED, sample } from '../../support/extended.ts'
 import { useVerboseReports } from '../script/support.ts'
-import { checkCase, HAS_DATABASES } from './support/cases.ts'
+import { checkCase, HAS_DATABASES, settlingGuesses } from './support/cases.ts'
 
 useVerboseReports()
 
@@ -26,7 +26,11 @@ describe.runIf(HAS_DATABASES)('background work', { timeout: 600_000 }, () => {
     expect(bug.report).toContain(`'${entry}'`)
     // Neither a single effect on two replicas nor a job that is still leased is lost.
     if (entry.startsWith('repeated')) expect(bug.ids.filter((id) => id.startsWith('lost'))).toEqual([])
-    const fix = await checkCase(`jobs/${name}`, true)
+    const first = await checkCase(`jobs/${name}`, true)
+    const hasGuesses = first.report.includes('only a guess excuses') && remaining.length === 0
+    const fix = hasGuesses
+      ? await checkCase(`jobs/${name}`, true, await settlingGuesses(`jobs/${name}`, first.report))
+      : first
     expect(fix).toMatchObject({ verdict: remaining.length === 0 ? 'PASS' : 'FAIL', ids: remaining })
   })
 

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { checkOperations, postgres, redis } from '../../../runner/testing/index.ts'
+import { castsDoubt } from '../../../service-checks/results/excuses.ts'
 import { petrel } from '../../cli/support/petrel.ts'
 import { POSTGRES_BINS, REDIS_BIN } from '../../support/databases.ts'
 import { sample } from '../../support/extended.ts'
@@ -121,7 +122,11 @@ describe.runIf(POSTGRES_BINS.length > 0 && REDIS_BIN)('with PostgreSQL and Redis
           ...options,
         })
       expect((await checkVersion('bug')).report).toContain(`1. ${finding}`)
-      expect((await checkVersion('fix')).verdict).toBe('PASS')
+      const { verdict, ids, summary } = await checkVersion('fix')
+      // The keys of BullMQ differ between correct runs, and only a guess excuses that.
+      const rules = new Set(summary.operations!.guesses!.filter(castsDoubt).map(({ rule }) => rule))
+      const expected = name === 'repeated-job' ? ['UNKNOWN', ['job queue']] : ['PASS', []]
+      expect([verdict, [...rules], ids]).toEqual([...expected, []])
     },
   )
 })
