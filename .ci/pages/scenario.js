@@ -61,5 +61,5 @@ export function createScenario(framework, bug = 'none') {
       rows().map(({ children: [box, title, note] }) => [title.textContent, box.checked, note.textContent]),
   })
   const exactlyOnce = (rows) => rows.map(([title]) => title)
-  return defineAsyncScenario({ name: `${framework}-${bug}`, roles: { server, tab }, gateway: true, exactlyOnce })
+  return defineAsyncScenario({ name: `${framework}-${bug}`, roles: { server, tab }, exactlyOnce })
 }
