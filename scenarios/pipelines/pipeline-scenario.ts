@@ -17,7 +17,13 @@ import {
 import { scaleTime } from '../../nodes/deployments/scale-time.ts'
 import { PLAIN_WORKER, type Scale, scaledPipeline, stagesOf, workersOf } from '../../nodes/deployments/workers.ts'
 import { type PipelineBug, pipelineWorkerWithBug, pipelineGatewayWithBug } from '../../nodes/pipeline/bugs/index.ts'
-import { allSent, gatewayLost, pipelineProperties, brokerLost } from '../../nodes/pipeline/checks/properties.ts'
+import {
+  allSent,
+  gatewayLost,
+  pipelineProperties,
+  pipelineSightings,
+  brokerLost,
+} from '../../nodes/pipeline/checks/properties.ts'
 import { pipelineClient } from '../../nodes/pipeline/client/client.ts'
 import { isWorthRetrying, MAX_SESSIONS_PER_UPLOAD } from '../../nodes/pipeline/client/retries.ts'
 import { batchesOf, type ClientTable, type Upload } from '../../nodes/pipeline/client/uploads.ts'
@@ -94,6 +100,7 @@ export function pipelineScenario<Input extends { readonly [field: string]: Plain
     properties: () => [
       answersRight(tablesOf, computation),
       ...pipelineProperties,
+      ...pipelineSightings,
       ...(losesGateway ? [gatewayLost] : []),
       ...(trial.losesBroker === true ? [brokerLost] : []),
     ],

@@ -8,6 +8,9 @@ import type { Ended } from './support/petrel.ts'
 import { copyOf, keptJson, present, releasesWithFile } from './support/releases.ts'
 import { missingIn } from './support/shape.ts'
 
+/** The changelog has an upgrade step for each. Four runs do not reach every `sometimes`. */
+const UPGRADED_EXITS = { 'run raft-kv --runs 4 --jobs 1 --json': 2 }
+
 const fresh = sharedFolder()
 const known = new Map<string, Ended>()
 
@@ -31,7 +34,7 @@ test.each(releasesWithFile('documents.json'))(
     // The outcome of replaying a recording or measuring mutants depends on the code version.
     const isOfCode = ([words]: readonly [string, unknown]): boolean => /^(?:replay recording|mutants)/.test(words)
     const fixed = Object.entries(then.exits).filter((entry) => !isOfCode(entry))
-    expect.soft(exits).toMatchObject(Object.fromEntries(fixed))
+    expect.soft(exits).toMatchObject({ ...Object.fromEntries(fixed), ...UPGRADED_EXITS })
     const missing = Object.entries(then.fields).flatMap(([command, shape]) =>
       missingIn(fields[command] ?? {}, shape).map((finding) => `${command}: ${finding}`),
     )

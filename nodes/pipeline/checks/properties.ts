@@ -38,8 +38,8 @@ const nothingLeft: EventuallyProperty = eventually('nothing is kept of sessions 
   return undefined
 })
 
-/** Coverage properties. A passing sweep means little unless it reached these situations. */
-const coverage: readonly SometimesProperty[] = [
+/** Coverage properties of the bundled scenarios. A user's workload need not reach them all. */
+export const pipelineSightings: readonly SometimesProperty[] = [
   risingCount('a batch that had come before was dropped', (node) => workerState(node)?.tally.duplicates ?? 0),
   risingCount('a batch was delivered to a worker again', (node) => workerState(node)?.tally.redelivered ?? 0),
   risingCount('a batch came after its session was over', (node) => workerState(node)?.tally.late ?? 0),
@@ -62,4 +62,4 @@ export const brokerLost: SometimesProperty = risingCount('the gateway detected t
 })
 
 /** Properties that apply to every pipeline. Each scenario checks its own results separately. */
-export const pipelineProperties: readonly Property[] = [allAnswered, nothingLeft, ...coverage]
+export const pipelineProperties: readonly Property[] = [allAnswered, nothingLeft]
