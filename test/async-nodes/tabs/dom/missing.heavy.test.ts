@@ -87,8 +87,8 @@ test('Testing Library can use a popover and a form with odd fields, and its own 
     (name) => `<input name="${name}" aria-label="${name}">`,
   )
   const html = `<button popovertarget="form">New</button><form id="form" popover>${fields.join('')}</form>`
-  const seen = []
-  async function start(_, { document }) {
+  async function start(node, { document }) {
+    const seen = []
     const [screen, user] = [within(document.body), userEvent.setup({ document })]
     const countFields = () => seen.push(screen.queryAllByRole('textbox').length)
     for (const close of [() => user.keyboard('{Escape}'), () => user.click(document.body)]) {
@@ -98,8 +98,10 @@ test('Testing Library can use a popover and a form with odd fields, and its own 
       await close()
       countFields()
     }
-    seen.push(document.querySelector('#form').style.value)
+    expect([...seen, document.querySelector('#form').style.value]).toEqual([4, 0, 4, 0, 'aa'])
+    node.note('checked')
   }
-  expect(await reportOf(html, { start })).toEqual({ doubts: [], remarks: [] })
-  expect(seen.slice(-5)).toEqual([4, 0, 4, 0, 'aa'])
+  const { violations, doubts = [], notices = [], trace } = await runWith(scenarioOf(html, { start }))
+  expect([...violations, ...doubts, ...notices]).toEqual([])
+  expect(trace.events.flatMap(({ notes }) => notes.map(({ event }) => event))).toContain('checked')
 })
