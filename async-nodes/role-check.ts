@@ -56,6 +56,7 @@ export const aRole: Check = record({
     actions: valuesOf(aFunction),
     read: aFunction,
     env: valuesOf(anyText),
+    commands: valuesOf(aText),
     modules: aRecord,
   },
 })

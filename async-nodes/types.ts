@@ -145,6 +145,8 @@ export interface Role<Instance = any> {
   readonly env?: Readonly<Record<string, string>>
   /** Substitutes for what those modules import: `{ idb: './test/idb.ts' }`. With `false`, calling it fails the run. */
   readonly modules?: Readonly<Record<string, string | false>>
+  /** Scripts that stand in for the executables that those modules start: `{ ffmpeg: './test/ffmpeg.js' }`. */
+  readonly commands?: Readonly<Record<string, string>>
   /** What users do with the object. A node performs one action at a time. */
   readonly actions?: Readonly<Record<string, (object: Instance, draw: Draw) => unknown>>
   /** Returns the replicated value as plain data, from memory and without changing the object. */

@@ -1,3 +1,5 @@
+import type { Doubt } from '../../checks/remarks.ts'
+
 /** What to do about a feature that has no remedy of its own. */
 const REPLACE_MODULE = 'If the code needs it, replace the module that uses it with the modules option'
 
@@ -17,11 +19,13 @@ export class AbsentFeatures {
   /** Tells the user of a feature. Returns false if it is a minor one. A tab has its own rules. */
   report: (feature: AbsentFeature) => boolean
 
-  constructor(notify: (sentence: string) => void) {
+  constructor(doubt: (doubt: Doubt) => void) {
     this.report = ({ name, remedy }) => {
-      notify(
-        `The code looked for ${name}, which is not simulated, so the runs tested only what it does without. ${remedy}.`,
-      )
+      const problem = `The code looked for ${name}, which is not simulated, so the runs tested only what it does without.`
+      doubt({
+        problem,
+        remedy: `${remedy}. If production lacks it too, set ${name} = undefined before the code looks.`,
+      })
       return true
     }
   }

@@ -31,8 +31,10 @@ describe.each(releasesWithFile('interface.json'))('the public interface of %s', 
     expect(withdrawn.filter((name) => !changelog.includes(`\`${name}\``))).toEqual([])
   })
 
-  test('keeps the members of the tables that it still exports', () => {
-    const kept = Object.entries(before.members).filter(([table]) => table in now.members)
+  test('keeps the members of the tables that it still exports, or the changelog has an upgrade step', () => {
+    const isKept = (table: string): boolean =>
+      table in now.members && !changelog.includes(`\`${table.split(' ').at(-1)}\` no longer has`)
+    const kept = Object.entries(before.members).filter(([table]) => isKept(table))
     expect(allGone(now.members, Object.fromEntries(kept))).toEqual([])
   })
 
