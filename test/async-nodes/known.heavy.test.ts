@@ -89,12 +89,12 @@ test('a known dead connection does not make the other checks judge early', async
   expect([violations, passed.length]).toEqual([[], 1])
 })
 
-test('two requests whose failure nothing handles are two kinds', async () => {
+test.each([{}, { keepalive: true }])('two requests whose failure nothing handles are two kinds: %j', async (init) => {
   const client = role({
     start: () => ({}),
     actions: {
-      load: () => void fetch('http://server/list'),
-      save: () => void fetch('http://server/item'),
+      load: () => void fetch('http://server/list', init),
+      save: () => void fetch('http://server/item', init),
     },
   })
   const faults = [{ kind: 'stream-reset', from: ['client'], to: ['server'], atMs: 500 }]

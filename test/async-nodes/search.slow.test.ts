@@ -39,7 +39,10 @@ test('a repeated order shrinks to one action and one lost response within 20 rep
   const post = (body) => fetch('http://shop/orders', { method: 'POST', body })
   const order = (id) => post(id).catch(() => post(id))
   const customer = role({ start: () => ({}), actions: { order: (_, draw) => order(draw.unique()) } })
-  const scenario = define({ shop, customer }, { actions: 30, exactlyOnce: (orders) => orders })
+  const scenario = define(
+    { shop, customer },
+    { actions: 30, exactlyOnce: (orders) => orders, gateway: false, maxSilenceMs: false },
+  )
   for (const seed of [1, 20, 40, 60]) {
     const [{ shrunk }] = (await simulate(scenario, { seed, runs: 50 }, 'test')).failures
     expect(shrunk.plan.faults).toMatchObject([{ kind: 'stream-reset', aim: { name: 'POST /orders' } }])

@@ -72,7 +72,7 @@ describe('a livelock fails with its line', () => {
 
 describe('a loop within one event fails with its line', () => {
   const onError = (code) =>
-    `document.querySelector('button').onclick = () => void fetch('/work').catch(() => {\n${code}\n})`
+    `document.querySelector('button').onclick = () => void fetch('/work', { keepalive: true }).catch(() => {\n${code}\n})`
   const observe = `const p = document.querySelector('p')
     new MutationObserver(() => (p.textContent = 'Error')).observe(p, { childList: true }); p.textContent = 'Error'`
 

@@ -31,12 +31,27 @@ export function fetchOf({ net, zlib: library, timers, httpsPortOf }: FetchHost):
   const connections = new Connections(timers, net, httpsPortOf)
   return async function fetch(input, init = {}) {
     const plain = plainRequestOf(input, init)
-    if (plain === undefined) return await nodeFetch([input, forms.optionsOf(init)], connections, library)
+    if (plain === undefined) {
+      try {
+        return await nodeFetch([input, forms.optionsOf(init)], connections, library)
+      } catch (error) {
+        throw withRequest(error, input, init)
+      }
+    }
     const [head, answer] = await ask(connections, plain)
     if (needsNodeFetch(head)) return await nodeFetch([input, init], connections, library, answer)
     const isEmpty = plain.asked.method === 'HEAD' || EMPTY.has(head.status)
     return responseOf(plain.url, head, isEmpty ? undefined : answer)
   }
+}
+
+/** Only a network error has a cause. The reason of an abort may be shared by many requests. */
+function withRequest(error: unknown, input: Parameters<Fetch>[0], init: RequestInit): unknown {
+  if (!(error instanceof TypeError) || error.cause === undefined) return error
+  const request = input instanceof Request ? input : undefined
+  const url = URL.parse(request?.url ?? String(input))
+  const method = init.method ?? request?.method ?? 'GET'
+  return url === null ? error : ofRequest(error, method.toUpperCase(), url.pathname)
 }
 
 async function ask(

@@ -50,7 +50,7 @@ function asyncNodes(name, { retries }) {
     },
   })
   const send = (body) =>
-    fetch('http://store/', { method: 'POST', body }).then(
+    fetch('http://store/', { method: 'POST', body, signal: AbortSignal.timeout(5000) }).then(
       ({ ok }) => ok,
       () => false,
     )
