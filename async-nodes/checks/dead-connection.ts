@@ -60,6 +60,6 @@ export function describeSilence(dead: DeadConnection, maxSilenceMs: Millis, acti
     kind,
     summary: `${node.id} ${waits} on ${connection}`,
     nodes: [node.id],
-    because: [`${rule} Give it a heartbeat or a timeout.`, ...(isRequest ? [BEACON_ADVICE] : []), OPT_OUT],
+    because: [`${rule} Give it a heartbeat or a timeout that ends it.`, ...(isRequest ? [BEACON_ADVICE] : []), OPT_OUT],
   }
 }

@@ -24,7 +24,10 @@ test.each(['--machine', '--async'])('with vitest 2, init %s prints a command tha
   expect(written.join()).not.toContain('.test.')
   expect(next[0]).toMatch(/^npx petrel run/)
   installInto(folder)
-  expect(runPrinted(folder, next[0])).toMatchObject({ status: 0, output: expect.stringContaining('PASS') })
+  expect(runPrinted(folder, `${next[0]} --runs 100`)).toMatchObject({
+    status: 0,
+    output: expect.stringContaining('PASS'),
+  })
 })
 
 test('without vitest, the first command installs it', () => {

@@ -3,7 +3,9 @@ import { defineAsyncScenario, role } from '../../../index.ts'
 import { sleep } from '../support.ts'
 import { call } from './http.mjs'
 
-const define = (roles, options = {}) => defineAsyncScenario({ name: 'recovery', roles, ...options })
+// These clients have no heartbeat, which is not the bug that they show.
+const define = (roles, options = {}) =>
+  defineAsyncScenario({ name: 'recovery', roles, maxSilenceMs: false, ...options })
 const status = (code) => new Response('null', { status: code })
 const ignore = () => {}
 

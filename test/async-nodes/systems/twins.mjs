@@ -10,6 +10,8 @@ const define = (client, options = {}) =>
     name: 'twin',
     roles: { api, client: role({ actions: { work }, ...client }) },
     actions: 6,
+    // Most of these clients have no heartbeat, which is not the bug that they show.
+    maxSilenceMs: false,
     ...options,
   })
 
@@ -104,10 +106,10 @@ const watchingSilence = (client) => (hasBug) =>
     { maxSilenceMs: 60_000 },
   )
 
-/** The correct twin gives up after a while, but does not abort the request. */
+/** The bug is a request that nothing aborts, even if its caller has given up. */
 const abandoning = (start) => (hasBug) => {
-  const request = () => fetch('http://api/slow').then((response) => response.text())
-  const ask = () => (hasBug ? request() : Promise.race([request(), sleep(5000)]))
+  const request = (signal) => fetch('http://api/slow', { signal }).then((response) => response.text())
+  const ask = () => (hasBug ? Promise.race([request(), sleep(5000)]) : request(AbortSignal.timeout(5000)))
   return define({ start: () => start(ask), actions: { use: (use) => use() } }, { maxSilenceMs: 60_000, actions: 4 })
 }
 

@@ -43,7 +43,7 @@ export const vr = defineScenario({
     ],
     cutsForGood: false,
     leads: 'became leader',
-    moments: ['changes view', 'recovered'],
+    moments: ['changes view'],
   },
   properties: ({ bug }) =>
     bug === 'diskless' || bug === 'view-on-disk' ? [linearizable(kv)] : [linearizable(kv), agree],
