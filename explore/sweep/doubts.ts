@@ -9,7 +9,7 @@ import { describeError, exitDetails, type Observed, ofKind } from './observation
 import type { SweepSummary } from '../result.ts'
 
 /** What one pass has reached. */
-interface Pass extends Pick<SweepSummary, 'runs' | 'faults' | 'neverSeen'> {
+interface Pass extends Pick<SweepSummary, 'runs' | 'faults' | 'neverSeen' | 'unknownNodes'> {
   readonly missingNotes: readonly string[]
 }
 
@@ -43,10 +43,11 @@ export function listDoubtsOfSweep(
   nemesis: readonly FaultKind[] | undefined,
   passes: readonly Pass[],
 ): readonly Doubt[] {
-  const unused = scenario.evidence === 0 ? [] : listUnusedKinds(scenario, nemesis, passes)
+  const needsEvidence = scenario.evidence !== 0
+  const unused = needsEvidence ? [...listUnusedKinds(scenario, nemesis, passes), ...listUnknownNodes(passes)] : []
   // The scenario's conditions and notes may well need the faults that `nemesis` leaves out.
   if (nemesis !== undefined) return unused
-  return [...listUnreached(passes), ...unused, ...(scenario.evidence === 0 ? [] : listMissingNotes(passes))]
+  return [...listUnreached(passes), ...unused, ...(needsEvidence ? listMissingNotes(passes) : [])]
 }
 
 export function listNeverSeen(passes: readonly Pass[]): readonly string[] {
@@ -75,6 +76,13 @@ function listUnusedKinds(
   if (unused.length === 0) return []
   const problem = `These kinds of fault are listed, but never took effect in ${describeRuns(passes)}: ${quote(unused)}.`
   return [{ problem, remedy: 'Run more seeds, give them something to hit, or remove them from the list.' }]
+}
+
+function listUnknownNodes(passes: readonly Pass[]): readonly Doubt[] {
+  const names = [...new Set(passes.flatMap(({ unknownNodes = {} }) => Object.keys(unknownNodes)))]
+  if (names.length === 0) return []
+  const problem = `Messages were sent to nodes that do not exist, so nothing has handled them: ${quote(names)}.`
+  return [{ problem, remedy: 'Correct the names, or add those nodes to the scenario.' }]
 }
 
 function listMissingNotes(passes: readonly Pass[]): readonly Doubt[] {

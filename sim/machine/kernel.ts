@@ -60,8 +60,8 @@ export interface Kernel {
   notice(sentence: Notice): void
   /** Gives a reason why a PASS could be wrong, which makes the verdict of the test UNKNOWN. It does not affect the run. */
   doubt(doubt: { readonly problem: string; readonly remedy: string }): void
-  /** Tells the test of a call that nothing in the simulation answers. It does not affect the run. */
-  unanswered?(call: Unanswered): void
+  /** Tells the test of a call that nothing in the simulation answers. Returns whether the test judges such calls itself. */
+  unanswered?(call: Unanswered): boolean
   /** Tells reports of a variable that the program has set itself, as dotenv does, in case it is a secret. */
   describeVariable(name: string, value: string): void
   /** Registers what reports need to know about this process. In a traced run, returns the clock of the trace. */

@@ -218,8 +218,10 @@ export class ProcessKernel implements Kernel {
     this.node.doubts.set(problem, remedy)
   }
 
-  unanswered(call: Unanswered): void {
-    this.host.director?.unanswered?.(call)
+  unanswered(call: Unanswered): boolean {
+    const { director } = this.host
+    director?.unanswered?.(call)
+    return director?.unanswered !== undefined
   }
 
   describeVariable(name: string, value: string): void {

@@ -7,6 +7,7 @@ import { unknownHosts } from './unknown-hosts.ts'
 import type { Later, Work } from '../later.ts'
 import { simulated } from '../refused.ts'
 import type { Addresses } from './addresses.ts'
+import { describeDoubt } from '../../../checks/remarks.ts'
 
 type Done = (error: unknown, ...answer: unknown[]) => void
 
@@ -31,11 +32,12 @@ function* query(addresses: Addresses, { program }: Later, hostname: string, sysc
   }
   if (state === 'up' && isLookup && addresses.find(hostname) === undefined) {
     unknownHosts.publish(hostname)
-    kernel.unanswered?.({ host: hostname })
-    program.notice(
-      'advice',
-      `found no host ${JSON.stringify(hostname)} (ENOTFOUND). To answer its requests, add a service with that name.`,
-    )
+    const problem = `found no host ${JSON.stringify(hostname)} (ENOTFOUND).`
+    const doubt = { problem, remedy: 'To answer its requests, add a service with that name.' }
+    const isJudged = kernel.unanswered?.({ host: hostname }) === true
+    // No name below "invalid" exists in production either (RFC 6761).
+    if (isJudged || hostname.endsWith('.invalid')) program.notice('advice', describeDoubt(doubt))
+    else program.doubt(doubt)
   }
   if (state === 'up') return addresses.lookUp(hostname)
   throw socketError(isLookup ? 'EAI_AGAIN' : state === 'failing' ? 'ESERVFAIL' : 'ETIMEOUT', syscall, { hostname })

@@ -113,6 +113,18 @@ test('an introduction at an address that cannot be checked gives no pass', async
 })
 
 test.each([
+  ['mailer', /^unknown: .*do not exist.*"mailer"/],
+  ['n1', /^ok/],
+])('a server also tells the node %s', async (name, outcome) => {
+  const onMessage = (state, ctx, from, message) => {
+    if (message.type !== 'ask') return
+    ctx.send(name, { type: 'gossip' })
+    answer(state, ctx, from, message)
+  }
+  expect(await outcomeOf({ server: () => ({ start: () => ({}), onMessage }) })).toMatch(outcome)
+})
+
+test.each([
   [1, /^unknown: 20 of 20 runs ended at a known failure/],
   [0.2, /^ok/],
 ])('a share of %s of the runs ends at a known failure', async (share, outcome) => {
