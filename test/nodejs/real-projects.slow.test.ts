@@ -17,7 +17,7 @@ async function start(files: Record<string, string>, options: NodeProgramOptions 
   const machine = () => nodeProgram(join(folder, Object.keys(files)[0]!), options)
   const world = await runIn(folder, [], { nodes: [{ id: 'n1', role: 'server', machine }], untilMs: 100 })
   const lines = [...new Set([...output(world), ...world.findings.map(({ summary }) => summary)])]
-  return { lines, notices: [...world.node('n1').notices].join('\n'), folder }
+  return { lines, notices: world.node('n1').listCaveats().join('\n'), folder }
 }
 
 const printFile = (path: string): string =>
@@ -42,7 +42,7 @@ describe('in a workspace', () => {
     expect(lines).toEqual(['root', '/node_modules/hoisted/index.js', '{}', '/app', 'false /root'])
   })
 
-  test('an ambiguous path outside the package gives a warning, which setting cwd resolves', async () => {
+  test('an ambiguous path outside the package is a doubt, which setting cwd resolves', async () => {
     const files = {
       'apps/api/main.cjs': `${printFile('../../config/word')} console.log(__dirname, process.cwd())`,
       ...workspace,

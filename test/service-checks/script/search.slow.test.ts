@@ -213,7 +213,7 @@ describe('getting past a known failure', () => {
   test('several failures are reported, and known ones are counted', async () => {
     const report = await reportOf(run(twoBugs, { runs: 12, maxFailures: 2 }))
     expect(report).toMatch(/2 different failures.*charged twice.*not charged/)
-    const fingerprint = /known: \['(\w+)'/.exec(report)![1]!
+    const fingerprint = /known: \['(\w+ \(needs [^)]+\))'/.exec(report)![1]!
     const { known, warnings } = await run(twoBugs, { runs: 12, known: [fingerprint, 'not charged', /fixed/] })
     expect(known[fingerprint]).toBeGreaterThan(0)
     expect(warnings).toEqual([expect.stringContaining('"/fixed/" did not occur')])
