@@ -17,6 +17,18 @@ const INTERFACE_NAME_ARGUMENT = 3
 type Checks = Record<string, ((...items: unknown[]) => unknown) | undefined>
 
 const counted = new WeakSet<Checks>()
+let isCounting = true
+
+/** For Petrel's own use of the DOM, which would otherwise reach the limit with no line of the page on the stack. */
+export function withoutDomSteps(work: () => void): void {
+  const wasCounting = isCounting
+  isCounting = false
+  try {
+    work()
+  } finally {
+    isCounting = wasCounting
+  }
+}
 
 /**
  * Each member of an interface begins with a check of its receiver, before it has changed anything. Only the first call in
@@ -36,7 +48,7 @@ function countCalls(file: string, name: string, counts: (items: readonly unknown
   if (check === undefined || counted.has(checks)) return
   counted.add(checks)
   checks[name] = (...items) => {
-    if (running instanceof Program && counts(items)) running.weighIteration(STEPS_PER_USE)
+    if (isCounting && running instanceof Program && counts(items)) running.weighIteration(STEPS_PER_USE)
     return check(...items)
   }
 }

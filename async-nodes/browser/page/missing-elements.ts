@@ -2,6 +2,7 @@
 import type { AbsentFeatures } from '../../../nodejs/host/absent-features.ts'
 import { MISSING_ATTRIBUTES } from '../missing/census.ts'
 import { findRemedy } from '../missing/remedies.ts'
+import { withoutDomSteps } from './dom-steps.ts'
 import { type DomObject, put } from './dom.ts'
 
 const ELEMENT_NODE = 1
@@ -34,10 +35,13 @@ export function watchElements(window: DomObject, absent: AbsentFeatures): void {
     checkElement(root)
     if (root['firstElementChild'] !== null) querySelectorAll.call(root, '*').forEach(checkElement)
   }
-  const observer = new window['MutationObserver']((records: readonly DomObject[]) => {
+  const checkChanges = (records: readonly DomObject[]): void => {
     for (const { type, target, addedNodes } of records)
       if (type === 'attributes') checkElement(target)
       else addedNodes.forEach(checkTree)
+  }
+  const observer = new window['MutationObserver']((records: readonly DomObject[]) => {
+    withoutDomSteps(() => checkChanges(records))
   })
   observer.observe(document, { subtree: true, childList: true, attributeFilter: ATTRIBUTES })
   checkTree(Reflect.get(Document.prototype, 'documentElement', document) as DomObject)
