@@ -198,11 +198,13 @@ function createClientsWithOwnServers(define, role) {
         for await (const bytes of refuseErrors(response).body) {
           const lines = (text + Buffer.from(bytes)).split('\n')
           text = lines.pop()
-          for (const line of lines)
-            if (line.startsWith('checkpoint')) position.after = Number(line.split(' ')[1])
+          for (const line of lines) {
+            const isCheckpoint = line.startsWith('checkpoint')
+            if (isCheckpoint && isFixed) rows.push(...pending)
+            if (isCheckpoint) position.after = Number(line.split(' ')[1])
             else pending.push(line)
+          }
         }
-        if (isFixed) rows.push(...pending)
       }
       const start = () => {
         const [rows, position] = [[], { after: 0 }]
