@@ -13,6 +13,7 @@ import { LEFT_RING } from '../nodes/dht/membership/join-and-leave.ts'
 import { searchNodeWithBug } from '../nodes/distrisearch/bugs/index.ts'
 import { searchGateway } from '../nodes/distrisearch/gateway/gateway.ts'
 import type { SearchNodeConfiguration } from '../nodes/distrisearch/node.ts'
+import { evictedNodeReturns } from '../nodes/distrisearch/properties/healing.ts'
 import { recoverability } from '../nodes/raft/properties/invariants.ts'
 import { formatServer } from '../nodes/raft/storage/persistence.ts'
 import { embedFiles } from '../sim/machine/embed.ts'
@@ -26,6 +27,8 @@ const REPLICAS = [3, 3, 3, 1, 2, 5]
 const GATEWAY = 'gateway'
 /** Recovery can include the replacement of a lost node's copies, and then several rounds of repair. */
 const MAX_RECOVERY_MS = 1.5 * TIME_SCALE * SEARCH_PARAMETERS.REPLACE_AFTER
+/** With the deployed settings these take longer than the faults of a run last. `distrisearch` reaches them. */
+const OUT_OF_REACH = ['a deletion forgotten', 'pieces without a file were removed', evictedNodeReturns.name]
 
 export function deployedTopology(input: ScenarioInput, replicas: readonly number[] = REPLICAS): Topology {
   const { settings, choose, timeoutFactor = 1 } = input
@@ -92,7 +95,9 @@ export const distriSearchDeployed: Scenario = {
   maxRecoveryMs: MAX_RECOVERY_MS,
   topology: (input) => deployedTopology(input),
   properties: (settings) => [
-    ...distriSearch.properties(settings).filter(({ name }) => name !== recoverability.name),
+    ...distriSearch
+      .properties(settings)
+      .filter(({ name }) => name !== recoverability.name && !OUT_OF_REACH.includes(name)),
     recoversUnlessLeft,
   ],
 }
