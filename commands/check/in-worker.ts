@@ -18,8 +18,23 @@ export type CheckAnswer =
 const OUT_OF_MEMORY = 'ERR_WORKER_OUT_OF_MEMORY'
 
 /** Checks in a worker thread, so that running out of memory does not crash the process. */
-export function checkInWorker(work: CheckWork): Promise<CheckOutcome> {
-  const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: work })
+export async function checkInWorker(work: CheckWork): Promise<CheckOutcome> {
+  const readsInput = work.paths.includes('-')
+  const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: work, stdin: readsInput })
+  // The worker cannot read the descriptor itself: Node makes a pipe non-blocking, so a slow writer would cause EAGAIN.
+  if (readsInput) process.stdin.pipe(worker.stdin!)
+  try {
+    return await answerOf(worker)
+  } finally {
+    // After a bad line, both threads would go on waiting for the rest.
+    if (readsInput) {
+      process.stdin.destroy()
+      await worker.terminate()
+    }
+  }
+}
+
+function answerOf(worker: Worker): Promise<CheckOutcome> {
   return new Promise((resolve, reject) => {
     worker.once('message', (answer: CheckAnswer) => {
       if ('outcome' in answer) resolve(answer.outcome)

@@ -1,4 +1,4 @@
-import { createReadStream, read, readFileSync, statSync } from 'node:fs'
+import { createReadStream, readFileSync, statSync } from 'node:fs'
 import { Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 
@@ -6,8 +6,6 @@ import { createGunzip } from 'node:zlib'
 export const STANDARD_INPUT = Symbol('standard input')
 
 const CHUNK_BYTES = 1 << 18
-/** Standard input stays open, because Node warns if a worker closes a descriptor that it has not opened. */
-const OF_STANDARD_INPUT = { fd: 0, fs: { read, close: (_descriptor: number, done: () => void) => done() } }
 /** Enough to detect the encoding and to hold a header row with any preamble. */
 const HEAD_BYTES = 1 << 16
 const GZIP = Buffer.from([0x1f, 0x8b])
@@ -22,11 +20,7 @@ export async function* fileBytes(path: string | typeof STANDARD_INPUT): AsyncGen
     yield small
     return
   }
-  const options = { highWaterMark: CHUNK_BYTES }
-  const file =
-    path === STANDARD_INPUT
-      ? createReadStream('', { ...OF_STANDARD_INPUT, ...options })
-      : createReadStream(path, options)
+  const file = path === STANDARD_INPUT ? process.stdin : createReadStream(path, { highWaterMark: CHUNK_BYTES })
   try {
     const chunks = fromHead(file)
     const { value: head = Buffer.alloc(0) } = await chunks.next()

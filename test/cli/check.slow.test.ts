@@ -97,3 +97,24 @@ test('Ctrl-C interrupts endless input with exit code 130', async () => {
   const status = await new Promise((resolve) => child.on('close', resolve))
   expect({ status, stderr }).toEqual({ status: 130, stderr: 'petrel: interrupted; there is no verdict.\n' })
 })
+
+describe('standard input that arrives slowly', () => {
+  const startCheck = () => {
+    const child = spawn(process.execPath, [join(ROOT, 'dist', 'cli.js'), 'check', '-', '--model', 'register'])
+    child.stdin.on('error', () => undefined)
+    return { input: child.stdin, status: new Promise((resolve) => child.on('close', resolve)) }
+  }
+
+  test('is read to its end', async () => {
+    const { input, status } = startCheck()
+    // The write completes once the command is reading. The pause then leaves it with an empty pipe.
+    input.write(GOOD + '\n'.repeat(1 << 20), () => setTimeout(() => input.end(GOOD), 500))
+    expect(await status).toBe(0)
+  })
+
+  test('is not waited for after a bad line', async () => {
+    const { input, status } = startCheck()
+    input.write('no history\n'.repeat(100_000))
+    expect(await status).toBe(64)
+  })
+})
