@@ -107,9 +107,9 @@ const watchingSilence = (client) => (hasBug) =>
   )
 
 /** The bug is a request that nothing aborts, even if its caller has given up. */
-const abandoning = (start) => (hasBug) => {
+const abandoning = (start, waitFor) => (hasBug) => {
   const request = (signal) => fetch('http://api/slow', { signal }).then((response) => response.text())
-  const ask = () => (hasBug ? Promise.race([request(), sleep(5000)]) : request(AbortSignal.timeout(5000)))
+  const ask = () => (hasBug ? waitFor(request()) : request(AbortSignal.timeout(5000)))
   return define({ start: () => start(ask), actions: { use: (use) => use() } }, { maxSilenceMs: 60_000, actions: 4 })
 }
 
@@ -156,13 +156,22 @@ export const TWINS = {
   ],
   'a node waits for the close event of a dead socket': [/for the close event/, watchingSilence({})],
   'a tab waits for the close event of a dead socket': [/for the close event/, watchingSilence({ browser: 'default' })],
-  'an action waits for a dead request': [/on a dead connection/, abandoning((ask) => ask)],
+  'an action waits for a dead request': [
+    /on a dead connection/,
+    abandoning(
+      (ask) => ask,
+      (response) => Promise.race([response, sleep(5000)]),
+    ),
+  ],
   'a queue waits for a dead request': [
     /on a dead connection/,
-    abandoning((ask) => {
-      let tail = Promise.resolve()
-      return () => void (tail = tail.then(ask).catch(() => sleep(1000)))
-    }),
+    abandoning(
+      (ask) => {
+        let tail = Promise.resolve()
+        return () => void (tail = tail.then(ask).catch(() => sleep(1000)))
+      },
+      (response) => response,
+    ),
   ],
   'a tab waits for a dead request, where a beacon would do': [
     /on a dead connection/,
