@@ -28,7 +28,7 @@ const GATEWAY = 'gateway'
 /** Recovery can include the replacement of a lost node's copies, and then several rounds of repair. */
 const MAX_RECOVERY_MS = 1.5 * TIME_SCALE * SEARCH_PARAMETERS.REPLACE_AFTER
 /** With the deployed settings these take longer than the faults of a run last. `distrisearch` reaches them. */
-const OUT_OF_REACH = ['a deletion forgotten', 'pieces without a file were removed', evictedNodeReturns.name]
+const OUT_OF_REACH = new Set(['a deletion forgotten', 'pieces without a file were removed', evictedNodeReturns.name])
 
 export function deployedTopology(input: ScenarioInput, replicas: readonly number[] = REPLICAS): Topology {
   const { settings, choose, timeoutFactor = 1 } = input
@@ -95,9 +95,7 @@ export const distriSearchDeployed: Scenario = {
   maxRecoveryMs: MAX_RECOVERY_MS,
   topology: (input) => deployedTopology(input),
   properties: (settings) => [
-    ...distriSearch
-      .properties(settings)
-      .filter(({ name }) => name !== recoverability.name && !OUT_OF_REACH.includes(name)),
+    ...distriSearch.properties(settings).filter(({ name }) => name !== recoverability.name && !OUT_OF_REACH.has(name)),
     recoversUnlessLeft,
   ],
 }
