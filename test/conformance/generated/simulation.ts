@@ -1,3 +1,4 @@
+import { SOCKETS_PROPERTY } from '../../../sim/delivery/refusals.ts'
 import { mix } from '../../../sim/random/mix.ts'
 import { independentStream } from '../../../sim/random/random.ts'
 import { World } from '../../../sim/world.ts'
@@ -42,7 +43,9 @@ function simulate(program: Program, addresses: Addresses, schedules: readonly nu
     if (index > 0) takeStep(world, program, index - 1)
     if (schedule % 2 === 1) stall(world, schedule)
     world.run(world.nowMs + STEP_MS)
-    for (const { node } of world.findings.splice(0)) seen.add(`${node} itself`, 'failed')
+    // A refused message fails the simulated test, but not the node that has sent it.
+    const failures = world.findings.splice(0).filter(({ property }) => property !== SOCKETS_PROPERTY)
+    for (const { node } of failures) seen.add(`${node} itself`, 'failed')
     last = seen.take()
   }
   return last
