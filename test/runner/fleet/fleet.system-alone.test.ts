@@ -288,7 +288,7 @@ describe('a fleet reports that Redis is unavailable', () => {
     mkdirSync(join(modules, 'bullmq'))
     const command = join(modules, 'petrel', 'dist', 'cli.js')
     const without = (args: readonly string[]): Promise<Ended> => start(folder, args, {}, command).ended
-    expect((await without(['run', 'raft-kv', '--runs', '2', '--jobs', '1'])).status).toBe(0)
+    expect((await without(['run', 'raft-kv', '--seed', '1', '--jobs', '1'])).status).toBe(0)
     const { status, stderr } = await without(['fleet', 'work', '--redis', 'redis://127.0.0.1:1'])
     expect(stderr).toMatch(/petrel fleet requires BullMQ .* npm install --save-dev bullmq ioredis/)
     expect(status).toBe(64)
