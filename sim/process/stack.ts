@@ -69,7 +69,7 @@ export function packageOfFrame({ file }: Pick<StackFrame, 'file'>): string | und
   return /^(?:.*\/)?node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(file.replaceAll('\\', '/'))?.[1]
 }
 
-function pathOf(file: string): string {
+export function pathOf(file: string): string {
   // Vite marks some imports of a test in a DOM environment with a query.
   if (!file.startsWith('file://')) return file.replace(/\?import$/, '')
   const path = file.replace(/^file:(?:\/\/\/(?=[A-Za-z]:)|\/\/(?=\/))?|[?#].*/g, '')

@@ -1,5 +1,5 @@
 import { ownFolderOf } from './own-folders.ts'
-import { isPackageFrame, parseStack, positionOf, type StackFrame } from './stack.ts'
+import { isPackageFrame, parseStack, pathOf, positionOf, type StackFrame } from './stack.ts'
 
 /** Petrel's modules that call user code. Stack frames below them only show how the run was started. */
 const CALLERS =
@@ -43,5 +43,5 @@ function ownPath({ file }: Pick<StackFrame, 'file'>): string | undefined {
 
 /** Whether a script, given by its path or its URL, is a part of Petrel. */
 export function isOwnUrl(url: string): boolean {
-  return ownPath({ file: decodeURI(url.replace(/^file:\/\//, '')) }) !== undefined
+  return ownPath({ file: pathOf(url) }) !== undefined
 }

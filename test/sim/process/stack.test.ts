@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { frameText, parseFrame, parseStack } from '../../../sim/process/stack.ts'
-import { userFrame } from '../../../sim/process/user-frame.ts'
+import { isOwnUrl, userFrame } from '../../../sim/process/user-frame.ts'
 
 test.each([
   ['at check (/home/copy (1)/a.js:3:4)', '/home/copy (1)/a.js'],
@@ -36,4 +36,12 @@ test('parses every frame that it prints, and accepts any text', async () => {
     }),
     { seed: 1 },
   )
+})
+
+test.each([
+  [new URL('../../../sim/world.ts', import.meta.url).href, true],
+  ['file:///shop/server.js', false],
+  ['/shop/100% off/server.js', false],
+])('the script %s is a part of Petrel: %s', (url, isOwn) => {
+  expect(isOwnUrl(url)).toBe(isOwn)
 })
