@@ -44,7 +44,7 @@ export function listDoubtsOfSweep(
   passes: readonly Pass[],
 ): readonly Doubt[] {
   const needsEvidence = scenario.evidence !== 0
-  const unused = needsEvidence ? [...listUnusedKinds(scenario, nemesis, passes), ...listUnknownNodes(passes)] : []
+  const unused = needsEvidence ? listUnusedKinds(scenario, nemesis, passes) : []
   // The scenario's conditions and notes may well need the faults that `nemesis` leaves out.
   if (nemesis !== undefined) return unused
   return [...listUnreached(passes), ...unused, ...(needsEvidence ? listMissingNotes(passes) : [])]
@@ -78,7 +78,9 @@ function listUnusedKinds(
   return [{ problem, remedy: 'Run more seeds, give them something to hit, or remove them from the list.' }]
 }
 
-function listUnknownNodes(passes: readonly Pass[]): readonly Doubt[] {
+/** One such message is enough, so this holds for a single seed and a shard too. */
+export function listUnknownNodes(scenario: Scenario, passes: readonly Pass[]): readonly Doubt[] {
+  if (scenario.evidence === 0) return []
   const names = [...new Set(passes.flatMap(({ unknownNodes = {} }) => Object.keys(unknownNodes)))]
   if (names.length === 0) return []
   const problem = `Messages were sent to nodes that do not exist, so nothing has handled them: ${quote(names)}.`

@@ -9,7 +9,7 @@ import { VANISHED } from '../../reports/divergence.ts'
 import { describeFailures, type FailureJob, type TracedFailure } from './failures.ts'
 import type { SweepPass } from './sweep.ts'
 import { conclude } from '../../checks/remarks.ts'
-import { listDoubtsOfSweep, listNeverSeen } from '../../explore/sweep/doubts.ts'
+import { listDoubtsOfSweep, listNeverSeen, listUnknownNodes } from '../../explore/sweep/doubts.ts'
 
 /** The result of one scenario's sweep, as needed for its report. */
 export interface ScenarioOutcome {
@@ -58,7 +58,8 @@ function withDoubts(job: ConclusionJob, totals: SweepTotals, passes: readonly Sw
   if (totals.verdict !== 'ok') return totals
   const ofSweep = job.isPartial === true ? [] : listDoubtsOfSweep(job.scenario, job.request.nemesis, passes)
   const firstOfRuns = passes.flatMap(({ doubts }) => doubts).slice(0, 1)
-  return { ...totals, ...conclude([...firstOfRuns, ...ofSweep], totals.warnings ?? []) }
+  const doubts = [...firstOfRuns, ...listUnknownNodes(job.scenario, passes), ...ofSweep]
+  return { ...totals, ...conclude(doubts, totals.warnings ?? []) }
 }
 
 function asInterrupted(totals: SweepTotals): SweepTotals {

@@ -121,7 +121,9 @@ test.each([
     ctx.send(name, { type: 'gossip' })
     answer(state, ctx, from, message)
   }
-  expect(await outcomeOf({ server: () => ({ start: () => ({}), onMessage }) })).toMatch(outcome)
+  const definition = { server: () => ({ start: () => ({}), onMessage }) }
+  expect(await outcomeOf(definition)).toMatch(outcome)
+  expect(await outcomeOf(definition, { runs: undefined, seed: 1 })).toMatch(outcome)
 })
 
 test.each([
