@@ -210,8 +210,7 @@ export class ExplorerSupervisor implements Supervisor {
   }
 
   private doubt({ problem, remedy }: Doubt): void {
-    const { nodes, secrets } = this.run.world
-    nodes[0]!.doubts.set(problem, secrets.mask(remedy))
+    this.run.world.nodes[0]!.doubts.set(problem, remedy)
   }
 }
 

@@ -69,7 +69,7 @@ function listUnknownNodes({ unknownNodes }: World, scenario: Scenario, plan: Run
 
 function listDoubts({ nodes, secrets }: World): readonly Doubt[] {
   return nodes.flatMap(({ doubts }) =>
-    [...doubts].map(([problem, remedy]) => ({ problem: secrets.mask(problem), remedy })),
+    [...doubts].map(([problem, remedy]) => ({ problem: secrets.mask(problem), remedy: secrets.mask(remedy) })),
   )
 }
 
