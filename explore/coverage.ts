@@ -40,6 +40,7 @@ export type FactKind =
 /** The facts whose only detail is a `Remark`. A notice is printed among the notes, and a warning stands out. */
 export type RemarkFact = 'notice' | 'warning'
 
+const FIX_REQUESTS = 'Fix the requests. If they are meant to fail, pass { expectsErrors: true } to withFaults.'
 const SEPARATOR = '\u001f'
 const MAX_EXAMPLES = 3
 
@@ -178,7 +179,7 @@ export class Coverage {
     const isIgnored =
       this.count('watched', window) > 0 && this.count('examined', window) + this.count('requests read') === 0
     if (refusals === undefined || !isIgnored) return undefined
-    return `no ${refusals}, and the test never examined the responses. Fix the requests. If they are meant to fail, pass { expectsErrors: true } to withFaults.`
+    return `no ${refusals}, and the test never examined the responses. ${FIX_REQUESTS}`
   }
 
   private doubtsAbout(window: string): readonly Doubt[] {
@@ -186,10 +187,7 @@ export class Coverage {
     const isDeliberate =
       this.list('refused', window).every(([text]) => / got 4(?!04)\d\d$/.test(text)) &&
       this.count('status read', window) > 0
-    if (refusals !== undefined && !isDeliberate) {
-      const remedy = 'Fix the requests. If they are meant to fail, pass { expectsErrors: true } to withFaults.'
-      return [{ problem: `no ${refusals}.`, remedy }]
-    }
+    if (refusals !== undefined && !isDeliberate) return [{ problem: `no ${refusals}.`, remedy: FIX_REQUESTS }]
     if (this.count('target', window, 'step') > 0) return []
     const problem = `no request or file write met a fault in ${this.nameOf(window)}, which only slept.`
     const remedy = 'Send the requests inside it. To stop a service that is idle, use sim.service(name).kill() instead.'

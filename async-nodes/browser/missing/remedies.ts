@@ -1,5 +1,6 @@
 /** What to do about a feature that tabs lack. Each remedy is a sentence without its full stop. */
 import { PAGE_ADVICE } from '../../../nodejs/modules/front-end-files.ts'
+import { OF_INDEXED_DB } from './members.ts'
 
 export const ADD_PAGE: string = PAGE_ADVICE.replace(/\.$/, '')
 export const ADD_INDEXED_DB = 'Remove indexedDB: false from the role to get it'
@@ -14,7 +15,7 @@ const REMEDIES: readonly (readonly [feature: RegExp, remedy: string])[] = [
     /^(?:ServiceWorker|navigator\.serviceWorker|caches)$/,
     "Check that it exists before you use it, or replace the module that uses it with the role's modules option",
   ],
-  [/^(?:indexedDB|IDB\w+)$/, ADD_INDEXED_DB],
+  [OF_INDEXED_DB, ADD_INDEXED_DB],
   [/^cookieStore$/, 'Use document.cookie instead'],
   [/\]$/, 'Do its work in a script, or in an action'],
 ]

@@ -38,10 +38,9 @@ export class Project {
     return path === undefined ? '' : this.read(path).replaceAll(/^\s*\/\/.*/gm, '')
   }
 
-  /** The first of these settings that the configuration has as a literal, by a path such as `nitro.preset`. */
-  readSetting(stem: string, ...paths: readonly string[]): string | undefined {
-    const settings = readSettings(this.readConfig(stem))
-    return paths.map((path) => settings.get(path)).find((value) => value !== undefined)
+  /** The setting with a path such as `nitro.preset`, if the configuration has it as a literal. */
+  readSetting(stem: string, path: string): string | undefined {
+    return readSettings(this.readConfig(stem)).get(path)
   }
 
   /** The folder of the latest build that has these files. It is `expected`, or else one at the top of the project. */
