@@ -32,7 +32,7 @@ const RESTART_KINDS = [...CRASH_KINDS, 'deploy'] as const
 const REFUSED_WRITE_KINDS: readonly FaultKind[] = ['storage-abort', 'storage-full']
 const NOTHING_STORED: Storing = { onDisk: [], inDatabase: [], inBrowser: [] }
 
-/** Without `storing`, the model has only the faults that follow from the definition. */
+/** The faults of a scenario. Default crashes and full storage need `storing`, which a run without faults supplies. */
 export function createFaultModel(definition: Definition, storing: Storing = NOTHING_STORED): FaultMenu {
   const model = createGeneralModel(definition, storing)
   if (!definition.roles.some(isTab)) return model

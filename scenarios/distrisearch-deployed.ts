@@ -27,7 +27,7 @@ const REPLICAS = [3, 3, 3, 1, 2, 5]
 const GATEWAY = 'gateway'
 /** Recovery can include the replacement of a lost node's copies, and then several rounds of repair. */
 const MAX_RECOVERY_MS = 1.5 * TIME_SCALE * SEARCH_PARAMETERS.REPLACE_AFTER
-/** With the deployed settings these take longer than the faults of a run last. `distrisearch` reaches them. */
+/** The situations that need a deployed retention time to pass, which outlasts a run's faults. `distrisearch` has them. */
 const OUT_OF_REACH = new Set(['a deletion forgotten', 'pieces without a file were removed', evictedNodeReturns.name])
 
 export function deployedTopology(input: ScenarioInput, replicas: readonly number[] = REPLICAS): Topology {

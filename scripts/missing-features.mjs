@@ -111,7 +111,7 @@ export const CHROMIUM_VERSION = ${version}
 /** The members that Chromium has and a page lacks, by their interface. A few exist on each instance instead. */
 export const MISSING_MEMBERS: Readonly<Record<string, string>> = {\n${rows.join('\n')}\n}
 
-/** Those of them that another kind of node has. */
+/** The missing members that some other kind of DOM node does have. */
 export const AMBIGUOUS_MEMBERS: string = ${words(ambiguous)}
 
 /** The attributes that those members reflect. */

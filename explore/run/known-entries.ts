@@ -34,7 +34,7 @@ interface WithEntries {
 const ACCEPTED_FAILURE = /^(?<fingerprint>[\da-f]{8}) \((?<details>(?:seed|needs) [^)]+)\)/
 const NO_FAULT = 'no fault'
 
-/** For example `3fa2b1c0 (seed 0x1b, needs kill + loss) replicas converge: …`. The title is only for readers. */
+/** An entry such as `3fa2b1c0 (seed 0x1b, needs kill + loss) replicas converge: …`. The title is only for readers. */
 export function writeEntry(failure: AcceptedFailure & Circumstances, title = ''): string {
   const { fingerprint, seed, strategy, isSecondary, faultKinds } = failure
   const details: string[] = []

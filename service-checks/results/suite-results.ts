@@ -59,7 +59,7 @@ export interface SuiteOutcome {
   readonly droppedIndexes?: readonly DroppedIndex[] | undefined
   /** The patterns in the options that match no route of the tests. */
   readonly unmatchedPatterns?: readonly string[] | undefined
-  /** Those of them that ask for a check, which has therefore not been made. */
+  /** The unmatched patterns that select routes to check. Each is a check that was not made, so it prevents a pass. */
   readonly unmatchedRoutes?: readonly string[] | undefined
 }
 

@@ -42,7 +42,7 @@ export class UnprovokedExits {
     }
   }
 
-  /** For a script test. */
+  /** The first such exit, which fails a script test. */
   findFailure(): ScriptFailure | undefined {
     const [first] = this.exits
     if (first === undefined) return undefined
@@ -56,7 +56,7 @@ export class UnprovokedExits {
     }
   }
 
-  /** For a check of operations, whose trials must go on so that their data is compared. */
+  /** The exits as doubts. A check of operations cannot fail at once, because it must still compare the trial's data. */
   listDoubts(): readonly Doubt[] {
     return this.exits.map(({ service, reason }) => ({
       problem: `${service} exited with an error without any fault (${reason}).`,

@@ -184,7 +184,10 @@ export class SocketRules {
   }
 }
 
-/** Most runs do not encode their messages, so they would hide a refusal of the content that did not fail this run. */
+/**
+ * Whether a fault can explain the refusal. A refusal of the content needs two versions or a damaged disk. Any other must
+ * fail this run, because the runs without faults may not encode their messages, and so may never show it.
+ */
 function mayFollowFault(refusal: Refusal, from: SimulatedNode, to: SimulatedNode): boolean {
   return isTransient(refusal) || from.upgraded !== to.upgraded || from.diskHarmed
 }

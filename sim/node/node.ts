@@ -194,7 +194,7 @@ export class SimulatedNode implements Endpoint {
     return initial && new Uint8Array(initial)
   }
 
-  /** Its notices and its doubts, for a report that explains a failure. */
+  /** The node's notices and doubts as sentences, for a report that explains a failure. */
   listCaveats(): readonly string[] {
     return [...this.notices, ...Array.from(this.doubts, (sentences) => sentences.join(' '))]
   }

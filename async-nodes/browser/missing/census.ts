@@ -269,7 +269,7 @@ webkitSpeechRecognitionEvent`,
   XMLHttpRequest: `setAttributionReporting setPrivateToken upload`,
 }
 
-/** Those of them that another kind of node has. */
+/** The missing members that some other kind of DOM node does have. */
 export const AMBIGUOUS_MEMBERS: string = `autocomplete bgColor contentWindow crossOrigin disabled download elementFromPoint
 elementsFromPoint getAnimations getAttribute getAttributeNames getSVGDocument getSelection
 hasAttribute hasAttributes height hreflang htmlFor loop media onslotchange preserveAspectRatio

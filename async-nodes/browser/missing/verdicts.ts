@@ -26,7 +26,7 @@ const MINOR_FEATURES: readonly RegExp[] = [
   // Other ways to do what a page can do. React looks for `navigation`, and axios for `cookieStore`.
   /^(?:navigation|cookieStore|moveBefore|TextEvent|fromElement|toElement|wheelDelta[XY]?|WebKit\w+|webkit(?:Hidden|\w+AnimationFrame))$/,
 ]
-/** For example `loading` in `img[loading]` and in `HTMLImageElement.loading`. */
+/** The last part of a feature's name, such as `loading` in `img[loading]` or `HTMLImageElement.loading`. */
 const LAST_PART = /^(?:[\w-]*[.[])?([\w-]+)\]?$/
 
 /** Returns false for a minor feature. */

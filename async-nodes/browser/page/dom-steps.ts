@@ -19,7 +19,7 @@ type Checks = Record<string, ((...items: unknown[]) => unknown) | undefined>
 const counted = new WeakSet<Checks>()
 let isCounting = true
 
-/** For Petrel's own use of the DOM, which would otherwise reach the limit with no line of the page on the stack. */
+/** Runs Petrel's own use of the DOM uncounted. At the limit it would have no line of the page to report. */
 export function withoutDomSteps(work: () => void): void {
   const wasCounting = isCounting
   isCounting = false

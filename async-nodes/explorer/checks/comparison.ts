@@ -25,7 +25,7 @@ export type Remark =
       readonly text: string
       /** Identifies the cause, if that is not the changed request. */
       readonly cause?: string
-      /** For a failure that a deliberate design can have too. */
+      /** What to do if the page is meant to behave like this. */
       readonly advice?: string
     }
   /** What breaks no rule, but may surprise. */

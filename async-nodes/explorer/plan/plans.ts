@@ -10,7 +10,7 @@ import { createFault } from './changes.ts'
 import { type Experiment, isRequired } from './experiments.ts'
 import type { Tour } from './tour.ts'
 
-/** With their references, so many experiments take about a CPU minute in a small application. More writes add to them. */
+/** The size of a default sweep, unless the writes need more. It takes about a CPU minute in a small application. */
 const DEFAULT_EXPERIMENTS = 45
 /** The fault can strike this long after the steps of the reference have ended. The user waits longer than that anyway. */
 const FAULT_MARGIN_MS = 60_000

@@ -47,7 +47,7 @@ export interface Trial {
   readonly target?: Target | undefined
   /** In a race: the server executes the target, an autocommit statement, and only its commit is held. */
   readonly holdsCommit?: boolean
-  /** For `lose`: the caller gets this HTTP status instead of a reset. The target is a request, or a response. */
+  /** The HTTP status that the caller gets instead of a reset, when a `lose` trial drops a request or a response. */
   readonly status?: number
   /**
    * The step at which a job begins that the call is timed against. The call follows it after `pauseMs`. Without a pause,
