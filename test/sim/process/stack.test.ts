@@ -39,7 +39,7 @@ test('parses every frame that it prints, and accepts any text', async () => {
 })
 
 test.each([
-  [new URL('../../../sim/world.ts', import.meta.url).href, true],
+  [new URL('../../../dist/sim/world.js', import.meta.url).href, true],
   ['file:///shop/server.js', false],
   ['/shop/100% off/server.js', false],
 ])('the script %s is a part of Petrel: %s', (url, isOwn) => {
