@@ -301,19 +301,24 @@ export class Streams {
     this.tryAgain(line, line.failures + 1)
   }
 
-  /** Ends one node's attempt. The peer may already have accepted it, and then sees a connection without messages. */
+  /** Ends one node's attempt. */
   private abandon(line: Line, end: End): void {
+    const accepted = this.acceptEarly(line, end)
+    if (accepted !== undefined) this.finish(accepted, 0, this.closeArrivalUs(accepted))
+    this.attemptFailed(line, [end])
+  }
+
+  /** The peer may already have accepted an attempt that ends now. It then sees a connection without messages. */
+  private acceptEarly(line: Line, end: End): Pipe | undefined {
     const { nowUs } = this.host
     const { node, peer } = end
     const isPending = line.attemptBeganUs < nowUs && this.dialsRight(line, end) && !this.network.isBlocked(node, peer)
     const isListening = this.host.isUp(peer.index) && endOf(line, peer).status !== 'connecting'
-    if (isPending && isListening && draw(mix(this.network.seed, nowUs), 6) % 2 === 0) {
-      const pipe = newPipe(line, end, ++this.pipeCount, nowUs)
-      line.pipes.push(pipe)
-      this.push(nowUs, EventKind.peerUp, pipe, 0)
-      this.finish(pipe, 0, this.closeArrivalUs(pipe))
-    }
-    this.attemptFailed(line, [end])
+    if (!isPending || !isListening || draw(mix(this.network.seed, nowUs), 6) % 2 === 1) return undefined
+    const pipe = newPipe(line, end, ++this.pipeCount, nowUs)
+    line.pipes.push(pipe)
+    this.push(nowUs, EventKind.peerUp, pipe, 0)
+    return pipe
   }
 
   private connect(line: Line): void {
@@ -389,13 +394,14 @@ export class Streams {
   crash(node: Endpoint, ending: Ending): void {
     for (const line of this.lines.values()) {
       if (!line.ends.some((end) => end.node.index === node.index)) continue
+      const end = endOf(line, node)
+      if (end.status === 'connecting') this.acceptEarly(line, end)
       for (const pipe of line.pipes) {
         if (pipe.to.index === node.index) this.shut(pipe)
         else if (!pipe.isEnding) this.finishAfter(pipe, ending)
       }
       const wasUp = line.ends[0]!.out !== undefined
-      for (const end of line.ends) if (end.out !== undefined) this.disconnect(end)
-      const end = endOf(line, node)
+      for (const one of line.ends) if (one.out !== undefined) this.disconnect(one)
       this.lose(end)
       Object.assign(end, { status: 'new', heard: undefined, owesDown: false })
       this.tryAgain(line, wasUp ? this.countFailuresAtBreak(line) : Math.max(1, line.failures))

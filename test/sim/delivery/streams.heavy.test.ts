@@ -114,14 +114,17 @@ describe('a stream', () => {
     expect([peerEvents(world, 'n1'), heard(world, 'n2')]).toEqual([['down n2', 'up n2'], ['up n1']])
   })
 
-  test('is not reported to the receiver when the sender dies while connecting', () => {
-    const world = worldOf([node('n1', { start: (ctx) => ctx.send('n2', { type: 'stream', n: 1 }) }), node('n2')], {
-      network: { latencyMs: [50, 50], loss: 0, duplication: 0 },
-    })
-    world.run(20)
-    world.inject({ kind: 'kill', node: 'n1', forGood: true })
-    world.run(5000)
-    expect(heard(world, 'n2')).toEqual([])
+  test('may have been accepted when the sender dies while connecting, and then carries no message', () => {
+    const heardAfterKill = (seed: number): string => {
+      const sender = node('n1', { start: (ctx) => ctx.send('n2', { type: 'stream', n: 1 }) })
+      const world = worldOf([sender, node('n2')], { seed, network: { latencyMs: [50, 50], loss: 0, duplication: 0 } })
+      world.run(20)
+      world.inject({ kind: 'kill', node: 'n1', forGood: true })
+      world.run(5000)
+      return heard(world, 'n2').join(', ')
+    }
+    const outcomes = new Set([1, 2, 3, 4, 5, 6, 7, 8].map(heardAfterKill))
+    expect(outcomes).toEqual(new Set(['', 'up n1, down n1']))
   })
 
   test('reconnects with increasing backoff', () => {
