@@ -37,6 +37,8 @@ export class Follower {
   outputs!: RecordedOutputs
   /** The latest trace note that announced the node's role in this incarnation. */
   role: { readonly event: string; readonly detail?: PlainData } | undefined
+  /** Whether this incarnation has been told to stop. */
+  isStopping = false
   private readonly onSent: ((message: SaidMessage, nth: number) => void) | undefined
   private transportOf: (type: string) => Transport = () => 'datagram'
   private selfHeard = 0
@@ -74,6 +76,7 @@ export class Follower {
       this.left(said),
     )
     this.role = undefined
+    this.isStopping = false
     this.selfHeard = 0
     this.selfSent = 0
     this.log.starts.push(this.count)
@@ -84,6 +87,7 @@ export class Follower {
     const { log } = this
     const place = this.count - 1
     if (input.kind === 'synced') this.outputs.synced()
+    if (input.kind === 'stop') this.isStopping = true
     if (input.kind === 'peer') log.streams.push({ place, peer: input.peer, status: input.status })
     if (input.kind !== 'message') return
     const key = keyOf(input.bytes)

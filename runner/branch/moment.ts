@@ -6,6 +6,7 @@ import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { RecordedIncarnation } from '../../runtime/recording/read-recording.ts'
 import type { RecordedCode, ReplayNode } from '../../runtime/recording/replay/replay-node.ts'
 import { replayIncarnations, type ReplayRecordingOptions } from '../../runtime/recording/replay/replay-recording.ts'
+import { defaultLimits } from '../../runtime/net/limits.ts'
 import type { Cut } from './cut.ts'
 import { Follower } from './follow.ts'
 import type { SaidMessage, Waiting } from './outputs.ts'
@@ -18,7 +19,7 @@ export interface NodeMoment {
   /** How many of its events are before the cut. */
   readonly events: number
   readonly isRunning: boolean
-  /** Set if the node had exited gracefully. It is not restarted. */
+  /** Set if the node had exited without being told to stop. It is not restarted. */
   readonly exitReason: string | undefined
   readonly code: RecordedCode
   /** The durable contents of its disk. */
@@ -116,8 +117,8 @@ class Capture {
       const nothing = { exitReason: undefined, behindSync: 0, isDiskKnown: true, past: undefined, state: undefined }
       return { ...common, ...nothing, disk: image.files }
     }
-    const { outputs, log } = this.follower
-    const exitReason = isRunning ? undefined : outputs.exitReason
+    const { outputs, log, isStopping } = this.follower
+    const exitReason = isRunning || isStopping ? undefined : outputs.exitReason
     const unfinished = outputs.unfinished()
     return {
       ...common,
@@ -135,12 +136,13 @@ class Capture {
   }
 
   private running(state: unknown, unfinished: readonly Waiting[]): RunningPast {
-    const { role } = this.follower
+    const { role, isStopping } = this.follower
     return {
       state,
       monotonicMs: this.clocks.nowUs / 1000,
       wallClockMs: this.clocks.wallClock,
       timers: this.timers,
+      graceMs: isStopping ? defaultLimits.stopMs : undefined,
       streams: this.traffic!.streams,
       ...(role === undefined ? {} : { role }),
       said: [...this.underWay, ...unfinished].flatMap((said) => this.outputOf(said)),

@@ -78,7 +78,10 @@ export interface HostedMachine {
   readonly listening: Listening
   /** Resolves when the node has stopped for any reason and released its resources. Never rejects. */
   readonly ended: Promise<HostEnd>
-  /** Stops gracefully: lets requests finish, flushes output, syncs the disk, closes connections and releases the lock. */
+  /**
+   * Stops gracefully: lets requests finish, waits for the `ctx.exit` of a machine that has `onStop`, flushes output,
+   * syncs the disk, closes connections and releases the lock. After `limits.stopMs`, the node is killed.
+   */
   stop(): Promise<HostEnd>
   /** Stops as if killed. Output that waits for a sync is lost. */
   kill(): Promise<HostEnd>
@@ -123,7 +126,7 @@ export interface TrafficFigures {
 
 /** The maximum number of distinct notes counted. Further ones count as `other`. */
 const MAX_NOTES = 256
-/** The share of `stopMs` for finishing requests. The rest is for the machine's output and its last sync. */
+/** The share of `stopMs` for finishing requests. The rest is for the machine's `onStop`, its output and its last sync. */
 const DRAINING_SHARE = 0.4
 const AGREE_EVERY_MS = 250
 const LOOPBACK: Address = { host: '127.0.0.1', port: 0 }
@@ -272,10 +275,16 @@ class HostedNode implements HostedMachine {
       () => this.host.end({ how: 'killed', reason: 'it did not stop in time' }),
       this.limits.stopMs,
     )
-    await Promise.race([this.drain().then(() => this.host.finish()), this.ended])
+    await Promise.race([this.windDown(), this.ended])
     clearTimeout(deadline)
     this.host.end({ how: 'stopped', reason: 'it was asked to stop' })
     return this.ended
+  }
+
+  private async windDown(): Promise<void> {
+    await this.drain()
+    await this.host.askToStop()
+    await this.host.finish()
   }
 
   /** Gives the services part of the time for stopping, to finish the requests that the machine already has. */

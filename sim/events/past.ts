@@ -12,6 +12,8 @@ export interface NodePast {
 
 /** The state of a process between two events. Its durable files are in the node's `disk`. */
 export interface RunningPast {
+  /** Set if the machine has been told to stop: the time that it has left to exit. */
+  readonly graceMs?: Millis | undefined
   readonly state: unknown
   /** The reading of its monotonic clock. */
   readonly monotonicMs: Millis

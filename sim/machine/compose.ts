@@ -37,6 +37,8 @@ export interface Composed<Any extends Parts> {
   readonly onTimer: (state: ComposedState<Any>, ctx: ComposedContext<Any>, timer: AcceptedTimer<Any>) => void
   /** Notifies every part, because parts share the node's connections. */
   readonly onPeer: (state: ComposedState<Any>, ctx: ComposedContext<Any>, peer: NodeId, status: 'up' | 'down') => void
+  /** Present if a part has it. It tells every such part, and the first `ctx.exit` ends the node. */
+  readonly onStop?: (state: ComposedState<Any>, ctx: ComposedContext<Any>) => void
   /** A type guard for the messages of any part. */
   readonly isMessage: (message: Tagged) => message is ComposedMessage<Any>
   readonly isTimer: (timer: TimerName) => timer is ComposedTimer<Any>
@@ -57,6 +59,9 @@ export function compose<Any extends Parts>(machines: Any): Composed<Any> {
   const parts = new Map<string, AnyPart>(
     Object.entries(machines).map(([name, machine]) => [name, embed(name, machine)]),
   )
+  const onStop = (state: AnyState, ctx: unknown): void => {
+    for (const [name, part] of parts) part.onStop?.(state[name], ctx)
+  }
   const composed = {
     start: (ctx: unknown): AnyState => Object.fromEntries(Array.from(parts, ([name, part]) => [name, part.start(ctx)])),
     onMessage: (state: AnyState, ctx: unknown, from: NodeId, message: Tagged): void => {
@@ -70,6 +75,7 @@ export function compose<Any extends Parts>(machines: Any): Composed<Any> {
     onPeer: (state: AnyState, ctx: unknown, peer: NodeId, status: 'up' | 'down'): void => {
       for (const [name, part] of parts) part.onPeer(state[name], ctx, peer, status)
     },
+    ...(parts.values().some((part) => part.onStop !== undefined) && { onStop }),
     isMessage: (message: Tagged): boolean => parts.has(partIn(message.type)),
     isTimer: (timer: TimerName): boolean => parts.has(partOf(timer)),
     parts: Object.fromEntries(parts),

@@ -52,6 +52,8 @@ export interface Embedded<Name extends string, Part extends AnyMachine> {
     timer: EmbeddedTimer<Name, TimerOf<Part>>,
   ) => void
   readonly onPeer: (state: StateOf<Part>, ctx: ContextAround<Name, Part>, peer: NodeId, status: 'up' | 'down') => void
+  /** Present if the part has it. The part's `ctx.exit` ends the whole node. */
+  readonly onStop?: (state: StateOf<Part>, ctx: ContextAround<Name, Part>) => void
   /** A type guard for the part's messages. */
   readonly isMessage: (message: Tagged) => message is EmbeddedMessage<Name, MessageOf<Part>>
   /** True for a timer of the part. */
@@ -80,6 +82,7 @@ export function embed<Name extends string, Part extends AnyMachine>(name: Name, 
     onMessage: (state, ctx, from, message) => part.onMessage(state, inside(ctx), from, message.message),
     onTimer: (state, ctx, timer) => part.onTimer?.(state, inside(ctx), partTimer(prefix, timer)),
     onPeer: (state, ctx, peer, status) => part.onPeer?.(state, inside(ctx), peer, status),
+    ...(part.onStop && { onStop: (state, ctx) => part.onStop!(state, inside(ctx)) }),
     isMessage: (message): message is EmbeddedMessage<Name, MessageOf<Part>> => message.type.startsWith(prefix),
     isTimer: (timer): timer is EmbeddedTimer<Name, TimerOf<Part>> =>
       (typeof timer === 'string' ? timer : timer.type).startsWith(prefix),

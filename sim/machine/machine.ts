@@ -28,9 +28,10 @@ type TypedArray =
 
 /**
  * `T` if it is plain data (objects, arrays, Map, Set, typed arrays), or `never` if it contains a function or method.
- * `State & Plain<State>` rejects such states at compile time.
+ * `State & Plain<State>` rejects such states at compile time. The first test keeps the compiler from expanding a recursive
+ * type, such as that of JSON, without end.
  */
-export type Plain<T> = T extends Primitive | TypedArray
+export type Plain<T> = T extends PlainData
   ? T
   : T extends (...args: never[]) => unknown
     ? never
@@ -176,6 +177,11 @@ interface Handlers<State, Message extends Tagged, MachineContext> {
   readonly onMessage: (state: State, ctx: MachineContext, from: NodeId, message: Message) => void
   /** A stream connection to a peer opened or broke. */
   readonly onPeer?: (state: State, ctx: MachineContext, peer: NodeId, status: 'up' | 'down') => void
+  /**
+   * The process was asked to stop (SIGTERM). The machine goes on handling events, and calls `ctx.exit` when it is
+   * ready. It is killed if that takes too long. A machine without this handler stops at once.
+   */
+  readonly onStop?: (state: State, ctx: MachineContext) => void
 }
 
 type MachineOver<State, Message extends Tagged, Timer, MachineContext> = Handlers<
@@ -212,6 +218,7 @@ export interface AnyMachine {
   readonly onMessage: (state: any, ctx: any, from: NodeId, message: any) => void
   readonly onTimer?: ((state: any, ctx: any, timer: any) => void) | undefined
   readonly onPeer?: ((state: any, ctx: any, peer: NodeId, status: 'up' | 'down') => void) | undefined
+  readonly onStop?: ((state: any, ctx: any) => void) | undefined
   /** Receives kernel events for a Node.js program. Called only in simulation. */
   readonly onKernel?: ((state: any, ctx: any, event: any) => void) | undefined
   /** Releases a Node.js program's resources when its process or the run ends. It must not produce output. */

@@ -42,11 +42,11 @@ export function newRequests<Detail extends PlainData = undefined>(ctx: Context<n
  * @param detail what {@link settle} and {@link expire} give back
  * @returns the id
  */
-export function request<Message, Detail extends PlainData>(
+export function request<const Message, Detail extends PlainData>(
   requests: Requests<Detail>,
   ctx: Context<Message, RequestTimer>,
   to: NodeId,
-  message: (id: number) => Message,
+  message: (id: number) => NoInfer<Message>,
   timeoutMs: Millis,
   detail: Detail,
 ): number {

@@ -1,4 +1,5 @@
 import { NodeContext, type ContextHost } from './context.ts'
+import { EventKind, type EventQueue } from '../events/event-queue.ts'
 import type { Handler } from './handlers.ts'
 import type { AnyMachine, ClientContext, Millis, NodeId, Tagged, TimerName } from '../machine/machine.ts'
 import { draw, mix, within } from '../random/mix.ts'
@@ -11,6 +12,7 @@ import { Kind } from '../events/trace.ts'
 /** The parts of the world needed to resume a node from saved state. */
 export interface ResumeHost extends ContextHost {
   readonly seed: number
+  readonly queue: EventQueue
   readonly timers: Timers
   readonly streams: Streams
   readonly observe: ((node: SimulatedNode) => void) | undefined
@@ -45,16 +47,25 @@ export function goOn(
   node.incarnation = past.incarnation
   node.luck = mix(mix(host.seed, node.key), PAST)
   if (past.running !== undefined) resumeRunning(host, node, past.running)
-  else if (past.exitReason === undefined) {
-    const afterUs = within(draw(node.luck, PAST), ...RESTART_DELAY_US)
-    startIn(afterUs / 1000, PAST)
-  } else {
+  else if (past.exitReason === undefined) startIn(restartDelayMs(node), PAST)
+  else {
     node.ended = true
     node.exitReason = past.exitReason
     // It is unknown whether the disk was intact when the node exited, so assume that it was not.
     node.diskHarmed = true
     host.observe?.(node)
   }
+}
+
+function restartDelayMs(node: SimulatedNode): Millis {
+  return within(draw(node.luck, PAST), ...RESTART_DELAY_US) / 1000
+}
+
+/** Continues a graceful stop as a deploy, so that the node restarts after its exit or its grace period. */
+function resumeStop(host: ResumeHost, node: SimulatedNode, graceMs: Millis): void {
+  node.deploy = { id: PAST, restartAfterMs: restartDelayMs(node) }
+  const graceOverUs = host.nowUs + Math.round(graceMs * 1000)
+  host.queue.push(graceOverUs, EventKind.graceOver, node.index, node.incarnation, 0, 0, 0, undefined)
 }
 
 function resumeRunning(host: ResumeHost, node: SimulatedNode, past: RunningPast): void {
@@ -66,6 +77,7 @@ function resumeRunning(host: ResumeHost, node: SimulatedNode, past: RunningPast)
   node.state = past.state
   node.clock.goOn(host.nowUs, past.monotonicMs, past.wallClockMs)
   host.record(Kind.start, node, undefined, 'goes on', 0, node.incarnation, 0)
+  if (past.graceMs !== undefined) resumeStop(host, node, past.graceMs)
   for (const timer of past.timers) host.timers.goOn(node, timer)
   for (const { peer, isBroken } of past.streams) {
     const other = host.find(peer)

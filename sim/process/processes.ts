@@ -194,16 +194,21 @@ export class Processes {
       queue.push(graceOverUs, EventKind.graceOver, node.index, node.incarnation, 0, 0, 0, undefined)
   }
 
-  /** Events of the kinds `signal` and `graceOver`. A state machine has no signal handler, so SIGTERM ends it. */
+  /** Events of the kinds `signal` and `graceOver`. SIGTERM ends a state machine that has no `onStop`. */
   terminate(node: SimulatedNode, incarnation: number, isGraceOver: boolean, cause: number): void {
     if (!node.up || node.incarnation !== incarnation) return
     if (isGraceOver) this.replace(node, 'killed after the grace period')
-    else if (node.machine?.onKernel === undefined) this.replace(node, 'terminated')
-    else {
-      const event: SignalEvent = { kind: 'signal', signal: 'SIGTERM' }
-      this.host.record(Kind.timer, node, undefined, event.signal, 0, 0, cause)
-      this.host.handle(node, (machine, context) => machine.onKernel!(node.state, context, event), 'onKernel')
-    }
+    else if (node.machine?.onKernel === undefined && node.machine?.onStop === undefined)
+      this.replace(node, 'terminated')
+    else this.signal(node, cause)
+  }
+
+  private signal(node: SimulatedNode, cause: number): void {
+    const event: SignalEvent = { kind: 'signal', signal: 'SIGTERM' }
+    this.host.record(Kind.timer, node, undefined, event.signal, 0, 0, cause)
+    if (node.machine!.onKernel === undefined)
+      this.host.handle(node, (machine, context) => machine.onStop!(node.state, context), 'onStop')
+    else this.host.handle(node, (machine, context) => machine.onKernel!(node.state, context, event), 'onKernel')
   }
 
   /** Schedules the new process of a deploy once the old one has ended, whatever its exit code was. */

@@ -1,6 +1,8 @@
 import { writeAtomically } from '../../nodes/storage/atomic-file.ts'
 import { protocol } from '../../sim/machine/protocol.ts'
-import type { AnyMachine, Machine } from '../../sim/machine/machine.ts'
+import { compose } from '../../sim/machine/compose.ts'
+import type { AnyMachine, Context, Machine, PlainData } from '../../sim/machine/machine.ts'
+import { request, type Requests, type RequestTimer } from '../../sim/machine/request.ts'
 import { counter, unreachable } from './vocabulary.ts'
 import type { Client, Message, Silent, Ticking } from './vocabulary.ts'
 
@@ -87,3 +89,26 @@ export const voter: Machine<Ballot, Message> = {
   },
   onMessage: () => {},
 }
+
+type Json = string | number | null | Json[] | { [field: string]: Json }
+
+export const holdsJson: Machine<{ payloads: Json[] }, Message> = { start: () => ({ payloads: [] }), onMessage() {} }
+
+interface Jobs {
+  readonly byId: Map<string, { readonly payload: Json }>
+  readonly notes: PlainData[]
+}
+
+export const holdsJobs: Machine<Jobs, Message> = { start: () => ({ byId: new Map(), notes: [] }), onMessage() {} }
+
+type Question = { type: 'ask'; id: number; question: string } | { type: 'answer'; id: number }
+
+export function ask(requests: Requests, ctx: Context<Question, 'tick' | RequestTimer>): void {
+  request(requests, ctx, 'n1', (id) => ({ type: 'ask', id, question: '?' }), 100, undefined)
+  // @ts-expect-error: the protocol has no such message
+  request(requests, ctx, 'n1', (id) => ({ type: 'tell', id }), 100, undefined)
+}
+
+export const stopping: Silent = { ...silent, onStop: (state, ctx) => ctx.exit(`counted to ${state.count}`) }
+
+export const composed: AnyMachine = compose({ stopping, ticking })

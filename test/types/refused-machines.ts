@@ -133,3 +133,11 @@ export const wrongTransport = protocol<Message>({
   ping: { transport: 'pigeon' },
   pong: { transport: 'stream' },
 })
+
+type Json = string | number | null | Json[] | { [field: string]: Json }
+
+export const functionBesideJson: Machine<{ payload: Json; jobs: { run: () => void }[] }, Message> = {
+  // @ts-expect-error a function in a state that also holds JSON
+  start: () => ({ payload: null, jobs: [{ run: () => undefined }] }),
+  onMessage,
+}

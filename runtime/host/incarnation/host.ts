@@ -97,6 +97,8 @@ export class Host implements ContextHost, LinkListener {
   /** The current handler's last message, cached so that a broadcast is encoded only once. */
   private lastSent: Outgoing | undefined
   private hearsItself = false
+  /** Set once the machine has been told to stop. Its exit then calls this instead of ending the node. */
+  private onReadyToStop: (() => void) | undefined
 
   constructor(callbacks: HostCallbacks, setup: HostSetup) {
     const { seed, tap, history = noRecorder } = setup
@@ -173,6 +175,15 @@ export class Host implements ContextHost, LinkListener {
     draws: () => this.counted?.counts() ?? [],
     files: () => this.disk.image(),
     waiting: () => this.disk.waiting,
+  }
+
+  /** Tells a machine that has `onStop` to stop, and resolves at its `ctx.exit`. Any other machine is ready at once. */
+  askToStop(): Promise<void> {
+    if (this.machine.onStop === undefined) return Promise.resolve()
+    return new Promise((resolve) => {
+      this.onReadyToStop = resolve
+      this.take({ kind: 'stop' })
+    })
   }
 
   /** Stops accepting input, and resolves once all output has been performed and synced. */
@@ -269,6 +280,9 @@ export class Host implements ContextHost, LinkListener {
       case 'peer':
         refusePromise(machine.onPeer?.(this.state, context, input.peer, input.status), 'onPeer', this.callbacks.self)
         break
+      case 'stop':
+        refusePromise(machine.onStop!(this.state, context), 'onStop', this.callbacks.self)
+        break
       case 'synced':
         break
     }
@@ -321,10 +335,20 @@ export class Host implements ContextHost, LinkListener {
         this.callbacks.introduce(output.peer, output.address)
         break
       case 'exit':
-        this.disk.emit(() => this.end({ how: 'exit', reason: output.reason }))
+        this.disk.emit(() => this.exit(output.reason))
         break
       default:
         throw new Error(`${output.kind} is not a supported kind of output here`)
+    }
+  }
+
+  private exit(reason: string): void {
+    if (this.onReadyToStop === undefined) this.end({ how: 'exit', reason })
+    else {
+      // The machine has ended, so it must not handle the events that are queued while the disk is synced.
+      this.takesInput = false
+      this.inbox = []
+      this.onReadyToStop()
     }
   }
 

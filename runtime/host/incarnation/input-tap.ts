@@ -52,6 +52,8 @@ export type Input =
     }
   | { readonly kind: 'timer'; readonly timer: TimerName }
   | { readonly kind: 'peer'; readonly peer: NodeId; readonly status: 'up' | 'down' }
+  /** The process was asked to stop. Only a machine with `onStop` gets it. */
+  | { readonly kind: 'stop' }
   /** A sync completed, and the output that waited for it is released. No handler runs. */
   | { readonly kind: 'synced' }
 

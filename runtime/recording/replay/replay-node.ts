@@ -171,6 +171,7 @@ export class ReplayNode implements ReplayContextHost {
       case 'peer':
         return { given: input.peer }
       case 'start':
+      case 'stop':
       case 'synced':
         return { given: undefined }
     }
@@ -198,6 +199,9 @@ export class ReplayNode implements ReplayContextHost {
         break
       case 'peer':
         machine.onPeer?.(this.state, context, input.peer, input.status)
+        break
+      case 'stop':
+        machine.onStop?.(this.state, context)
         break
       case 'synced':
         break

@@ -103,6 +103,8 @@ export function handlerOf({ event: { input }, given }: ReplayedEvent): string {
       return `the timer ${typeof input.timer === 'string' ? input.timer : input.timer.type}`
     case 'peer':
       return `the connection to ${input.peer}, which is ${input.status}`
+    case 'stop':
+      return 'the request to stop'
     case 'synced':
       return 'the end of a sync'
   }

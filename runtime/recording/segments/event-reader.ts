@@ -50,6 +50,7 @@ export function eventsOf(
 function inputOf(kind: (typeof INPUT_KINDS)[number] | undefined, reader: ByteReader): RecordedInput {
   switch (kind) {
     case 'start':
+    case 'stop':
     case 'synced':
       return { kind }
     case 'message':

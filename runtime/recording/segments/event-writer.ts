@@ -6,7 +6,7 @@ import { digestOfBytes, digestOfPaths, Digests, OUTPUT_KINDS } from './digest.ts
 import { HEADER_BYTES, seal } from './blocks.ts'
 import { RecordKind } from './layout.ts'
 
-export const INPUT_KINDS = ['start', 'message', 'timer', 'peer', 'synced'] as const
+export const INPUT_KINDS = ['start', 'message', 'timer', 'peer', 'synced', 'stop'] as const
 export const ANSWER_KINDS = ['disk', 'read', 'list', 'durable length', 'outbox length', 'begun'] as const
 /** Codes below this are outputs. Codes from here on are results that the handler received. */
 export const FIRST_ANSWER = 64
@@ -70,6 +70,7 @@ export class EventWriter {
         out.string(input.peer)
         break
       case 'start':
+      case 'stop':
       case 'synced':
         break
     }

@@ -12,7 +12,7 @@ import type { TimerLook } from '../../host/incarnation/input-tap.ts'
  * effect, and digests of its outputs.
  */
 export const MAGIC = 'PTREC'
-export const FORMAT_VERSION = 5
+export const FORMAT_VERSION = 6
 /** Up to this version, the events' wall clock is in whole milliseconds, and not in microseconds. */
 export const MILLISECONDS_VERSION = 4
 /** The oldest version that can be read. */
@@ -61,6 +61,7 @@ export type RecordedInput =
     }
   | { readonly kind: 'timer'; readonly timer: TimerName }
   | { readonly kind: 'peer'; readonly peer: NodeId; readonly status: 'up' | 'down' }
+  | { readonly kind: 'stop' }
   | { readonly kind: 'synced' }
 
 /** One output of a handler, or one result that it received. */
