@@ -31,7 +31,7 @@ import { ExitCode } from './runner/terminal/exit-code.ts'
 import { systemRefusal } from './runner/terminal/system-refusal.ts'
 import { UnavailableError } from './runner/terminal/unavailable-error.ts'
 import { petrelVersion } from './runtime/installation/version.ts'
-import { checkCommand } from './commands/options/all-options.ts'
+import { checkCommand } from './commands/catalogue/all-options.ts'
 import { end, examples } from './commands/shared-options.ts'
 
 const BUG_REPORT = 'This is a bug in Petrel or in a scenario. Set PETREL_STACK=1 to see the stack trace.'

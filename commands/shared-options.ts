@@ -1,6 +1,3 @@
-import { UsageError } from '../sim/validation/usage-error.ts'
-import type { Address } from '../sim/machine/machine.ts'
-import { parseAddress } from '../runtime/net/addresses/address-text.ts'
 import { type Command, Option } from 'commander'
 import { STRATEGY_NAMES } from '../explore/strategies/names.ts'
 import { parseCount, parseDuration, parseNemesis, parseSeed } from '../runner/terminal/arguments.ts'
@@ -103,20 +100,3 @@ export function addReportOptions(command: Command): void {
     .addOption(jsonOption())
     .addOption(configOption().helpGroup('Options:'))
 }
-
-/** Parses `host:port`. A port alone binds to the loopback interface. */
-export function parseListenAddress(option: string): (text: string) => Address {
-  return (text) => {
-    try {
-      return parseAddress(/^\d+$/.test(text) ? `127.0.0.1:${text}` : text)
-    } catch {
-      throw new UsageError(
-        'bad-address',
-        `${option} ${text}: expected a port, such as 8080, or an address, such as 0.0.0.0:8080.`,
-      )
-    }
-  }
-}
-
-/** The first client whose configuration `petrel setup` writes. */
-export const DEFAULT_CLIENT = 'c1'

@@ -2,7 +2,8 @@ import { type Command, Option } from 'commander'
 import { isLaterStrategy, STRATEGY_NAMES, type StrategyName } from '../../explore/strategies/names.ts'
 import { parseCount, parseDuration, parseNemesis, parseProgram, parseSeed } from '../../runner/terminal/arguments.ts'
 import type { RunOptions } from '../run/run-options.ts'
-import { configOption, HOUR_MS, jsonOption, examples } from '../shared-options.ts'
+import { configOption, examples, HOUR_MS, jsonOption } from '../shared-options.ts'
+import { DEFAULT_SCENARIO, SYSTEMS_WITH } from '../catalogue/help.ts'
 
 /** The options of `petrel chaos`. */
 export type ChaosOptions = Omit<RunOptions, 'shard' | 'jobs' | 'config' | 'strategy'> & {
@@ -27,8 +28,8 @@ export function addChaos(program: Command): Command {
     .command('chaos')
     .description('Run a scenario against real processes with injected faults')
     .addHelpText('after', examples('chaos raft-kv --duration 10s', 'chaos dht-kv --runs 5 --nemesis kill'))
-    .argument('[scenario]', 'Scenario name (default: the first in petrel.config.ts, or raft-kv)')
-    .option('--https', 'distrisearch: test end to end, with TLS and user accounts')
+    .argument('[scenario]', `Scenario name (default: the first in petrel.config.ts, or ${DEFAULT_SCENARIO})`)
+    .option('--https', `${SYSTEMS_WITH.https}: test end to end, with TLS and user accounts`)
     .option(
       '--seed <seed>',
       'Random seed of the first run; it selects the workload and faults, as in petrel run',

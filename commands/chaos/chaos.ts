@@ -22,6 +22,7 @@ import { chooseScenarios, rangeOf } from '../run/run-request.ts'
 import { scenarioServers } from './scenario-servers.ts'
 import type { ChaosTarget } from './chaos-target.ts'
 import { refuseAsyncNodes } from '../../explore/scenario/async-nodes.ts'
+import { DEFAULT_SCENARIO } from '../catalogue/help.ts'
 
 /** Runs the plan of each seed against real processes and reports the results. Returns the exit code. */
 export async function chaosCommand(name: string | undefined, options: ChaosOptions): Promise<number> {
@@ -29,7 +30,7 @@ export async function chaosCommand(name: string | undefined, options: ChaosOptio
   const catalogue = await loadCatalogue(options.config, names)
   const [scenario] = chooseScenarios(catalogue, names, options.bug)
   if (scenario === undefined)
-    throw new UsageError('no-scenario', 'No scenario is configured. Pass a scenario name, such as raft-kv.')
+    throw new UsageError('no-scenario', `No scenario is configured. Pass a scenario name, such as ${DEFAULT_SCENARIO}.`)
   refuseAsyncNodes(scenario, 'sockets')
   sendConsoleToStderr()
   const target =

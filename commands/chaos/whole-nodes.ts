@@ -1,18 +1,16 @@
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
-import { TROUBLES } from '../../systems/distrisearch/chaos/nodes/plan.ts'
-import { runOverHttps } from '../../systems/distrisearch/chaos/run.ts'
-import { overHttps } from '../../systems/distrisearch/chaos/scenario.ts'
 import { requestOf } from '../run/run-request.ts'
 import type { ChaosOptions } from './chaos-options.ts'
 import type { ChaosTarget } from './chaos-target.ts'
+import { HTTPS_CHAOS } from '../catalogue/https-chaos.ts'
 
 /** A smaller cluster has too few replicas to tolerate an outage. */
 const MIN_NODES = 3
 
 /** Runs nodes as they are deployed, with authenticated users as clients. */
 export function wholeNodes(bare: Scenario, options: ChaosOptions): ChaosTarget {
-  const scenario = overHttps(bare)
+  const scenario = HTTPS_CHAOS.scenarioOf(bare)
   refuseOthers(options)
   const { config: _config, ...rest } = options
   const { settings } = requestOf(scenario, rest)
@@ -20,7 +18,7 @@ export function wholeNodes(bare: Scenario, options: ChaosOptions): ChaosTarget {
     scenario,
     settings,
     run: (planned) =>
-      runOverHttps({
+      HTTPS_CHAOS.run({
         ...planned,
         scenario,
         settings,
@@ -34,7 +32,7 @@ export function wholeNodes(bare: Scenario, options: ChaosOptions): ChaosTarget {
 /** Rejects the values of options that do not apply with `--https`. */
 function refuseOthers({ strategy, nemesis = [], nodes }: ChaosOptions): void {
   if (strategy !== 'cycles') throw new UsageError('other-option', '--strategy cannot be used with --https. Remove it.')
-  const kinds: readonly string[] = TROUBLES
+  const kinds = HTTPS_CHAOS.faults
   const unknown = nemesis.find((kind) => !kinds.includes(kind))
   if (unknown !== undefined)
     throw new UsageError('other-fault', `--nemesis ${unknown}: --https only supports ${kinds.join(', ')}, or none.`)

@@ -1,25 +1,20 @@
 import { Argument, type Command, Option } from 'commander'
 import { MOST_TOKENS } from '../../nodes/dht/messages/member.ts'
 import { parseCount, parseDuration, parseNames } from '../../runner/terminal/arguments.ts'
-import { NODE_ROLES } from '../../systems/cluster/system/system.ts'
-import { SYSTEM_NAMES } from '../../systems/index.ts'
-import { findPipeline, pipelines } from '../../systems/pipelines.ts'
+import { NODE_ROLES } from '../../systems/cluster/system/options.ts'
+import { pipelines } from '../../systems/pipelines.ts'
 import { decidingOptions, flagOption } from '../pipeline-flags.ts'
+import { configOption, datesOption, decimalsOption, end, examples, jsonOption } from '../shared-options.ts'
+import { DEFAULT_CLIENT, parseListenAddress } from '../../systems/cluster/shared-options.ts'
 import {
-  configOption,
-  datesOption,
-  decimalsOption,
-  DEFAULT_CLIENT,
-  end,
-  examples,
-  jsonOption,
-  parseListenAddress,
-} from '../shared-options.ts'
-
-const PIPELINES = pipelines.map(({ name }) => name).join(', ')
-const RANKING = pipelines.flatMap(({ name, top }) => (top === undefined ? [] : [name])).join(', ')
-const ALL_SYSTEMS = SYSTEM_NAMES.join(', ').replace(/, (?=[^,]*$)/, ' or ')
-const SYSTEM_OR_SCENARIO = `${SYSTEM_NAMES.join(', ')} or one of your scenarios`
+  ALL_SYSTEMS,
+  CLIENT_REQUESTS,
+  PIPELINES,
+  RANKING,
+  SYSTEM_OR_SCENARIO,
+  SYSTEMS_WITH,
+} from '../catalogue/help.ts'
+import { implementationOf } from '../catalogue/implementations.ts'
 
 const directoryOption = () =>
   new Option('--directory <folder>', 'Configuration and data directory (default: petrel-data/SYSTEM)')
@@ -31,18 +26,19 @@ const basePortOption = () =>
 const tokensOption = () =>
   new Option(
     '--tokens <count>',
-    'dht-kv, distrisearch: virtual nodes (ring positions) per node (default: 2)',
+    `${SYSTEMS_WITH.ring}: virtual nodes (ring positions) per node (default: 2)`,
   ).argParser(parseCount('--tokens', 1, MOST_TOKENS))
 const replicasOption = () =>
-  new Option('--replicas <count>', 'dht-kv, distrisearch: replicas of each key or file (default: 3)').argParser(
+  new Option('--replicas <count>', `${SYSTEMS_WITH.ring}: replicas of each key or file (default: 3)`).argParser(
     parseCount('--replicas', 1, 16),
   )
 const systemArgument = () => new Argument('<system>', ALL_SYSTEMS)
-const folderOption = () => new Option('--folder <folder>', 'distrisearch: watch this folder and index its files')
+const folderOption = () =>
+  new Option('--folder <folder>', `${SYSTEMS_WITH.folders}: watch this folder and index its files`)
 const tlsOption = () =>
   new Option(
     '--tls',
-    'Encrypt traffic and authenticate nodes with mutual TLS (default beyond loopback, and always on in distrisearch)',
+    `Encrypt traffic and authenticate nodes with mutual TLS (default beyond loopback, and always on in ${SYSTEMS_WITH.https})`,
   ).conflicts('insecure')
 const insecureOption = () =>
   new Option(
@@ -52,9 +48,9 @@ const insecureOption = () =>
 const tlsCertOption = () =>
   new Option(
     '--tls-cert <file>',
-    'distrisearch: PEM certificate presented to clients (default: issued by the cluster CA)',
+    `${SYSTEMS_WITH.https}: PEM certificate presented to clients (default: issued by the cluster CA)`,
   )
-const tlsKeyOption = () => new Option('--tls-key <file>', 'distrisearch: private key for --tls-cert')
+const tlsKeyOption = () => new Option('--tls-key <file>', `${SYSTEMS_WITH.https}: private key for --tls-cert`)
 const brokerOption = () =>
   new Option('--broker <url>', `${PIPELINES}: use RabbitMQ instead of the built-in broker, e.g. amqp://127.0.0.1:5672`)
 const brokerFileOption = () =>
@@ -69,11 +65,6 @@ const allowedHostsOption = (scope: string) =>
 const bugOption = () => new Option('--bug <id>', 'Enable a planted bug in the servers (see petrel list)')
 const recordOption = () =>
   new Option('--record <folder>', 'Record the inputs and outputs of each server for petrel replay <folder>')
-
-/** Whether the name can only be that of a user's scenario. */
-function isScenario(name: string): boolean {
-  return !SYSTEM_NAMES.includes(name)
-}
 
 const FLAGS = pipelines.flatMap(({ name, flags = [] }) => flags.map((flag) => ({ pipeline: name, flag })))
 const SETTINGS = pipelines.flatMap(({ name, settings = [] }) =>
@@ -127,7 +118,7 @@ function addSetup(program: Command): void {
     .addArgument(systemArgument())
     .option(
       '--nodes, --servers <count>',
-      'Number of servers (default: 5; dht-kv, distrisearch: 3)',
+      `Number of servers (default: 5; ${SYSTEMS_WITH.ring}: 3)`,
       parseCount('--servers', 1, 64),
     )
     .option(
@@ -148,7 +139,7 @@ function addSetup(program: Command): void {
     .addOption(replicasOption())
     .addOption(tlsOption())
     .addOption(insecureOption())
-    .option('--restore <file>', 'raft-kv, dht-kv: create the cluster with the data of this backup')
+    .option('--restore <file>', `${SYSTEMS_WITH.backupFiles}: create the cluster with the data of this backup`)
     .addOption(
       new Option('--compose', 'Also write a Dockerfile and a Compose file, with one container per node').conflicts([
         'host',
@@ -158,7 +149,7 @@ function addSetup(program: Command): void {
     .option('--monitoring', 'With --compose, add Prometheus, and Grafana with a dashboard')
     .option(
       '--folder <folder>',
-      'distrisearch: with --compose, mount this folder read-only and index its files; repeat it for further nodes',
+      `${SYSTEMS_WITH.folders}: with --compose, mount this folder read-only and index its files; repeat it for further nodes`,
       (folder: string, earlier: readonly string[] = []) => [...earlier, folder],
     )
     .option('--rabbitmq', `${PIPELINES}: with --compose, use a RabbitMQ container as the broker`)
@@ -170,14 +161,7 @@ function addSetup(program: Command): void {
     .addOption(jsonOption())
 
   addDeploymentOptions(setup)
-  setup.action(async (system, options) => {
-    const pipeline = findPipeline(system)
-    await end(
-      pipeline === undefined
-        ? (await import('./setup.ts')).setupCommand(system, options)
-        : (await import('../pipeline/set-up.ts')).pipelineSetupCommand(pipeline, options),
-    )
-  })
+  setup.action((system, options) => end(implementationOf(system).setup(options)))
 }
 
 function addUp(program: Command): void {
@@ -192,7 +176,7 @@ function addUp(program: Command): void {
     .addOption(configOption())
     .option(
       '--nodes <count>',
-      'Number of servers in a new cluster (default: 5; dht-kv, distrisearch: 3)',
+      `Number of servers in a new cluster (default: 5; ${SYSTEMS_WITH.ring}: 3)`,
       parseCount('--nodes', 1, 64),
     )
     .addOption(directoryOption())
@@ -209,21 +193,16 @@ function addUp(program: Command): void {
     .addOption(folderOption())
     .addOption(tlsCertOption())
     .addOption(tlsKeyOption())
-    .option('--restore <folder>', 'distrisearch: after starting, restore the backup (checkpoint) in this folder')
+    .option(
+      '--restore <folder>',
+      `${SYSTEMS_WITH.checkpoints}: after starting, restore the backup (checkpoint) in this folder`,
+    )
     .option('--no-restart', 'Do not restart servers that exit')
     .addOption(bugOption())
     .addOption(recordOption())
     .option('--verbose', 'Print server logs to standard error')
   addDeploymentOptions(up)
-  up.action(async (system, options) => {
-    if (isScenario(system)) return end((await import('./scenario/up.ts')).scenarioUpCommand(system, options))
-    const pipeline = findPipeline(system)
-    await end(
-      pipeline === undefined
-        ? (await import('./up.ts')).upCommand(system, options)
-        : (await import('../pipeline/up.ts')).pipelineUpCommand(pipeline, options),
-    )
-  })
+  up.action((system, options) => end(implementationOf(system).up(options)))
 }
 
 function addNode(program: Command): void {
@@ -238,47 +217,50 @@ function addNode(program: Command): void {
     .addOption(configOption())
     .argument(
       '[id]',
-      'Server name, e.g. n1 (optional for dht-kv and distrisearch, and for a monitor with MONITOR_ID set)',
+      `Server name, e.g. n1 (optional for ${SYSTEMS_WITH.standaloneNodes}, and for a monitor with MONITOR_ID set)`,
     )
     .addOption(directoryOption())
     .option(
       '--port <number>',
-      'dht-kv, distrisearch: port to listen on (default: 8080)',
+      `${SYSTEMS_WITH.ring}: port to listen on (default: 8080)`,
       parseCount('--port', 1, 65_535),
     )
     .option(
       '--host <url>',
-      'dht-kv, distrisearch: URL advertised to other nodes (default: http://127.0.0.1:PORT, or https)',
+      `${SYSTEMS_WITH.ring}: URL advertised to other nodes (default: http://127.0.0.1:PORT, or https)`,
     )
     .option(
       '--listen <addresses>',
-      'dht-kv, distrisearch: addresses to bind to, if different from --host',
+      `${SYSTEMS_WITH.ring}: addresses to bind to, if different from --host`,
       parseNames('--listen'),
     )
-    .option('--seeds <urls>', 'dht-kv, distrisearch: URLs of existing nodes to join', parseNames('--seeds'))
+    .option('--seeds <urls>', `${SYSTEMS_WITH.ring}: URLs of existing nodes to join`, parseNames('--seeds'))
     .option(
       '--new-cluster',
-      'dht-kv, distrisearch: create a cluster; give this only at the first start of its first node',
+      `${SYSTEMS_WITH.ring}: create a cluster; give this only at the first start of its first node`,
     )
     .addOption(tokensOption())
     .addOption(replicasOption())
     .option(
       '--parameters <file>',
-      'dht-kv, distrisearch: read quorum sizes and timeouts from this params.json file, as written by petrel setup',
+      `${SYSTEMS_WITH.ring}: read quorum sizes and timeouts from this params.json file, as written by petrel setup`,
     )
-    .option('--data <folder>', 'dht-kv, distrisearch: data directory (default: petrel-data/SYSTEM/PORT)')
+    .option('--data <folder>', `${SYSTEMS_WITH.ring}: data directory (default: petrel-data/SYSTEM/PORT)`)
     .option(
       '--key <file>',
-      'dht-kv, distrisearch: file with the cluster key (access.key), copied from another node; enables TLS in dht-kv',
+      `${SYSTEMS_WITH.ring}: file with the cluster key (access.key), copied from another node; enables TLS in ${SYSTEMS_WITH.optionalRingTls}`,
     )
-    .option('--client-listen <address>', 'distrisearch: additional address that only serves clients, e.g. 0.0.0.0:443')
+    .option(
+      '--client-listen <address>',
+      `${SYSTEMS_WITH.https}: additional address that only serves clients, e.g. 0.0.0.0:443`,
+    )
     .addOption(tlsCertOption())
     .addOption(tlsKeyOption())
     .addOption(folderOption())
     .addOption(
       new Option(
         '--role <role>',
-        'distrisearch: a worker stores files, a gateway serves clients, a hybrid (the default) does both',
+        `${SYSTEMS_WITH.roles}: a worker stores files, a gateway serves clients, a hybrid (the default) does both`,
       ).choices(NODE_ROLES),
     )
     .option(
@@ -286,7 +268,7 @@ function addNode(program: Command): void {
       'Serve /metrics, /healthz and /readyz on a loopback port or on HOST:PORT',
       parseListenAddress('--metrics'),
     )
-    .addOption(allowedHostsOption('For --metrics, dht-kv and distrisearch'))
+    .addOption(allowedHostsOption(`For --metrics, ${SYSTEMS_WITH.standaloneNodes}`))
     .addOption(insecureOption())
     .option('--containers <project>', `${PIPELINES}: the Compose project whose containers the supervisor restarts`)
     .addOption(brokerOption())
@@ -294,37 +276,10 @@ function addNode(program: Command): void {
     .addOption(bugOption())
     .addOption(recordOption())
     .action(async (system, id, options) => {
-      const { restartingAfterIoError } = await import('./run-node.ts')
-      if (isScenario(system)) {
-        const { scenarioNodeCommand } = await import('./scenario/node.ts')
-        return end(restartingAfterIoError(scenarioNodeCommand(system, id, options)))
-      }
-      const pipeline = findPipeline(system)
-      await end(
-        restartingAfterIoError(
-          pipeline === undefined
-            ? (await import('./node.ts')).nodeCommand(system, id, options)
-            : (await import('../pipeline/node.ts')).pipelineNodeCommand(pipeline, id, options),
-        ),
-      )
+      const { restartingAfterIoError } = await import('../../systems/cluster/run-node.ts')
+      await end(restartingAfterIoError(implementationOf(system).node(id, options)))
     })
 }
-
-const CLIENT_REQUESTS = `
-Requests:
-  raft-kv       get KEY, set KEY VALUE, add KEY VALUE, cas KEY OLD NEW,
-                delete KEY, leader, status, add|remove|replace|transfer SERVER,
-                backup FILE, verify FILE, recover SERVER FILE
-  dht-kv        get KEY, set KEY VALUE, delete KEY, status, add [NODE],
-                remove NODE, replace NODE, backup FILE, verify FILE
-  distrisearch  search WORDS, get NODE/PATH [FILE],
-                put FILE [PATH] [overwrite=true],
-                delete NODE/PATH, login [USER], add-user USER [ROLE],
-                password USER, remove-user USER, publish|unpublish NODE/PATH,
-                checkpoint FOLDER, restore FOLDER, authority, nodes, status,
-                add [NODE], remove NODE, replace NODE
-  pipelines     status, or no request with --data and --results
-  a scenario    the input of one operation, as JSON`
 
 function addClient(program: Command): void {
   const client = program
@@ -341,7 +296,10 @@ function addClient(program: Command): void {
     )
     .argument('<system>', SYSTEM_OR_SCENARIO)
     .addOption(configOption())
-    .argument('[request...]', 'One of the requests below. For raft-kv, omit it to start an interactive session')
+    .argument(
+      '[request...]',
+      `One of the requests below. For ${SYSTEMS_WITH.clientSessions}, omit it to start an interactive session`,
+    )
     .addOption(directoryOption())
     .option(
       '--name <client>',
@@ -350,12 +308,15 @@ function addClient(program: Command): void {
     )
     .option(
       '--timeout <time>',
-      'Time limit for the whole command (default for a raft-kv request: TIME_TO_RETRY in params.json)',
+      `Time limit for the whole command (default for a ${SYSTEMS_WITH.clientSessions} request: TIME_TO_RETRY in params.json)`,
       parseDuration('--timeout', 86_400_000),
     )
     .option('--address <address>', 'HOST:PORT of the node or gateway to contact, or of the new server (add, replace)')
     .option('--data <folder>', `${PIPELINES}: folder with the input CSV files`)
-    .option('--key <file>', "distrisearch: act as the operator of the node at --address, with its cluster's access.key")
+    .option(
+      '--key <file>',
+      `${SYSTEMS_WITH.https}: act as the operator of the node at --address, with its cluster's access.key`,
+    )
     .option(
       '--results <folder>',
       `${PIPELINES}: output folder; results go in a session_ID subfolder (default: results)`,
@@ -377,19 +338,11 @@ function addClient(program: Command): void {
     .addOption(insecureOption())
     .option(
       '--force',
-      'dht-kv, distrisearch: remove or replace a dead node even if only dead nodes may hold some writes',
+      `${SYSTEMS_WITH.ring}: remove or replace a dead node even if only dead nodes may hold some writes`,
     )
-    .action(async (system, words, options, command) => {
-      if (isScenario(system)) {
-        const name = command.getOptionValueSource('name') === 'cli' ? options.name : undefined
-        return end((await import('./scenario/client.ts')).scenarioClientCommand(system, words, { ...options, name }))
-      }
-      const pipeline = findPipeline(system)
-      await end(
-        pipeline === undefined
-          ? (await import('./client.ts')).clientCommand(system, words, options)
-          : (await import('../pipeline/client.ts')).pipelineClientCommand(pipeline, words, options),
-      )
+    .action((system, words, options, command) => {
+      const hasName = command.getOptionValueSource('name') === 'cli'
+      return end(implementationOf(system).client(words, options, hasName))
     })
   for (const option of decidingOptions(`${PIPELINES}: `)) client.addOption(option)
   for (const { pipeline, flag } of FLAGS) client.addOption(flagOption(flag, `${pipeline}: `))

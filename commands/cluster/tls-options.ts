@@ -1,8 +1,8 @@
 import { resolve } from 'node:path'
 import { UsageError } from '../../sim/validation/usage-error.ts'
-import type { ServerWishes } from '../../systems/cluster/server-wishes.ts'
+import type { ServerWishes } from '../../systems/cluster/system/options.ts'
 import { readCertificate } from '../../runtime/tls/node-certificates.ts'
-import { parseListenAddress } from '../shared-options.ts'
+import { parseListenAddress } from '../../systems/cluster/shared-options.ts'
 
 export interface TlsOptions {
   /** The certificate file presented to clients. `tlsKey` is its private key file. */

@@ -1,12 +1,10 @@
 import { resolve as resolvePath } from 'node:path'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
-import { isSetUp, placesOf, readParameters, serversHere } from '../../systems/cluster/configuration.ts'
-import { defaultDirectory, type Layout, layoutOf, dataDirectoryOf } from '../../systems/cluster/layout.ts'
+import { isSetUp, readParameters, serversHere } from '../../systems/cluster/configuration.ts'
+import { defaultDirectory, type Layout, layoutOf } from '../../systems/cluster/layout.ts'
 import { noteOf } from '../../systems/cluster/log-line.ts'
-import { openSetUp, refuseOtherSetUp } from '../../systems/cluster/setup/open-set-up.ts'
-import { FileKeeper } from '../../systems/cluster/members/file-keeper.ts'
-import { type Startable, startableHere, watchServers } from '../../systems/cluster/members/start-servers.ts'
+import { type Startable, startableHere, watchServers } from '../../systems/cluster/start-servers.ts'
 import { planAddresses } from '../../systems/cluster/setup/plan-addresses.ts'
 import { ProcessCluster } from '../../systems/cluster/process-cluster.ts'
 import { setUp } from '../../systems/cluster/setup/set-up.ts'
@@ -15,39 +13,24 @@ import { aborted, listenForInterruption } from '../../runner/terminal/interrupti
 import { endWithoutReaders, print, warn } from '../../runner/terminal/output.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { systemOf } from '../../systems/index.ts'
-import { type AnySystem, hasBackupFiles } from '../../systems/cluster/system/system.ts'
+import type { DeployedSystem } from '../../systems/cluster/system/system.ts'
 import { lockUp } from './lock-up.ts'
-import { tellLoginLink } from './login-link.ts'
 import { type TlsOptions, tlsWishes } from './tls-options.ts'
-import {
-  isRestoreUnfinished,
-  markRestoreUnfinished,
-  type Restore,
-  restoreFrom,
-  restoreOnceJoined,
-} from './restored-files.ts'
-import { refuseFolder } from './watched-folder.ts'
 import { changeWords, tell, tellLine, tellLog, type Words } from './server-lines.ts'
-import { usesTls, withTlsScheme } from '../../systems/cluster/tls.ts'
-import { serversWithData } from '../../systems/cluster/setup/founders.ts'
+import { usesTls, withTls } from '../../systems/cluster/tls.ts'
 import { refuseContainers, runsInContainers } from '../../systems/compose/published.ts'
-import { describeRestoreInContainers } from './container-advice.ts'
-import { describeClusterUse } from './next-steps.ts'
+import { describeClusterUse } from '../../systems/compose/next-steps.ts'
+import type { UpFlags } from '../../systems/cluster/system/options.ts'
+import type { UpSteps } from '../../systems/cluster/system/membership.ts'
 
-export interface UpOptions extends Omit<TlsOptions, 'clientListen'> {
+export interface UpOptions extends UpFlags, Omit<TlsOptions, 'clientListen'> {
   readonly nodes?: number
   readonly directory?: string
   readonly basePort?: number
-  readonly tokens?: number
-  readonly replicas?: number
   readonly restart: boolean
   readonly tls?: boolean
   readonly insecure?: boolean
   readonly bug?: string
-  /** Watched by the first node. */
-  readonly folder?: string
-  /** A checkpoint folder to restore into a new cluster. */
-  readonly restore?: string
   /** The folder to record all servers in. */
   readonly record?: string
   readonly verbose?: boolean
@@ -57,50 +40,45 @@ export interface UpOptions extends Omit<TlsOptions, 'clientListen'> {
 export async function upCommand(name: string, options: UpOptions): Promise<number> {
   const bundled = await systemOf(name)
   const layout = layoutOf(options.directory ?? defaultDirectory(name))
-  if (options.restore !== undefined && runsInContainers(layout) && !hasBackupFiles(bundled))
-    throw new UsageError('in-containers', describeRestoreInContainers(layout, name, options.restore))
+  refuseRestoreInContainers(layout, bundled, options)
   refuseContainers(layout, ['up'])
   const system = systemAt(layout, options.bug === undefined ? bundled : await bundled.withBugs(), options)
-  refuseFolder(
-    system,
-    options,
-    serversWithData(layout).map((id) => dataDirectoryOf(layout, id)),
-  )
-  const restore = restoreFrom(system, layout, options.restore)
+  const steps = system.membership.upSteps(layout, system, options)
   const interruption = listenForInterruption()
-  const { unlock } = await lockUp(layout, useOf(system, layout))
+  const { unlock } = await lockUp(layout, steps.use)
   try {
-    const servers = await serversFor(layout, system, options)
-    if (restore === undefined && isRestoreUnfinished(layout))
-      warn(
-        `The restore of this cluster did not finish, so files may be missing. Continue it with petrel client ${system.name} restore FOLDER.`,
-      )
-    markRestoreUnfinished(layout, restore !== undefined)
+    const servers = await serversFor(layout, system, steps, options)
+    steps.prepare()
     const startable = startableHere(layout, system, servers, { ...options, ...tlsWishes(options) })
-    return await keepUp(layout, system, { ...startable, restore }, options, interruption.signal)
+    return await keepUp(layout, system, steps, startable, options, interruption.signal)
   } finally {
     unlock()
   }
 }
 
-function systemAt(layout: Layout, system: AnySystem, { tls = false }: UpOptions): AnySystem {
-  const hasTls = usesTls(layout) || (system.membership === 'open' && system.scheme === 'https')
+function refuseRestoreInContainers(layout: Layout, system: DeployedSystem, { restore }: UpOptions): void {
+  if (restore === undefined || !runsInContainers(layout)) return
+  const advice = system.membership.backupsOf?.(system)?.describeRestore?.(layout, restore, true)
+  if (advice !== undefined) throw new UsageError('in-containers', advice)
+}
+
+function systemAt(layout: Layout, system: DeployedSystem, { tls = false }: UpOptions): DeployedSystem {
+  const hasTls = usesTls(layout) || system.membership.hasOwnTls(system)
   if (tls && !hasTls && isSetUp(layout)) {
     throw new UsageError(
       'no-tls',
       `${layout.directory} was set up without TLS. Use another --directory, or run petrel setup again with --tls --force.`,
     )
   }
-  return withTlsScheme(system, tls || hasTls)
+  return withTls(system, tls || hasTls)
 }
 
-function useOf({ membership, name }: AnySystem, { directory }: Layout): string {
-  return membership === 'fixed'
-    ? `Use it with petrel client ${name} --directory ${directory}`
-    : 'Send requests to its nodes over HTTP'
-}
-
-async function serversFor(layout: Layout, system: AnySystem, options: UpOptions): Promise<readonly NodeId[]> {
+async function serversFor(
+  layout: Layout,
+  system: DeployedSystem,
+  steps: UpSteps,
+  options: UpOptions,
+): Promise<readonly NodeId[]> {
   if (!isSetUp(layout)) {
     const addresses = await planAddresses({
       servers: options.nodes ?? system.defaults.servers,
@@ -111,14 +89,14 @@ async function serversFor(layout: Layout, system: AnySystem, options: UpOptions)
       addresses,
       clients: system.defaults.clients,
       tls: options.tls,
-      ...openSetUp(system, options),
+      ...steps.setUpOptions,
     })
     print(`${system.name} is set up in ${layout.directory}`)
   }
   readParameters(layout, system)
   const servers = serversHere(layout, system)
-  refuseOtherSetUp(layout, system, servers, options)
-  refuseOtherPorts(layout, system, servers, options)
+  steps.checkFlags?.(servers)
+  refuseOtherPorts(layout, system, steps, servers, options)
   if (options.nodes !== undefined && options.nodes !== servers.length) {
     throw new UsageError(
       'other-nodes',
@@ -131,24 +109,27 @@ async function serversFor(layout: Layout, system: AnySystem, options: UpOptions)
 /** Ports cannot change after setup, because every server's configuration lists them all. */
 function refuseOtherPorts(
   layout: Layout,
-  system: AnySystem,
+  system: DeployedSystem,
+  { canMoveServers }: UpSteps,
   servers: readonly NodeId[],
   { basePort }: UpOptions,
 ): void {
-  const ports = servers.flatMap((id) => placesOf(layout, system, id).map(({ port }) => port))
+  const ports = servers.flatMap((id) => system.membership.placesOf(layout, system, id).map(({ port }) => port))
   const first = Math.min(...ports)
   if (basePort === undefined || basePort === first) return
   const setupAgain = `petrel setup ${system.name} --servers ${servers.length} --base-port ${basePort} --directory ${quoted(layout.directory)} --force`
+  const advice = canMoveServers ? `move the servers with ${setupAgain}` : 'use another --directory'
   throw new UsageError(
     'other-ports',
-    `${layout.directory} is set up with ports starting at ${first}, not ${basePort}. Omit --base-port${system.membership === 'fixed' ? `, or move the servers with ${setupAgain}` : ', or use another --directory'}.`,
+    `${layout.directory} is set up with ports starting at ${first}, not ${basePort}. Omit --base-port, or ${advice}.`,
   )
 }
 
 async function keepUp(
   layout: Layout,
-  system: AnySystem,
-  { servers, lost, restore }: Startable & { readonly restore: Restore | undefined },
+  system: DeployedSystem,
+  steps: UpSteps,
+  { servers, lost }: Startable,
   options: UpOptions,
   signal: AbortSignal,
 ): Promise<number> {
@@ -163,26 +144,18 @@ async function keepUp(
     left.delete(server)
     if (left.size === 0) allDown()
   }
-  const keeper =
-    system.membership === 'fixed' ? new FileKeeper(layout, system, (sentence) => warn(sentence)) : undefined
-  const first = servers[0]
-  const onFirstNote =
-    first === undefined
-      ? []
-      : [
-          tellLoginLink(layout, system, first, (text) => say(first, { colour: 'green', text })),
-          restoreOnceJoined(restore, layout, system, first, ({ outcome, text }) => {
-            for (const line of text.split('\n')) say(first, { colour: outcome === 'yes' ? 'green' : 'red', text: line })
-            if (outcome === 'yes') markRestoreUnfinished(layout, false)
-            else allDown()
-          }),
-        ]
+  const observer = steps.observe?.({
+    servers,
+    say: (server, colour, text) => say(server, { colour, text }),
+    stop: allDown,
+  })
   const cluster = new ProcessCluster({
     layout,
-    system,
+    system: system.name,
+    isCleanExitFinal: system.membership.isCleanExitFinal,
     servers,
     restarts: options.restart,
-    more: (server) => argumentsFor(options, server === first),
+    more: (server) => argumentsFor(options, server === servers[0]),
     onChange: (change) => {
       say(change.name, changeWords(change))
       if (change.status === 'given up') lose(change.name)
@@ -190,8 +163,7 @@ async function keepUp(
     onLog: (server, line) => {
       if (!isEnding || line.kind !== 'entry') tellLine(width, system.headline, server, line)
       const note = isEnding ? undefined : noteOf(line)
-      if (note !== undefined) keeper?.noted(note.event)
-      if (note !== undefined && server === first) for (const listener of onFirstNote) listener(note.event)
+      if (note !== undefined) observer?.noted(server, note.event)
       if (options.verbose === true) tellLog(`${server} ${JSON.stringify(line)}\n`)
     },
   })
@@ -213,14 +185,13 @@ async function keepUp(
   } finally {
     isEnding = true
     stopWatching()
-    await keeper?.close()
+    await observer?.close?.()
     await cluster.close()
     endWithoutReaders()
   }
-  if (isRestoreUnfinished(layout)) {
-    warn(
-      'The restore is incomplete, so the cluster was stopped. Repeat the command to finish it, or start the cluster without --restore to use what was restored.',
-    )
+  const unfinished = steps.describeUnfinished?.()
+  if (unfinished !== undefined) {
+    warn(unfinished)
     return signal.aborted ? ExitCode.interrupted : ExitCode.unavailable
   }
   print(signal.aborted ? 'All servers have ended.' : 'No server is left.')

@@ -4,7 +4,7 @@ import { pipelineNode } from '../../systems/pipeline/node.ts'
 import { defaultDirectory, type Layout, layoutOf, protectLayout } from '../../systems/cluster/layout.ts'
 import { jsonLog } from '../../runtime/log/json-log.ts'
 import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
-import { exitCodeAfter, runNode } from '../cluster/run-node.ts'
+import { exitCodeAfter, runNode } from '../../systems/cluster/run-node.ts'
 import { type BrokerFlags, brokerUrl } from './broker-url.ts'
 import { warnOfNoEffect } from '../options/check-options.ts'
 import {

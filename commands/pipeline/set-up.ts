@@ -28,7 +28,7 @@ import { refuseOtherKind } from '../../systems/compose/project.ts'
 import { readPublished } from '../../systems/compose/published.ts'
 import { checkContainerFlags, type ContainerFlags, publishedGateway, writeContainers } from './set-up-containers.ts'
 import { describeGrafana, planGrafana } from '../cluster/monitoring.ts'
-import { describePipelineUse } from '../cluster/next-steps.ts'
+import { describePipelineUse } from '../../systems/compose/next-steps.ts'
 import { quoted } from '../../reports/text/quoted.ts'
 import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
 

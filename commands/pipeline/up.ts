@@ -18,9 +18,9 @@ import { isFree } from '../../systems/cluster/setup/plan-addresses.ts'
 import { UnavailableError } from '../../runner/terminal/unavailable-error.ts'
 import { formatAddress } from '../../runtime/net/addresses/address-text.ts'
 import type { HostedMachine } from '../../runtime/host/host-machine.ts'
-import { addressTaken } from '../cluster/run-node.ts'
+import { addressTaken } from '../../systems/cluster/run-node.ts'
 import { refuseContainers } from '../../systems/compose/published.ts'
-import { describePipelineUse } from '../cluster/next-steps.ts'
+import { describePipelineUse } from '../../systems/compose/next-steps.ts'
 
 export interface PipelineUpOptions extends UpFlags {
   readonly verbose?: boolean
@@ -71,7 +71,8 @@ async function keepUp(
   const { promise: nothingLeft, resolve: allDown } = Promise.withResolvers<void>()
   const cluster = new ProcessCluster({
     layout,
-    system: { name: system, membership: 'fixed' },
+    system,
+    isCleanExitFinal: false,
     servers: nodes,
     restarts: restart,
     environment: (node) => ({ [BROKER_VARIABLE]: monitorsOf(deployment).includes(node) ? '' : (url ?? '') }),

@@ -3,7 +3,7 @@ import { loadCatalogue, type Catalogue } from '../../runner/project/catalogue.ts
 import { isOfChaos, recordedConfig, recordedServer } from '../../runner/chaos/servers/recorded.ts'
 import { loadUserModule } from '../../runner/project/load-user-code.ts'
 import { loadSystems } from '../../systems/index.ts'
-import type { AnySystem, OpenNodeConfiguration, ServerConfiguration } from '../../systems/cluster/system/system.ts'
+import type { DeployedSystem } from '../../systems/cluster/system/system.ts'
 import type { RecordedCode } from '../../runtime/recording/replay/replay-node.ts'
 import type { RecordedMachine, ReplayRecordingOptions } from '../../runtime/recording/replay/replay-recording.ts'
 import { isOfScenarioCluster, recordedClusterServer } from '../cluster/scenario/recorded.ts'
@@ -46,7 +46,7 @@ export async function recordedMachines(
 }
 
 function shippedCode(
-  systems: readonly AnySystem[],
+  systems: readonly DeployedSystem[],
   { self, system: name, configuration }: RecordedMachine,
 ): RecordedCode {
   const system = systems.find((each) => each.name === name)
@@ -55,7 +55,7 @@ function shippedCode(
       'unknown-system',
       `${self} was recorded with the system "${name}", which is not bundled. Pass the module that creates its machine with --machines FILE.`,
     )
-  // The recorded configuration has whichever of these types its system uses.
-  const made = configuration as unknown as ServerConfiguration<unknown> & OpenNodeConfiguration<unknown>
+  // The recorded configuration has whichever further fields its system uses.
+  const made = configuration as unknown as { readonly parameters: unknown }
   return { machine: () => system.server({ self, ...made }), protocol: system.protocol }
 }

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander'
 import { parseCount, parseDuration } from '../../runner/terminal/arguments.ts'
-import { configOption, HOUR_MS, addSweepOptions, addReportOptions, end, examples } from '../shared-options.ts'
+import { addReportOptions, addSweepOptions, configOption, end, examples, HOUR_MS } from '../shared-options.ts'
+import { DEFAULT_SCENARIO } from '../catalogue/help.ts'
 
 export function addFleet(program: Command): void {
   const fleet = program
@@ -25,7 +26,7 @@ export function addFleet(program: Command): void {
     .description('Queue runs for the workers and report the result')
     .argument(
       '[scenario...]',
-      'Scenario names (default: all in petrel.config.ts, or raft-kv if there is no config file)',
+      `Scenario names (default: all in petrel.config.ts, or ${DEFAULT_SCENARIO} if there is no config file)`,
     )
     .option(...redis)
     .option(

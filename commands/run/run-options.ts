@@ -3,7 +3,8 @@ import type { StrategyName } from '../../explore/strategies/names.ts'
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import { parseCount, parseNames, parseShard, type Shard } from '../../runner/terminal/arguments.ts'
 import { addExhaustiveOptions } from './exhaustive-options.ts'
-import { addSweepOptions, addReportOptions, REPORT_OPTIONS, RUN_OPTIONS, examples } from '../shared-options.ts'
+import { addReportOptions, addSweepOptions, examples, REPORT_OPTIONS, RUN_OPTIONS } from '../shared-options.ts'
+import { DEFAULT_SCENARIO } from '../catalogue/help.ts'
 
 export type Reporter = 'terminal' | 'json' | 'junit' | 'sarif' | 'github' | 'mermaid'
 
@@ -58,7 +59,7 @@ export function addRun(program: Command): Command {
     )
     .argument(
       '[scenario...]',
-      'Scenario names (default: all in petrel.config.ts, or raft-kv if there is no config file)',
+      `Scenario names (default: all in petrel.config.ts, or ${DEFAULT_SCENARIO} if there is no config file)`,
     )
   addSweepOptions(run)
   addReportOptions(run)

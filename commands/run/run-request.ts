@@ -3,7 +3,7 @@ import type { Scenario, Settings } from '../../explore/scenario/scenario.ts'
 import type { SweepRequest } from '../../explore/sweep/sweep.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Shard } from '../../runner/terminal/arguments.ts'
-import { findScenario, type Catalogue } from '../../runner/project/catalogue.ts'
+import { type Catalogue, findScenario } from '../../runner/project/catalogue.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import { unknownName } from '../../runner/terminal/suggest.ts'
 import type { SweepRange } from '../../runner/sweep/sweep.ts'
@@ -11,6 +11,7 @@ import { warnOfNoEffect } from '../options/check-options.ts'
 import type { RunOptions } from './run-options.ts'
 import { MIN_RUNS_FOR_LATER_PASSES } from '../../explore/sweep/later-passes.ts'
 import { describeUnfitStrategy } from '../../explore/plan/planners.ts'
+import { DEFAULT_SCENARIO } from '../catalogue/help.ts'
 
 const DEFAULT_RUNS = 1000
 /** A fixed default, so that everyone who runs the same code gets the same results. */
@@ -28,7 +29,7 @@ export function chooseScenarios(
   const candidates = named.length > 0 ? named : catalogue.defaults
   if (named.length === 0 && catalogue.configPath === undefined)
     warn(
-      'no petrel.config.ts found, so this tests the bundled raft-kv, not your code. List your scenarios in that file, or pass --config FILE.',
+      `no petrel.config.ts found, so this tests the bundled ${DEFAULT_SCENARIO}, not your code. List your scenarios in that file, or pass --config FILE.`,
     )
   if (bug === undefined) return candidates
   const knowing = candidates.filter((scenario) => plantedIds(scenario).includes(bug))

@@ -1,5 +1,5 @@
 import { UsageError } from '../../sim/validation/usage-error.ts'
-import type { Shown } from './system/system.ts'
+import type { Shown } from './system/shown.ts'
 
 /** A cluster operation did not complete. With the outcome `unknown`, it may still have taken effect. */
 export class NotDone extends Error {

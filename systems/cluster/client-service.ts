@@ -11,7 +11,7 @@ import { keyIn } from '../../runtime/tls/key-file.ts'
 import { nodeTransport } from '../../runtime/tls/node-transport.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { admitHolderOf, apiTokenFileOf, apiTokenOf } from './api-token.ts'
-import { servedAt } from './client-port.ts'
+import { servedAt } from './served-at.ts'
 import type { Layout } from './layout.ts'
 
 export interface ClientServiceOptions {

@@ -2,14 +2,12 @@ import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { UsageError } from '../../sim/validation/usage-error.ts'
-import { MOST_TOKENS } from '../../nodes/dht/messages/member.ts'
 import { MOST_CONFIGURATION_BYTES, readText } from '../../runtime/text/read-text.ts'
 import type { Address, NodeId } from '../../sim/machine/machine.ts'
 import type { Schema } from '../../sim/machine/protocol.ts'
 import { parseAddress } from '../../runtime/net/addresses/address-text.ts'
-import { parseNodeUrl } from '../../runtime/net/addresses/node-url.ts'
 import { schemaWords } from '../../runtime/schema-words.ts'
-import type { AnySystem, DeployedSystem, OpenSystem } from './system/system.ts'
+import type { DeployedSystem } from './system/system.ts'
 import { configurationFile, type Layout } from './layout.ts'
 import { pathExists } from '../../runtime/disk/io-error.ts'
 
@@ -26,36 +24,10 @@ export const address: z.ZodType<Address, string> = z.string().transform((text, c
   }
 })
 
-const name = z.string().regex(NODE_NAME, 'a name must have at most 63 letters, digits, - and _')
-const servers = z.record(name, address).refine((all) => Object.keys(all).length > 0, 'there is no server')
-
-/** A server's configuration file: its listen addresses and the addresses of all servers. */
-export interface ServerConfiguration {
-  readonly system: string
-  readonly node: NodeId
-  readonly listen: readonly Address[]
-  readonly servers: Readonly<Record<NodeId, Address>>
-  /** The cluster's initial servers, if the membership has changed since. */
-  readonly founders?: readonly NodeId[] | undefined
-  /** `joining`: not yet a member. `removed`: no longer a member, and refuses to start. */
-  readonly state?: 'joining' | 'removed' | undefined
-  /** The member that this server replaces. */
-  readonly replaces?: NodeId | undefined
-}
-
-/** The configuration file of a node in a system with dynamic membership. */
-export interface OpenNodeConfiguration {
-  readonly system: string
-  readonly node: NodeId
-  readonly listen: readonly Address[]
-  /** The URL that clients and other nodes use. */
-  readonly url: string
-  readonly seeds: readonly string[]
-  /** The number of virtual nodes. Only used on the first start. */
-  readonly tokens: number
-  /** The initial voters, if the system elects a leader. */
-  readonly voters?: readonly string[] | undefined
-}
+export const nodeName = z.string().regex(NODE_NAME, 'a name must have at most 63 letters, digits, - and _')
+export const serverAddresses = z
+  .record(nodeName, address)
+  .refine((all) => Object.keys(all).length > 0, 'there is no server')
 
 /** A client's configuration file. */
 export interface ClientConfiguration {
@@ -64,48 +36,7 @@ export interface ClientConfiguration {
   readonly servers: Readonly<Record<NodeId, Address>>
 }
 
-const serverSchema = z
-  .strictObject({
-    system: z.string(),
-    node: name,
-    listen: z.array(address).min(1),
-    servers,
-    founders: z.array(name).min(1).optional(),
-    state: z.enum(['joining', 'removed']).optional(),
-    replaces: name.optional(),
-  })
-  .refine((file) => Object.hasOwn(file.servers, file.node), {
-    path: ['servers'],
-    message: 'the list must include this server',
-  })
-const openNodeSchema = ({ scheme }: OpenSystem): Schema<OpenNodeConfiguration> => {
-  const url = z.string().transform((text, context) => {
-    try {
-      return parseNodeUrl(text, scheme)
-    } catch (error) {
-      context.addIssue({ code: 'custom', message: (error as Error).message })
-      return z.NEVER
-    }
-  })
-  return z.strictObject({
-    system: z.string(),
-    node: name,
-    listen: z.array(address).min(1),
-    url,
-    seeds: z.array(url),
-    tokens: z.int().min(1).max(MOST_TOKENS),
-    voters: z.array(url).optional(),
-  })
-}
-const clientSchema = z.strictObject({ system: z.string(), node: name, servers })
-
-export function readServer(layout: Layout, system: DeployedSystem, id: NodeId): ServerConfiguration {
-  return readNodeFile(layout, system, id, serverSchema, 'server')
-}
-
-export function readOpenNode(layout: Layout, system: OpenSystem, id: NodeId): OpenNodeConfiguration {
-  return readNodeFile(layout, system, id, openNodeSchema(system), 'node')
-}
+const clientSchema = z.strictObject({ system: z.string(), node: nodeName, servers: serverAddresses })
 
 export function readClient(layout: Layout, system: DeployedSystem, id: NodeId): ClientConfiguration {
   return readNodeFile(layout, system, id, clientSchema, 'client')
@@ -143,21 +74,15 @@ export function isSetUp({ parametersFile }: Layout): boolean {
 }
 
 /** Lists the servers configured in this directory in numeric order, excluding removed ones. */
-export function serversHere(layout: Layout, system: AnySystem): readonly NodeId[] {
-  if (system.membership === 'open') return namesHere(layout).servers.map((id) => readOpenNode(layout, system, id).node)
-  return configuredHere(layout, system).flatMap(({ node, state }) => (state === 'removed' ? [] : [node]))
-}
-
-/** Reads the configuration of every server in this directory, including removed ones. */
-export function configuredHere(layout: Layout, system: DeployedSystem): readonly ServerConfiguration[] {
-  return namesHere(layout).servers.map((id) => readServer(layout, system, id))
+export function serversHere(layout: Layout, system: DeployedSystem): readonly NodeId[] {
+  return system.membership.serversHere(layout, system)
 }
 
 export function clientsHere(layout: Layout, system: DeployedSystem): readonly ClientConfiguration[] {
   return namesHere(layout).clients.map((id) => readClient(layout, system, id))
 }
 
-function namesHere({ configuration }: Layout): Readonly<Record<'servers' | 'clients', readonly NodeId[]>> {
+export function namesHere({ configuration }: Layout): Readonly<Record<'servers' | 'clients', readonly NodeId[]>> {
   const names = (pathExists(configuration) ? readdirSync(configuration) : [])
     .filter((file) => file.endsWith('.json') && file !== 'params.json')
     .map((file) => file.slice(0, -'.json'.length))
@@ -169,12 +94,7 @@ function namesHere({ configuration }: Layout): Readonly<Record<'servers' | 'clie
   return { servers: names.filter(isServer), clients: names.filter((id) => !isServer(id)) }
 }
 
-/** Returns a node's listen addresses. */
-export function placesOf(layout: Layout, system: AnySystem, id: NodeId): readonly Address[] {
-  return (system.membership === 'open' ? readOpenNode(layout, system, id) : readServer(layout, system, id)).listen
-}
-
-function readNodeFile<File extends { readonly system: string; readonly node: NodeId }>(
+export function readNodeFile<File extends { readonly system: string; readonly node: NodeId }>(
   layout: Layout,
   system: DeployedSystem,
   id: NodeId,
@@ -231,4 +151,9 @@ function readJson(path: string): unknown {
     const line = text.slice(0, position === undefined ? text.length : Number(position)).split('\n').length
     throw new UsageError('bad-configuration', `${path}, line ${line}: invalid JSON (${message}).`)
   }
+}
+
+export function serversWithData({ data }: Pick<Layout, 'data'>): readonly NodeId[] {
+  if (!pathExists(data)) return []
+  return readdirSync(data, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? [one.name] : []))
 }

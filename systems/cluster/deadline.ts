@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Fetch } from '../../runtime/tls/node-fetch.ts'
 import type { Millis } from '../../sim/machine/machine.ts'
 import { printable } from './printable.ts'
-import type { Shown } from './system/system.ts'
+import type { Shown } from './system/shown.ts'
 
 export interface DeadlineOptions {
   /** The time for the whole command. Undefined sets no limit. */

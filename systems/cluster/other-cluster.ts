@@ -4,7 +4,7 @@ import { CLUSTER_HEADER, KnownCluster } from '../../runtime/net/known-cluster.ts
 import type { Fetch } from '../../runtime/tls/node-fetch.ts'
 import type { Layout } from './layout.ts'
 import { printable } from './printable.ts'
-import type { Shown } from './system/system.ts'
+import type { Shown } from './system/shown.ts'
 
 /** The cluster of a deployment directory. Undefined if it has no id, so that its clients accept any cluster. */
 export function knownClusterOf({ idFile }: Layout): KnownCluster | undefined {

@@ -2,13 +2,15 @@ import { fileURLToPath } from 'node:url'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import type { Millis, NodeId } from '../../sim/machine/machine.ts'
 import { Supervisor, type ProcessChange } from '../../runtime/supervisor/supervisor.ts'
-import type { AnySystem } from './system/system.ts'
 import { type LogLine, readLogLine } from './log-line.ts'
 import type { Layout } from './layout.ts'
 
 export interface ClusterOptions {
   readonly layout: Layout
-  readonly system: Pick<AnySystem, 'name' | 'membership'>
+  /** The name that `petrel node` is given. */
+  readonly system: string
+  /** Whether a server that exits with code 0 stays down. */
+  readonly isCleanExitFinal: boolean
   readonly servers: readonly NodeId[]
   /** Whether to restart a server that exits. */
   readonly restarts: boolean
@@ -58,7 +60,7 @@ export class ProcessCluster {
 
   startServer(server: NodeId): void {
     const { environment, layout, more, onLog, system } = this.options
-    const words = ['node', system.name, server, '--directory', layout.directory, ...(more?.(server) ?? [])]
+    const words = ['node', system, server, '--directory', layout.directory, ...(more?.(server) ?? [])]
     this.supervisor.start({
       name: server,
       command: process.execPath,
@@ -78,9 +80,8 @@ export class ProcessCluster {
     return this.final.has(server)
   }
 
-  /** A ring node exits with code 0 after leaving the ring, and must not be restarted either. */
   private isPermanentExit(change: ProcessChange): boolean {
-    return isPermanentFailure(change) || (this.options.system.membership === 'open' && change.exit?.code === 0)
+    return isPermanentFailure(change) || (this.options.isCleanExitFinal && change.exit?.code === 0)
   }
 
   private changed(change: ProcessChange): void {

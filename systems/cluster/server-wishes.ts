@@ -1,34 +1,10 @@
 import { UsageError } from '../../sim/validation/usage-error.ts'
-import type { Address, PlainData } from '../../sim/machine/machine.ts'
+import type { PlainData } from '../../sim/machine/machine.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import { protectRecording, recordTo } from '../../runtime/recording/record-to.ts'
-import type { Log } from '../../runtime/log/log.ts'
-import type { CertificateFiles } from '../../runtime/tls/node-certificates.ts'
-import type { DeployedSystem, NodeRole } from './system/system.ts'
+import type { DeployedSystem } from './system/system.ts'
 import { isIoError } from '../../runtime/disk/io-error.ts'
-
-/** Server options that do not come from the configuration file. */
-export interface ServerWishes {
-  /** The id of a planted bug. */
-  readonly bug?: string | undefined
-  /** The folder to write a recording to. */
-  readonly record?: string | undefined
-  /** A folder to watch, for systems that store files. */
-  readonly folder?: string | undefined
-  readonly role?: NodeRole | undefined
-  /** A TLS certificate to present to clients instead of the cluster's own. */
-  readonly certificate?: CertificateFiles | undefined
-  /** An additional listen address, for clients only. */
-  readonly clientListen?: Address | undefined
-  /** The host names that HTTP requests may use, besides loopback and the node's own. */
-  readonly allowedHosts?: readonly string[] | undefined
-  /** Allows listening beyond loopback without TLS. */
-  readonly insecure?: boolean | undefined
-  /** The log for the services that run beside the machine. */
-  readonly log?: Log | undefined
-  /** Receives an error message if recording fails. */
-  readonly onProblem?: ((sentence: string) => void) | undefined
-}
+import type { ServerWishes } from './system/options.ts'
 
 /** Returns the `tap` option that records the server, if `record` is set. */
 export function tapFor(

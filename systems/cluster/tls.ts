@@ -2,7 +2,7 @@ import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import { rawParameters } from './configuration.ts'
 import type { Layout } from './layout.ts'
-import type { AnySystem } from './system/system.ts'
+import type { DeployedSystem } from './system/system.ts'
 import { pathExists } from '../../runtime/disk/io-error.ts'
 
 export function usesTls(layout: Layout): boolean {
@@ -25,7 +25,7 @@ export function tlsFor(layout: Layout): Pick<HostOptions, 'tls'> {
   )
 }
 
-/** Nodes of a ring are named by their URLs, so TLS changes the scheme of their names. */
-export function withTlsScheme<Kind extends AnySystem>(system: Kind, isEnabled: boolean): Kind {
-  return isEnabled && system.membership === 'open' ? { ...system, scheme: 'https' } : system
+/** The system as it is in a cluster that has TLS, or has not. */
+export function withTls(system: DeployedSystem, isEnabled: boolean): DeployedSystem {
+  return isEnabled ? system.membership.withTls(system) : system
 }

@@ -5,7 +5,7 @@ import { MOST_CONFIGURATION_BYTES, readText } from '../../runtime/text/read-text
 import { parseAddress } from '../../runtime/net/addresses/address-text.ts'
 import type { Address, NodeId } from '../../sim/machine/machine.ts'
 import type { Layout } from '../cluster/layout.ts'
-import type { Addresses } from '../cluster/setup/plan-addresses.ts'
+import type { Addresses } from '../cluster/system/options.ts'
 import { composeFileOf } from './published.ts'
 
 interface Service {

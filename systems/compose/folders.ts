@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { posix } from 'node:path'
 import { HOST_FOLDER_VARIABLE } from './inside.ts'
-import type { PetrelService } from './project.ts'
+import type { PetrelService } from '../cluster/system/containers.ts'
 
 /** Enough to tell a user's folders apart. */
 const NAME_LENGTH = 12

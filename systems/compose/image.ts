@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { packageRoot } from '../../runtime/installation/version.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { CONTAINER_VARIABLE } from './inside.ts'
+import type { ImageOptions } from '../cluster/system/containers.ts'
 
 export const IMAGE_FOLDER = 'image'
 export const NODE_IMAGE = 'node:26-slim'
@@ -21,11 +22,6 @@ interface Manifest {
   readonly dependencies?: Readonly<Record<string, string>>
   readonly peerDependencies?: Readonly<Record<string, string>>
   readonly peerDependenciesMeta?: Readonly<Record<string, { readonly optional?: boolean }>>
-}
-
-export interface ImageOptions {
-  readonly optionalPackages?: readonly string[]
-  readonly hasDockerCli?: boolean
 }
 
 /** Copies this installation of Petrel, so that the containers run the same code and the build needs no npm registry. */

@@ -7,10 +7,11 @@ import { join } from 'node:path'
 import { makeFolder } from '../../runtime/disk/make-folder.ts'
 import { diskFolderOf, hasDisk } from '../../runtime/host/data/disk-image.ts'
 import { dataDirectoryOf, type Layout } from '../cluster/layout.ts'
-import type { Addresses } from '../cluster/setup/plan-addresses.ts'
+import type { Addresses } from '../cluster/system/options.ts'
 import { writeInitialDisks } from '../cluster/setup/set-up.ts'
-import { type AnySystem, hasBackupFiles } from '../cluster/system/system.ts'
+import { type DeployedSystem, hasBackupFiles } from '../cluster/system/system.ts'
 import { CONTAINER_USER } from './image.ts'
+import type { SetUpSteps } from '../cluster/system/membership.ts'
 
 /** Exists only in a directory whose `data` has the keys of a backup. */
 export const RESTORE_FOLDER = 'restore'
@@ -25,7 +26,7 @@ const DONE_FILE = 'keys-copied'
  */
 export function prepareEmptyDisks(
   layout: Layout,
-  system: AnySystem,
+  system: DeployedSystem,
   addresses: Addresses,
   isNewRestore: boolean,
 ): void {
@@ -34,16 +35,17 @@ export function prepareEmptyDisks(
   // An earlier cluster in this directory may have left these.
   if (isNewRestore) rmSync(join(folder, DONE_FILE), { force: true })
   if (existsSync(disks)) rmSync(disks, { recursive: true })
-  if (!holdsBackup(layout, system, addresses)) return
+  if (!hasBackupFiles(system)) return
+  const steps = system.membership.setUpSteps(layout, system, { addresses, clients: 0 })
+  if (!holdsBackup(layout, steps, addresses)) return
   makeFolder(folder)
-  writeInitialDisks(layout, system, { addresses }, disks)
+  writeInitialDisks(layout, steps, { addresses }, disks)
 }
 
 /** Directories of 0.8 do not record that they were restored. Their disks are larger than those of a new cluster. */
-function holdsBackup(layout: Layout, system: AnySystem, addresses: Addresses): boolean {
-  if (!hasBackupFiles(system)) return false
+function holdsBackup(layout: Layout, steps: SetUpSteps, addresses: Addresses): boolean {
   return Object.keys(addresses).some((node) => {
-    const newFiles = system.membership === 'fixed' ? [...system.disk(node).values()] : []
+    const newFiles = [...steps.firstDisk(node).values()]
     const newBytes = newFiles.reduce((sum, { length }) => sum + length, 0)
     return sizeOfDisk(dataDirectoryOf(layout, node)) > newBytes
   })

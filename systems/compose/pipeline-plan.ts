@@ -14,14 +14,9 @@ import {
   SUPERVISOR,
 } from '../pipeline/deployment.ts'
 import { placed } from '../pipeline/placement.ts'
-import {
-  type ComposePlan,
-  containerPath,
-  NODE_PORT,
-  nodeService,
-  type PetrelService,
-  projectNameOf,
-} from './project.ts'
+import type { ComposePlan, Panel, PetrelService } from '../cluster/system/containers.ts'
+import { containerPath, NODE_PORT, nodeService } from './nodes.ts'
+import { projectNameOf } from './project.ts'
 import { composeFileOf } from './published.ts'
 import { healthCheck, LOGGING } from './service.ts'
 
@@ -49,6 +44,11 @@ function rabbitMqService(layout: Layout): object {
   const [, image = RABBITMQ_IMAGE] = /\$\{RABBITMQ_IMAGE:-([^}]+)\}/.exec(before) ?? []
   return { image: `\${RABBITMQ_IMAGE:-${image}}`, ...RABBITMQ_SERVICE }
 }
+
+const PANELS: readonly Panel[] = [
+  { title: 'Sessions', query: 'petrel_pipeline_sessions' },
+  { title: 'Messages in queues', query: 'petrel_pipeline_queue_messages', legend: '{{queue}}' },
+]
 
 /** Nodes find each other by the names of their services. */
 export function inContainers(deployment: PipelineDeployment): PipelineDeployment {
@@ -98,6 +98,7 @@ export function pipelinePlan(
   }))
   return {
     system,
+    panels: PANELS,
     services: hasMonitors ? [...services, supervisorService(system, project, nodes)] : services,
     otherServices: hasRabbitMqContainer(layout) ? { rabbitmq: rabbitMqService(layout) } : {},
     optionalPackages: usesRabbitMq ? ['rabbitmq-client'] : [],

@@ -1,6 +1,6 @@
 /** Writes the Compose project of a system: the parts that all five have in common. */
 import { existsSync, writeFileSync } from 'node:fs'
-import { join, posix } from 'node:path'
+import { join } from 'node:path'
 import { stringify } from 'yaml'
 import { readLabel } from '../../runtime/host/data/cluster-files.ts'
 import { formatAddress } from '../../runtime/net/addresses/address-text.ts'
@@ -8,70 +8,24 @@ import type { Address, NodeId } from '../../sim/machine/machine.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Layout } from '../cluster/layout.ts'
 import { hasFiles } from '../cluster/setup/first-set-up.ts'
-import {
-  CONTAINER_USER,
-  DOCKER_CLI_IMAGE,
-  IMAGE_FOLDER,
-  type ImageOptions,
-  NODE_IMAGE,
-  WORKING_DIRECTORY,
-  writeImage,
-} from './image.ts'
+import { CONTAINER_USER, DOCKER_CLI_IMAGE, IMAGE_FOLDER, NODE_IMAGE, writeImage } from './image.ts'
 import { type DiskCopy, planDiskCopy, RESTORE_FOLDER } from './initial-disks.ts'
 import { MONITORING_NETWORK, writeMonitoring } from './monitoring/monitoring.ts'
 import { composeFileOf, runsInContainers, writePublished } from './published.ts'
 import { healthCheck, LOGGING, UNPRIVILEGED } from './service.ts'
+import type { ComposePlan, PetrelService } from '../cluster/system/containers.ts'
+import { containerPath } from './nodes.ts'
 
-/** Every container has an address of its own, so all nodes use the same ports. */
-export const NODE_PORT = 7101
 const STATUS_PORT = 9101
 /** Enough to tell the clusters of one host apart, and short enough for readable container names. */
 const PROJECT_ID_LENGTH = 8
 const INIT = 'init'
-
-/** A service that runs a `petrel` command. */
-export interface PetrelService {
-  readonly name: NodeId
-  readonly command: readonly string[]
-  /** Where a service that is not a node reports its health. Nodes have `/readyz` beside their metrics. */
-  readonly healthUrl?: string
-  /** The file with the bearer token for `healthUrl`. */
-  readonly healthTokenFile?: string
-  /** The service's name on the nodes' network, if its own name also stands for another network. */
-  readonly internalName?: string
-  readonly published?: { readonly address: Address; readonly containerPort: number } | undefined
-  readonly startsAfter?: readonly string[]
-  readonly mounts?: readonly (string | object)[]
-  /** Compose attributes that replace the defaults. */
-  readonly attributes?: object
-}
-
-export interface ComposePlan extends ImageOptions {
-  readonly system: string
-  readonly services: readonly PetrelService[]
-  /** Former members. Each keeps a service without containers, so that `up` removes its container, and `down --volumes` its data. */
-  readonly removedNodes?: readonly NodeId[]
-  readonly networks?: object
-  /** The network on which the nodes reach each other. Default: Compose's own. */
-  readonly nodeNetwork?: string
-  /** Services with other images. Each gets a volume of its own name. */
-  readonly otherServices?: Readonly<Record<string, object>>
-}
-
-/** A path in the containers. It is in the default directory, so commands there need no `--directory`. */
-export function containerPath(system: string, ...parts: readonly string[]): string {
-  return posix.join(WORKING_DIRECTORY, 'petrel-data', system, ...parts)
-}
 
 /** The cluster id keeps two directories of one system from sharing containers and volumes. */
 export function projectNameOf({ idFile }: Layout, system: string): string {
   const label = readLabel(idFile)
   if (label === undefined) throw new UsageError('bad-configuration', `${idFile} is missing. Restore it from a copy.`)
   return `${system}-${label.id.slice(0, PROJECT_ID_LENGTH)}`
-}
-
-export function nodeService(system: string, name: NodeId, nodeArguments: readonly string[]): PetrelService {
-  return { name, command: ['node', system, ...nodeArguments] }
 }
 
 function isNode({ healthUrl }: PetrelService): boolean {
@@ -120,9 +74,9 @@ export function writeComposeFile(layout: Layout, plan: ComposePlan, grafana?: Ad
 }
 
 function withMonitoring(layout: Layout, plan: ComposePlan, grafana: Address): ComposePlan {
-  const { system, nodeNetwork = 'default' } = plan
+  const { system, panels, nodeNetwork = 'default' } = plan
   const targets = new Map(plan.services.filter(isNode).map((node) => [node.name, statusAddressOf(node, true)]))
-  const services = writeMonitoring(layout, { system, targets, nodeNetwork, grafana })
+  const services = writeMonitoring(layout, { system, panels, targets, nodeNetwork, grafana })
   return {
     ...plan,
     networks: { ...plan.networks, [MONITORING_NETWORK]: {} },

@@ -5,13 +5,9 @@ import { quoted } from '../../reports/text/quoted.ts'
 import { MOST_CONFIGURATION_BYTES, readText } from '../../runtime/text/read-text.ts'
 import { replaceDurably } from '../../runtime/disk/durable.ts'
 import { formatAddress, parseAddress } from '../../runtime/net/addresses/address-text.ts'
-import { nodeUrl } from '../../runtime/net/addresses/node-url.ts'
-import type { Fetch } from '../../runtime/tls/node-fetch.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Layout } from '../cluster/layout.ts'
-import { nodesHere } from '../cluster/ring/node-files.ts'
-import type { OpenSystem } from '../cluster/system/system.ts'
 
 /** The file is outside `configuration`, so that commands inside the containers do not see it. */
 function publishedFileOf({ directory }: Layout): string {
@@ -43,18 +39,6 @@ export function readPublished(layout: Layout): readonly Address[] | undefined {
     return lines.map((line) => parseAddress(line))
   } catch (error) {
     throw new UsageError('bad-configuration', `${file}: ${(error as Error).message}.`)
-  }
-}
-
-/** Returns a `fetch` that reaches the nodes of a ring by their own URLs, whose host names only containers can resolve. */
-export function throughPublishedPorts(layout: Layout, system: OpenSystem, fetchFrom: Fetch): Fetch {
-  const published = readPublished(layout)
-  if (published === undefined) return fetchFrom
-  const urls = nodesHere(layout, system).map(({ url }) => url)
-  return (url, options) => {
-    const { origin } = new URL(url)
-    const address = published[urls.indexOf(origin)]
-    return fetchFrom(address === undefined ? url : url.replace(origin, nodeUrl(address, system.scheme)), options)
   }
 }
 

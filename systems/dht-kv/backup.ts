@@ -1,25 +1,15 @@
 import { setTimeout } from 'node:timers/promises'
 import type { Answer, ShownEvent } from '../../nodes/dht/messages/requests.ts'
-import type { Fetch } from '../../runtime/tls/node-fetch.ts'
 import { NotDone } from '../cluster/attempt.ts'
 import type { BackupEntry } from '../cluster/backup-file.ts'
-import { membersAndLeaversAt } from '../cluster/ring/ring-nodes.ts'
+import { membersAndLeaversAt } from '../ring/ring-nodes.ts'
+import type { RingAccess } from '../ring/system.ts'
 
 const CONCURRENT_READS = 16
 const RETRY_MS = 250
 
-interface Ring {
-  readonly fetch: Fetch
-  /** How long each step is retried. */
-  readonly retryForMs: number
-  /** Ends the whole backup. */
-  readonly deadline?: AbortSignal
-  /** The command that removes the member with this URL. */
-  readonly removalOf?: (member: string) => string
-}
-
 /** Reads every key of a running ring. Each has the values it had at some time during the backup. */
-export async function* dhtEntries(ring: Ring, urls: readonly string[]): AsyncGenerator<BackupEntry> {
+export async function* dhtEntries(ring: RingAccess, urls: readonly string[]): AsyncGenerator<BackupEntry> {
   const { members, keys } = await retry(ring, () => listKeys(ring, urls))
   let turn = 0
   for (let first = 0; first < keys.length; first += CONCURRENT_READS) {
@@ -34,7 +24,10 @@ export async function* dhtEntries(ring: Ring, urls: readonly string[]): AsyncGen
  * A handover can move a key from a node that has not been listed to one that has. While the membership is unchanged, a
  * key only moves to its primaries and stays there, so a second pass finds it.
  */
-async function listKeys(ring: Ring, urls: readonly string[]): Promise<Record<'members' | 'keys', readonly string[]>> {
+async function listKeys(
+  ring: RingAccess,
+  urls: readonly string[],
+): Promise<Record<'members' | 'keys', readonly string[]>> {
   const known = await Promise.all(urls.map((url) => membersAndLeaversAt(ring.fetch, url)))
   const members = [...new Set(known.flatMap((events) => events ?? []).map(({ uri }) => uri))]
   if (members.length === 0) throw new NotDone(`no member of a ring responds at ${urls.join(', ')}`)
@@ -52,7 +45,7 @@ async function listKeys(ring: Ring, urls: readonly string[]): Promise<Record<'me
   return { members, keys: [...keys] }
 }
 
-async function agreedMembership(ring: Ring, members: readonly string[]): Promise<string> {
+async function agreedMembership(ring: RingAccess, members: readonly string[]): Promise<string> {
   const views = await Promise.all(
     members.map(async (member) => {
       const events = await request<readonly ShownEvent[]>(ring, member, '/events')
@@ -67,7 +60,7 @@ async function agreedMembership(ring: Ring, members: readonly string[]): Promise
 }
 
 /** A read includes every acknowledged write, or fails. A deleted key has no values. */
-async function readKey(ring: Ring, member: string, key: string): Promise<BackupEntry> {
+async function readKey(ring: RingAccess, member: string, key: string): Promise<BackupEntry> {
   const { values } = await request(ring, member, '/', { type: 'GET', key })
   if (values === undefined) return [key]
   if (values.length === 0) throw new NotDone(`${shortened(key)} has a binary value, which HTTP cannot read`)
@@ -78,7 +71,7 @@ function shortened(key: string): string {
   return JSON.stringify(key.slice(0, 80))
 }
 
-async function request<Body = Answer>(ring: Ring, member: string, path: string, body?: object): Promise<Body> {
+async function request<Body = Answer>(ring: RingAccess, member: string, path: string, body?: object): Promise<Body> {
   const unreachable = (): never => {
     const removal = ring.removalOf?.(member) ?? `petrel client dht-kv remove ${member}`
     throw new NotDone(
@@ -94,7 +87,7 @@ async function request<Body = Answer>(ring: Ring, member: string, path: string, 
   throw new NotDone(`${member} answered ${response.status}: ${answer.error}`)
 }
 
-async function retry<Result>({ retryForMs, deadline }: Ring, step: () => Promise<Result>): Promise<Result> {
+async function retry<Result>({ retryForMs, deadline }: RingAccess, step: () => Promise<Result>): Promise<Result> {
   let lastFailure = new NotDone('the backup did not finish in time')
   for (const untilMs = performance.now() + retryForMs; ; await setTimeout(RETRY_MS)) {
     try {

@@ -2,8 +2,10 @@ import { MAY_TAKE_EFFECT } from '../../nodes/dht/messages/requests.ts'
 import { clusterFetch, type Fetch } from '../../runtime/tls/node-fetch.ts'
 import { fetchUntil } from '../cluster/deadline.ts'
 import { checkedFetch } from '../cluster/other-cluster.ts'
-import { ask, type HttpReply, membersAt, reasonIn } from '../cluster/ring/ring-nodes.ts'
-import type { OpenSystemClient, Shown } from '../cluster/system/system.ts'
+import { ask, type HttpReply } from '../cluster/http-request.ts'
+import { membersAt, reasonIn } from '../ring/ring-nodes.ts'
+import type { OpenSystemClient } from '../ring/system.ts'
+import type { Shown } from '../cluster/system/shown.ts'
 
 /** Far longer than a node's default REQUEST_TIMEOUT, whose error is more informative. */
 const RESPONSE_TIMEOUT_MS = 60_000

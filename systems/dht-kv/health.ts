@@ -5,6 +5,7 @@ import { passiveService, type PeerService, type ServiceHost } from '../../runtim
 import type { DhtParameters } from '../../nodes/deployments/dht-kv.ts'
 import type { Log } from '../../runtime/log/log.ts'
 import { describeSilent } from '../cluster/deadline.ts'
+import type { Panel } from '../cluster/system/containers.ts'
 
 /** How often a leaving node looks for members that hold it up. */
 const CHECK_LEAVE_EVERY_MS = 1_000
@@ -56,3 +57,10 @@ export function dhtHealth({ SUSPECT_AFTER }: DhtParameters, log: Log): PeerServi
       }),
   }
 }
+
+/** The dashboard of those gauges. */
+export const DHT_PANELS: readonly Panel[] = [
+  { title: 'Members', query: 'petrel_dht_members' },
+  { title: 'Reachable members', query: 'petrel_dht_reachable_members' },
+  { title: 'Keys to hand over', query: 'petrel_dht_handover_keys' },
+]

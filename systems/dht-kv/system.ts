@@ -2,21 +2,22 @@ import { LEFT_RING } from '../../nodes/dht/membership/join-and-leave.ts'
 import { dhtNode } from '../../nodes/dht/node.ts'
 import { DHT_KV_PROTOCOL, dhtKvOptions, type DhtParameters } from '../../nodes/deployments/dht-kv.ts'
 import { RING_LIMITS } from '../../nodes/deployments/ring.ts'
-import type { OpenSystem, OpenNodeInput } from '../cluster/system/system.ts'
+import type { OpenNodeInput, OpenSystem } from '../ring/system.ts'
 import { dhtHttp } from './http.ts'
 import { defaultDhtParameters, dhtParametersSchema, replicasAsParameters } from './parameters.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
-import { ringMembers } from '../cluster/ring/ring-members.ts'
+import { ringMembers } from '../ring/ring-members.ts'
 import { JOURNAL_PATH } from '../../nodes/dht/state/persistence.ts'
 import type { DhtState } from '../../nodes/dht/state/state.ts'
-import { dhtHealth } from './health.ts'
+import { DHT_PANELS, dhtHealth } from './health.ts'
 import { dhtClient } from './client.ts'
+import { RingMembership } from '../ring/membership.ts'
 
 /** The DHT key-value store. Nodes and clients share one port. */
 export const dhtKvSystem: OpenSystem<DhtParameters> = {
   name: 'dht-kv',
   about: 'a Dynamo-style key-value store with dynamic membership',
-  membership: 'open',
+  membership: new RingMembership(),
   scheme: 'http',
   protocol: DHT_KV_PROTOCOL,
   defaults: { servers: 3, clients: 0 },
@@ -27,6 +28,11 @@ export const dhtKvSystem: OpenSystem<DhtParameters> = {
   journalPath: JOURNAL_PATH,
   client: dhtClient,
   http: (parameters, { log }) => ({ ...dhtHttp(parameters), services: { health: dhtHealth(parameters, log) } }),
+  backupFiles: async () => ({
+    entries: (await import('./backup.ts')).dhtEntries,
+    disks: (await import('./restore.ts')).restoredDhtDisks,
+  }),
+  panels: DHT_PANELS,
   limits: RING_LIMITS,
   replicated: replicasAsParameters,
   replicasOf: ({ REPLICAS }) => REPLICAS,

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { AuditLog } from './auth/audit-log.ts'
 import { TextExtractor } from './extraction/text-extractor.ts'
-import type { NodeEdge, NodeEnvironment } from '../cluster/system/system.ts'
+import type { NodeEdge, NodeEnvironment } from '../ring/system.ts'
 import { Accounts } from './access/accounts.ts'
 import { Attempts } from './access/attempts.ts'
 import { Audit } from './access/audit.ts'

@@ -1,7 +1,7 @@
 import type { Counter, Histogram, Registry } from 'prom-client'
 import type { Millis } from '../../sim/machine/machine.ts'
 import type { PeerService } from '../../runtime/host/services.ts'
-import type { NodeRole } from '../cluster/system/system.ts'
+import type { NodeRole } from '../cluster/system/options.ts'
 import type { Desk } from './files/desk.ts'
 import { addRingGauges } from './ring-gauges.ts'
 

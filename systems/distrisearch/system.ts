@@ -13,22 +13,26 @@ import { formatServer } from '../../nodes/raft/storage/persistence.ts'
 import { embedFiles } from '../../sim/machine/embed.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 import { plural } from '../../reports/text/words.ts'
-import type { OpenNodeInput, OpenSystem } from '../cluster/system/system.ts'
+import type { OpenNodeInput, OpenSystem } from '../ring/system.ts'
 import { searchAccess } from './access/operator.ts'
 import { searchClient } from './client/commands.ts'
 import { coordinatorAt, namesAt } from './client/coordinator.ts'
 import { searchEdge } from './edge.ts'
 import { defaultSearchParameters, searchParametersSchema } from './parameters.ts'
 import { hasWatched, keepsEarlierName } from './agent/watched-folders.ts'
-import { ringMembers } from '../cluster/ring/ring-members.ts'
+import { ringMembers } from '../ring/ring-members.ts'
 import { JOURNAL_PATH } from '../../nodes/dht/state/persistence.ts'
 import type { SearchNodeState } from '../../nodes/distrisearch/state/state.ts'
+import { RingMembership } from '../ring/membership.ts'
+import { SEARCH_PANELS } from './panels.ts'
+import { isPrivateFolder } from './watching/private-folders.ts'
+import { searchCheckpoints } from './checkpoints.ts'
 
 /** Replicated file storage with full-text search and dynamic membership. Nodes and clients share one port. */
 export const distriSearchSystem: OpenSystem<SearchParameters> = {
   name: 'distrisearch',
   about: 'replicated file storage with full-text search',
-  membership: 'open',
+  membership: new RingMembership(),
   scheme: 'https',
   protocol: SEARCH_PROTOCOL,
   defaults: { servers: 3, clients: 0 },
@@ -44,7 +48,9 @@ export const distriSearchSystem: OpenSystem<SearchParameters> = {
   http: searchEdge,
   client: searchClient,
   access: searchAccess,
-  hasWatched,
+  watching: { hasWatched, isPrivate: isPrivateFolder },
+  checkpoints: searchCheckpoints,
+  panels: SEARCH_PANELS,
   hasRoles: true,
   electorate: { most: MAX_VOTERS, disk: (self) => embedFiles('control', formatServer(self)) },
   coordinatorAt,

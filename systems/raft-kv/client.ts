@@ -6,8 +6,9 @@ import type { Answered, Ask, AskedOutcome, ServerStatus } from '../../nodes/raft
 import { type ClusterChange, isClusterChange } from '../../nodes/raft/messages/cluster-change.ts'
 import { nearest } from '../../runner/terminal/suggest.ts'
 import { raftKvWeb } from './web.ts'
-import { raftKvMembers } from './members.ts'
-import type { ClientRequest, Shown, SystemClient } from '../cluster/system/system.ts'
+import { raftMembers } from '../replicated/members/requests.ts'
+import type { ClientRequest, SystemClient } from '../replicated/system.ts'
+import type { Shown } from '../cluster/system/shown.ts'
 
 interface Usage {
   readonly words: string
@@ -85,7 +86,7 @@ export const raftKvClient: SystemClient<RaftParameters> = {
     const refusal = usage.takes === 0 ? undefined : refusalOf(usage, words)
     return refusal ?? usage.request(words)
   },
-  members: raftKvMembers,
+  members: raftMembers,
   idOf: (message) => (message.type === 'Answered' ? (message as Answered).id : undefined),
   web: raftKvWeb,
 }

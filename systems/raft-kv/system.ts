@@ -1,15 +1,21 @@
 import { z } from 'zod'
-import { RAFT_PARAMETERS, raftKvOptions, raftKvProtocol, type RaftParameters } from '../../nodes/deployments/raft-kv.ts'
+import {
+  RAFT_PARAMETERS,
+  raftKvOptions,
+  raftKvProtocol,
+  type RaftParameters,
+  SESSION_TTL_MS,
+} from '../../nodes/deployments/raft-kv.ts'
 import { formatServer } from '../../nodes/raft/storage/persistence.ts'
 import { raftServer } from '../../nodes/raft/server.ts'
 import { durationSchema, formatDuration } from '../cluster/system/duration.ts'
 import { raftKvClient } from './client.ts'
-import type { System, ServerInput } from '../cluster/system/system.ts'
+import type { ReplicatedSystem } from '../replicated/system.ts'
+import type { ServerInput } from '../fixed/system.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 import type { RaftState } from '../../nodes/raft/state/state.ts'
-import { raftHealth } from './health.ts'
-import { RollbackGuard } from './rollback-guard.ts'
-import { backupSource } from './backup.ts'
+import { RAFT_PANELS } from '../replicated/health.ts'
+import { ReplicatedMembership } from '../replicated/membership.ts'
 
 const parameters = z
   .strictObject({
@@ -32,10 +38,10 @@ const parameters = z
   })
 
 /** The dictionary replicated by Raft. */
-export const raftKvSystem: System<RaftParameters> = {
+export const raftKvSystem: ReplicatedSystem<RaftParameters> = {
   name: 'raft-kv',
   about: 'a dictionary replicated by Raft',
-  membership: 'fixed',
+  membership: new ReplicatedMembership(),
   protocol: raftKvProtocol(),
   defaults: { servers: 5, clients: 3 },
   defaultParameters: {
@@ -47,11 +53,8 @@ export const raftKvSystem: System<RaftParameters> = {
   parameters,
   server,
   membersIn: (state) => (state as RaftState).configuration.servers,
-  services: (self, dataDirectory) => {
-    const guard = new RollbackGuard(self, dataDirectory)
-    // Service names start with a dot, so they cannot collide with a server's name.
-    return { '.guard': guard, '.health': raftHealth(self, () => guard.knownCommit), '.backup': backupSource() }
-  },
+  sessionTtlMs: SESSION_TTL_MS,
+  panels: RAFT_PANELS,
   disk: formatServer,
   client: raftKvClient,
   withBugs: async () => {

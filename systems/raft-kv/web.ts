@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { dictionaryPage } from './page/document.ts'
 import type { Withdraw } from '../../nodes/raft/messages/asking.ts'
 import type { HttpQuestion } from '../../runtime/http/routes.ts'
-import type { SystemWeb } from '../cluster/system/system.ts'
+import type { SystemWeb } from '../replicated/system.ts'
 
 const PATH = '/api/value'
 

@@ -1,7 +1,7 @@
 import type { Command, Option } from 'commander'
 import { describe, expect, test, vi } from 'vitest'
 import { findRequest } from '../../commands/options/check-options.ts'
-import { commandLineOf, OPTION_RULES, pathOf } from '../../commands/options/all-options.ts'
+import { commandLineOf, OPTION_RULES, pathOf } from '../../commands/catalogue/all-options.ts'
 import { builtCommandLine } from './support/in-process.ts'
 
 const { createProgram } = builtCommandLine()

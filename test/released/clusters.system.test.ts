@@ -2,15 +2,11 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { DhtState } from '../../nodes/dht/state/state.ts'
-import {
-  readClient,
-  readOpenNode,
-  readParameters,
-  readServer,
-  serversHere,
-} from '../../systems/cluster/configuration.ts'
+import { readClient, readParameters, serversHere } from '../../systems/cluster/configuration.ts'
+import { readOpenNode } from '../../systems/ring/node-files.ts'
+import { readServer } from '../../systems/fixed/server-file.ts'
 import { type Layout, dataDirectoryOf, layoutOf } from '../../systems/cluster/layout.ts'
-import { openNodeOptions } from '../../systems/cluster/open-node.ts'
+import { openNodeOptions } from '../../systems/ring/open-node.ts'
 import { hostMachine, type HostedMachine } from '../../runtime/host/host-machine.ts'
 import { reservePorts } from '../support/ports.ts'
 import { addressOfUrl } from '../../runtime/net/addresses/node-url.ts'

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { planRun, topologyOf } from '../../explore/plan/plan-run.ts'
 import type { Scenario, Topology } from '../../explore/scenario/scenario.ts'
-import { searchGatewayOptions, SEARCH_PARAMETERS } from '../../nodes/deployments/distrisearch.ts'
+import { SEARCH_PARAMETERS, searchGatewayOptions } from '../../nodes/deployments/distrisearch.ts'
 import { PIPELINE_BROKER_OPTIONS, PIPELINE_NODE_PROTOCOL, PIPELINE_OPTIONS } from '../../nodes/deployments/pipeline.ts'
 import type { ConfiguredNode } from '../../scenarios/deployed.ts'
 import { dhtKv } from '../../scenarios/dht-kv.ts'
@@ -14,11 +14,12 @@ import type { Protocol } from '../../sim/machine/protocol.ts'
 import { layoutOf } from '../../systems/cluster/layout.ts'
 import { serverOptions } from '../../systems/cluster/server-options.ts'
 import { setUp } from '../../systems/cluster/setup/set-up.ts'
-import type { AnySystem } from '../../systems/cluster/system/system.ts'
+import type { DeployedSystem } from '../../systems/cluster/system/system.ts'
 import { dhtKvSystem } from '../../systems/dht-kv/system.ts'
 import { distriSearchSystem } from '../../systems/distrisearch/system.ts'
 import { raftKvSystem } from '../../systems/raft-kv/system.ts'
 import { temporaryFolder } from '../support/temp-folder.ts'
+import type { OpenSystem } from '../../systems/ring/system.ts'
 
 /** These options name nodes and hosts, which have other names in simulation. */
 const NAMES = new Set(['servers', 'known', 'seeds', 'voters', 'computer', 'name'])
@@ -61,14 +62,14 @@ const transportsOf = (protocol: Protocol) =>
     .join()
 
 /** Sets a system up as `petrel up` and Compose do, and returns the options of its second server and of its machine. */
-function deploy(system: AnySystem, parameters?: Readonly<Record<string, unknown>>, role?: 'worker') {
+function deploy(system: DeployedSystem, parameters?: Readonly<Record<string, unknown>>, role?: 'worker') {
   const layout = layoutOf(temporaryFolder())
   const addresses = Object.fromEntries([1, 2, 3].map((port) => [`n${port}`, { host: '127.0.0.1', port }]))
   setUp(layout, system, { addresses, clients: 0, parameters })
   let options: object | undefined
   const server = system.server as unknown as (input: object, create: (given: object) => unknown) => never
   const capturing = { ...system, server: (input: object) => server(input, (given) => (options = given)) }
-  const host = serverOptions(layout, capturing as AnySystem, 'n2', role && { role })
+  const host = serverOptions(layout, capturing as DeployedSystem, 'n2', role && { role })
   host.machine()
   return { host, options: options! }
 }
@@ -77,7 +78,7 @@ describe.each([
   ['raft-kv', raftKvSystem, raftKv, []],
   ['dht-kv', dhtKvSystem, dhtKv, [1, 2]],
   ['distrisearch', distriSearchSystem, distriSearchDeployed, [1, 2, 5]],
-] as const)('%s', (_name, system: AnySystem, scenario, replicas) => {
+] as const)('%s', (_name, system: DeployedSystem, scenario, replicas) => {
   const hostedAlike = ({ host }: ReturnType<typeof deploy>) =>
     topologiesOf(scenario).filter(
       ({ protocol, deployment = {} }) =>
@@ -92,10 +93,10 @@ describe.each([
     expect(listNeverSimulated(hostedAlike(deployed), deployed.options)).toEqual([])
   })
 
-  if (system.membership === 'fixed') return
+  if (replicas.length === 0) return
 
   test.each(replicas)('is simulated with --replicas %d', (count) => {
-    const deployed = deploy(system, system.replicated(count))
+    const deployed = deploy(system, (system as OpenSystem).replicated(count))
     expect(listNeverSimulated(hostedAlike(deployed), deployed.options)).toEqual([])
   })
 })

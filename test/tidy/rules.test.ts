@@ -5,6 +5,7 @@ import { longFunctions } from './lengths.ts'
 import { brokenLinks, missingPlaces } from './links.ts'
 import { forbiddenNames } from './names.ts'
 import { parse } from './source.ts'
+import { importedMemberships, namedSystems } from './systems.ts'
 
 /** Checks that each rule of tidy.heavy.test.ts flags a bad sample and accepts a good one. */
 
@@ -187,4 +188,31 @@ test('flags a missing project path in a page, but not other inline code with a s
     'See `sim/world.ts`, `sim/ghost.ts`, `test/nodes`, `data/n1/` and `2/4`.\n\n```text\n`sim/no.ts`\n```\n'
   const missing = missingPlaces('docs/a.md', markdown, ['sim', 'test'], (path) => path !== 'sim/ghost.ts')
   expect(missing).toEqual(['docs/a.md names sim/ghost.ts, and there is no such place'])
+})
+
+describe('systems in shared code', () => {
+  const findingsOf = (path: string, text: string): readonly string[] => {
+    const source = parse(path, text)
+    return [...namedSystems(source), ...importedMemberships(source)]
+  }
+
+  test.each([
+    ['commands/cluster/up.ts', "const hasBackups = name === 'raft-kv'"],
+    ['systems/ring/up.ts', '// DistriSearch has checkpoints.'],
+    ['systems/pipeline/node.ts', 'const system = coffeeShopSystem'],
+    ['systems/replicated/client.ts', "const later = import('../dht-kv/backup.ts')"],
+    ['commands/cluster/up.ts', "import type { OpenSystem } from '../../systems/ring/system.ts'"],
+    ['systems/compose/project.ts', "const later = import('../fixed/membership.ts')"],
+  ])('flags %s: %s', (path, text) => {
+    expect(findingsOf(path, text)).toHaveLength(1)
+  })
+
+  test.each([
+    ['commands/catalogue/help.ts', "import '../../systems/ring/system.ts'; const name = 'raft-kv'"],
+    ['commands/run/run-options.ts', "command.addHelpText('after', examples('run raft-kv'))"],
+    ['systems/replicated/membership.ts', "import { FixedMembership } from '../fixed/membership.ts'"],
+    ['systems/dht-kv/system.ts', "import '../ring/membership.ts'; const name = 'dht-kv'"],
+  ])('allows %s: %s', (path, text) => {
+    expect(findingsOf(path, text)).toEqual([])
+  })
 })

@@ -11,6 +11,7 @@ import { longFunctions } from './lengths.ts'
 import { brokenLinks, missingPlaces } from './links.ts'
 import { forbiddenNames } from './names.ts'
 import { DETERMINISTIC, folderOf, LIBRARY, projectFiles, projectSources } from './source.ts'
+import { importedMemberships, namedSystems } from './systems.ts'
 
 const sources = projectSources().filter(({ path }) => path !== 'test/canary/host.ts')
 const library = sources.filter(({ path }) => (LIBRARY as readonly string[]).includes(folderOf(path)))
@@ -42,6 +43,11 @@ describe('the project is tidy', () => {
     const isSimulator = /^service-checks\/(?:simulated\/|script\/script-run)/
     const users = sources.filter((source) => importsOf(source).some(({ target = '' }) => isSimulator.test(target)))
     expect(users.map(({ path }) => path).filter((path) => isSearch.test(path))).toEqual([])
+  })
+
+  test('commands and shared code name no system, and know memberships only by their interface', () => {
+    expect(sources.flatMap(namedSystems)).toEqual([])
+    expect(sources.flatMap(importedMemberships)).toEqual([])
   })
 
   test('there are no import cycles', () => {

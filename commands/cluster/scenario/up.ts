@@ -91,7 +91,8 @@ async function supervise(
   const processes = new ProcessCluster({
     layout,
     // As in simulation, a machine that exits by itself is not restarted.
-    system: { name, membership: 'open' },
+    system: name,
+    isCleanExitFinal: true,
     servers,
     restarts: options.restart,
     more: () => [

@@ -3,7 +3,7 @@ import { drawLabel, labelFileOf, readLabel, writeLabel } from '../../../runtime/
 import { hasDisk } from '../../../runtime/host/data/disk-image.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { dataDirectoryOf, type Layout } from '../layout.ts'
-import { serversWithData } from './founders.ts'
+import { serversWithData } from '../configuration.ts'
 
 export function drawClusterId({ idFile }: Layout): void {
   writeLabel(idFile, drawLabel('final'))

@@ -6,7 +6,7 @@ import { entriesOf, protectFolder } from '../../../runtime/disk/protect-folder.t
 import { labelFileOf, readLabel } from '../../../runtime/host/data/cluster-files.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Layout } from '../layout.ts'
-import { type AnySystem, hasBackupFiles } from '../system/system.ts'
+import { type DeployedSystem, hasBackupFiles } from '../system/system.ts'
 import { writeJson } from './write-json.ts'
 
 export type SetUpKind = 'setup' | 'restore'
@@ -52,7 +52,7 @@ export function setUpAtomically(
 }
 
 /** Throws if a restore was killed here, because a plain setup would give an empty cluster in its place. */
-export function refuseUnfinishedRestore(layout: Layout, system: AnySystem): void {
+export function refuseUnfinishedRestore(layout: Layout, system: DeployedSystem): void {
   const kind = unfinishedKind(layout)
   if (kind === undefined || kind === 'setup') return
   const restore = `petrel setup ${system.name} --restore FILE --directory ${quoted(layout.directory)}`

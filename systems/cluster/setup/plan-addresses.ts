@@ -4,8 +4,8 @@ import { MOST_CONFIGURATION_BYTES, readText } from '../../../runtime/text/read-t
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
 import { parseAddress } from '../../../runtime/net/addresses/address-text.ts'
 import { NODE_NAME } from '../configuration.ts'
-
-export type Addresses = Readonly<Record<NodeId, Address>>
+import type { Addresses } from '../system/options.ts'
+import { networkInterfaces } from 'node:os'
 
 const FIRST_PORT = 7101
 const PORT_STEP = 100
@@ -93,4 +93,10 @@ export function isFree(host: string, port: number): Promise<boolean> {
     server.once('error', (error: NodeJS.ErrnoException) => resolve(error.code !== 'EADDRINUSE'))
     server.listen(port, host, () => server.close(() => resolve(true)))
   })
+}
+
+/** Whether the address belongs to this host. */
+export function isHere({ host }: Address): boolean {
+  if (host === 'localhost') return true
+  return Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === host))
 }

@@ -1,5 +1,6 @@
 /** Lays out a system's panels in Grafana's JSON model of a dashboard. */
-import { type Panel, panelsOf } from './panels.ts'
+import type { Panel } from '../../cluster/system/containers.ts'
+import { withSharedPanels } from './panels.ts'
 
 export const DATA_SOURCE = { type: 'prometheus', uid: 'prometheus' }
 
@@ -10,14 +11,14 @@ const COLUMNS = 3
 const PANEL_WIDTH = 24 / COLUMNS
 const PANEL_HEIGHT = 8
 
-export function dashboardOf(system: string): object {
+export function dashboardOf(system: string, panels: readonly Panel[]): object {
   return {
     uid: `petrel-${system}`,
     title: system,
     schemaVersion: SCHEMA_VERSION,
     time: { from: 'now-30m', to: 'now' },
     refresh: '10s',
-    panels: panelsOf(system).map(timeSeriesOf),
+    panels: withSharedPanels(panels).map(timeSeriesOf),
   }
 }
 

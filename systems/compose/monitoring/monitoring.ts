@@ -6,7 +6,8 @@ import { stringify } from 'yaml'
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
 import type { Layout } from '../../cluster/layout.ts'
 import { LOGGING, UNPRIVILEGED } from '../service.ts'
-import { DATA_SOURCE, dashboardOf } from './dashboard.ts'
+import { dashboardOf, DATA_SOURCE } from './dashboard.ts'
+import type { Panel } from '../../cluster/system/containers.ts'
 
 /** Joins Grafana to Prometheus, so that Grafana need not be on the nodes' network. */
 export const MONITORING_NETWORK = 'monitoring_network'
@@ -23,6 +24,7 @@ const DASHBOARDS = '/etc/grafana/dashboards'
 
 export interface MonitoringPlan {
   readonly system: string
+  readonly panels: readonly Panel[]
   /** The address of each node's metrics. */
   readonly targets: ReadonlyMap<NodeId, string>
   readonly nodeNetwork: string
@@ -82,7 +84,7 @@ function grafanaService({ system, grafana }: MonitoringPlan): object {
   }
 }
 
-function filesOf({ system, targets }: MonitoringPlan): Readonly<Record<string, string>> {
+function filesOf({ system, panels, targets }: MonitoringPlan): Readonly<Record<string, string>> {
   const nodes = [...targets].map(([instance, address]) => ({ targets: [address], labels: { instance } }))
   const dataSource = {
     name: 'Prometheus',
@@ -102,7 +104,7 @@ function filesOf({ system, targets }: MonitoringPlan): Readonly<Record<string, s
       apiVersion: 1,
       providers: [{ name: 'Petrel', type: 'file', options: { path: DASHBOARDS } }],
     }),
-    [`grafana/dashboards/${system}.json`]: `${JSON.stringify(dashboardOf(system), null, 2)}\n`,
+    [`grafana/dashboards/${system}.json`]: `${JSON.stringify(dashboardOf(system, panels), null, 2)}\n`,
   }
 }
 

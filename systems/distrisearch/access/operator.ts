@@ -1,7 +1,7 @@
 import { keyIn, readKey } from '../../../runtime/tls/key-file.ts'
 import { type Claims, signToken, type SignedClaims } from '../auth/tokens.ts'
 import { clusterFetch } from '../../../runtime/tls/node-fetch.ts'
-import type { SystemAccess } from '../../cluster/system/system.ts'
+import type { SystemAccess } from '../../ring/system.ts'
 
 /** The purpose (JWT audience) of session tokens. */
 export const SESSION = 'session'

@@ -1,5 +1,5 @@
 import { UsageError } from '../../../sim/validation/usage-error.ts'
-import type { Shown } from '../../cluster/system/system.ts'
+import type { Shown } from '../../cluster/system/shown.ts'
 import { accountNameProblem } from '../access/accounts.ts'
 import { createLoginLink } from '../access/operator.ts'
 import { ACCOUNT_ROLES } from '../access/policy.ts'

@@ -1,5 +1,5 @@
 import type { Fetch } from '../../../runtime/tls/node-fetch.ts'
-import { ask } from '../../cluster/ring/ring-nodes.ts'
+import { ask } from '../../cluster/http-request.ts'
 import type { ListedNode } from '../http/shown.ts'
 
 /** The URL of the coordinator that the node at `url` hears, if any. */

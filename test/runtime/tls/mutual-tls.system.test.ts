@@ -12,10 +12,11 @@ import { hostMachine } from '../../../runtime/host/host-machine.ts'
 import { serverOptions } from '../../../systems/cluster/server-options.ts'
 import { raftKvSystem } from '../../../systems/raft-kv/system.ts'
 import { dhtKvSystem } from '../../../systems/dht-kv/system.ts'
-import { withTlsScheme } from '../../../systems/cluster/tls.ts'
-import { ClientSession } from '../../../systems/cluster/client-session.ts'
+import { withTls } from '../../../systems/cluster/tls.ts'
+import { ClientSession } from '../../../systems/replicated/client-session.ts'
 import { clusterFetch, clientCredentials } from '../../../runtime/tls/node-fetch.ts'
-import type { AnySystem, ClientRequest } from '../../../systems/cluster/system/system.ts'
+import type { DeployedSystem } from '../../../systems/cluster/system/system.ts'
+import type { ClientRequest } from '../../../systems/replicated/system.ts'
 
 function newKey(): { readonly keyFile: string } {
   const keyFile = join(temporaryFolder(), 'access.key')
@@ -23,12 +24,12 @@ function newKey(): { readonly keyFile: string } {
   return { keyFile }
 }
 
-async function cluster(system: AnySystem, size: number): Promise<{ layout: Layout; port: number }> {
+async function cluster(system: DeployedSystem, size: number): Promise<{ layout: Layout; port: number }> {
   const layout = layoutOf(temporaryFolder())
   const ports = await reservePorts(size)
   const addresses = Object.fromEntries(ports.map((port, index) => [`n${index + 1}`, { host: '127.0.0.1', port }]))
   for (const id of setUp(layout, system, { addresses, clients: 1, tls: true }).servers) {
-    const node = await hostMachine(serverOptions(layout, withTlsScheme(system, true), id))
+    const node = await hostMachine(serverOptions(layout, withTls(system, true), id))
     onTestFinished(async () => void (await node.kill()))
     expect(node.listening.datagrams).toEqual([])
   }

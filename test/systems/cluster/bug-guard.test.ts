@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { markingRealData } from '../../../systems/cluster/bug-guard.ts'
-import { nodeByItself } from '../../../systems/cluster/node-by-itself.ts'
+import { nodeByItself } from '../../../systems/ring/node-by-itself.ts'
 import { dhtKvSystem } from '../../../systems/dht-kv/system.ts'
 
 test('--bug is refused for a data directory once a server has used it without --bug', async () => {

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import type { DhtState } from '../../../nodes/dht/state/state.ts'
-import { openNodeOptions } from '../../../systems/cluster/open-node.ts'
+import { openNodeOptions } from '../../../systems/ring/open-node.ts'
 import { hostMachine, type HostedMachine } from '../../../runtime/host/host-machine.ts'
 import { reservePorts } from '../../support/ports.ts'
 import { defaultDhtParameters, replicasAsParameters } from '../../../systems/dht-kv/parameters.ts'

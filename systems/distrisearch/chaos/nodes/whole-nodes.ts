@@ -3,18 +3,18 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis, NodeId } from '../../../../sim/machine/machine.ts'
 import { UnavailableError } from '../../../../runner/terminal/unavailable-error.ts'
-import { readOpenNode } from '../../../cluster/configuration.ts'
+import { readOpenNode } from '../../../ring/node-files.ts'
 import { layoutOf, type Layout } from '../../../cluster/layout.ts'
 import type { LogLine } from '../../../cluster/log-line.ts'
-import { watchServers } from '../../../cluster/members/start-servers.ts'
+import { watchServers } from '../../../cluster/start-servers.ts'
 import { isPermanentFailure, ProcessCluster } from '../../../cluster/process-cluster.ts'
-import { RingOperator } from '../../../cluster/ring/ring-operator.ts'
+import { RingOperator } from '../../../ring/ring-operator.ts'
 import { setUp } from '../../../cluster/setup/set-up.ts'
 import { freePorts } from '../../../../runtime/net/addresses/free-ports.ts'
 import type { ProcessChange } from '../../../../runtime/supervisor/supervisor.ts'
 import { searchAccess } from '../../access/operator.ts'
 import { distriSearchSystem } from '../../system.ts'
-import type { Shown } from '../../../cluster/system/system.ts'
+import type { Shown } from '../../../cluster/system/shown.ts'
 import type { Fetch } from '../../../../runtime/tls/node-fetch.ts'
 
 export interface WholeNodesOptions {
@@ -64,7 +64,8 @@ export class WholeNodes {
     this.ask = searchAccess.fetch(this.layout.keyFile)
     this.cluster = new ProcessCluster({
       layout: this.layout,
-      system,
+      system: system.name,
+      isCleanExitFinal: system.membership.isCleanExitFinal,
       servers: [],
       restarts: false,
       more: () => (bug === undefined ? [] : ['--bug', bug]),

@@ -9,7 +9,7 @@ import { reservePorts } from '../../../support/ports.ts'
 import { recordedCode } from '../../../../commands/replay/recorded-code.ts'
 import { recordTo, type RecordOptions } from '../../../../runtime/recording/record-to.ts'
 import type { RaftParameters } from '../../../../nodes/deployments/raft-kv.ts'
-import type { ServerConfiguration } from '../../../../systems/cluster/system/system.ts'
+import type { ServerConfiguration } from '../../../../systems/fixed/system.ts'
 import type { Address, AnyMachine, Context, NodeId, PlainData } from '../../../../sim/machine/machine.ts'
 import { until } from '../../host/support/hosted.ts'
 

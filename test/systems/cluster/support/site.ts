@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { layoutOf } from '../../../../systems/cluster/layout.ts'
 import { serverOptions } from '../../../../systems/cluster/server-options.ts'
-import type { AnySystem } from '../../../../systems/cluster/system/system.ts'
+import type { DeployedSystem } from '../../../../systems/cluster/system/system.ts'
 import { type HostedMachine, hostMachine } from '../../../../runtime/host/host-machine.ts'
 import { serveStatus } from '../../../../runtime/host/status-server.ts'
 import { petrelInProcess } from '../../../cli/support/in-process.ts'
@@ -19,7 +19,7 @@ export interface SiteNode {
 
 /** A cluster directory. Its nodes and commands run in this process, on real sockets and files. */
 export interface Site {
-  readonly system: AnySystem
+  readonly system: DeployedSystem
   readonly directory: string
   readonly ports: readonly number[]
   readonly data: (id: string) => string
@@ -27,7 +27,7 @@ export interface Site {
   readonly petrel: (command: string, ...args: string[]) => Promise<Outcome>
 }
 
-export async function site(system: AnySystem, nodes: number, ...setupFlags: string[]): Promise<Site> {
+export async function site(system: DeployedSystem, nodes: number, ...setupFlags: string[]): Promise<Site> {
   return siteAt(system, await reservePorts(nodes), setupFlags)
 }
 
@@ -36,7 +36,7 @@ export function twinOf({ system, ports }: Site, ...setupFlags: string[]): Promis
   return siteAt(system, ports, setupFlags)
 }
 
-async function siteAt(system: AnySystem, ports: readonly number[], setupFlags: readonly string[]): Promise<Site> {
+async function siteAt(system: DeployedSystem, ports: readonly number[], setupFlags: readonly string[]): Promise<Site> {
   const directory = temporaryFolder({
     addresses: ports.map((port, index) => `n${index + 1} 127.0.0.1:${port}`).join('\n'),
   })
@@ -45,7 +45,7 @@ async function siteAt(system: AnySystem, ports: readonly number[], setupFlags: r
     petrelInProcess(directory, [command, system.name, ...args, '--directory', '.'])
   expect(await petrel('setup', '--addresses', 'addresses', ...setupFlags)).toMatchObject({ status: 0, stderr: '' })
   const changes =
-    system.membership === 'fixed' ? { TIME_TO_RETRY: '60s', SERVER_TIMEOUT: '2s' } : { GOSSIP_INTERVAL: '200ms' }
+    system.name === 'raft-kv' ? { TIME_TO_RETRY: '60s', SERVER_TIMEOUT: '2s' } : { GOSSIP_INTERVAL: '200ms' }
   writeFileSync(
     layout.parametersFile,
     JSON.stringify({ ...JSON.parse(readFileSync(layout.parametersFile, 'utf8')), ...changes }),

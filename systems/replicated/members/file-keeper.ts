@@ -1,0 +1,72 @@
+import type { ReplicatedSystem } from '../system.ts'
+import { ClientSession } from '../client-session.ts'
+import { configuredHere } from '../../fixed/server-file.ts'
+import type { Layout } from '../../cluster/layout.ts'
+import { knownAddresses, writeMembers } from './member-files.ts'
+
+/** Notes that may indicate a membership change. */
+const MEMBERSHIP_NOTES: ReadonlySet<string> = new Set([
+  'became leader',
+  'configuration committed',
+  'snapshot installed',
+])
+const TIMEOUT_MS = 2_000
+
+/** Keeps this host's configuration files in sync with the cluster's membership, which can be changed from any host. */
+export class FileKeeper {
+  private readonly layout: Layout
+  private readonly system: ReplicatedSystem
+  private readonly onProblem: (message: string) => void
+  private isDue = false
+  private isClosed = false
+  private work: Promise<void> | undefined
+
+  constructor(layout: Layout, system: ReplicatedSystem, onProblem: (message: string) => void) {
+    this.layout = layout
+    this.system = system
+    this.onProblem = onProblem
+  }
+
+  /** Handles a note from a server. */
+  noted(event: string): void {
+    if (!MEMBERSHIP_NOTES.has(event) || this.isClosed) return
+    this.isDue = true
+    this.work ??= this.syncWhileDue().finally(() => {
+      this.work = undefined
+    })
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true
+    await this.work
+  }
+
+  private async syncWhileDue(): Promise<void> {
+    while (this.isDue && !this.isClosed) {
+      this.isDue = false
+      try {
+        await this.syncFiles()
+      } catch (error) {
+        this.onProblem(
+          `The configuration in ${this.layout.configuration} may be out of date: ${(error as Error).message}`,
+        )
+      }
+    }
+  }
+
+  private async syncFiles(): Promise<void> {
+    const { layout, system } = this
+    const servers = knownAddresses(layout, system)
+    const session = await ClientSession.open({ layout, system, client: 'files', servers, timeoutMs: TIMEOUT_MS })
+    try {
+      const before = JSON.stringify(configuredHere(layout, system))
+      const members = await session.ask(system.client.members.look)
+      // Another process may have written a membership that is newer than this answer.
+      this.isDue ||= before !== JSON.stringify(configuredHere(layout, system))
+      // Without a leader there is no reliable answer. The next note triggers another attempt.
+      if (members.leader !== null && !this.isClosed && !this.isDue) writeMembers(layout, system, members)
+    } finally {
+      await session.close()
+    }
+  }
+}
