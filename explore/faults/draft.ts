@@ -15,6 +15,8 @@ export interface PlanSubject {
   readonly deploysDatagrams?: boolean
   /** The nodes that run Node.js programs. */
   readonly programs?: readonly NodeId[]
+  /** The nodes whose machine has `onStop`. */
+  readonly stopHandlers?: readonly NodeId[]
   readonly databases?: readonly { readonly id: NodeId; readonly isSpared: boolean }[]
   /** Returns the nodes that a membership change adds. */
   readonly changeMembers?: Topology['changeMembers']

@@ -9,7 +9,7 @@ import type { NetworkOptions, Scenario, Settings } from '../scenario/scenario.ts
 import { planOperations, subjectOf } from '../scenario/topology.ts'
 import { drawFaults } from '../strategies/fault-plan.ts'
 import type { StrategyName } from '../strategies/names.ts'
-import { databasesOf, programsOf, withIdleGap } from './programs.ts'
+import { databasesOf, programsOf, stopHandlersOf, withIdleGap } from './programs.ts'
 
 /** Each run draws one network speed and one disk speed. Their ratio decides races, such as a reply against a sync. */
 const LATENCY_SCALES = [0.3, 1, 1, 2] as const
@@ -93,6 +93,7 @@ export function freshRecipe(scenario: Scenario, seed: number, settings: Settings
   const subject = {
     nodes,
     programs,
+    stopHandlers: stopHandlersOf(scenario, nodes),
     databases: databasesOf(scenario, seed, settings),
     menu,
     changeMembers,

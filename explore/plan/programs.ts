@@ -11,6 +11,7 @@ const IDLE_GAPS_MS = [7000, 7000, 7000, 7000, 16_000, 35_000, 65_000] as const
 
 const hasDatabases = new WeakMap<Scenario, boolean>()
 const hasPrograms = new WeakMap<Scenario, boolean>()
+const hasStopHandlers = new WeakMap<Scenario, boolean>()
 
 /** The nodes of a run that are Node.js programs. Always empty if the scenario's default run has none. */
 export function programsOf(scenario: Scenario, seed: number, settings: Settings): readonly NodeId[] {
@@ -20,6 +21,13 @@ export function programsOf(scenario: Scenario, seed: number, settings: Settings)
   return subjectOf(scenario, seed, settings)
     .nodes.filter(isProgram)
     .map(({ id }) => id)
+}
+
+/** The nodes among `nodes` whose machine has `onStop`. Always empty if the scenario's default run has none. */
+export function stopHandlersOf(scenario: Scenario, nodes: readonly NodeSpec[]): readonly NodeId[] {
+  if (!hasStopHandlers.has(scenario))
+    hasStopHandlers.set(scenario, subjectOf(scenario, 1, scenario.defaults).nodes.some(handlesStop))
+  return hasStopHandlers.get(scenario) === true ? nodes.filter(handlesStop).map(({ id }) => id) : []
 }
 
 /** The nodes of a run that are real database servers. */
@@ -60,6 +68,10 @@ function databasesAmong(nodes: readonly NodeSpec[]): ReturnType<typeof databases
 
 function isProgram(node: NodeSpec): boolean {
   return sampleMachine(node)?.onKernel !== undefined
+}
+
+function handlesStop(node: NodeSpec): boolean {
+  return sampleMachine(node)?.onStop !== undefined
 }
 
 /** Creates a node's machine for inspection. Errors are ignored, because they recur when the node starts. */

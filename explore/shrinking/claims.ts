@@ -17,7 +17,8 @@ export function isSurvivable(scenario: Scenario, plan: RunPlan): boolean {
   if (menu.partialCutsForGood !== true && plan.faults.some((fault) => isPermanentPartialCut(fault, servers)))
     return false
   const untrusted = new Set(plan.faults.flatMap((fault) => (losesSyncedData(fault) ? [fault.node] : [])))
-  return plan.faults.every((fault) => !isCrash(fault) || !untrusted.has(fault.node) || fault.forGood === true)
+  const stops = plan.faults.filter((fault) => isCrash(fault) || fault.kind === 'deploy')
+  return stops.every((fault) => !untrusted.has(fault.node) || fault.forGood === true)
 }
 
 /** The servers that a fault permanently stops, isolates or deprives of durable data. */

@@ -34,7 +34,11 @@ export function drawFaults(seed: number, all: PlanSubject, strategy: StrategyNam
   // Off by default in simulation, where clients request membership changes themselves if the topology allows it.
   const changesMembers = subject.nemesis?.includes('members') ?? strategy === 'cycles'
   const members = changesMembers ? drawMembers(independentStream(seed, 'members'), subject, others) : []
-  const entries = [...keepingNewMembers(others, members, subject), ...members, ...drawProgramFaults(seed, subject)]
+  const entries = [
+    ...keepingNewMembers(others, members, subject),
+    ...members,
+    ...drawProgramFaults(seed, subject, others),
+  ]
   // The other strategies aim their faults, which further crashes would disturb.
   const failedSync = strategy === 'default' ? drawFailedSync(seed, subject, others) : []
   const drawn = [...withDatabaseFaults(entries, seed, subject), ...failedSync, ...drawFragmentLoss(seed, subject)]

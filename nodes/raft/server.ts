@@ -24,6 +24,7 @@ import {
 } from './election/election.ts'
 import { configurationAt, mayCampaign } from './state/configuration.ts'
 import { onAppendEntries } from './replication/follower.ts'
+import { continueStop, finishStop, holdRequest, onStop } from './election/graceful-stop.ts'
 import { onInstallSnapshot, goesOnBehind } from './replication/install-snapshot.ts'
 import { propose, proposeSession } from './election/leader.ts'
 import {
@@ -55,7 +56,14 @@ import { armElection } from './state/roles.ts'
 import { isAnswerFor, isRepeat, sessionClockMs } from './clients/sessions.ts'
 import { restore } from './storage/snapshot.ts'
 import { answerStatus } from './status.ts'
-import { emptyState, type Leadership, type RaftContext, type RaftState, type RaftTimer } from './state/state.ts'
+import {
+  emptyState,
+  type Leadership,
+  type RaftContext,
+  type RaftState,
+  type RaftTimer,
+  type Stopping,
+} from './state/state.ts'
 import { requestRefusal } from './messages/refusal.ts'
 import type { StateMachine } from './messages/state-machine.ts'
 import { onUnsafeChange } from './state/safety.ts'
@@ -102,7 +110,7 @@ export interface RaftServerConfiguration<Data extends object> extends Partial<Ra
 /**
  * A Raft server, following Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014). Section
  * numbers in comments refer to that paper. The server exits if its disk was not initialized by `formatServer` or its
- * journal is damaged.
+ * journal is damaged. A leader that is told to stop hands over before it exits.
  */
 export function raftServer<Data extends object>(
   configuration: RaftServerConfiguration<Data>,
@@ -123,9 +131,11 @@ export function raftServer<Data extends object>(
   return {
     start: (ctx) => start(setup, ctx),
     onMessage: (state, ctx, from, message) => {
-      if (!hasFailedRecovery(state)) onMessage(raftOf(state, ctx), from, message)
+      if (state.stopping !== undefined) onMessageWhileStopping(raftOf(state, ctx), state.stopping, from, message)
+      else if (!hasFailedRecovery(state)) onMessage(raftOf(state, ctx), from, message)
     },
     onTimer: (state, ctx, timer) => onTimer(raftOf(state, ctx), timer),
+    onStop: (state, ctx) => onStop(raftOf(state, ctx)),
   }
 }
 
@@ -168,7 +178,9 @@ function start(setup: RaftSetup, ctx: RaftContext): RaftState {
 
 function onTimer(raft: Raft, timer: RaftTimer): void {
   const { state, ctx } = raft
-  if (timer === 'election') {
+  if (timer === 'stop') {
+    finishStop(raft, 'no server took over in time')
+  } else if (timer === 'election') {
     if (state.leadership !== null) onLeaderTimeout(raft, state.leadership)
     else if (!mayCampaign(state, ctx.self)) return
     else if (raft.options.preVote) startPreVote(raft)
@@ -235,6 +247,15 @@ function onMessage(raft: Raft, from: NodeId, message: RaftMessage): void {
     default:
       onServerMessage(raft, from, message)
   }
+}
+
+function onMessageWhileStopping(raft: Raft, stopping: Stopping, from: NodeId, message: RaftMessage): void {
+  if (message.type === 'ClientRequest' || message.type === 'OpenSession' || message.type === 'ClusterRequest') {
+    holdRequest(raft, stopping, { client: from, session: message.session, serial: message.serial })
+    return
+  }
+  onMessage(raft, from, message)
+  continueStop(raft, stopping)
 }
 
 function onServerMessage(

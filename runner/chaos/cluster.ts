@@ -15,7 +15,7 @@ import type { ChaosRecorder } from './recorder.ts'
 import { inWords, Server, type ServerEnd } from './servers/server.ts'
 import type { SpareProcesses } from './servers/spare-processes.ts'
 import type { After, FaultTarget, Storm } from './storm.ts'
-import { specsOf, type SystemUnderTest } from './system-under-test.ts'
+import { specsOf, type SystemUnderTest, TIMEOUT_FACTOR } from './system-under-test.ts'
 import type { ProcessStatus } from '../../sim/faults/down-limit.ts'
 
 export interface ClusterSetup {
@@ -213,6 +213,23 @@ export class Cluster implements FaultTarget {
     member.isOver ||= fault.forGood === true
     if (member.server === undefined) return false
     member.server.kill()
+    return true
+  }
+
+  readonly deploy: FaultTarget['deploy'] = ({
+    node,
+    graceMs,
+    restartAfterMs = 0,
+    disk,
+    upgrade = false,
+    forGood = false,
+  }) => {
+    const member = this.members.get(node)
+    if (member?.server === undefined || !this.statusOf(node).staysUp) return false
+    member.restartPolicy = { restartAfterMs, isEmpty: disk === 'empty', isUpgraded: upgrade, again: 0, isLost: forGood }
+    member.isOver ||= forGood
+    // The machines' own timeouts are longer by the same factor.
+    void member.server.terminate(graceMs * TIMEOUT_FACTOR)
     return true
   }
 

@@ -27,6 +27,7 @@ const REAL: ReadonlySet<FaultKind> = new Set([
 ] satisfies readonly FaultKind[])
 
 const REAL_ON_SERVERS: ReadonlySet<FaultKind> = new Set([
+  'deploy',
   'pause',
   'slow-sync',
   'disk-error',

@@ -19,6 +19,8 @@ export interface FaultTarget {
   readonly setActiveFaults: (active: readonly ActiveFault[]) => void
   /** Returns false if the node was already down. */
   readonly crash: (fault: Crash) => boolean
+  /** Sends SIGTERM to a server, and restarts it afterwards. Returns false if it was not up. */
+  readonly deploy: (fault: Of<'deploy'>) => boolean
   readonly halt: (id: NodeId, isHalted: boolean) => void
   readonly reset: (from: NodeId, to: readonly NodeId[]) => void
   readonly spawn: (index: number) => void
@@ -133,6 +135,8 @@ export class Storm {
       case 'crash-in-output':
       case 'crash-in-recovery':
         return this.target.crash(fault)
+      case 'deploy':
+        return this.target.deploy(fault)
       case 'stream-reset':
         this.reset(fault)
         return true

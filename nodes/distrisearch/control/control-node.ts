@@ -56,7 +56,7 @@ export function controlNode(configuration: ControlConfiguration): Machine<Contro
     onTimer: (state, outer, timer) => {
       const { group, agent, server } = machinesFor(state, outer)
       const ctx = inGroup(group, outer)
-      if (timer !== 'election' && timer !== 'heartbeat') agent.onTimer(state.agent, ctx, timer)
+      if (timer !== 'election' && timer !== 'heartbeat' && timer !== 'stop') agent.onTimer(state.agent, ctx, timer)
       else if (state.server !== null) server.onTimer(state.server, ctx, timer)
     },
     onPeer: (state, outer, peer, status) => {

@@ -20,5 +20,6 @@ export function watched(machine: AnyMachine): AnyMachine {
     onTimer: (state: WatchedState, ctx: AnyContext, timer: TimerName) => machine.onTimer?.(state.own, ctx, timer),
     onPeer: (state: WatchedState, ctx: AnyContext, peer: NodeId, status: 'up' | 'down') =>
       machine.onPeer?.(state.own, ctx, peer, status),
+    ...(machine.onStop && { onStop: (state: WatchedState, ctx: AnyContext) => machine.onStop!(state.own, ctx) }),
   }
 }

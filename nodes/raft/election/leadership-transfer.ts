@@ -19,11 +19,14 @@ export function transferLeadership(raft: Raft, leadership: Leadership, target: N
   else if (follower === undefined) refusePermanently(ctx, waiter, `${target} is not a member of the cluster`)
   else if (leadership.transfer?.target === target) leadership.transfer.waiter = waiter
   else if (leadership.transfer !== null || leadership.joining !== null) refuseAsBusy(ctx, waiter)
-  else {
-    ctx.note('leadership transfer begins', { to: target })
-    leadership.transfer = { target, waiter, beganMs: ctx.now }
-    if (!sendTimeoutNowIfCaughtUp(raft, leadership, follower)) resendUnacknowledged(raft, leadership, follower)
-  }
+  else beginTransfer(raft, leadership, follower, waiter)
+}
+
+export function beginTransfer(raft: Raft, leadership: Leadership, follower: Progress, waiter: Waiter | null): void {
+  const { ctx } = raft
+  ctx.note('leadership transfer begins', { to: follower.id })
+  leadership.transfer = { target: follower.id, waiter, beganMs: ctx.now }
+  if (!sendTimeoutNowIfCaughtUp(raft, leadership, follower)) resendUnacknowledged(raft, leadership, follower)
 }
 
 /** Sends TimeoutNow if the follower is the transfer target and has the whole log. Returns whether it was sent. */
@@ -45,7 +48,7 @@ export function checkTransfer(raft: Raft, leadership: Leadership): void {
   if (transfer === null || ctx.now - transfer.beganMs < raft.options.electionTimeoutMs[0]) return
   ctx.note('leadership transfer given up', { to: transfer.target })
   leadership.transfer = null
-  refusePermanently(ctx, transfer.waiter, `${transfer.target} did not take over in time`)
+  if (transfer.waiter !== null) refusePermanently(ctx, transfer.waiter, `${transfer.target} did not take over in time`)
 }
 
 /** Starts an election immediately. The pre-vote is skipped because the leader requested the election. */

@@ -16,7 +16,7 @@ export function becomeFollower(raft: Raft, term: number, leader: NodeId | null):
   }
   if (state.leadership !== null) {
     for (const read of state.leadership.reads) if (read.server === ctx.self) refuseAsFollower(ctx, read, leader, state)
-    if (state.leadership.transfer !== null) refuseAsFollower(ctx, state.leadership.transfer.waiter, leader, state)
+    if (state.leadership.transfer?.waiter) refuseAsFollower(ctx, state.leadership.transfer.waiter, leader, state)
     if (state.leadership.joining !== null) refuseAsFollower(ctx, state.leadership.joining.waiter, leader, state)
     state.leadership = null
     armElection(raft)

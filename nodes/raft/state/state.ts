@@ -11,9 +11,9 @@ export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader'
 
 /**
  * `election`: start an election or, on a leader, check the quorum. `heartbeat`: send heartbeats or, on a candidate,
- * repeat the vote requests.
+ * repeat the vote requests. `stop`: give up the handover of a graceful stop.
  */
-export type RaftTimer = 'election' | 'heartbeat'
+export type RaftTimer = 'election' | 'heartbeat' | 'stop'
 
 export type RaftContext = Context<RaftMessage, RaftTimer>
 
@@ -135,8 +135,8 @@ export interface Leadership {
   /** False for a leader that is being removed. */
   isMember: boolean
   joining: Joining | null
-  /** The leadership transfer in progress, if any. */
-  transfer: { readonly target: NodeId; waiter: Waiter; readonly beganMs: Millis } | null
+  /** The leadership transfer in progress, if any. That of a graceful stop has no waiter. */
+  transfer: { readonly target: NodeId; waiter: Waiter | null; readonly beganMs: Millis } | null
   /** The index of the no-op that began this term. */
   readonly noOpIndex: number
   /** The local time and the log time at the election. `stampNow` derives timestamps from them. */
@@ -157,6 +157,14 @@ export interface Waiter {
   readonly session: string
   readonly serial: number
   readonly term: number
+}
+
+/** The handover of a leader that was told to stop. */
+export interface Stopping {
+  /** The round that a follower must acknowledge to become the successor. */
+  readonly round: number
+  /** The requests that wait to be redirected to the next leader. */
+  readonly held: Omit<Waiter, 'term'>[]
 }
 
 /** A client's last executed serial number and its result, kept to deduplicate retries (section 8). */
@@ -212,6 +220,8 @@ export interface RaftState<Data extends object = any> {
   underWay: SnapshotInProgress | null
   /** The snapshot being received from the leader, if any. */
   incoming: IncomingSnapshot | null
+  /** Present only during a handover. */
+  stopping?: Stopping
 }
 
 export function emptyState<Data extends object>(

@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process'
 import { deserialize } from 'node:v8'
-import type { NodeId } from '../../../sim/machine/machine.ts'
+import type { Millis, NodeId } from '../../../sim/machine/machine.ts'
 import type { Declared } from '../rabbitmq/own-names.ts'
 import type { ActiveFault } from './injected-link-faults.ts'
 import type { ServerCommand, ServerNews, ServerRequest } from './server-messages.ts'
@@ -95,8 +95,13 @@ export class Server {
   /** Stops the server gracefully, or kills it after a grace period. */
   async stop(): Promise<void> {
     this.child.kill('SIGCONT')
+    await this.terminate(GRACE_MS)
+  }
+
+  /** Sends SIGTERM, and kills the process if it outlasts the grace period. A halted process stays halted. */
+  async terminate(graceMs: Millis): Promise<void> {
     this.child.kill('SIGTERM')
-    const killing = setTimeout(() => this.kill(), GRACE_MS)
+    const killing = graceMs < Infinity ? setTimeout(() => this.kill(), graceMs) : undefined
     await this.ended
     clearTimeout(killing)
   }

@@ -19,6 +19,7 @@ function stage(
     isServer: (id) => id.startsWith('n'),
     setActiveFaults: (active) => done.push(`${nowMs} faults ${active.map(({ fault }) => fault.kind).join('+')}`),
     crash: ({ node }) => done.push(`${nowMs} crash ${node}`) > 0,
+    deploy: ({ node }) => done.push(`${nowMs} deploy ${node}`) > 0,
     halt: (id, isHalted) => done.push(`${nowMs} ${isHalted ? 'halt' : 'go on'} ${id}`),
     reset: (from, to) => done.push(`${nowMs} reset ${from} to ${to.join()}`),
     spawn: (index) => done.push(`${nowMs} spawn ${index}`),
@@ -126,4 +127,15 @@ test('every scheduled fault in a plan is counted as injected, downgraded or skip
     const counted = [storm.made, storm.madeInstead, storm.notMade].flatMap((one) => [...one.values()])
     expect(counted.reduce((sum, one) => sum + one, 0)).toBe(plan.faults.filter(({ when }) => when === undefined).length)
   }
+})
+
+test('a deploy is made on a server, and skipped on a client, which has no process of its own', () => {
+  const { storm, done, goTo } = stage([
+    { id: 1, kind: 'deploy', node: 'n1', atMs: 10, graceMs: 100 },
+    { id: 2, kind: 'deploy', node: 'c1', atMs: 20, graceMs: 100 },
+  ])
+  storm.begin()
+  goTo(100)
+  expect(done).toEqual(['10 deploy n1'])
+  expect([storm.made.get('deploy'), storm.notMade.get('deploy')]).toEqual([1, 1])
 })

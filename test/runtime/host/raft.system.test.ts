@@ -63,6 +63,33 @@ function operationsOf(client: number): readonly ClientOperation[] {
   }))
 }
 
+test('a real leader that is stopped hands over, so that another leads before any election timeout', async () => {
+  const folder = temporaryFolder()
+  const servers = SERVERS.slice(0, 3)
+  const ports = await reservePorts(servers.length)
+  const peers = Object.fromEntries(servers.map((id, place) => [id, { host: '127.0.0.1', port: ports[place]! }]))
+  const protocol = raftProtocol('stream', schemas, dictionary)
+  const nodes: HostedMachine[] = []
+  onTestFinished(async () => {
+    await Promise.all(nodes.map((node) => node.kill()))
+  })
+  for (const self of servers) {
+    // Only n1 can time out within this test, so any other leader owes its office to a handover.
+    const electionTimeoutMs = self === 'n1' ? ([1_000, 1_000] as const) : ([600_000, 600_000] as const)
+    const machine = () => raftServer({ servers, stateMachine: dictionary, electionTimeoutMs })
+    const dataDirectory = join(folder, self)
+    nodes.push(await hostMachine({ self, machine, protocol, peers, dataDirectory, firstDisk: formatServer(self) }))
+  }
+  const states = (): readonly RaftState[] => nodes.map((node) => node.state() as RaftState)
+  await until(() => states().every(({ commitIndex }) => commitIndex > 0))
+  expect(await nodes[0]!.stop()).toMatchObject({ how: 'stopped' })
+  await until(() =>
+    states()
+      .slice(1)
+      .some(({ role }) => role === 'leader'),
+  )
+})
+
 test.each(['datagram', 'stream'] as const)(
   'five Raft servers on real sockets and disks lose nothing when the leader is killed (%s clients)',
   async (transport) => {
