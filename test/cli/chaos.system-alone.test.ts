@@ -53,6 +53,15 @@ test('chaos runs a plan against real processes, and keeps only the history and a
   })
 })
 
+test('chaos deploys a server with a real SIGTERM, and restarts it', async () => {
+  const folder = temporaryFolder()
+  const { stdout } = petrel(folder, [...SHORT, '--seed', '1', '--nemesis', 'deploy', '--record', 'recording', '--json'])
+  expect(JSON.parse(stdout)).toMatchObject({ verdict: 'ok' })
+  const replayed = await petrelInProcess(folder, ['replay', 'recording'])
+  expect(replayed.status).toBe(0)
+  expect(replayed.stdout).toMatch(/ (n\d) since .*; ended: it was asked to stop\n[^]* \1 since /)
+})
+
 test.runIf(EXTENDED)(
   'chaos runs dht-kv as real processes and lists the properties that it cannot check',
   () => {
