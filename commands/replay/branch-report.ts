@@ -56,7 +56,7 @@ function* traceOf({ branch, summary, failures }: BranchOutcome, style: Style): G
 }
 
 function branchLines(branch: RecordingBranch): readonly string[] {
-  const { cast, cut, event, events, missing, notJudged, replaced } = branch
+  const { cast, cut, event, events, missing, notJudged, replaced, standIns } = branch
   const time = new Date(cut.wallClock).toISOString()
   return [
     `BRANCH at event #${event} of ${count(events)}, ${time} by the clocks of the nodes`,
@@ -66,6 +66,10 @@ function branchLines(branch: RecordingBranch): readonly string[] {
       : []),
     ...(cut.withoutSend > 0 ? [`  ${plural(cut.withoutSend, 'message')} arrived without a recorded send`] : []),
     ...missing.map((id) => `  ${id}  is not recorded and stays down`),
+    ...standIns.map(
+      ({ id, messages }) =>
+        `  ${id}  is the scenario's, and first handles ${plural(messages.length, 'recorded message')}`,
+    ),
     ...replaced.map((id) => `  ${id}  is recorded; a client of the scenario takes its place`),
     ...(notJudged.length > 0
       ? [`  not checked: ${notJudged.join(', ')}, because the scenario does not describe the existing data (goingOn)`]
@@ -94,7 +98,7 @@ function statusOf({ isRunning, exitReason, past }: NodeMoment): string {
 }
 
 export function branchDocument({ branch, summary }: BranchOutcome): object {
-  const { cast, cut, event, events, missing, notJudged, replaced } = branch
+  const { cast, cut, event, events, missing, notJudged, replaced, standIns } = branch
   return {
     ...runDocument([summary]),
     command: 'replay',
@@ -106,6 +110,7 @@ export function branchDocument({ branch, summary }: BranchOutcome): object {
       messagesWithoutSend: cut.withoutSend,
       nodes: cast.map((moment) => ({
         id: moment.id,
+        role: moment.role,
         events: moment.events,
         status: statusOf(moment),
         messagesUnderWay: moment.underWay,
@@ -114,6 +119,7 @@ export function branchDocument({ branch, summary }: BranchOutcome): object {
       })),
       missing,
       replaced,
+      standIns: standIns.map(({ id, messages }) => ({ id, messages: messages.length })),
       notJudged,
     },
   }

@@ -3,7 +3,7 @@ import { UsageError } from '../../sim/validation/usage-error.ts'
 import { dataWords, detailWords } from '../../reports/text/data.ts'
 import { COLUMNS } from '../../reports/text/style.ts'
 import { count, plural } from '../../reports/text/words.ts'
-import type { Output } from '../../runtime/host/incarnation/input-tap.ts'
+import type { Output, RefusedInput } from '../../runtime/host/incarnation/input-tap.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { print, printJson, sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
 import { plainJson } from '../../runner/terminal/plain-json.ts'
@@ -95,6 +95,9 @@ function rowOf(replayed: ReplayedEvent, number: number): string {
   const seconds = (event.nowUs / 1e6).toFixed(3)
   const outputText = outputs.map(outputWords).join('; ')
   const row = `#${number} ${seconds.padStart(8)}  ${self}  ${handlerOf(replayed)}${outputText === '' ? '' : `: ${outputText}`}`
+  // The reason for a refusal is all that the recording has of that message.
+  if (event.input.kind === 'refused')
+    return event.input.count > 1 ? `${row} (and ${count(event.input.count - 1)} before it)` : row
   return row.length > COLUMNS ? `${row.slice(0, COLUMNS - 2)}..` : row
 }
 
@@ -105,7 +108,12 @@ function outputWords(output: Output): string {
 }
 
 function* reportOf({ divergence, events, incarnations, otherCode }: ReplayOutcome): Generator<string> {
-  for (const incarnation of incarnations) yield `  ${lineOf(incarnation)}`
+  for (const incarnation of incarnations) {
+    yield `  ${lineOf(incarnation)}`
+    const last = refusalsOf(incarnation).at(-1)
+    if (last !== undefined)
+      yield `    refused ${plural(countRefused([incarnation]), 'message')}, the last from ${last.from}: ${last.reason}`
+  }
   if (divergence === undefined) {
     yield `NO DIVERGENCE: ${plural(events, 'event')} of ${plural(incarnations.length, 'incarnation')} went as recorded (exit 0)`
     return
@@ -126,6 +134,14 @@ function eventsOf({ segments }: RecordedIncarnation): number {
   return segments.reduce((sum, segment) => sum + segment.events.length, 0)
 }
 
+function refusalsOf({ segments }: RecordedIncarnation): readonly RefusedInput[] {
+  return segments.flatMap(({ events }) => events.flatMap(({ input }) => (input.kind === 'refused' ? [input] : [])))
+}
+
+function countRefused(incarnations: readonly RecordedIncarnation[]): number {
+  return incarnations.flatMap(refusalsOf).reduce((sum, refusal) => sum + refusal.count, 0)
+}
+
 function lineOf(incarnation: RecordedIncarnation): string {
   const { self, segments, ended, tornBytes } = incarnation
   const { head } = segments[0]!
@@ -143,6 +159,7 @@ function documentOf({ divergence, events, incarnations, otherCode }: ReplayOutco
     outcome: divergence === undefined ? 'reproduced' : 'diverged',
     otherCode: otherCode !== undefined,
     events,
+    refused: countRefused(incarnations),
     incarnations: incarnations.map((incarnation) => recordOf(incarnation)),
     divergence: divergence ?? null,
   }
@@ -156,6 +173,7 @@ function recordOf(incarnation: RecordedIncarnation): object {
     system: segments[0]!.head.system,
     firstEvent: segments[0]!.head.firstEvent,
     events: eventsOf(incarnation),
+    refused: countRefused([incarnation]),
     ended: ended ?? null,
     tornBytes,
   }

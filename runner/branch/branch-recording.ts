@@ -8,13 +8,15 @@ import {
   type ReplayRecordingOptions,
 } from '../../runtime/recording/replay/replay-recording.ts'
 import { eventsBefore, type BranchPoint } from './branch-point.ts'
-import { branchScenario, castingOf, type Casting } from './branch-scenario.ts'
+import { branchScenario } from './branch-scenario.ts'
+import { castingOf, type Casting } from './casting.ts'
 import { consistentCut, type Cut } from './cut.ts'
 import { momentAt } from './moment.ts'
+import { findRequesters } from './outside-calls.ts'
 import { surveyOf, type Survey } from './survey.ts'
 
 export interface BranchRecordingOptions extends Pick<ReplayRecordingOptions, 'codeOf' | 'codeFile'> {
-  /** The scenario, or a function from the recorded system's name to it. Its server names must match the recording. */
+  /** The scenario, or a function from the recorded system's name to it. Its node names must match the recording. */
   readonly scenario: Scenario | ((system: string) => Scenario)
   /** Where to branch. */
   readonly at: BranchPoint
@@ -48,7 +50,7 @@ export class RecordingDiverged extends Error {
 
 /**
  * Replays a recording up to a consistent cut and returns a scenario that continues from there. State, timers, disks and
- * in-flight messages come from the recording. The network, faults, clocks and clients come from the scenario.
+ * in-flight messages come from the recording. The network, faults, clocks, clients and fakes come from the scenario.
  *
  * @throws UsageError if the recording is damaged, does not contain the branch point, or does not match the scenario.
  * @throws {@link RecordingDiverged} if the replay diverges before the cut.
@@ -64,7 +66,10 @@ export function branchRecording(directory: string, options: BranchRecordingOptio
   const casting = castingOf(scenario, momentAt(incarnations, codeOf, survey, cut), settings)
   return {
     ...casting,
-    scenario: branchScenario(scenario, casting, namesIn(incarnations, survey)),
+    scenario: branchScenario(scenario, casting, {
+      all: namesIn(incarnations, survey),
+      requesters: findRequesters(survey),
+    }),
     cut,
     event,
     events: survey.order.length,

@@ -28,6 +28,8 @@ export interface NodeLog {
   readonly ends: Set<number>
   readonly sent: Passage[]
   readonly heard: Passage[]
+  /** The names that it has sent HTTP requests to. */
+  readonly called: Set<NodeId>
   readonly streams: { readonly place: number; readonly peer: NodeId; readonly status: 'up' | 'down' }[]
 }
 
@@ -46,7 +48,17 @@ export class Follower {
 
   /** `onSent` is called with each message and its zero-based index when it leaves the node. */
   constructor(self: NodeId, onSent?: (message: SaidMessage, nth: number) => void) {
-    this.log = { self, wallClocks: [], starts: [], incarnations: [], ends: new Set(), sent: [], heard: [], streams: [] }
+    this.log = {
+      self,
+      wallClocks: [],
+      starts: [],
+      incarnations: [],
+      ends: new Set(),
+      sent: [],
+      heard: [],
+      called: new Set(),
+      streams: [],
+    }
     this.onSent = onSent
   }
 
@@ -98,6 +110,7 @@ export class Follower {
   private left(said: SaidMessage): void {
     const { log } = this
     if (said.to === log.self) this.selfSent++
+    if (said.type === 'http/request') log.called.add(said.to)
     this.onSent?.(said, log.sent.length)
     const transport = this.transportOf(said.type)
     log.sent.push({ place: this.count - 1, peer: said.to, transport, key: keyOf(said.bytes) })

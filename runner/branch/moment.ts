@@ -1,15 +1,17 @@
 import { deserialize, serialize } from 'node:v8'
 import { decodePlain } from '../../sim/encoding/encoding.ts'
+import { decodeMessage } from '../../sim/encoding/wire.ts'
 import type { NodeId, PlainData, Tagged } from '../../sim/machine/machine.ts'
 import type { NodePast, PastOutput, RunningPast } from '../../explore/scenario/scenario.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { RecordedIncarnation } from '../../runtime/recording/read-recording.ts'
-import type { RecordedCode, ReplayNode } from '../../runtime/recording/replay/replay-node.ts'
+import type { RecordedCode, ReplayedEvent, ReplayNode } from '../../runtime/recording/replay/replay-node.ts'
 import { replayIncarnations, type ReplayRecordingOptions } from '../../runtime/recording/replay/replay-recording.ts'
 import { defaultLimits } from '../../runtime/net/limits.ts'
 import type { Cut } from './cut.ts'
 import { Follower } from './follow.ts'
 import type { SaidMessage, Waiting } from './outputs.ts'
+import { OutsideCalls, type OutsideMessage } from './outside-calls.ts'
 import type { Survey } from './survey.ts'
 import { Traffic, type NodeTraffic } from './under-way.ts'
 
@@ -31,6 +33,8 @@ export interface NodeMoment {
   /** The number of its messages in flight. `behindSync` counts those held back by a pending sync. */
   readonly underWay: number
   readonly behindSync: number
+  /** Its messages to unrecorded names that have taken effect there, or may have. */
+  readonly handledOutside: readonly OutsideMessage[]
   /** False if the recording starts during a sync. All earlier writes are then assumed durable. */
   readonly isDiskKnown: boolean
 }
@@ -52,7 +56,7 @@ export function momentAt(
       const capture = captures.get(replayed.self)!
       if (open === 0) return false
       if (capture.isOver) return true
-      capture.follower.follow(replayed, node, incarnation)
+      capture.follow(replayed, node, incarnation)
       if (capture.isOver) {
         capture.take(node)
         open--
@@ -65,7 +69,7 @@ export function momentAt(
 
 /** Replays one node up to the cut and captures its state. */
 class Capture {
-  readonly follower: Follower
+  private readonly follower: Follower
   private readonly self: NodeId
   private readonly events: number
   private readonly cut: Cut
@@ -73,6 +77,8 @@ class Capture {
   private readonly traffic: NodeTraffic | undefined
   private readonly isRunning: boolean
   private readonly underWay: SaidMessage[] = []
+  private readonly lost: SaidMessage[] = []
+  private readonly outside = new OutsideCalls()
   private state: Buffer | undefined
   private clocks = { nowUs: 0, wallClock: 0 }
   private timers: RunningPast['timers'] = []
@@ -86,6 +92,8 @@ class Capture {
     this.traffic = this.isRunning ? traffic.of(self) : undefined
     this.follower = new Follower(self, (said, nth) => {
       if (this.traffic?.underWay.has(nth) === true) this.underWay.push(said)
+      if (this.traffic?.lost.has(nth) === true) this.lost.push(said)
+      if (!survey.logs.has(said.to)) this.outside.sent(said, this.follower.log.wallClocks.at(-1)!)
     })
   }
 
@@ -93,8 +101,16 @@ class Capture {
     return this.follower.count >= this.events
   }
 
+  follow(replayed: ReplayedEvent, node: ReplayNode, incarnation: RecordedIncarnation): void {
+    const { input } = replayed.event
+    if (this.follower.log.incarnations.at(-1) !== incarnation) this.outside.abandonOpenCalls()
+    if (input.kind === 'message') this.outside.heard(input.from, replayed.given as unknown as Tagged)
+    this.follower.follow(replayed, node, incarnation)
+  }
+
   /** Captures the node after its last event before the cut. */
   take(node: ReplayNode): void {
+    if (!this.isRunning) this.outside.abandonOpenCalls()
     const idleMs = Math.max(0, this.cut.wallClock - node.wallClock)
     const nowUs = node.nowUs + 1000 * idleMs
     this.clocks = { nowUs, wallClock: node.wallClock + idleMs }
@@ -110,7 +126,14 @@ class Capture {
     const { self, events, isRunning, survey } = this
     const { incarnations } = survey.logs.get(self)!
     const { head, image } = incarnations[0]!.segments[0]!
-    const common = { id: self, events, isRunning, code: codeOf(head), underWay: this.underWay.length }
+    const common = {
+      id: self,
+      events,
+      isRunning,
+      code: codeOf(head),
+      underWay: this.underWay.length + this.outside.unanswered.length,
+      handledOutside: this.outside.handled,
+    }
     const { state } = this
     if (state === undefined) {
       if (head.segment > 0) throw notYet(self, survey)
@@ -120,13 +143,14 @@ class Capture {
     const { outputs, log, isStopping } = this.follower
     const exitReason = isRunning || isStopping ? undefined : outputs.exitReason
     const unfinished = outputs.unfinished()
+    const said = [...this.refusedOnStreams(codeOf), ...this.underWay, ...this.outside.unanswered, ...unfinished]
     return {
       ...common,
       exitReason,
       disk: isRunning ? outputs.durableFiles() : this.diskWhileDown(),
       past: () => ({
         incarnation: log.incarnations.length,
-        running: isRunning ? this.running(deserialize(state), unfinished) : undefined,
+        running: isRunning ? this.running(deserialize(state), said) : undefined,
         exitReason,
       }),
       state: deserialize(state) as unknown,
@@ -135,7 +159,18 @@ class Capture {
     }
   }
 
-  private running(state: unknown, unfinished: readonly Waiting[]): RunningPast {
+  /**
+   * The recent messages that broke their stream because the receiver's schema refused them. They are sent again, or an
+   * early fault could end an outage before the branch has shown it.
+   */
+  private refusedOnStreams(codeOf: ReplayRecordingOptions['codeOf']): readonly SaidMessage[] {
+    return [...Map.groupBy(this.lost, ({ to }) => to)].flatMap(([to, messages]) => {
+      const { protocol } = codeOf(this.survey.logs.get(to)!.incarnations.at(-1)!.segments[0]!.head)
+      return messages.findLast(({ bytes }) => !decodeMessage(bytes, (type) => protocol[type]?.schema).ok) ?? []
+    })
+  }
+
+  private running(state: unknown, said: readonly Waiting[]): RunningPast {
     const { role, isStopping } = this.follower
     return {
       state,
@@ -145,23 +180,7 @@ class Capture {
       graceMs: isStopping ? defaultLimits.stopMs : undefined,
       streams: this.traffic!.streams,
       ...(role === undefined ? {} : { role }),
-      said: [...this.underWay, ...unfinished].flatMap((said) => this.outputOf(said)),
-    }
-  }
-
-  /** Converts pending output for the simulator, dropping messages to nodes that were not recorded. */
-  private outputOf(said: Waiting): readonly PastOutput[] {
-    switch (said.kind) {
-      case 'send':
-        return this.survey.logs.has(said.to)
-          ? [{ kind: 'send', to: said.to, message: decodePlain(said.bytes) as PlainData as unknown as Tagged }]
-          : []
-      case 'write': {
-        const { path, offset, bytes } = said
-        return [said.append ? { kind: 'append', path, bytes } : { kind: 'write', path, offset, bytes }]
-      }
-      default:
-        return [said]
+      said: said.map(outputOf),
     }
   }
 
@@ -170,6 +189,20 @@ class Capture {
     const { outputs, log } = this.follower
     const next = this.survey.logs.get(this.self)!.incarnations[log.incarnations.length]?.segments[0]
     return next?.head.segment === 0 ? next.image.files : outputs.filesAfterKill()
+  }
+}
+
+/** Converts pending output for the simulator. */
+function outputOf(said: Waiting): PastOutput {
+  switch (said.kind) {
+    case 'send':
+      return { kind: 'send', to: said.to, message: decodePlain(said.bytes) as PlainData as unknown as Tagged }
+    case 'write': {
+      const { path, offset, bytes } = said
+      return said.append ? { kind: 'append', path, bytes } : { kind: 'write', path, offset, bytes }
+    }
+    default:
+      return said
   }
 }
 

@@ -5,6 +5,8 @@ import { numbered, Passages, type Survey } from './survey.ts'
 
 /** An undelivered datagram sent longer than this before the cut counts as lost. */
 const DATAGRAM_MS = 1_000
+/** Twice the longest delay of a reconnection, after which a sender can repeat a message that broke its stream. */
+const RETRY_MS = 2_000
 /** A node counts as down if its recording ends more than this long before the cut. */
 const SILENCE_MS = 1_000
 
@@ -12,6 +14,8 @@ const SILENCE_MS = 1_000
 export interface NodeTraffic {
   /** The indices of its sent messages that are still in flight. */
   readonly underWay: ReadonlySet<number>
+  /** The indices of its recent stream messages that were lost in a break. */
+  readonly lost: ReadonlySet<number>
   /** The streams that it considers up. One is broken if the peer disagrees or is down. */
   readonly streams: readonly { readonly peer: NodeId; readonly isBroken: boolean }[]
 }
@@ -65,16 +69,17 @@ export class Traffic {
       const end = this.endOf(log, peer)
       return end.status === 'up' ? [{ peer, isBroken: peer !== self && this.isBroken(end, self, peer) }] : []
     })
-    return { streams, underWay: this.underWay(log, new Set(streams.flatMap((one) => (one.isBroken ? one.peer : [])))) }
+    return { streams, ...this.unreceived(log, new Set(streams.flatMap((one) => (one.isBroken ? one.peer : [])))) }
   }
 
-  private underWay(log: NodeLog, broken: ReadonlySet<NodeId>): ReadonlySet<number> {
+  private unreceived(log: NodeLog, broken: ReadonlySet<NodeId>): Omit<NodeTraffic, 'streams'> {
     const { self } = log
     const start = log.starts[this.incarnationOf(log)]!
     const wallClock = log.wallClocks[this.placeOf(self) - 1]!
     const ends = new Map<NodeId, StreamEnd>()
     const onStreams = new Map<NodeId, number[]>()
     const others: number[] = []
+    const lost = new Set<number>()
     for (const [nth, { passage, nth: nthOfContent }] of numbered(log.sent).entries()) {
       const { peer, place, key, transport } = passage
       if (place >= this.placeOf(self)) break
@@ -93,8 +98,9 @@ export class Traffic {
       // Streams are ordered, so nothing sent before a received message can still be in flight.
       if (isReceived) ofPeer.length = 0
       else if (end.status !== 'down' && place >= end.from && !broken.has(peer)) ofPeer.push(nth)
+      else if (place >= start && log.wallClocks[place]! >= wallClock - RETRY_MS) lost.add(nth)
     }
-    return new Set([...others, ...[...onStreams.values()].flat()])
+    return { underWay: new Set([...others, ...[...onStreams.values()].flat()]), lost }
   }
 
   private endOf(log: NodeLog, peer: NodeId): StreamEnd {

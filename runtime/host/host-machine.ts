@@ -432,6 +432,7 @@ class HostedNode implements HostedMachine {
             for (const service of interceptors) if (service.intercept!(from, message)) return
             if (!Object.hasOwn(ofServices, message.type)) host.received(from, message, bytes)
           },
+          refused: (from, reason) => host.refused(from, reason),
           peerChanged: (peer, status) => host.peerChanged(peer, status),
         },
       },

@@ -62,6 +62,7 @@ export class Datagrams {
     const bytes = partOf(outgoing)
     if (bytes.length - LENGTH_BYTES > this.maxPayloadBytes) {
       context.drops.count('too large for a datagram', to, `${message.type} of ${bytes.length} bytes`)
+      context.listener.refused(context.self, `${message.type} for ${to} is too large for a datagram`)
       return
     }
     // Looked up now, because a later event of this turn could introduce the node before the datagram leaves.
@@ -248,7 +249,10 @@ export class Datagrams {
         this.received.messages++
         if (!isPeer) book.learn(from, place)
         listener.received(from, decoded.message, body)
-      } else drops.count('not a valid message', formatAddress(place), decoded.reason)
+      } else {
+        drops.count('not a valid message', formatAddress(place), decoded.reason)
+        listener.refused(from, decoded.reason)
+      }
       offset = end
     }
   }

@@ -12,6 +12,8 @@ export interface LinkListener {
   readonly isBusy: () => boolean
   /** Called with each valid message. `bytes` is valid only during the call. */
   readonly received: (from: NodeId, message: Tagged, bytes: Uint8Array) => void
+  /** Called with each message that the protocol or a size limit refuses. The sender can be this node. */
+  readonly refused: (from: NodeId, reason: string) => void
   readonly peerChanged: (peer: NodeId, status: 'up' | 'down') => void
 }
 

@@ -38,6 +38,12 @@ export type PastOutput =
   | { readonly kind: 'sync' }
   | { readonly kind: 'exit'; readonly reason: string }
 
+/** A message that a node received before the simulation started. */
+export interface PastMessage {
+  readonly from: NodeId
+  readonly message: Tagged
+}
+
 /** An operation from before the simulation started. */
 export interface PastOperation {
   readonly input: PlainData

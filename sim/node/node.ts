@@ -5,7 +5,7 @@ import type { SimulatedDisk } from './disk.ts'
 import type { DiskOnRestart } from '../faults/faults.ts'
 import { mixText } from '../random/mix.ts'
 import type { Endpoint } from '../network/network.ts'
-import type { NodePast } from '../events/past.ts'
+import type { NodePast, PastMessage } from '../events/past.ts'
 import type { QueuedEvent } from '../events/queued-event.ts'
 import type { Protocol } from '../machine/protocol.ts'
 import type { NodeRecorder } from '../events/run-record.ts'
@@ -33,6 +33,13 @@ export interface NodeSpec {
   readonly disk?: ReadonlyMap<string, Uint8Array>
   /** Creates the saved state from which the node resumes instead of starting. Called once per world. */
   readonly past?: () => NodePast
+  /** @internal Creates the messages that the node handles at its first start, without replying. Called once per world. */
+  readonly pastMessages?: () => readonly PastMessage[]
+  /**
+   * @internal For a recorded node: the names that it may still send to although they are not nodes, such as its former
+   * clients. A message to any other such name rules out a PASS.
+   */
+  readonly absentPeers?: ReadonlySet<NodeId>
 }
 
 /** A timer of a running process. At most one queued event refers to it, and checks its deadline when it fires. */

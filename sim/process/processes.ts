@@ -1,6 +1,7 @@
 import type { Millis } from '../machine/machine.ts'
 import { CorruptDataError } from '../machine/corrupt-data.ts'
 import { DiskError, InvariantError } from '../machine/machine.ts'
+import { catchUp } from './catch-up.ts'
 import { NodeContext } from './context.ts'
 import { DiskController } from './disk-controller.ts'
 import { SimulatedDisk, type WriteFate } from '../node/disk.ts'
@@ -152,7 +153,10 @@ export class Processes {
       // Return the promise from an async factory, so that it is rejected like one from an async `start`.
       if (isPromise(node.machine)) return node.machine
       if (node.machine?.mount !== undefined) this.mount(node, request.cause)
-      return (node.state = node.machine.start(context))
+      node.state = node.machine.start(context)
+      if (node.incarnation === 1 && node.spec.pastMessages !== undefined)
+        catchUp(node.machine, node.state, context as NodeContext, node.spec.pastMessages())
+      return node.state
     }
     this.host.handle(node, starting, 'start')
     this.host.delivery.sockets.checkName(node)

@@ -26,6 +26,7 @@ import type { DiskFaults } from '../../disk/disk-faults.ts'
 import type { FileNameRules } from '../../disk/file-places.ts'
 import type { Incarnation, Input, InputTap, Look, Output } from './input-tap.ts'
 import { noRecorder, tappedRecorder } from './recorder.ts'
+import { RefusalLimit } from './refusal-limit.ts'
 import { TappedDisk } from './tapped-disk.ts'
 import { HostTimers } from './timers.ts'
 
@@ -87,6 +88,7 @@ export class Host implements ContextHost, LinkListener {
   private readonly context: HostContext
   private readonly tap: InputTap | undefined
   private readonly counted: CountedRandom | undefined
+  private readonly refusalLimit = new RefusalLimit()
   private state: unknown
   private isHandling = false
   private isPumping = false
@@ -144,6 +146,15 @@ export class Host implements ContextHost, LinkListener {
     this.take({ kind: 'peer', peer, status })
   }
 
+  refused(from: NodeId, reason: string): void {
+    if (this.tap === undefined) return
+    const input = this.refusalLimit.admit(from, reason, this.clock.present())
+    if (input === undefined) return
+    // It joins the queue, because a recording cannot hold it in the middle of a handler or before the start.
+    if (this.hasStarted) this.takeLater(input)
+    else this.take(input)
+  }
+
   /** Delivers a message from an in-process peer. Returns false if the node had stopped, and so has not taken it. */
   deliver(from: NodeId, message: Tagged): boolean {
     if (!this.takesInput) return false
@@ -156,6 +167,7 @@ export class Host implements ContextHost, LinkListener {
   private admitLocally(from: NodeId, outgoing: Outgoing): Input | undefined {
     const admitted = this.callbacks.types.admitLocal(outgoing)
     if (admitted.ok) return { kind: 'message', from, message: admitted.message, bytes: undefined, encoded: outgoing }
+    this.refused(from, admitted.reason)
     this.callbacks.refused(from, admitted.reason)
     return undefined
   }
@@ -203,6 +215,8 @@ export class Host implements ContextHost, LinkListener {
     this.inbox = []
     this.timers.stop()
     this.disk.close()
+    const refusals = this.refusalLimit.takeHeld()
+    if (refusals !== undefined && this.hasStarted && !this.isHandling) this.tapWithoutHandler(refusals)
     this.tap?.ended(end.reason)
     this.callbacks.ended(end)
   }
@@ -237,6 +251,10 @@ export class Host implements ContextHost, LinkListener {
 
   private handle(input: Input): void {
     const { clock, disk, tap } = this
+    if (input.kind === 'refused') {
+      this.tapWithoutHandler(input)
+      return
+    }
     if (input.kind === 'timer' && !this.timers.claim(input.timer)) return
     clock.sample()
     this.counts.events++
@@ -283,6 +301,7 @@ export class Host implements ContextHost, LinkListener {
       case 'stop':
         refusePromise(machine.onStop!(this.state, context), 'onStop', this.callbacks.self)
         break
+      case 'refused':
       case 'synced':
         break
     }
@@ -305,9 +324,13 @@ export class Host implements ContextHost, LinkListener {
     this.counts.syncs++
     this.counts.syncMs += tookMs
     this.onSynced?.(tookMs)
+    this.tapWithoutHandler({ kind: 'synced' })
+  }
+
+  private tapWithoutHandler(input: Input): void {
     if (this.tap === undefined) return
     this.clock.sample()
-    this.tap.input({ kind: 'synced' }, this.clock.now, this.clock.wallClock)
+    this.tap.input(input, this.clock.now, this.clock.wallClock)
   }
 
   // ── Output ───────────────────────────────────────────────────────────────────────────────────────────────────

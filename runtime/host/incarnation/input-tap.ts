@@ -54,8 +54,18 @@ export type Input =
   | { readonly kind: 'peer'; readonly peer: NodeId; readonly status: 'up' | 'down' }
   /** The process was asked to stop. Only a machine with `onStop` gets it. */
   | { readonly kind: 'stop' }
+  | RefusedInput
   /** A sync completed, and the output that waited for it is released. No handler runs. */
   | { readonly kind: 'synced' }
+
+/** The node refused a message by its protocol. No handler runs. */
+export interface RefusedInput {
+  readonly kind: 'refused'
+  readonly from: NodeId
+  readonly reason: string
+  /** This refusal, and those that were left out since the previous one. */
+  readonly count: number
+}
 
 export type Answer =
   /** An operation of the disk threw. */

@@ -81,13 +81,14 @@ export class Streams implements ConnectionListener {
   }
 
   send(to: NodeId, outgoing: Outgoing): void {
-    const { drops, limits } = this.context
+    const { drops, limits, listener, self } = this.context
     const peer = this.peers.get(to) ?? this.meet(to)
     const { message } = outgoing
     const frame = finishFrame(outgoing.bytes, FrameKind.message)
     if (peer === undefined) drops.count('no address', to)
     else if (frame.length - FRAME_HEADER_BYTES > limits.frameBytes) {
       drops.count('too large for a stream', to, `${message.type} of ${frame.length} bytes`)
+      listener.refused(self, `${message.type} for ${to} is too large for a stream`)
       // Break the stream, because dropping just this message would leave an undetected gap.
       this.giveUp(peer, 'a message too large')
     } else if (peer.status === 'down') drops.count('stream is down', to)
@@ -311,7 +312,10 @@ export class Streams implements ConnectionListener {
     if (decoded.ok) {
       this.received.messages++
       context.listener.received(id, decoded.message, content)
-    } else if (decoded.breaksStream) this.refuse(connection, 'not a valid message', decoded.reason)
+      return
+    }
+    context.listener.refused(id, decoded.reason)
+    if (decoded.breaksStream) this.refuse(connection, 'not a valid message', decoded.reason)
     else context.drops.count('not a valid message', remoteAddressOf(connection), decoded.reason)
   }
 
@@ -419,6 +423,7 @@ export class Streams implements ConnectionListener {
     this.connections.delete(connection)
     if (peer?.dialling === connection) this.attemptFailed(peer)
     else if (peer?.connection === connection) {
+      if (reason === 'a frame too large') this.context.listener.refused(peer.id, 'it is too large for a stream')
       for (let count = 0; count < connection.unsent; count++) this.context.drops.count('stream broke', peer.id, reason)
       peer.connection = undefined
       peer.status = 'down'

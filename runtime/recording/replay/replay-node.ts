@@ -8,7 +8,13 @@ import { decodeMessage } from '../../../sim/encoding/wire.ts'
 import { CountedRandom } from '../../host/incarnation/counted-random.ts'
 import type { Output } from '../../host/incarnation/input-tap.ts'
 import type { DiskOperation } from '../../disk/disk-queue.ts'
-import type { RecordedEvent, RecordedInput, SegmentHead, SegmentImage } from '../segments/layout.ts'
+import {
+  hasHandler,
+  type RecordedEvent,
+  type RecordedInput,
+  type SegmentHead,
+  type SegmentImage,
+} from '../segments/layout.ts'
 import { ReplayContext, type ReplayContextHost } from './replay-context.ts'
 import { ReplayDisk } from './replay-disk.ts'
 import { Divergence, type OtherContent, Script } from './script.ts'
@@ -18,6 +24,8 @@ export interface RecordedCode {
   /** Called once for each incarnation. */
   readonly machine: () => AnyMachine
   readonly protocol: Protocol
+  /** The node's role in a branch, if the scenario has no node of its name. */
+  readonly role?: string | undefined
 }
 
 /** An output of a handler that takes effect in program order. */
@@ -102,7 +110,7 @@ export class ReplayNode implements ReplayContextHost {
     this.effects = []
     const { given, refusal } = this.givenBy(input)
     if (refusal !== undefined) return { self, event, given, outputs: [], effects: [], divergence: refusal }
-    if (outcome === undefined || input.kind === 'synced')
+    if (outcome === undefined || !hasHandler(input))
       return { self, event, given, outputs: [], effects: [], divergence: undefined }
     this.script = new Script(outcome)
     let threw: string | undefined
@@ -172,6 +180,7 @@ export class ReplayNode implements ReplayContextHost {
         return { given: input.peer }
       case 'start':
       case 'stop':
+      case 'refused':
       case 'synced':
         return { given: undefined }
     }
@@ -203,6 +212,7 @@ export class ReplayNode implements ReplayContextHost {
       case 'stop':
         machine.onStop?.(this.state, context)
         break
+      case 'refused':
       case 'synced':
         break
     }

@@ -105,6 +105,8 @@ export function handlerOf({ event: { input }, given }: ReplayedEvent): string {
       return `the connection to ${input.peer}, which is ${input.status}`
     case 'stop':
       return 'the request to stop'
+    case 'refused':
+      return `refuses a message of ${input.from}: ${input.reason}`
     case 'synced':
       return 'the end of a sync'
   }
@@ -116,12 +118,13 @@ export function otherCodeOf(
   codeFile: CodeFile,
 ): RecordedByOther | undefined {
   const hashes = new Map<string | undefined, string>()
+  const hashOf = (file: string | undefined): string => hashes.getOrInsertComputed(file, recordedCodeHash)
   for (const { segments } of incarnations) {
     const { head } = segments[0]!
     const file = typeof codeFile === 'function' ? codeFile(head) : codeFile
-    const here = hashes.get(file) ?? recordedCodeHash(file)
-    hashes.set(file, here)
-    if (head.code !== here) return { code: head.code, here, petrel: head.petrel }
+    const here = hashOf(file)
+    // A recording that was made without a `codeFile` has the hash of Petrel's code alone.
+    if (head.code !== here && head.code !== hashOf(undefined)) return { code: head.code, here, petrel: head.petrel }
   }
   return undefined
 }

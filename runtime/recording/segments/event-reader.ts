@@ -4,6 +4,7 @@ import { ByteReader } from './bytes.ts'
 import { OUTPUT_KINDS } from './digest.ts'
 import { ANSWER_KINDS, FIRST_ANSWER, INPUT_KINDS, RETURNED, THREW } from './event-writer.ts'
 import {
+  hasHandler,
   MILLISECONDS_VERSION,
   RecordKind,
   type RecordedEvent,
@@ -39,7 +40,7 @@ export function eventsOf(
         nowUs += reader.signed()
         wallUs += wallUnitUs * reader.signed()
         const input = inputOf(inputKind, reader)
-        const outcome = input.kind === 'synced' ? { steps: [], threw: undefined } : undefined
+        const outcome = hasHandler(input) ? undefined : { steps: [], threw: undefined }
         events.push({ number: number++, nowUs, wallClock: wallUs / 1000, input, outcome })
       } else throw new RangeError(`expected the start of an event, but found a record of kind ${kind}`)
     }
@@ -57,6 +58,8 @@ function inputOf(kind: (typeof INPUT_KINDS)[number] | undefined, reader: ByteRea
       return { kind, from: reader.string(), isWired: reader.byte() === 1, bytes: reader.bytesOf() }
     case 'timer':
       return { kind, timer: decodePlain(reader.bytesOf()) as TimerName }
+    case 'refused':
+      return { kind, from: reader.string(), reason: reader.string(), count: reader.varint() }
     case 'peer':
       return { kind, status: reader.byte() === 1 ? 'up' : 'down', peer: reader.string() }
     case undefined:

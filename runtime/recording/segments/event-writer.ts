@@ -4,9 +4,9 @@ import type { Answer, EncodedMessage, Input, Output } from '../../host/incarnati
 import { ByteWriter } from './bytes.ts'
 import { digestOfBytes, digestOfPaths, Digests, OUTPUT_KINDS } from './digest.ts'
 import { HEADER_BYTES, seal } from './blocks.ts'
-import { RecordKind } from './layout.ts'
+import { hasHandler, RecordKind } from './layout.ts'
 
-export const INPUT_KINDS = ['start', 'message', 'timer', 'peer', 'synced', 'stop'] as const
+export const INPUT_KINDS = ['start', 'message', 'timer', 'peer', 'synced', 'stop', 'refused'] as const
 export const ANSWER_KINDS = ['disk', 'read', 'list', 'durable length', 'outbox length', 'begun'] as const
 /** Codes below this are outputs. Codes from here on are results that the handler received. */
 export const FIRST_ANSWER = 64
@@ -69,13 +69,18 @@ export class EventWriter {
         out.byte(input.status === 'up' ? YES : NO)
         out.string(input.peer)
         break
+      case 'refused':
+        out.string(input.from)
+        out.string(input.reason)
+        out.varint(input.count)
+        break
       case 'start':
       case 'stop':
       case 'synced':
         break
     }
     this.end = out.length
-    if (input.kind !== 'synced') out.byte(RecordKind.outcome)
+    if (hasHandler(input)) out.byte(RecordKind.outcome)
   }
 
   said(output: Output, encoded: EncodedMessage | undefined): void {

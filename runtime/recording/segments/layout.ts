@@ -1,6 +1,6 @@
 import type { Millis, NodeId, PlainData, TimerName } from '../../../sim/machine/machine.ts'
 import type { DrawCounts } from '../../host/incarnation/counted-random.ts'
-import type { TimerLook } from '../../host/incarnation/input-tap.ts'
+import type { RefusedInput, TimerLook } from '../../host/incarnation/input-tap.ts'
 
 /**
  * A recording has one directory per node, with segment files named by incarnation and number:
@@ -62,7 +62,13 @@ export type RecordedInput =
   | { readonly kind: 'timer'; readonly timer: TimerName }
   | { readonly kind: 'peer'; readonly peer: NodeId; readonly status: 'up' | 'down' }
   | { readonly kind: 'stop' }
+  | RefusedInput
   | { readonly kind: 'synced' }
+
+/** Whether the machine handles this input. Any other has no outcome record. */
+export function hasHandler({ kind }: Pick<RecordedInput, 'kind'>): boolean {
+  return kind !== 'synced' && kind !== 'refused'
+}
 
 /** One output of a handler, or one result that it received. */
 export type RecordedStep =

@@ -36,6 +36,7 @@ function logOf(self: string, events: readonly NodeEvent[], transport: Transport)
     starts: events.flatMap(({ starts }, place) => (place === 0 || starts === true ? [place] : [])),
     incarnations: [],
     ends: new Set(),
+    called: new Set(),
     sent: passages('says'),
     heard: passages('hears'),
     streams: events.flatMap(({ peer }, place) =>

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { RecordingDivergence } from '../../../runtime/recording/replay/replay-recording.ts'
@@ -6,7 +7,10 @@ import { protocol } from '../../../sim/machine/protocol.ts'
 import { sharedFolder, temporaryFolder } from '../../support/temp-folder.ts'
 import { recordedWalk, replayWalk, type Step, steps, walker } from './support/recorded.ts'
 
-const recording = await recordedWalk(6, {}, undefined, join(sharedFolder(), 'recording'))
+const shared = sharedFolder()
+const recordedFile = join(shared, 'machines.ts')
+writeFileSync(recordedFile, 'export default 0\n')
+const recording = await recordedWalk(6, { codeFile: recordedFile }, undefined, join(shared, 'recording'))
 
 type WalkContext = Context<Step, string>
 
@@ -43,10 +47,17 @@ function divergenceOf(machine: () => AnyMachine): RecordingDivergence {
   return divergence!
 }
 
+test('a recording made without a code file is not said to be from different code when the replay has one', async () => {
+  expect(replayWalk(await recordedWalk(2), { codeFile: recordedFile }).otherCode).toBeUndefined()
+})
+
 describe('a recording made by different code', () => {
   test('replays to the end if the current code behaves the same', () => {
     expect(divergenceOf(() => walker(6))).toBe(undefined)
-    expect(replayWalk(recording)).toMatchObject({ otherCode: undefined, divergence: undefined })
+    expect(replayWalk(recording, { codeFile: recordedFile })).toMatchObject({
+      otherCode: undefined,
+      divergence: undefined,
+    })
   })
 
   test('diverges at the first differing message, reporting the node, event, field and both values', () => {
