@@ -36,7 +36,9 @@ describe('a leader that refuses writes after an interrupted transfer', () => {
     ['whose clients fail only a few times', 2_003, 'default'],
     ['in which a late transfer moves the role', 435, 'churn'],
   ] as const)('fails a run %s', (_what, seed, strategy) => {
-    expect(executeRun(raftKv, planRun(raftKv, seed, settings, { strategy })).verdict).toBe('violated')
+    // These seeds show the rare situation only without the further restarts of a deploy.
+    const withoutDeploys: Scenario = { ...raftKv, faults: { ...raftKv.faults, without: ['deploy'] } }
+    expect(executeRun(raftKv, planRun(withoutDeploys, seed, settings, { strategy })).verdict).toBe('violated')
   })
 
   test('is not excused by an operator who moves the role during the recovery', () => {
