@@ -24,6 +24,21 @@ export { FileDamaged, readAtomically, writeAtomically } from '../nodes/storage/a
 export { workloadClient } from '../nodes/workload-client.ts'
 export type { ClientOperation, Reply, WorkloadClientOptions } from '../nodes/workload-client.ts'
 
+// Systems, which are simulated and deployed from one definition.
+export { defineSystem } from '../nodes/system/define-system.ts'
+export type { Gauge, NodeSetup, Role as SystemRole, System, SystemDefinition } from '../nodes/system/system.ts'
+export type { CallOutcome } from '../nodes/system/outcome.ts'
+export { json } from '../nodes/system/http/messages.ts'
+export type { HttpRequest, HttpResponse } from '../nodes/system/http/messages.ts'
+export { respondNow, route } from '../nodes/system/http/route.ts'
+export type { Route, RouteRequest, RouteRules } from '../nodes/system/http/route.ts'
+export type { Http } from '../nodes/system/http/routes-part.ts'
+export type { Fetching, Outside } from '../nodes/system/http/outside-part.ts'
+export { fakeOutside } from '../nodes/system/testing/fake-outside.ts'
+export type { FakeOutside, FakeOutsideDefinition } from '../nodes/system/testing/fake-outside.ts'
+export { httpClient } from '../nodes/system/testing/http-client.ts'
+export type { HttpClientOptions } from '../nodes/system/testing/http-client.ts'
+
 // The simulator, for tests that control it directly.
 export { World } from './world.ts'
 export type { WorldOptions } from './world.ts'
@@ -45,6 +60,7 @@ export type {
   ScenarioDefinition,
   ServersOnlyDefinition,
   ServerSetup,
+  SystemScenarioDefinition,
 } from '../explore/scenario/define-scenario.ts'
 export type {
   FaultMenu,

@@ -2,7 +2,8 @@ import { type Command, Option } from 'commander'
 import { LARGEST_FIRST_SEED, MOST_TRIALS } from '../explore/mutants/mutants.ts'
 import { ORACLES } from '../explore/mutants/trial.ts'
 import { STRATEGY_NAMES } from '../explore/strategies/names.ts'
-import { parseCount, parseDuration, parseNames, parseSeedUpTo } from '../runner/terminal/arguments.ts'
+import { parseCount, parseNames, parseSeedUpTo } from '../runner/terminal/arguments.ts'
+import { parseDuration } from '../sim/validation/duration.ts'
 import { configOption, jsonOption, HOUR_MS, examples } from './shared-options.ts'
 
 export function addMutants(program: Command): Command {

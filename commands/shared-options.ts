@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander'
 import { STRATEGY_NAMES } from '../explore/strategies/names.ts'
-import { parseCount, parseDuration, parseNemesis, parseSeed } from '../runner/terminal/arguments.ts'
+import { parseCount, parseNemesis, parseSeed } from '../runner/terminal/arguments.ts'
+import { parseDuration } from '../sim/validation/duration.ts'
 
 /** Sets the exit code instead of calling `process.exit`, so that pending output is flushed. */
 export async function end(code: Promise<number>): Promise<void> {

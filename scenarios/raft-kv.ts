@@ -16,8 +16,7 @@ import type {
 } from '../explore/scenario/scenario.ts'
 import { dictionary, type DictionaryCommand } from '../nodes/dictionary/dictionary.ts'
 import {
-  RAFT_PARAMETERS,
-  raftKvClientTimes,
+  RAFT_KV_CLIENT_TIMES,
   type RaftKvClientTimes,
   type RaftKvOptions,
   raftKvOptions,
@@ -159,7 +158,7 @@ interface RunSettings {
 function deployedSettings({ settings, choose, timeoutFactor = 1 }: ScenarioInput): RunSettings {
   const factor = TIME_SCALE * timeoutFactor
   const members = { servers: firstMembers(settings, choose), known: serversOf(settings) }
-  const options = scaleTime(raftKvOptions({ ...members, parameters: RAFT_PARAMETERS }), factor)
+  const options = scaleTime(raftKvOptions(members), factor)
   return {
     options: {
       ...options,
@@ -167,7 +166,7 @@ function deployedSettings({ settings, choose, timeoutFactor = 1 }: ScenarioInput
       // The clients remove servers at random, which an operator would not.
       ...(changesMembers(settings.nodes, choose) && { minServers: MIN_MEMBERS }),
     },
-    clientTimes: scaleTime(raftKvClientTimes(RAFT_PARAMETERS), factor),
+    clientTimes: scaleTime(RAFT_KV_CLIENT_TIMES, factor),
     readsFrom: 'leader',
     clientTransport: 'stream',
     serverTransport: settings.bug === largeDatagrams.id ? 'datagram' : 'stream',
@@ -181,7 +180,7 @@ function variedSettings({ settings, choose, timeless = false, timeoutFactor = 1 
   const checksLeader = !timeless && !isPlainRaft(settings, choose)
   return {
     options: {
-      ...raftKvOptions({ ...members, parameters: RAFT_PARAMETERS }),
+      ...raftKvOptions(members),
       minServers: MIN_MEMBERS,
       ...timesOf(timeoutFactor),
       // Logs are short under model checking.

@@ -1,5 +1,18 @@
 /** `petrel/systems`: the bundled Raft implementation and pipelines, for your own scenarios and hosted machines. */
 
+export { replicated } from '../nodes/replicated/replicated.ts'
+export type {
+  Applied,
+  ClientCommand,
+  Proposing,
+  Replicated,
+  ReplicatedDefinition,
+  ReplicatedOptions,
+  ReplicatedRole,
+  ShownAnswer,
+} from '../nodes/replicated/definition.ts'
+export { durationSchema } from '../nodes/system/duration.ts'
+
 export { raftServer } from '../nodes/raft/server.ts'
 export type { RaftServerConfiguration } from '../nodes/raft/server.ts'
 export { raftClient } from '../nodes/raft/clients/client.ts'

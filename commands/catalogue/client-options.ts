@@ -1,7 +1,7 @@
 /** The options that each request of `petrel client` takes. */
 import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
 import { pipelines } from '../../systems/pipelines.ts'
-import { ofScenario } from './system-options.ts'
+import { ofOwnSystem } from './system-options.ts'
 import { type CommandLine, flags, type OptionRules, type Request } from '../options/check-options.ts'
 
 type Uses = Omit<Request, 'name' | 'matches'>
@@ -77,12 +77,6 @@ function ofPipeline({ name, top, flags: own = [] }: PipelineEntry): readonly Req
 }
 
 export const CLIENT_RULES: OptionRules = {
-  requests: [
-    ...RAFT,
-    ...DHT,
-    ...SEARCH,
-    ...pipelines.flatMap(ofPipeline),
-    ofScenario(flags('--name --timeout --insecure --json')),
-  ],
+  requests: [...RAFT, ...DHT, ...SEARCH, ...pipelines.flatMap(ofPipeline), ofOwnSystem([...ONLINE, ...OF_RAFT_ONLY])],
   needs: { '--allowed-hosts': '--http', '--key': '--address' },
 }

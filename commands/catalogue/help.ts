@@ -24,8 +24,7 @@ export const SYSTEMS_WITH = {
 
 export const PIPELINES = pipelines.map(({ name }) => name).join(', ')
 export const RANKING = pipelines.flatMap(({ name, top }) => (top === undefined ? [] : [name])).join(', ')
-export const ALL_SYSTEMS = SYSTEM_NAMES.join(', ').replace(/, (?=[^,]*$)/, ' or ')
-export const SYSTEM_OR_SCENARIO = `${SYSTEM_NAMES.join(', ')} or one of your scenarios`
+export const SYSTEM_OR_SCENARIO = `${SYSTEM_NAMES.join(', ')} or one of your systems or scenarios`
 
 export const CLIENT_REQUESTS = `
 Requests:
@@ -41,4 +40,5 @@ Requests:
                 checkpoint FOLDER, restore FOLDER, authority, nodes, status,
                 add [NODE], remove NODE, replace NODE
   pipelines     status, or no request with --data and --results
-  a scenario    the input of one operation, as JSON`
+  your system   if it is replicated, its commands and those of raft-kv from
+                leader on; otherwise the input of one operation, as JSON`

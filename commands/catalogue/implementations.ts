@@ -1,4 +1,3 @@
-import { SYSTEM_NAMES } from '../../systems/index.ts'
 import type { PipelineEntry } from '../../systems/pipeline/pipeline-system.ts'
 import { findPipeline } from '../../systems/pipelines.ts'
 
@@ -14,11 +13,9 @@ export interface Implementation {
   readonly client: (words: readonly string[], options: ParsedOptions, hasName: boolean) => Promise<number>
 }
 
-/** A name that is not bundled can only be that of a user's scenario. */
 export function implementationOf(name: string): Implementation {
   const pipeline = findPipeline(name)
-  if (pipeline !== undefined) return ofPipeline(pipeline)
-  return SYSTEM_NAMES.includes(name) ? ofCluster(name) : ofScenario(name)
+  return pipeline === undefined ? ofCluster(name) : ofPipeline(pipeline)
 }
 
 function ofCluster(name: string): Implementation {
@@ -26,7 +23,8 @@ function ofCluster(name: string): Implementation {
     setup: async (options) => (await import('../cluster/setup.ts')).setupCommand(name, options),
     up: async (options) => (await import('../cluster/up.ts')).upCommand(name, options),
     node: async (id, options) => (await import('../cluster/node.ts')).nodeCommand(name, id, options),
-    client: async (words, options) => (await import('../cluster/client.ts')).clientCommand(name, words, options),
+    client: async (words, options, hasName) =>
+      (await import('../cluster/client.ts')).clientCommand(name, words, { ...options, hasName }),
   }
 }
 
@@ -37,18 +35,5 @@ function ofPipeline(pipeline: PipelineEntry): Implementation {
     node: async (id, options) => (await import('../pipeline/node.ts')).pipelineNodeCommand(pipeline, id, options),
     client: async (words, options) =>
       (await import('../pipeline/client.ts')).pipelineClientCommand(pipeline, words, options),
-  }
-}
-
-function ofScenario(name: string): Implementation {
-  return {
-    // A scenario has no setup. That of a cluster refuses the name, and lists the bundled systems.
-    setup: ofCluster(name).setup,
-    up: async (options) => (await import('../cluster/scenario/up.ts')).scenarioUpCommand(name, options),
-    node: async (id, options) => (await import('../cluster/scenario/node.ts')).scenarioNodeCommand(name, id, options),
-    client: async (words, options, hasName) => {
-      const { scenarioClientCommand } = await import('../cluster/scenario/client.ts')
-      return scenarioClientCommand(name, words, { ...options, name: hasName ? options.name : undefined })
-    },
   }
 }

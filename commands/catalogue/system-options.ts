@@ -16,9 +16,9 @@ function ofSystem(name: string, takes: readonly Flag[]): Request {
   return { name, matches: ({ words }) => words[0] === name, takes }
 }
 
-export function ofScenario(takes: readonly Flag[]): Request {
+export function ofOwnSystem(takes: readonly Flag[]): Request {
   return {
-    name: `a scenario. The bundled systems are ${SYSTEM_NAMES.join(', ')}`,
+    name: `a system of your own. The bundled systems are ${SYSTEM_NAMES.join(', ')}`,
     matches: ({ words: [system = ''] }) => !SYSTEM_NAMES.includes(system),
     takes: ['--config', '--directory', ...takes],
   }
@@ -45,6 +45,7 @@ export const SETUP_RULES: OptionRules = {
     // With --restore, the command explains how a checkpoint is restored.
     ofSystem('distrisearch', [...STORE_SETUP, ...RING, '--folder']),
     ...ofPipelines([...SETUP, '--rabbitmq', '--revive-containers']),
+    ofOwnSystem([...STORE_SETUP, '--parameters']),
   ],
   needs: {
     '--monitoring': '--compose',
@@ -67,7 +68,7 @@ export const UP_RULES: OptionRules = {
     ofStoreWithBackups('dht-kv', [...STORE_UP, ...RING]),
     ofSystem('distrisearch', [...STORE_UP, ...RING, ...flags('--folder --tls-cert --tls-key --restore')]),
     ...ofPipelines(UP),
-    ofScenario([...UP, ...flags('--nodes --base-port --insecure --bug --record')]),
+    ofOwnSystem([...STORE_UP, '--parameters']),
   ],
 }
 
@@ -103,7 +104,7 @@ export const NODE_RULES: OptionRules = {
     ...pipelines.map(({ name }) =>
       ofSystem(name, flags('--directory --metrics --allowed-hosts --insecure --broker --broker-file --containers')),
     ),
-    ofScenario(flags('--metrics --allowed-hosts --insecure --record')),
+    ofOwnSystem(STORE_NODE),
   ],
   exceptions: [
     {

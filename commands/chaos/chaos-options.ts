@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander'
 import { isLaterStrategy, STRATEGY_NAMES, type StrategyName } from '../../explore/strategies/names.ts'
-import { parseCount, parseDuration, parseNemesis, parseProgram, parseSeed } from '../../runner/terminal/arguments.ts'
+import { parseCount, parseNemesis, parseProgram, parseSeed } from '../../runner/terminal/arguments.ts'
+import { parseDuration } from '../../sim/validation/duration.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { configOption, examples, HOUR_MS, jsonOption } from '../shared-options.ts'
 import { DEFAULT_SCENARIO, SYSTEMS_WITH } from '../catalogue/help.ts'

@@ -9,10 +9,10 @@ import { type ChaosRun, type ChaosRunRequest, runOnce } from '../../runner/chaos
 import { SpareProcesses } from '../../runner/chaos/servers/spare-processes.ts'
 import { protectRecording } from '../../runtime/recording/record-to.ts'
 import { requestOf } from '../run/run-request.ts'
-import { warnOfRefusals } from '../socket-warnings.ts'
 import type { ChaosOptions } from './chaos-options.ts'
 import { brokerFor } from './rabbitmq.ts'
 import type { ChaosTarget } from './chaos-target.ts'
+import { listRefusals } from '../../systems/own/socket-warnings.ts'
 
 /**
  * Multipliers for the simulation defaults. Each client waits for its response however long faults delay it, so many
@@ -32,7 +32,7 @@ export async function scenarioServers(
 ): Promise<ChaosTarget> {
   if (options.record !== undefined) refuseFull(options.record)
   // These runs give every client a fixed address, which a deployment may not.
-  if (configOf(catalogue, scenario) !== undefined) warnOfRefusals(scenario)
+  if (configOf(catalogue, scenario) !== undefined) listRefusals(scenario).forEach((refusal) => warn(refusal))
   const broker = await brokerFor(scenario, options)
   const settings = chaosSettings(scenario, options)
   const processes = new SpareProcesses({ scenario: scenario.name, config: catalogue.configPath })

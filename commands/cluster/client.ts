@@ -2,18 +2,17 @@ import { warn } from '../../runner/terminal/output.ts'
 import { parseAddress } from '../../runtime/net/addresses/address-text.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
-import { defaultDirectory, layoutOf } from '../../systems/cluster/layout.ts'
 import type { ClientOptions } from '../../systems/cluster/system/options.ts'
 import { tlsFor, withTls } from '../../systems/cluster/tls.ts'
 import { isInsideContainer } from '../../systems/compose/inside.ts'
-import { systemOf } from '../../systems/index.ts'
+import { openCluster } from './open-cluster.ts'
 
 const SAVING_REQUESTS: ReadonlySet<string> = new Set(['backup', 'checkpoint', 'recover'])
 
 /** Runs the client of a system. */
 export async function clientCommand(name: string, words: readonly string[], options: ClientOptions): Promise<number> {
-  const layout = layoutOf(options.directory ?? defaultDirectory(name))
-  const system = withTls(await systemOf(name), tlsFor(layout).tls !== undefined)
+  const { system: plain, layout } = await openCluster(name, options)
+  const system = withTls(plain, tlsFor(layout).tls !== undefined)
   const { membership } = system
   if (membership.runClient === undefined) throw new UsageError('bad-request', `${name} has no client.`)
   if (isInsideContainer() && SAVING_REQUESTS.has(words[0] ?? ''))

@@ -1,19 +1,13 @@
-import { Argument, type Command, Option } from 'commander'
+import { type Command, Option } from 'commander'
 import { MOST_TOKENS } from '../../nodes/dht/messages/member.ts'
-import { parseCount, parseDuration, parseNames } from '../../runner/terminal/arguments.ts'
+import { parseCount, parseNames } from '../../runner/terminal/arguments.ts'
+import { parseDuration } from '../../sim/validation/duration.ts'
 import { NODE_ROLES } from '../../systems/cluster/system/options.ts'
 import { pipelines } from '../../systems/pipelines.ts'
 import { decidingOptions, flagOption } from '../pipeline-flags.ts'
 import { configOption, datesOption, decimalsOption, end, examples, jsonOption } from '../shared-options.ts'
 import { DEFAULT_CLIENT, parseListenAddress } from '../../systems/cluster/shared-options.ts'
-import {
-  ALL_SYSTEMS,
-  CLIENT_REQUESTS,
-  PIPELINES,
-  RANKING,
-  SYSTEM_OR_SCENARIO,
-  SYSTEMS_WITH,
-} from '../catalogue/help.ts'
+import { CLIENT_REQUESTS, PIPELINES, RANKING, SYSTEM_OR_SCENARIO, SYSTEMS_WITH } from '../catalogue/help.ts'
 import { implementationOf } from '../catalogue/implementations.ts'
 
 const directoryOption = () =>
@@ -32,7 +26,8 @@ const replicasOption = () =>
   new Option('--replicas <count>', `${SYSTEMS_WITH.ring}: replicas of each key or file (default: 3)`).argParser(
     parseCount('--replicas', 1, 16),
   )
-const systemArgument = () => new Argument('<system>', ALL_SYSTEMS)
+const parametersOption = () =>
+  new Option('--parameters <file>', 'Your own system: take its parameters from this JSON file')
 const folderOption = () =>
   new Option('--folder <folder>', `${SYSTEMS_WITH.folders}: watch this folder and index its files`)
 const tlsOption = () =>
@@ -115,7 +110,9 @@ function addSetup(program: Command): void {
       'after',
       examples('setup raft-kv --nodes 3 --host 10.0.0.1,10.0.0.2,10.0.0.3', 'setup coffee-shop --compose'),
     )
-    .addArgument(systemArgument())
+    .argument('<system>', SYSTEM_OR_SCENARIO)
+    .addOption(configOption())
+    .addOption(parametersOption())
     .option(
       '--nodes, --servers <count>',
       `Number of servers (default: 5; ${SYSTEMS_WITH.ring}: 3)`,
@@ -174,6 +171,7 @@ function addUp(program: Command): void {
     )
     .argument('<system>', SYSTEM_OR_SCENARIO)
     .addOption(configOption())
+    .addOption(parametersOption())
     .option(
       '--nodes <count>',
       `Number of servers in a new cluster (default: 5; ${SYSTEMS_WITH.ring}: 3)`,

@@ -2,11 +2,10 @@ import { type HostOptions, refuseExposure } from '../../runtime/host/host-machin
 import { jsonLog } from '../../runtime/log/json-log.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { endWithoutReaders } from '../../runner/terminal/output.ts'
-import { defaultDirectory, layoutOf, protectLayout } from '../../systems/cluster/layout.ts'
+import { protectLayout } from '../../systems/cluster/layout.ts'
 import { serverOptions } from '../../systems/cluster/server-options.ts'
 import type { NodeFlags, OwnWords, ServerWishes } from '../../systems/cluster/system/options.ts'
 import { type Log, silentLog } from '../../runtime/log/log.ts'
-import { systemOf } from '../../systems/index.ts'
 import type { DeployedSystem } from '../../systems/cluster/system/system.ts'
 import { type TlsOptions, tlsWishes } from './tls-options.ts'
 import { exitCodeAfter, runNode } from '../../systems/cluster/run-node.ts'
@@ -14,10 +13,9 @@ import { markingRealData } from '../../systems/cluster/bug-guard.ts'
 import { usesTls, withTls } from '../../systems/cluster/tls.ts'
 import { refuseContainers } from '../../systems/compose/published.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
+import { type ClusterFlags, openCluster } from './open-cluster.ts'
 
-export interface NodeOptions extends NodeFlags, TlsOptions {
-  readonly directory?: string
-  readonly bug?: string
+export interface NodeOptions extends ClusterFlags, NodeFlags, TlsOptions {
   readonly allowedHosts?: readonly string[]
   readonly insecure?: boolean
   /** The folder for the recording. */
@@ -26,9 +24,7 @@ export interface NodeOptions extends NodeFlags, TlsOptions {
 
 /** Runs one server in this process until it is stopped. It logs JSON lines to standard error. */
 export async function nodeCommand(name: string, id: string | undefined, options: NodeOptions): Promise<number> {
-  const bundled = await systemOf(name)
-  const plain = options.bug === undefined ? bundled : await bundled.withBugs()
-  const layout = layoutOf(options.directory ?? defaultDirectory(name))
+  const { system: plain, layout } = await openCluster(name, options)
   if (id !== undefined) refuseContainers(layout, ['up', id])
   const system = withTls(plain, id === undefined ? options.key !== undefined : usesTls(layout))
 

@@ -1,18 +1,14 @@
 import { resolve as resolvePath } from 'node:path'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
-import { isSetUp, readParameters, serversHere } from '../../systems/cluster/configuration.ts'
-import { defaultDirectory, type Layout, layoutOf } from '../../systems/cluster/layout.ts'
-import { noteOf } from '../../systems/cluster/log-line.ts'
+import { isSetUp } from '../../systems/cluster/configuration.ts'
+import type { Layout } from '../../systems/cluster/layout.ts'
+import { type LogLine, noteOf } from '../../systems/cluster/log-line.ts'
 import { type Startable, startableHere, watchServers } from '../../systems/cluster/start-servers.ts'
-import { planAddresses } from '../../systems/cluster/setup/plan-addresses.ts'
 import { ProcessCluster } from '../../systems/cluster/process-cluster.ts'
-import { setUp } from '../../systems/cluster/setup/set-up.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { aborted, listenForInterruption } from '../../runner/terminal/interruption.ts'
 import { endWithoutReaders, print, warn } from '../../runner/terminal/output.ts'
-import { quoted } from '../../reports/text/quoted.ts'
-import { systemOf } from '../../systems/index.ts'
 import type { DeployedSystem } from '../../systems/cluster/system/system.ts'
 import { lockUp } from './lock-up.ts'
 import { type TlsOptions, tlsWishes } from './tls-options.ts'
@@ -22,15 +18,17 @@ import { refuseContainers, runsInContainers } from '../../systems/compose/publis
 import { describeClusterUse } from '../../systems/compose/next-steps.ts'
 import type { UpFlags } from '../../systems/cluster/system/options.ts'
 import type { UpSteps } from '../../systems/cluster/system/membership.ts'
+import { printable } from '../../systems/cluster/printable.ts'
+import { type ClusterFlags, openCluster } from './open-cluster.ts'
+import { serversFor } from './up-servers.ts'
 
-export interface UpOptions extends UpFlags, Omit<TlsOptions, 'clientListen'> {
+export interface UpOptions extends ClusterFlags, UpFlags, Omit<TlsOptions, 'clientListen'> {
   readonly nodes?: number
-  readonly directory?: string
+  readonly parameters?: string
   readonly basePort?: number
   readonly restart: boolean
   readonly tls?: boolean
   readonly insecure?: boolean
-  readonly bug?: string
   /** The folder to record all servers in. */
   readonly record?: string
   readonly verbose?: boolean
@@ -38,17 +36,17 @@ export interface UpOptions extends UpFlags, Omit<TlsOptions, 'clientListen'> {
 
 /** Runs a system as local processes until interrupted, setting it up first if necessary. */
 export async function upCommand(name: string, options: UpOptions): Promise<number> {
-  const bundled = await systemOf(name)
-  const layout = layoutOf(options.directory ?? defaultDirectory(name))
-  refuseRestoreInContainers(layout, bundled, options)
+  const { system: plain, layout } = await openCluster(name, options)
+  refuseRestoreInContainers(layout, plain, options)
   refuseContainers(layout, ['up'])
-  const system = systemAt(layout, options.bug === undefined ? bundled : await bundled.withBugs(), options)
+  const system = systemAt(layout, plain, options)
   const steps = system.membership.upSteps(layout, system, options)
   const interruption = listenForInterruption()
   const { unlock } = await lockUp(layout, steps.use)
   try {
     const servers = await serversFor(layout, system, steps, options)
     steps.prepare()
+    for (const warning of (await system.listWarnings?.()) ?? []) warn(warning)
     const startable = startableHere(layout, system, servers, { ...options, ...tlsWishes(options) })
     return await keepUp(layout, system, steps, startable, options, interruption.signal)
   } finally {
@@ -71,58 +69,6 @@ function systemAt(layout: Layout, system: DeployedSystem, { tls = false }: UpOpt
     )
   }
   return withTls(system, tls || hasTls)
-}
-
-async function serversFor(
-  layout: Layout,
-  system: DeployedSystem,
-  steps: UpSteps,
-  options: UpOptions,
-): Promise<readonly NodeId[]> {
-  if (!isSetUp(layout)) {
-    const addresses = await planAddresses({
-      servers: options.nodes ?? system.defaults.servers,
-      hosts: ['127.0.0.1'],
-      basePort: options.basePort,
-    })
-    setUp(layout, system, {
-      addresses,
-      clients: system.defaults.clients,
-      tls: options.tls,
-      ...steps.setUpOptions,
-    })
-    print(`${system.name} is set up in ${layout.directory}`)
-  }
-  readParameters(layout, system)
-  const servers = serversHere(layout, system)
-  steps.checkFlags?.(servers)
-  refuseOtherPorts(layout, system, steps, servers, options)
-  if (options.nodes !== undefined && options.nodes !== servers.length) {
-    throw new UsageError(
-      'other-nodes',
-      `${layout.directory} is set up with ${servers.length} servers, not ${options.nodes}. Omit --nodes, or use another --directory.`,
-    )
-  }
-  return servers
-}
-
-/** Ports cannot change after setup, because every server's configuration lists them all. */
-function refuseOtherPorts(
-  layout: Layout,
-  system: DeployedSystem,
-  { canMoveServers }: UpSteps,
-  servers: readonly NodeId[],
-  { basePort }: UpOptions,
-): void {
-  const ports = servers.flatMap((id) => system.membership.placesOf(layout, system, id).map(({ port }) => port))
-  const first = Math.min(...ports)
-  if (basePort === undefined || basePort === first) return
-  const setupAgain = `petrel setup ${system.name} --servers ${servers.length} --base-port ${basePort} --directory ${quoted(layout.directory)} --force`
-  const advice = canMoveServers ? `move the servers with ${setupAgain}` : 'use another --directory'
-  throw new UsageError(
-    'other-ports',
-    `${layout.directory} is set up with ports starting at ${first}, not ${basePort}. Omit --base-port, or ${advice}.`,
-  )
 }
 
 async function keepUp(
@@ -155,7 +101,7 @@ async function keepUp(
     isCleanExitFinal: system.membership.isCleanExitFinal,
     servers,
     restarts: options.restart,
-    more: (server) => argumentsFor(options, server === servers[0]),
+    more: (server) => argumentsFor(system, options, server === servers[0]),
     onChange: (change) => {
       say(change.name, changeWords(change))
       if (change.status === 'given up') lose(change.name)
@@ -165,6 +111,7 @@ async function keepUp(
       const note = isEnding ? undefined : noteOf(line)
       if (note !== undefined) observer?.noted(server, note.event)
       if (options.verbose === true) tellLog(`${server} ${JSON.stringify(line)}\n`)
+      else if (system.source !== undefined) warnOfRefusal(server, line)
     },
   })
   const stopWatching = watchServers(layout, system, [...servers, ...lost.keys()], {
@@ -198,12 +145,20 @@ async function keepUp(
   return signal.aborted ? ExitCode.pass : ExitCode.unavailable
 }
 
+/** In a user's system, a refused message is probably a mistake in the protocol. */
+function warnOfRefusal(server: NodeId, line: LogLine): void {
+  if (line.kind === 'entry' && 'refusal' in line.fields) warn(printable(`${server} ${String(line.fields['refusal'])}`))
+}
+
 /** The extra command-line arguments of a server process. */
 function argumentsFor(
+  { source }: DeployedSystem,
   { insecure, bug, record, folder, tlsCert, tlsKey }: UpOptions,
   isFirst: boolean,
 ): readonly string[] {
   return [
+    // Only the scenarios know the planted bugs.
+    ...(source === undefined ? [] : ['--config', bug === undefined ? source.file : source.configPath]),
     ...(folder === undefined || !isFirst ? [] : ['--folder', resolvePath(folder)]),
     ...(tlsCert === undefined ? [] : ['--tls-cert', resolvePath(tlsCert)]),
     ...(tlsKey === undefined ? [] : ['--tls-key', resolvePath(tlsKey)]),

@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
-import { parseCount, parseDuration } from '../../runner/terminal/arguments.ts'
+import { parseCount } from '../../runner/terminal/arguments.ts'
+import { parseDuration } from '../../sim/validation/duration.ts'
 import { configOption, jsonOption, HOUR_MS, examples } from '../shared-options.ts'
 
 export function addExplore(program: Command): Command {

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander'
-import { parseCount, parseDuration, parseNames, parseSeedUpTo } from '../../runner/terminal/arguments.ts'
+import { parseCount, parseNames, parseSeedUpTo } from '../../runner/terminal/arguments.ts'
+import { parseDuration } from '../../sim/validation/duration.ts'
 import { end, examples, HOUR_MS, jsonOption } from '../shared-options.ts'
 
 const LAB = 'kv, raft, or the folder of your own lab'

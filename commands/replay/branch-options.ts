@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander'
-import { parseCount, parseDuration, parseNemesis, parseSeed } from '../../runner/terminal/arguments.ts'
+import { parseCount, parseNemesis, parseSeed } from '../../runner/terminal/arguments.ts'
+import { parseDuration } from '../../sim/validation/duration.ts'
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import type { Millis } from '../../sim/machine/machine.ts'
 import { type BranchPoint, parseBranchPoint } from '../../runner/branch/branch-point.ts'

@@ -6,7 +6,7 @@ import { understood } from '../../explore/causes/understand.ts'
 import { progressLine } from '../../reports/progress.ts'
 import { seedText } from '../../reports/text/words.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
-import { findScenario, loadCatalogue } from '../../runner/project/catalogue.ts'
+import { type Catalogue, findScenario, loadCatalogue } from '../../runner/project/catalogue.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { listenForInterruption } from '../../runner/terminal/interruption.ts'
 import { print, printJson, sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
@@ -37,12 +37,12 @@ export async function branchCommand(directory: string, isFolder: boolean, option
     )
   sendConsoleToStderr()
   const catalogue = await loadCatalogue(options.config)
-  const machines = await recordedMachines(options.machines, options.config)
+  const machines = await recordedMachines(directory, options)
   let branch: RecordingBranch
   try {
     branch = branchRecording(directory, {
       ...machines,
-      scenario: (system) => findScenario(catalogue, options.scenario ?? system),
+      scenario: (system) => findScenario(catalogue, options.scenario ?? nameScenarioOf(system, catalogue)),
       at: options.branch,
       settings: branchSettings(options),
     })
@@ -63,6 +63,12 @@ export async function branchCommand(directory: string, isFolder: boolean, option
   if (isDiverged(outcome.summary)) return ExitCode.diverged
   const { verdict } = outcome.summary
   return { ok: ExitCode.pass, violated: ExitCode.violated, unknown: ExitCode.unknown }[verdict]
+}
+
+/** The scenario of the system's name, or else the first that simulates the system. */
+function nameScenarioOf(system: string, { scenarios }: Catalogue): string {
+  if (scenarios.some(({ name }) => name === system)) return system
+  return scenarios.find(({ definition }) => definition?.name === system)?.name ?? system
 }
 
 function branchSettings({ for: durationMs, clients, operations }: BranchOptions): Partial<Settings> {

@@ -35,7 +35,7 @@ export interface ReplayRecordingOptions {
 export async function replayRecordingCommand(directory: string, options: ReplayRecordingOptions): Promise<number> {
   refuseDiagram(options)
   sendConsoleToStderr()
-  const machines = await recordedMachines(options.machines, options.config)
+  const machines = await recordedMachines(directory, options)
   const json = options.json === true || options.reporter === 'json'
   const states = new Map<string, unknown>()
   let last: ReplayedEvent | undefined

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander'
-import { parseCount, parseDuration } from '../../runner/terminal/arguments.ts'
+import { parseCount } from '../../runner/terminal/arguments.ts'
+import { parseDuration } from '../../sim/validation/duration.ts'
 import { addReportOptions, addSweepOptions, configOption, end, examples, HOUR_MS } from '../shared-options.ts'
 import { DEFAULT_SCENARIO } from '../catalogue/help.ts'
 

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander'
 import type { Severity } from '../../service-checks/results/operation-results.ts'
-import { parseDuration, parseShard, type Shard } from '../../runner/terminal/arguments.ts'
+import { parseShard, type Shard } from '../../runner/terminal/arguments.ts'
+import { parseDuration } from '../../sim/validation/duration.ts'
 import type { TrialSelection } from '../../service-checks/in-suite/check/options.ts'
 import { examples, HOUR_MS, jsonOption } from '../shared-options.ts'
 

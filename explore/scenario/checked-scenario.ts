@@ -15,6 +15,7 @@ import {
 } from '../../sim/validation/checked.ts'
 import { aKindOfFault } from '../../sim/faults/checked-faults.ts'
 import { aDeployment, aNetwork, aPartOfANetwork } from '../../sim/checked-options.ts'
+import { isSystem } from '../../nodes/system/system.ts'
 import { NODE_FAULTS } from './node-faults.ts'
 import { topologyOf } from './topology.ts'
 import type { FaultMenu, Scenario } from './scenario.ts'
@@ -114,37 +115,52 @@ const common: Fields = {
   isOperatorCommand: aFunction,
 }
 
+const workload: Fields = {
+  operation: aFunction,
+  properties: (value) => (typeof value === 'function' ? undefined : someProperties(value)),
+}
+
+const ofEveryDefinition: Fields = {
+  about: anyText,
+  services: fits(
+    'an object such as { db: postgres() }, whose names are lower-case host names other than n1, c1 and so on',
+    (value) =>
+      aRecord(value) === undefined &&
+      Object.entries(value as object).every(
+        ([name, service]) => /^(?![nc]\d+$)[a-z][a-z\d_.-]*$/.test(name) && typeof service?.machine === 'function',
+      ),
+  ),
+  deployment: aDeployment,
+  defaults: someSettings,
+  network: aPartOfANetwork,
+  faults: faultMenu,
+  calmAt: aFractionBelowOne,
+  evidence: aShare,
+  hiddenState: aFlag,
+  ...common,
+}
+
 /** Validates the argument of `defineScenario`. */
 export const scenarioDefinition = record({
-  required: {
-    name: aText,
-    server: aFunction,
-    client: aClient,
-    operation: aFunction,
-    properties: (value) => (typeof value === 'function' ? undefined : someProperties(value)),
-  },
+  required: { name: aText, server: aFunction, client: aClient, ...workload },
   optional: {
-    about: anyText,
     protocol: aRecord,
-    services: fits(
-      'an object such as { db: postgres() }, whose names are lower-case host names other than n1, c1 and so on',
-      (value) =>
-        aRecord(value) === undefined &&
-        Object.entries(value as object).every(
-          ([name, service]) => /^(?![nc]\d+$)[a-z][a-z\d_.-]*$/.test(name) && typeof service?.machine === 'function',
-        ),
-    ),
     upgradedServer: aFunction,
     upgradedProtocol: aRecord,
-    deployment: aDeployment,
     peers: aFunction,
-    defaults: someSettings,
-    network: aPartOfANetwork,
-    faults: faultMenu,
-    calmAt: aFractionBelowOne,
-    evidence: aShare,
-    hiddenState: aFlag,
-    ...common,
+    ...ofEveryDefinition,
+  },
+})
+
+export const systemScenarioDefinition = record({
+  required: { name: aText, ...workload },
+  optional: {
+    ...ofEveryDefinition,
+    system: aRecord,
+    upgradedSystem: fits('the result of defineSystem', isSystem),
+    parameters: (value) => (typeof value === 'function' ? undefined : aRecord(value)),
+    client: aFunction,
+    oddRequests: aFlag,
   },
 })
 

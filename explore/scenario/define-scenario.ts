@@ -4,7 +4,10 @@ import type { Deployment } from '../../sim/sockets/deployment.ts'
 import type { Property } from '../../checks/property.ts'
 import { userFile } from '../../sim/process/user-frame.ts'
 import { mustPass } from '../../sim/validation/checked.ts'
-import { scenarioDefinition } from './checked-scenario.ts'
+import { isSystem } from '../../nodes/system/system.ts'
+import { httpClient } from '../../nodes/system/testing/http-client.ts'
+import { describeSystem, OUTSIDE_ROLE, type SimulatedSystem, sometimesOdd, systemTopology } from './system-scenario.ts'
+import { scenarioDefinition, systemScenarioDefinition } from './checked-scenario.ts'
 import type {
   Control,
   FaultMenu,
@@ -111,18 +114,69 @@ export interface ServersOnlyDefinition extends Omit<ScenarioDefinition, 'client'
   readonly defaults: Partial<Settings> & { readonly clients: 0 }
 }
 
+type ServerFields = 'server' | 'upgradedServer' | 'protocol' | 'upgradedProtocol' | 'peers' | 'services'
+type CommonDefinition = Omit<ScenarioDefinition, ServerFields | 'client'>
+
+/** Describes a scenario of a `defineSystem`. It names no node: it has the workload, the fakes and the properties. */
+export interface SystemScenarioDefinition extends Omit<CommonDefinition, 'system'>, SimulatedSystem {
+  /** Creates a client each time it starts. Its `servers` are the nodes that serve HTTP. Default: `httpClient()`. */
+  readonly client?: ScenarioDefinition['client']
+  /** Whether one request in 20 gets an odd value, such as a very long id. Default: true. */
+  readonly oddRequests?: boolean
+}
+
+/** A system has its deployed timeouts, which need a longer run. */
+const SYSTEM_DURATION_MS = 10_000
 const DEFAULTS: Settings = { nodes: 3, clients: 2, operations: 60, durationMs: 5000 }
 export const NETWORK: NetworkOptions = { latencyMs: [1, 10], loss: 0.01, duplication: 0.01 }
 /** The last operation starts at this fraction of the run: in the recovery phase, with time left to complete. */
 const LAST_OPERATION_AT = 0.8
 
 /**
- * Creates a scenario with defaults. For other node types, joining nodes, initial disk contents or custom operation
+ * Creates a scenario with defaults, for a `defineSystem` or for identical servers. For joining nodes or custom operation
  * times, write a {@link Scenario} directly.
  */
-export function defineScenario(given: ScenarioDefinition | ServersOnlyDefinition): Scenario {
-  const definition = given?.defaults?.clients === 0 ? withoutClients(given) : (given as ScenarioDefinition)
-  mustPass(scenarioDefinition, definition, 'bad-scenario', `defineScenario(${definition?.name ?? ''})`)
+export function defineScenario(given: ScenarioDefinition | ServersOnlyDefinition | SystemScenarioDefinition): Scenario {
+  const owner = `defineScenario(${given?.name ?? ''})`
+  if (isSystem(given?.system)) {
+    mustPass(systemScenarioDefinition, given, 'bad-scenario', owner)
+    return scenarioOfSystem(given as SystemScenarioDefinition)
+  }
+  const own = given as ScenarioDefinition | ServersOnlyDefinition
+  const definition = own?.defaults?.clients === 0 ? withoutClients(own) : (own as ScenarioDefinition)
+  mustPass(scenarioDefinition, definition, 'bad-scenario', owner)
+  return scenarioOf(definition, (input) => ({
+    protocol: { ...definition.upgradedProtocol, ...definition.protocol },
+    nodes: nodesOf(definition, input),
+    deployment: definition.deployment,
+  }))
+}
+
+function scenarioOfSystem(definition: SystemScenarioDefinition): Scenario {
+  const { system, properties, operation, oddRequests = true, client = httpClient(), faults = {} } = definition
+  const { firstRole, count, properties: ofRoles } = describeSystem(definition)
+  const fakeRoles = system.outside === undefined ? [] : [OUTSIDE_ROLE]
+  const sparedRoles = [...fakeRoles, ...(faults.sparedRoles ?? [])]
+  const common: CommonDefinition = {
+    ...definition,
+    system: system.name,
+    defaults: { nodes: count, durationMs: SYSTEM_DURATION_MS, ...definition.defaults },
+    faults: { quorumRole: firstRole, ...faults, ...(sparedRoles.length > 0 && { sparedRoles }) },
+    properties: (settings) => [...(typeof properties === 'function' ? properties(settings) : properties), ...ofRoles],
+    operation: (random, index, settings) => {
+      const input = operation(random, index, settings)
+      return oddRequests ? sometimesOdd(input, random) : input
+    },
+  }
+  const scenario = scenarioOf(common, (input) => {
+    const { servers, nodes, ...topology } = systemTopology(definition, input)
+    const clients = clientsOf(client, servers, input).map((spec) => ({ ...spec, peers: servers }))
+    return { ...topology, nodes: [...nodes, ...clients], deployment: definition.deployment }
+  })
+  return { ...scenario, definition: system }
+}
+
+function scenarioOf(definition: CommonDefinition, topology: Scenario['topology']): Scenario {
   const { properties } = definition
   const definedIn = userFile(new Error('called'))
   return {
@@ -146,11 +200,7 @@ export function defineScenario(given: ScenarioDefinition | ServersOnlyDefinition
     ...(definition.controls === undefined ? {} : { controls: definition.controls }),
     properties: typeof properties === 'function' ? properties : () => properties,
     workload: evenlySpread(definition),
-    topology: (input) => ({
-      protocol: { ...definition.upgradedProtocol, ...definition.protocol },
-      nodes: nodesOf(definition, input),
-      deployment: definition.deployment,
-    }),
+    topology,
   }
 }
 
@@ -162,7 +212,7 @@ function withoutClients(definition: ScenarioDefinition | ServersOnlyDefinition):
   return { client: refuse, operation: refuse, ...definition, defaults: { ...workload, ...definition.defaults } }
 }
 
-function evenlySpread(definition: ScenarioDefinition): Scenario['workload'] {
+function evenlySpread(definition: CommonDefinition): Scenario['workload'] {
   const workload: Scenario['workload'] = (_client, count, random, settings) =>
     Array.from({ length: count }, (_, index) => ({
       atMs: Math.floor(((index + random.float()) / count) * settings.durationMs * LAST_OPERATION_AT),
@@ -177,21 +227,28 @@ export function hasGeneratedTimes({ workload }: Scenario): boolean {
   return 'hasGeneratedTimes' in workload
 }
 
-function nodesOf(
-  definition: ScenarioDefinition,
-  { settings, operations, choose, timeoutFactor = 1 }: ScenarioInput,
+function setupOf(id: NodeId, servers: readonly NodeId[], input: ScenarioInput): ServerSetup {
+  const { settings, choose, timeoutFactor = 1 } = input
+  return { id, servers, settings, bug: settings.bug, choose, timeoutFactor }
+}
+
+function clientsOf(
+  create: ScenarioDefinition['client'],
+  servers: readonly NodeId[],
+  input: ScenarioInput,
 ): readonly NodeSpec[] {
-  const servers = Array.from({ length: settings.nodes }, (_, index) => `n${index + 1}`)
+  return Array.from({ length: input.settings.clients }, (_, client): NodeSpec => {
+    const id = `c${client + 1}`
+    const operations = input.operations.filter((operation) => operation.client === client)
+    return { id, role: 'client', machine: () => create({ ...setupOf(id, servers, input), operations }) }
+  })
+}
+
+function nodesOf(definition: ScenarioDefinition, input: ScenarioInput): readonly NodeSpec[] {
+  const servers = Array.from({ length: input.settings.nodes }, (_, index) => `n${index + 1}`)
   const { protocol = {}, upgradedProtocol, upgradedServer } = definition
   const versions = upgradedProtocol === undefined ? {} : { protocol, upgradedProtocol }
-  const setupOf = (id: NodeId): ServerSetup => ({
-    id,
-    servers,
-    settings,
-    bug: settings.bug,
-    choose,
-    timeoutFactor,
-  })
+  const own = (id: NodeId): ServerSetup => setupOf(id, servers, input)
   return [
     ...Object.entries(definition.services ?? {}).map(([id, service]): NodeSpec => ({
       id,
@@ -201,16 +258,15 @@ function nodesOf(
     ...servers.map((id): NodeSpec => ({
       id,
       role: 'server',
-      machine: () => definition.server(setupOf(id)),
-      peers: definition.peers?.(setupOf(id)),
+      machine: () => definition.server(own(id)),
+      peers: definition.peers?.(own(id)),
       ...versions,
-      ...(upgradedServer === undefined ? {} : { upgraded: () => upgradedServer(setupOf(id)) }),
+      ...(upgradedServer === undefined ? {} : { upgraded: () => upgradedServer(own(id)) }),
     })),
-    ...Array.from({ length: settings.clients }, (_, client): NodeSpec => {
-      const id = `c${client + 1}`
-      const own = operations.filter((operation) => operation.client === client)
-      const machine = (): AnyMachine => definition.client({ ...setupOf(id), operations: own })
-      return { id, role: 'client', machine, peers: definition.peers?.(setupOf(id)), ...versions }
-    }),
+    ...clientsOf((setup) => definition.client(setup), servers, input).map((spec): NodeSpec => ({
+      ...spec,
+      peers: definition.peers?.(own(spec.id)),
+      ...versions,
+    })),
   ]
 }

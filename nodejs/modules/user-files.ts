@@ -38,6 +38,13 @@ function importsOf(path: string): readonly string[] {
   return imports
 }
 
+/** The names of the packages that a file imports, according to its text. */
+export function importedPackages(path: string): readonly string[] {
+  const specifiers = [...readFileSync(path, 'utf8').matchAll(IMPORT)].map(([, , specifier]) => specifier!)
+  const bare = specifiers.filter((specifier) => aliased(path, specifier) === undefined)
+  return bare.flatMap((specifier) => /^(?:@[\w.-]+\/)?\w[\w.:-]*/.exec(specifier)?.[0] ?? [])
+}
+
 /** Resolves a tsconfig alias. Errors are ignored here, and reported if a Node.js program needs the file. */
 function aliased(from: string, specifier: string): string | undefined {
   try {

@@ -30,21 +30,11 @@ export interface SlicedImage<Value extends PlainData = PlainData> {
 }
 
 /**
- * Starts an image of the record's current contents. Top-level Maps are copied shallowly and encoded later, so their
- * values may be replaced but not mutated meanwhile. Other fields are encoded immediately.
+ * Starts an image of the record's current contents. Maps in its first `levels` levels of fields are copied shallowly and
+ * encoded later, so their values may be replaced but not mutated meanwhile. Everything else is encoded immediately.
  */
-export function beginImage(record: { readonly [field: string]: PlainData }): SlicedImage {
-  const fields = Object.keys(record).sort()
-  const parts: Part<PlainData>[] = [{ head: encodeHead('object', fields.length), keys: [], values: [] }]
-  for (const field of fields) {
-    const value = record[field]
-    parts.push({ head: encodePlain(field), keys: [], values: [] })
-    parts.push(
-      value instanceof Map
-        ? { head: encodeHead('map', value.size), keys: [...value.keys()], values: [...value.values()] }
-        : { head: encodePlain(value), keys: [], values: [] },
-    )
-  }
+export function beginImage(record: PlainData, levels = 1): SlicedImage {
+  const parts = partsOf(record, levels)
   return {
     parts,
     part: 0,
@@ -56,6 +46,19 @@ export function beginImage(record: { readonly [field: string]: PlainData }): Sli
     joinedPieces: 0,
     joinedBytes: 0,
   }
+}
+
+function partsOf(value: PlainData, levels: number): readonly Part<PlainData>[] {
+  if (value instanceof Map)
+    return [{ head: encodeHead('map', value.size), keys: [...value.keys()], values: [...value.values()] }]
+  const isRecord = typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype
+  if (levels === 0 || !isRecord) return [{ head: encodePlain(value), keys: [], values: [] }]
+  const record = value as { readonly [field: string]: PlainData }
+  const fields = Object.keys(record).sort()
+  return [
+    { head: encodeHead('object', fields.length), keys: [], values: [] },
+    ...fields.flatMap((field) => [...partsOf(field, 0), ...partsOf(record[field], levels - 1)]),
+  ]
 }
 
 /** Encodes another `sliceBytes`, overshooting by at most one entry. Returns true when finished. */

@@ -1,6 +1,6 @@
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Millis } from '../../sim/machine/machine.ts'
-import { parseDuration } from '../terminal/arguments.ts'
+import { parseDuration } from '../../sim/validation/duration.ts'
 import { durationMs } from '../../sim/validation/duration.ts'
 import type { Survey } from './survey.ts'
 

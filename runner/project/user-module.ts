@@ -8,6 +8,8 @@ import { userFiles } from '../../nodejs/modules/user-files.ts'
 export interface UserModule {
   /** Its default export. */
   readonly exported: unknown
+  /** All its exports. */
+  readonly namespace: Readonly<Record<string, unknown>>
   /** The source files that it includes. */
   readonly files: readonly string[]
 }
@@ -37,7 +39,7 @@ export async function importUserModule(
   }
   try {
     const loaded = await createJiti(path, { virtualModules }).import<{ readonly default?: unknown }>(path)
-    return { exported: loaded.default, files }
+    return { exported: loaded.default, namespace: loaded, files }
   } catch (error) {
     throw new UsageError('user-code', describeLoadFailure(path, files, error), { cause: error })
   }

@@ -1,6 +1,5 @@
 import { FAULT_KINDS, type FaultKind } from '../../sim/faults/faults.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
-import { durationMs } from '../../sim/validation/duration.ts'
 import { unknownName } from './suggest.ts'
 
 /** Parsers for command-line values. Each throws a UsageError that shows a valid value. */
@@ -35,20 +34,6 @@ function seedOf(text: string): number {
     'bad-seed',
     `"${text}" is not a seed. Use a number (42), a hexadecimal number (0x5eed1f) or a git hash${hint}.`,
   )
-}
-
-/** `500ms`, `60s`, `5m`, `1h`, `2.5s`, as milliseconds. */
-export function parseDuration(option: string, mostMs: number): (text: string) => number {
-  return (text) => {
-    const ms = durationMs(text)
-    if (Number.isNaN(ms))
-      throw new UsageError(
-        'bad-duration',
-        `${option} ${text}: expected a duration with its unit, such as 500ms, 60s or 5m.`,
-      )
-    if (ms >= 1 && ms <= mostMs) return ms
-    throw new UsageError('out-of-range', `${option} ${text}: expected a duration from 1ms to ${mostMs / 3_600_000}h.`)
-  }
 }
 
 /** A whole number in a range. */

@@ -1,11 +1,16 @@
 import type { IncomingMessage } from 'node:http'
-import { schemaWords } from '../schema-words.ts'
-import type { HttpAnswer, HttpRoute } from './routes.ts'
+import {
+  type Body,
+  NOT_JSON,
+  parseJsonBody,
+  refuseBody,
+  tooLarge,
+  UNWANTED_BODY,
+} from '../../nodes/system/http/body.ts'
+import type { HttpRoute } from './routes.ts'
 
-export type Body = { readonly ok: true; readonly body: unknown } | { readonly ok: false; readonly answer: HttpAnswer }
-
-const QUOTE = 0x22
-const BACKSLASH = 0x5c
+/** It keeps a byte order mark, so that the text is what a simulated client would send. */
+const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /** The total size of all request bodies being received, and its limit. */
 export interface BodyBytes {
@@ -24,14 +29,20 @@ export async function bodyOf(
   if (announced > mostBytes) return tooLarge(mostBytes)
   const content = await contentOf(request, mostBytes, all)
   if (!Buffer.isBuffer(content)) return content
-  if (route.body === undefined) {
-    return content.length === 0 ? { ok: true, body: undefined } : refused(400, 'this request must not have a body')
-  }
+  if (route.body === undefined) return content.length === 0 ? { ok: true, body: undefined } : UNWANTED_BODY
   if (route.body === 'bytes') return { ok: true, body: new Uint8Array(content) }
-  const { mostBytesBesideTexts = Infinity } = route
-  return exceedsOutsideStrings(content, mostBytesBesideTexts)
-    ? refused(413, `a JSON body may have at most ${mostBytesBesideTexts} bytes outside its strings`)
-    : fromJson(content, route.body)
+  const text = textOf(content)
+  if (text === undefined) return NOT_JSON
+  return parseJsonBody(text, route.body, { maxBytesBesideTexts: route.mostBytesBesideTexts })
+}
+
+/** Undefined if the bytes are not UTF-8. */
+export function textOf(bytes: Uint8Array): string | undefined {
+  try {
+    return UTF8.decode(bytes)
+  } catch {
+    return undefined
+  }
 }
 
 /** Collects the body, or returns an error as soon as a limit is exceeded, leaving the rest unread. */
@@ -49,12 +60,12 @@ function contentOf(request: IncomingMessage, mostBytes: number, all: BodyBytes):
       bytes += chunk.length
       all.held += chunk.length
       if (bytes > mostBytes) settle(tooLarge(mostBytes))
-      else if (all.held > all.most) settle(refused(503, 'too much request data is in flight; try again'))
+      else if (all.held > all.most) settle(refuseBody(503, 'too much request data is in flight; try again'))
       else chunks.push(chunk)
     }
     request.on('data', take)
     request.once('end', () => settle(Buffer.concat(chunks)))
-    request.once('close', () => settle(refused(400, 'the request ended early')))
+    request.once('close', () => settle(refuseBody(400, 'the request ended early')))
     request.on('error', () => undefined)
   })
 }
@@ -73,38 +84,4 @@ export function passOver(request: IncomingMessage): Promise<void> {
     request.once('end', resolve)
     request.once('close', resolve)
   })
-}
-
-function exceedsOutsideStrings(json: Buffer, mostBytes: number): boolean {
-  if (json.length <= mostBytes) return false
-  let bytes = 0
-  let isText = false
-  for (let index = 0; index < json.length && bytes <= mostBytes; index++) {
-    const byte = json[index]
-    if (byte === QUOTE) isText = !isText
-    else if (!isText) bytes++
-    else if (byte === BACKSLASH) index++
-  }
-  return bytes > mostBytes
-}
-
-function fromJson(content: Buffer, schema: Exclude<HttpRoute['body'], 'bytes' | undefined>): Body {
-  let value: unknown
-  try {
-    value = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(content))
-  } catch {
-    return refused(400, 'the body is not valid JSON')
-  }
-  const parsed = schema.safeParse(value)
-  return parsed.success
-    ? { ok: true, body: parsed.data }
-    : refused(400, `invalid request body: ${schemaWords(parsed.error)}`)
-}
-
-function tooLarge(mostBytes: number): Body {
-  return refused(413, `the body must have at most ${mostBytes} bytes`)
-}
-
-function refused(status: number, error: string): Body {
-  return { ok: false, answer: { status, body: { error } } }
 }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { HttpPage } from './routes.ts'
+import type { HttpPage } from '../../nodes/system/http/routes-part.ts'
 import { escapeMarkup } from '../../sim/encoding/markup.ts'
 
 export interface PageParts {

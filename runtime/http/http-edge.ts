@@ -9,16 +9,10 @@ import { listenError } from '../net/addresses/listen-error.ts'
 import { bodyOf, passOver, type BodyBytes } from './body.ts'
 import { hangUpSignal } from './hang-up.ts'
 import { closeWithError } from '../net/close-with-error.ts'
-import {
-  type AnyRoute,
-  decoded,
-  type HttpAnswer,
-  type HttpExchange,
-  type HttpPage,
-  type HttpQuestion,
-  Routes,
-  type ServedRoute,
-} from './routes.ts'
+import type { AnyRoute, HttpAnswer, HttpExchange, HttpQuestion, ServedRoute } from './routes.ts'
+import { DEFAULT_MAX_BODY_BYTES } from '../../nodes/system/http/body.ts'
+import { Router, splitTarget } from '../../nodes/system/http/router.ts'
+import type { HttpPage } from '../../nodes/system/http/routes-part.ts'
 import { formatAddress } from '../net/addresses/address-text.ts'
 import { namesThisHost, OTHER_HOST } from '../net/addresses/host-header.ts'
 import { isLoopback } from '../net/addresses/loopback.ts'
@@ -40,7 +34,7 @@ export interface HttpLimits {
 }
 
 export const defaultHttpLimits: HttpLimits = {
-  bodyBytes: 1024 * 1024,
+  bodyBytes: DEFAULT_MAX_BODY_BYTES,
   allBodiesBytes: 256 * 1024 * 1024,
   headerBytes: 16 * 1024,
   inFlight: 1_024,
@@ -69,6 +63,8 @@ export interface HttpEdgeOptions {
   /** Static pages by path. */
   readonly pages?: Readonly<Record<string, HttpPage>>
   readonly limits?: Partial<HttpLimits>
+  /** @internal True if the machine itself finishes or refuses requests at a graceful stop. */
+  readonly isDrainedByMachine?: boolean
 }
 
 /** The shortest wait that the header can express. An election or a full queue is often over by then. */
@@ -90,7 +86,7 @@ interface Waiting {
 export class HttpEdge implements PeerService {
   private readonly options: HttpEdgeOptions
   private readonly limits: HttpLimits
-  private readonly routes: Routes
+  private readonly router: Router<AnyRoute>
   private readonly names: readonly string[]
   private readonly waiting = new Map<number, Waiting>()
   private readonly server: Server
@@ -118,7 +114,7 @@ export class HttpEdge implements PeerService {
     this.names = listen === undefined ? names : [listen.host, ...names]
     this.limits = { ...defaultHttpLimits, ...options.limits }
     this.bodies = { held: 0, most: this.limits.allBodiesBytes }
-    this.routes = new Routes(options.routes)
+    this.router = new Router(options.routes)
     const { headerBytes, requestMs, headersMs = requestMs, connections } = this.limits
     this.server = createServer(
       {
@@ -186,6 +182,7 @@ export class HttpEdge implements PeerService {
 
   /** Refuses further requests, and waits for the machine to answer those that it has. */
   drain(timeoutMs: Millis): Promise<void> {
+    if (this.options.isDrainedByMachine === true) return Promise.resolve()
     this.isDraining = true
     if (this.waiting.size === 0) return Promise.resolve()
     return new Promise((resolve) => {
@@ -233,23 +230,15 @@ export class HttpEdge implements PeerService {
     const { method = 'GET', url = '/' } = request
     if (!namesThisHost(request, this.names)) return problem(403, OTHER_HOST)
     if (isCrossSite(request)) return problem(403, 'cross-site requests are not allowed')
-    const [path = '/', search = ''] = url.split(/\?(.*)/s)
+    const [path] = splitTarget(url)
     const page = this.options.pages?.[path]
     if (page !== undefined && (method === 'GET' || method === 'HEAD')) {
       return { status: 200, body: page.content, headers: { 'content-type': page.contentType, ...page.headers } }
     }
-    // Treat HEAD as GET. The body is omitted when the response is sent.
-    const found = this.routes.find(method === 'HEAD' ? 'GET' : method, path)
-    const query = queryOf(search)
-    if (found.kind === 'malformed') return problem(400, 'the path is not valid percent-encoded UTF-8')
-    if (typeof query === 'string') return problem(400, query)
-    if (found.kind === 'nothing') return problem(404, 'there is nothing at this path')
-    if (found.kind === 'wrong method') {
-      const allow = found.allowed.join(', ')
-      return { ...problem(405, `method not allowed; use ${allow}`), headers: { allow } }
-    }
+    const found = this.router.find(method, url)
+    if (!('route' in found)) return found
     if (this.waiting.size >= this.limits.inFlight) return unavailable('too many requests at once')
-    const { parameters, route } = found
+    const { parameters, query, route } = found
     const { admit } = this.options
     const caller = admit === undefined ? ANYBODY : await admit(request, route, response)
     if ('status' in caller) return caller
@@ -261,7 +250,7 @@ export class HttpEdge implements PeerService {
     if ('serve' in route) return serve(route, { request, response, caller, parameters, query, body: body.body })
     if (this.deliver === undefined) return unavailable('the node is starting')
     const id = this.nextId++
-    const question: HttpQuestion = { id, parameters, query, body: body.body }
+    const question: HttpQuestion = { id, parameters, query, body: body.body, request }
     const message = route.ask(question)
     if (!('type' in message)) return message
     if (this.isDraining) return unavailable('the node is shutting down')
@@ -332,19 +321,6 @@ function isCrossSite({ headers }: IncomingMessage): boolean {
   const site = headers['sec-fetch-site']
   if (origin !== undefined) return !URL.canParse(origin) || new URL(origin).host !== host
   return site === 'cross-site' && headers['sec-fetch-mode'] !== 'navigate'
-}
-
-/** Parses a query string, or returns an error message. */
-function queryOf(text: string): Record<string, string> | string {
-  const query: Record<string, string> = {}
-  for (const pair of text.split('&').filter((part) => part !== '')) {
-    const [before = '', after = ''] = pair.replaceAll('+', ' ').split(/=(.*)/s)
-    const [name, value] = [decoded(before), decoded(after)]
-    if (name === undefined || value === undefined) return 'the query is not valid percent-encoded UTF-8'
-    if (Object.hasOwn(query, name)) return `the query parameter ${name.slice(0, 64)} is given twice`
-    Object.defineProperty(query, name, { value, enumerable: true })
-  }
-  return query
 }
 
 function problem(status: number, error: string): HttpAnswer {

@@ -1,9 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { HttpMethod } from '../../nodes/system/http/router.ts'
 import type { Tagged } from '../../sim/machine/machine.ts'
 import type { Schema } from '../../sim/machine/protocol.ts'
 import type { Caller, Right } from './policy.ts'
-
-export type HttpMethod = 'GET' | 'PUT' | 'POST' | 'DELETE'
 
 /** A parsed and validated request. */
 export interface HttpQuestion {
@@ -14,6 +13,8 @@ export interface HttpQuestion {
   readonly query: Readonly<Record<string, string>>
   /** Bytes, validated JSON or undefined, depending on the route's `body` option. */
   readonly body: unknown
+  /** The method, the path with its query, and the headers, as they came. */
+  readonly request: Pick<IncomingMessage, 'method' | 'url' | 'headers'>
 }
 
 /** A kind of request, and the message it becomes. */
@@ -55,61 +56,4 @@ export interface HttpAnswer {
   readonly status: number
   readonly body?: unknown
   readonly headers?: Readonly<Record<string, string>>
-}
-
-/** A static resource, such as a page or a style sheet. */
-export interface HttpPage {
-  readonly contentType: string
-  readonly content: string | Uint8Array
-  readonly headers?: Readonly<Record<string, string>>
-}
-
-export type Found =
-  | { readonly kind: 'route'; readonly route: AnyRoute; readonly parameters: Record<string, string> }
-  | { readonly kind: 'wrong method'; readonly allowed: readonly string[] }
-  | { readonly kind: 'nothing' }
-  /** The path is not valid percent-encoded UTF-8. */
-  | { readonly kind: 'malformed' }
-
-/** Matches requests to routes by method and path pattern. */
-export class Routes {
-  private readonly routes: readonly { readonly route: AnyRoute; readonly parts: readonly string[] }[]
-
-  constructor(routes: readonly AnyRoute[]) {
-    this.routes = routes.map((route) => ({ route, parts: route.path.split('/').slice(1) }))
-  }
-
-  find(method: string, path: string): Found {
-    const parts = path.split('/').slice(1)
-    const fitting = this.routes.filter((candidate) => fits(candidate.parts, parts))
-    const match = fitting.find(({ route }) => route.method === method)
-    if (match === undefined) {
-      return fitting.length === 0
-        ? { kind: 'nothing' }
-        : { kind: 'wrong method', allowed: fitting.map(({ route }) => route.method) }
-    }
-    const parameters: Record<string, string> = {}
-    for (const [place, part] of match.parts.entries()) {
-      const value = part.startsWith(':') ? decoded(parts[place]!) : ''
-      if (value === undefined) return { kind: 'malformed' }
-      if (part.startsWith(':')) parameters[part.slice(1)] = value
-    }
-    return { kind: 'route', route: match.route, parameters }
-  }
-}
-
-function fits(pattern: readonly string[], parts: readonly string[]): boolean {
-  return (
-    pattern.length === parts.length &&
-    pattern.every((part, place) => (part.startsWith(':') ? parts[place] !== '' : part === parts[place]))
-  )
-}
-
-/** Percent-decodes a string. Returns undefined if it is not valid UTF-8. */
-export function decoded(part: string): string | undefined {
-  try {
-    return decodeURIComponent(part)
-  } catch {
-    return undefined
-  }
 }

@@ -46,8 +46,8 @@ function encodedBytes(message: Tagged): number {
   }
 }
 
-/** An upper bound on the encoded size. */
-function maxBytes(value: unknown, depth: number): number {
+/** An upper bound on the encoded size, or Infinity for a value that is nested too deeply. */
+export function maxBytes(value: unknown, depth: number): number {
   if (typeof value === 'string') return MAX_NUMBER_BYTES + MAX_CODE_UNIT_BYTES * value.length
   if (typeof value === 'bigint') return MAX_NUMBER_BYTES + value.toString(16).length
   if (typeof value !== 'object' || value === null) return MAX_NUMBER_BYTES

@@ -7,6 +7,9 @@ const CALLERS =
 /** The bundled state machines count as code under test if the stack has no user code. */
 const MACHINES = /^(?:nodes|scenarios)\//
 
+/** The modules of `defineScenario` and `defineSystem`. */
+const DEFINERS = /^(?:explore|nodes\/system)\//
+
 /** Petrel's folder, as stacks name it. */
 const HOME = (parseStack(new Error('here').stack)[0]?.file ?? '')
   .replaceAll('\\', '/')
@@ -21,7 +24,7 @@ export function userFrame(error: unknown): string | undefined {
 
 /** The file of the user's code that has called Petrel. Undefined if Petrel has called itself. */
 export function userFile({ stack }: Error): string | undefined {
-  const caller = parseStack(stack).find((frame) => !ownPath(frame)?.startsWith('explore/'))
+  const caller = parseStack(stack).find((frame) => !DEFINERS.test(ownPath(frame) ?? ''))
   return caller === undefined || ownPath(caller) !== undefined ? undefined : caller.file
 }
 

@@ -13,6 +13,7 @@ import type { Address } from '../../sim/machine/machine.ts'
 import { admitHolderOf, apiTokenFileOf, apiTokenOf } from './api-token.ts'
 import { servedAt } from './served-at.ts'
 import type { Layout } from './layout.ts'
+import type { StreamTransport } from '../../runtime/net/streams/stream-transport.ts'
 
 export interface ClientServiceOptions {
   readonly layout: Layout
@@ -31,7 +32,11 @@ export interface ClientService {
   readonly authorityFile?: string
 }
 
-export async function clientService(edge: HttpEdgeOptions, options: ClientServiceOptions): Promise<ClientService> {
+export function authorityFileOf({ configuration }: Layout): string {
+  return join(configuration, 'authority.pem')
+}
+
+export function clientService(edge: HttpEdgeOptions, options: ClientServiceOptions): ClientService {
   const { layout, listen, allowedHosts, isInsecure, isInContainer } = options
   const named = { ...edge, names: [listen.host, ...allowedHosts] }
   if (isLoopback(listen) || isInsecure) {
@@ -41,15 +46,17 @@ export async function clientService(edge: HttpEdgeOptions, options: ClientServic
   const tokenFile = apiTokenFileOf(layout)
   if (isInContainer) return { service: new HttpEdge({ ...guarded, listen }), scheme: 'http', tokenFile }
 
-  const { keyFile, configuration } = layout
-  const authorityFile = join(configuration, 'authority.pem')
-  const { certificate } = await authorityOf(keyIn(keyFile))
-  replaceDurably(authorityFile, certificate)
+  const { keyFile } = layout
+  const authorityFile = authorityFileOf(layout)
   const addresses = Object.values(networkInterfaces()).flatMap((all) => all?.map(({ address }) => address) ?? [])
   const otherNames = [...named.names, ...addresses]
-  const { listenForClients } = nodeTransport({ url: 'http', keyFile, otherNames, log: silentLog })
+  const listenWithTls: StreamTransport['listen'] = async (...place) => {
+    const { certificate } = await authorityOf(keyIn(keyFile))
+    replaceDurably(authorityFile, certificate)
+    return nodeTransport({ url: 'http', keyFile, otherNames, log: silentLog }).listenForClients(...place)
+  }
   return {
-    service: servedAt(listen, new HttpEdge(guarded), listenForClients),
+    service: servedAt(listen, new HttpEdge(guarded), listenWithTls),
     scheme: 'https',
     tokenFile,
     authorityFile,

@@ -6,7 +6,7 @@ import { MOST_CONFIGURATION_BYTES, readText } from '../../runtime/text/read-text
 import type { Address, NodeId } from '../../sim/machine/machine.ts'
 import type { Schema } from '../../sim/machine/protocol.ts'
 import { parseAddress } from '../../runtime/net/addresses/address-text.ts'
-import { schemaWords } from '../../runtime/schema-words.ts'
+import { schemaWords } from '../../sim/validation/schema-words.ts'
 import type { DeployedSystem } from './system/system.ts'
 import { configurationFile, type Layout } from './layout.ts'
 import { pathExists } from '../../runtime/disk/io-error.ts'
@@ -51,7 +51,7 @@ export function readParameters<Parameters>(
       const parsed = tlsSchema.safeParse(file)
       if (!parsed.success) return parsed
       const { TLS: _tls, INSECURE: _insecure, ...parameters } = parsed.data
-      return system.parameters.safeParse(parameters)
+      return system.definition.parameters.safeParse(parameters)
     },
   }
   return readChecked(parametersFile, withoutTls, system.name)
@@ -66,6 +66,13 @@ export function rawParameters({ parametersFile }: Pick<Layout, 'parametersFile'>
   readonly INSECURE?: boolean | undefined
 } {
   return pathExists(parametersFile) ? readChecked(parametersFile, tlsSchema, '') : {}
+}
+
+/** The parameters of the system itself, as they are written. Undefined if there is no such file. */
+export function ownParameters(layout: Pick<Layout, 'parametersFile'>): Readonly<Record<string, unknown>> | undefined {
+  if (!pathExists(layout.parametersFile)) return undefined
+  const { TLS: _tls, INSECURE: _insecure, ...parameters } = rawParameters(layout)
+  return parameters
 }
 
 /** Whether setup has completed in this directory. */

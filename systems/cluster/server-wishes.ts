@@ -8,12 +8,17 @@ import type { ServerWishes } from './system/options.ts'
 
 /** Returns the `tap` option that records the server, if `record` is set. */
 export function tapFor(
-  { name }: DeployedSystem,
+  { name, source }: DeployedSystem,
   configuration: object,
   { record, onProblem }: ServerWishes,
 ): Pick<HostOptions, 'tap'> {
   if (record === undefined) return {}
-  const recorded = { system: name, configuration: configuration as unknown as PlainData, onProblem }
+  const recorded = {
+    system: name,
+    configuration: configuration as unknown as PlainData,
+    onProblem,
+    ...(source && { codeFile: source.file }),
+  }
   return { tap: recordTo(folderFor(record), recorded) }
 }
 

@@ -33,7 +33,7 @@ export function backupFileWork(
   if (action !== 'backup' && action !== 'verify') return undefined
   if (args.length !== 1) return `Usage: ${action} FILE.`
   if (action === 'backup') return (deadline) => attempt(() => backUp(file, deadline))
-  return () => attempt(async () => describeBackup(file, await readBackup(file, system.name)))
+  return () => attempt(async () => describeBackup(system, file, await readBackup(file, system.name)))
 }
 
 /** Whether a request reads only files, and must therefore work with a damaged configuration. */
@@ -48,11 +48,16 @@ export async function saveBackup(
   { entries, tokens }: BackupContents,
 ): Promise<Shown> {
   const header = { system: system.name, startedAt: new Date().toISOString(), parameters: rawParameters(layout), tokens }
-  return describeBackup(file, await writeBackup(file, header, entries))
+  return describeBackup(system, file, await writeBackup(file, header, entries))
 }
 
-export function describeBackup(file: string, { keys, startedAt }: BackupSummary): Shown {
-  const contents = `${plural(keys, 'key')}, started at ${startedAt}`
+/** Counts the entries of a backup in words. */
+export function countEntries(system: DeployedSystem, entries: number): string {
+  return plural(entries, system.membership.backupsOf?.(system)?.unit ?? 'key')
+}
+
+export function describeBackup(system: DeployedSystem, file: string, { keys, startedAt }: BackupSummary): Shown {
+  const contents = `${countEntries(system, keys)}, started at ${startedAt}`
   const text = isInsideContainer()
     ? `${file} in this container holds ${contents}. It is a backup only once petrel client has checked it on the host.`
     : `${file} is a verified backup of ${contents}.`

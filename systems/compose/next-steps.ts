@@ -7,7 +7,7 @@ import { composeCommandOf, runsInContainers } from './published.ts'
 
 export function describeClusterUse(layout: Layout, system: DeployedSystem): string {
   const backups = runsInContainers(layout) ? system.membership.backupsOf?.(system) : undefined
-  const backupSteps = backups === undefined ? [] : [clientCommandOf(layout, system.name, backups.exampleRequest)]
+  const backupSteps = backups === undefined ? [] : [clientCommandOf(layout, system, backups.exampleRequest)]
   return describeSteps(layout, [...system.membership.nextSteps(layout, system), ...backupSteps])
 }
 
@@ -23,12 +23,20 @@ export function startCommandOf(layout: Layout): string {
   return `${composeCommandOf(layout)} up --build --wait`
 }
 
-export function clientCommandOf({ directory }: Layout, system: string, request: string): string {
-  const isDefault = directory === resolve(defaultDirectory(system))
-  return `petrel client ${system} ${request}${isDefault ? '' : ` --directory ${quoted(directory)}`}`
+export function clientCommandOf({ directory }: Layout, system: string | DeployedSystem, request: string): string {
+  const name = typeof system === 'string' ? system : system.name
+  const isDefault = directory === resolve(defaultDirectory(name))
+  const config = typeof system === 'string' ? '' : configFlagOf(system)
+  return `petrel client ${name} ${request}${config}${isDefault ? '' : ` --directory ${quoted(directory)}`}`
+}
+
+/** The `--config` that a further command needs, with a space before it. */
+export function configFlagOf({ source }: DeployedSystem): string {
+  return source?.configOption === undefined ? '' : ` --config ${quoted(source.configOption)}`
 }
 
 function describeSteps(layout: Layout, steps: readonly string[]): string {
+  if (steps.length === 0 && !runsInContainers(layout)) return 'Ctrl-C stops the cluster.'
   const lines = runsInContainers(layout)
     ? ['Next:', startCommandOf(layout), ...steps]
     : ['Next, in another terminal:', ...steps]

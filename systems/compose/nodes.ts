@@ -3,7 +3,8 @@ import { posix } from 'node:path'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import type { PetrelService } from '../cluster/system/containers.ts'
 import type { Addresses } from '../cluster/system/options.ts'
-import { WORKING_DIRECTORY } from './image.ts'
+
+export const WORKING_DIRECTORY = '/srv'
 
 /** Every container has an address of its own, so all nodes use the same ports. */
 export const NODE_PORT = 7101

@@ -53,7 +53,13 @@ export function refuseOtherKind(layout: Layout, wantsContainers: boolean): void 
 export function writeProject(layout: Layout, plan: ComposePlan, grafana?: Address): void {
   writeComposeFile(layout, plan, grafana)
   const ignoreFile = join(layout.directory, '.gitignore')
-  const ignored = ['configuration', 'data', RESTORE_FOLDER, `${IMAGE_FOLDER}/petrel`]
+  const ignored = [
+    'configuration',
+    'data',
+    RESTORE_FOLDER,
+    `${IMAGE_FOLDER}/petrel`,
+    ...(plan.applicationFile === undefined ? [] : [`${IMAGE_FOLDER}/application`, '.env']),
+  ]
   if (!existsSync(ignoreFile)) writeFileSync(ignoreFile, ignored.map((path) => `/${path}\n`).join(''))
   writeImage(join(layout.directory, IMAGE_FOLDER), plan)
 }

@@ -34,7 +34,7 @@ export function writePublished(layout: Layout, addresses: readonly Address[]): v
 export function readPublished(layout: Layout): readonly Address[] | undefined {
   if (!runsInContainers(layout)) return undefined
   const file = publishedFileOf(layout)
-  const lines = readText(file, MOST_CONFIGURATION_BYTES).trim().split(/\s+/)
+  const lines = readText(file, MOST_CONFIGURATION_BYTES).match(/\S+/g) ?? []
   try {
     return lines.map((line) => parseAddress(line))
   } catch (error) {

@@ -6,7 +6,7 @@ import { type Answer, type DhtRequest, parseRequest } from '../../nodes/dht/mess
 import { addSchema } from '../../nodes/dht/messages/schemas.ts'
 import type { HttpEdgeOptions } from '../../runtime/http/http-edge.ts'
 import type { HttpAnswer, HttpQuestion, HttpRoute } from '../../runtime/http/routes.ts'
-import { schemaWords } from '../../runtime/schema-words.ts'
+import { schemaWords } from '../../sim/validation/schema-words.ts'
 import { parseNodeUrl } from '../../runtime/net/addresses/node-url.ts'
 import type { DhtParameters } from '../../nodes/deployments/dht-kv.ts'
 import { ringPage } from './page/document.ts'

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { DHT_PARAMETERS, type DhtParameters } from '../../nodes/deployments/dht-kv.ts'
 import { majorityQuorums } from '../../nodes/deployments/ring.ts'
-import { durationSchema, formatDuration } from '../cluster/system/duration.ts'
+import { durationSchema, formatDuration } from '../../nodes/system/duration.ts'
 import { formatSize, sizeSchema } from '../cluster/system/size.ts'
 
 export const defaultDhtParameters = {

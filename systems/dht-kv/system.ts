@@ -2,7 +2,7 @@ import { LEFT_RING } from '../../nodes/dht/membership/join-and-leave.ts'
 import { dhtNode } from '../../nodes/dht/node.ts'
 import { DHT_KV_PROTOCOL, dhtKvOptions, type DhtParameters } from '../../nodes/deployments/dht-kv.ts'
 import { RING_LIMITS } from '../../nodes/deployments/ring.ts'
-import type { OpenNodeInput, OpenSystem } from '../ring/system.ts'
+import { type OpenSystem, ringInputOf } from '../ring/system.ts'
 import { dhtHttp } from './http.ts'
 import { defaultDhtParameters, dhtParametersSchema, replicasAsParameters } from './parameters.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
@@ -12,18 +12,17 @@ import type { DhtState } from '../../nodes/dht/state/state.ts'
 import { DHT_PANELS, dhtHealth } from './health.ts'
 import { dhtClient } from './client.ts'
 import { RingMembership } from '../ring/membership.ts'
+import { defineSystem } from '../../nodes/system/define-system.ts'
+import type { System } from '../../nodes/system/system.ts'
+import type { DhtOptions } from '../../nodes/dht/state/dht.ts'
 
 /** The DHT key-value store. Nodes and clients share one port. */
 export const dhtKvSystem: OpenSystem<DhtParameters> = {
   name: 'dht-kv',
-  about: 'a Dynamo-style key-value store with dynamic membership',
+  definition: define((options) => dhtNode(options)),
   membership: new RingMembership(),
   scheme: 'http',
-  protocol: DHT_KV_PROTOCOL,
-  defaults: { servers: 3, clients: 0 },
-  defaultParameters: defaultDhtParameters,
-  parameters: dhtParametersSchema,
-  server,
+  defaultClients: 0,
   membersIn: (state) => ringMembers(state as DhtState),
   journalPath: JOURNAL_PATH,
   client: dhtClient,
@@ -41,8 +40,7 @@ export const dhtKvSystem: OpenSystem<DhtParameters> = {
     return {
       ...dhtKvSystem,
       bugs: dhtBugs.map(({ id }) => id),
-      server: (input: OpenNodeInput<DhtParameters>) =>
-        server(input, (options) => dhtNodeWithBug({ ...options, bug: input.bug })),
+      definition: define((options, bug) => dhtNodeWithBug({ ...options, bug })),
     }
   },
   headline: (event, detail) => {
@@ -82,6 +80,13 @@ function describeEvent(detail: unknown): string {
   return `${type} ${name} ${uri}`
 }
 
-function server(input: OpenNodeInput<DhtParameters>, create = dhtNode): AnyMachine {
-  return create(dhtKvOptions(input))
+function define(create: (options: DhtOptions, bug?: string) => AnyMachine): System<DhtParameters> {
+  return defineSystem({
+    name: 'dht-kv',
+    about: 'a Dynamo-style key-value store with dynamic membership',
+    protocol: DHT_KV_PROTOCOL,
+    parameters: dhtParametersSchema,
+    defaultParameters: defaultDhtParameters,
+    roles: { server: { count: 3, machine: (setup) => create(dhtKvOptions(ringInputOf(setup)), setup.bug) } },
+  })
 }

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { SEARCH_PARAMETERS, type SearchParameters } from '../../nodes/deployments/distrisearch.ts'
-import { durationSchema, durationUpTo, formatDuration } from '../cluster/system/duration.ts'
+import { durationSchema, durationUpTo, formatDuration } from '../../nodes/system/duration.ts'
 
 export const defaultSearchParameters = {
   REPLICAS: SEARCH_PARAMETERS.REPLICAS,

@@ -13,7 +13,7 @@ import { formatServer } from '../../nodes/raft/storage/persistence.ts'
 import { embedFiles } from '../../sim/machine/embed.ts'
 import type { AnyMachine } from '../../sim/machine/machine.ts'
 import { plural } from '../../reports/text/words.ts'
-import type { OpenNodeInput, OpenSystem } from '../ring/system.ts'
+import { type OpenSystem, ringInputOf } from '../ring/system.ts'
 import { searchAccess } from './access/operator.ts'
 import { searchClient } from './client/commands.ts'
 import { coordinatorAt, namesAt } from './client/coordinator.ts'
@@ -27,18 +27,16 @@ import { RingMembership } from '../ring/membership.ts'
 import { SEARCH_PANELS } from './panels.ts'
 import { isPrivateFolder } from './watching/private-folders.ts'
 import { searchCheckpoints } from './checkpoints.ts'
+import { defineSystem } from '../../nodes/system/define-system.ts'
+import type { Role, System } from '../../nodes/system/system.ts'
 
 /** Replicated file storage with full-text search and dynamic membership. Nodes and clients share one port. */
 export const distriSearchSystem: OpenSystem<SearchParameters> = {
   name: 'distrisearch',
-  about: 'replicated file storage with full-text search',
+  definition: define((options) => searchNode(options)),
   membership: new RingMembership(),
   scheme: 'https',
-  protocol: SEARCH_PROTOCOL,
-  defaults: { servers: 3, clients: 0 },
-  defaultParameters: defaultSearchParameters,
-  parameters: searchParametersSchema,
-  server,
+  defaultClients: 0,
   membersIn: (state) => {
     // A gateway has no storage.
     const { storage } = state as Partial<SearchNodeState>
@@ -63,8 +61,7 @@ export const distriSearchSystem: OpenSystem<SearchParameters> = {
     return {
       ...distriSearchSystem,
       bugs: searchBugs.map(({ id }) => id),
-      server: (input: OpenNodeInput<SearchParameters>) =>
-        server(input, (options) => searchNodeWithBug({ ...options, bug: input.bug })),
+      definition: define((options, bug) => searchNodeWithBug({ ...options, bug })),
     }
   },
   headline: (event, detail) => {
@@ -111,6 +108,22 @@ function storedInWords({ files, seconds, problems, skipped }: ScanSummary): stri
   ].join('; ')
 }
 
-function server(input: OpenNodeInput<SearchParameters>, create = searchNode): AnyMachine {
-  return input.role === 'gateway' ? searchGateway(searchGatewayOptions(input)) : create(searchNodeOptions(input))
+type CreateNode = (options: ReturnType<typeof searchNodeOptions>, bug: string | undefined) => AnyMachine
+
+/** Transfers, accounts and watched folders are async code, so they are services beside these machines. */
+function define(create: CreateNode): System<SearchParameters> {
+  const storing: Role<SearchParameters>['machine'] = (setup) => create(searchNodeOptions(ringInputOf(setup)), setup.bug)
+  return defineSystem({
+    name: 'distrisearch',
+    about: 'replicated file storage with full-text search',
+    protocol: SEARCH_PROTOCOL,
+    parameters: searchParametersSchema,
+    defaultParameters: defaultSearchParameters,
+    roles: {
+      hybrid: { count: 3, machine: storing },
+      // Nodes of these roles join by themselves, with --role.
+      worker: { count: 0, machine: storing },
+      gateway: { count: 0, machine: (setup) => searchGateway(searchGatewayOptions(ringInputOf(setup))) },
+    },
+  })
 }

@@ -7,7 +7,7 @@ import { serversWithData } from '../cluster/configuration.ts'
 import { dataDirectoryOf, type Layout } from '../cluster/layout.ts'
 import { writeJson } from '../cluster/setup/write-json.ts'
 import { configuredHere, type ServerFile } from './server-file.ts'
-import type { FixedSystem } from './system.ts'
+import type { DeployedSystem } from '../cluster/system/system.ts'
 
 /**
  * Records the cluster's initial servers (its founders) beside each disk. They are the membership until the log has a
@@ -70,7 +70,7 @@ export function refuseOtherFounders(layout: Layout, file: ServerFile): void {
 /**
  * Throws if the folder mixes the files of two setups, which would run as two clusters that mistake each other for one.
  */
-export function checkSingleCluster(layout: Layout, system: FixedSystem): void {
+export function checkSingleCluster(layout: Layout, system: DeployedSystem): void {
   const [first, ...others] = configuredHere(layout, system).filter(({ state }) => state !== 'removed')
   const other = others.find((file) => !isSameSet(foundersOf(file), foundersOf(first!)))
   if (first === undefined || other === undefined) return

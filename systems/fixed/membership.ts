@@ -5,18 +5,24 @@ import type { Layout } from '../cluster/layout.ts'
 import type { ComposePlan } from '../cluster/system/containers.ts'
 import type { Membership, NodeRun, SetUpPlan, SetUpSteps, UpSteps } from '../cluster/system/membership.ts'
 import type { Addresses, ServerWishes, SetUpFlags, SetUpOptions } from '../cluster/system/options.ts'
-import { nodeService } from '../compose/nodes.ts'
 import { checkSingleCluster } from './founders.ts'
 import { fixedHostOptions } from './host-options.ts'
-import { configuredHere, readServer } from './server-file.ts'
+import { configuredHere, nodeFilesHere, readServer } from './server-file.ts'
 import { fixedSetUpSteps } from './set-up.ts'
-import type { FixedSystem } from './system.ts'
+import type { DeployedSystem } from '../cluster/system/system.ts'
+import { warn } from '../../runner/terminal/output.ts'
+import { plainJson } from '../../runner/terminal/plain-json.ts'
+import { ownParameters } from '../cluster/configuration.ts'
+import { fixedComposePlan } from './compose-plan.ts'
+import { httpSteps } from './next-steps.ts'
+import { placeNodes, servesHttp } from './roles.ts'
 
 /** A cluster whose nodes and first disks are all created by setup. */
-export class FixedMembership implements Membership<FixedSystem> {
-  readonly isCleanExitFinal: boolean = false
+export class FixedMembership implements Membership<DeployedSystem> {
+  /** As in simulation, a machine that exits by itself is not restarted. */
+  readonly isCleanExitFinal: boolean = true
 
-  withTls<System extends FixedSystem>(system: System): System {
+  withTls<System extends DeployedSystem>(system: System): System {
     return system
   }
 
@@ -24,45 +30,64 @@ export class FixedMembership implements Membership<FixedSystem> {
     return false
   }
 
-  serversHere(layout: Layout, system: FixedSystem): readonly NodeId[] {
-    return configuredHere(layout, system).flatMap(({ node, state }) => (state === 'removed' ? [] : [node]))
+  serversHere(layout: Layout, system: DeployedSystem): readonly NodeId[] {
+    return nodeFilesHere(layout, system).flatMap(({ node, state }) => (state === 'removed' ? [] : [node]))
   }
 
-  placesOf(layout: Layout, system: FixedSystem, id: NodeId): readonly Address[] {
+  placesOf(layout: Layout, system: DeployedSystem, id: NodeId): readonly Address[] {
     return readServer(layout, system, id).listen
   }
 
-  hostOptions(layout: Layout, system: FixedSystem, id: NodeId, wishes: ServerWishes): HostOptions {
+  hostOptions(layout: Layout, system: DeployedSystem, id: NodeId, wishes: ServerWishes): HostOptions {
     return fixedHostOptions(layout, system, id, wishes)
   }
 
-  async planSetUp(_layout: Layout, _system: FixedSystem, _flags: SetUpFlags, planned: Addresses): Promise<SetUpPlan> {
+  countFurtherPorts(system: DeployedSystem, parameters: unknown, nodes: readonly NodeId[]): number {
+    const httpNodes = placeNodes(system, parameters, nodes).filter(({ role }) => servesHttp(role))
+    return httpNodes.length + (system.listPeerClients?.(parameters).length ?? 0)
+  }
+
+  async planSetUp(
+    _layout: Layout,
+    _system: DeployedSystem,
+    _flags: SetUpFlags,
+    planned: Addresses,
+  ): Promise<SetUpPlan> {
     return { onHost: planned, folders: [], options: {}, warnings: () => [] }
   }
 
-  setUpSteps(layout: Layout, system: FixedSystem, options: SetUpOptions): SetUpSteps {
+  setUpSteps(layout: Layout, system: DeployedSystem, options: SetUpOptions): SetUpSteps {
     return fixedSetUpSteps(layout, system, options)
   }
 
-  async composePlan(_layout: Layout, { name, panels }: FixedSystem, { onHost }: SetUpPlan): Promise<ComposePlan> {
-    const services = Object.keys(onHost).map((node) => nodeService(name, node, [node]))
-    return { system: name, panels, services }
+  async composePlan(layout: Layout, system: DeployedSystem, { onHost }: SetUpPlan): Promise<ComposePlan> {
+    return fixedComposePlan(layout, system, onHost)
   }
 
-  nextSteps(_layout: Layout, _system: FixedSystem): readonly string[] {
-    return []
+  nextSteps(layout: Layout, system: DeployedSystem): readonly string[] {
+    return httpSteps(layout, system)
   }
 
-  upSteps(layout: Layout, system: FixedSystem): UpSteps {
+  upSteps(layout: Layout, system: DeployedSystem): UpSteps {
+    const { countParameter } = system
     return {
       use: `Use it with petrel client ${system.name} --directory ${layout.directory}`,
       canMoveServers: true,
+      // The cluster of a scenario is reached only through petrel client, which reads the ports from the directory.
+      choosesPorts: countParameter !== undefined,
+      countServers: () =>
+        countParameter === undefined
+          ? configuredHere(layout, system).filter(({ state }) => state !== 'removed').length
+          : Number(ownParameters(layout)?.[countParameter]),
       setUpOptions: {},
       prepare: () => checkSingleCluster(layout, system),
     }
   }
 
-  runNode(_system: FixedSystem, { server, log, run }: NodeRun): Promise<HostEnd | undefined> {
-    return run(server, (event, detail) => log.info({ note: event, detail }, event))
+  async runNode(_system: DeployedSystem, { self, server, log, run }: NodeRun): Promise<HostEnd | undefined> {
+    const end = await run(server, (event, detail) => log.info({ note: event, detail: plainJson(detail) }, event))
+    if (end.how !== 'exit' || !this.isCleanExitFinal) return end
+    warn(`${self} exited: ${end.reason}`)
+    return undefined
   }
 }

@@ -44,7 +44,7 @@ async function backUp(source: SessionOptions, file: string, deadline: AbortSigna
   }
   const fetchFrom = fetchUntil(checkedFetch(apiFetch(layout), cluster), deadline)
   const content = downloadBackup(fetchFrom, nodeUrl(api, 'http'), timeoutMs)
-  return describeBackup(file, await storeBackup(file, system.name, content))
+  return describeBackup(system, file, await storeBackup(file, system.name, content))
 }
 
 function describeRecoveryInContainers(layout: Layout, system: string, server: NodeId, file: string): string {
@@ -63,13 +63,13 @@ function describeRecoveryInContainers(layout: Layout, system: string, server: No
 async function recover(source: SessionOptions, server: string, file: string): Promise<Shown> {
   const { describeLoss, readSurvivor } = await import('./recovery.ts')
   const { layout, system } = source
-  const { data, survivor } = await readSurvivor(
+  const { entries, survivor } = await readSurvivor(
     server,
     dataDirectoryOf(layout, server),
-    system.sessionTtlMs,
+    system.replication,
     isMarkedRemoved(source, server),
   )
-  const { text, document } = await saveBackup(layout, system, file, { entries: data })
+  const { text, document } = await saveBackup(layout, system, file, { entries })
   const next = `Next: petrel setup ${system.name} --restore ${quoted(file)} --directory NEW`
   return {
     outcome: 'yes',

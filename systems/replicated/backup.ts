@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
-import type { Dictionary } from '../../nodes/dictionary/dictionary.ts'
 import type { ClientReply, ClientRequest } from '../../nodes/raft/messages/messages.ts'
 import type { RaftState } from '../../nodes/raft/state/state.ts'
 import { passiveService, type PeerService, type ServiceHost } from '../../runtime/host/services.ts'
@@ -10,9 +9,13 @@ import { NotDone } from '../cluster/attempt.ts'
 import type { BackupEntry } from '../cluster/backup-file.ts'
 import { ClientSession, type SessionOptions } from './client-session.ts'
 import { readClient } from '../cluster/configuration.ts'
+import { entriesOf, type Entry } from './backup-entries.ts'
+import type { Replication } from '../../nodes/replicated/replication.ts'
+import { BARRIER } from '../../nodes/replicated/state-machine.ts'
 
-/** Even with the longest keys and values, a page stays well below the size limit of a message. */
+/** A page ends after this many entries or characters, so it stays well below the size limit of a message. */
 const PAGE_ENTRIES = 200
+const PAGE_CHARACTERS = 1024 * 1024
 const MAX_COPIES = 4
 const COPY_IDLE_MS = 15_000
 const PAGE_TIMEOUT_MS = 3_000
@@ -37,14 +40,30 @@ const backupProtocol = protocol<BackupRequest | BackupPage>({
 interface Copy {
   readonly attempt: number
   readonly expiry: NodeJS.Timeout
-  entries?: [string, string][]
+  /** The entries that have not been sent, and the offset of the first. */
+  entries?: Iterator<Entry>
+  offset: number
+}
+
+function takePage(copy: Copy): Entry[] | undefined {
+  if (copy.entries === undefined) return undefined
+  const page: Entry[] = []
+  let characters = 0
+  while (page.length < PAGE_ENTRIES && characters < PAGE_CHARACTERS) {
+    const { done, value: entry } = copy.entries.next()
+    if (done === true) break
+    page.push(entry)
+    characters += entry[0].length + entry[1].length
+  }
+  copy.offset += page.length
+  return page
 }
 
 /**
  * Serves backups from a running server. It first does a linearizable read: once that is answered, the server has
- * applied every write that was acknowledged before the request, so a copy of its dictionary contains them all.
+ * applied every write that was acknowledged before the request, so a copy of its data contains them all.
  */
-export function backupSource(): PeerService {
+export function backupSource(replication: Replication): PeerService {
   let host: ServiceHost
   let deliver: ((message: Tagged) => boolean) | undefined
   const copies = new Map<NodeId, Copy>()
@@ -54,7 +73,7 @@ export function backupSource(): PeerService {
   }
   const sendPage = (client: NodeId, attempt: number, offset: number): void => {
     const copy = copies.get(client)
-    const entries = copy?.attempt === attempt ? copy.entries?.slice(offset, offset + PAGE_ENTRIES) : undefined
+    const entries = copy?.attempt === attempt && copy.offset === offset ? takePage(copy) : undefined
     const page: BackupPage = { type: 'BackupPage', attempt, entries: entries ?? null }
     host.send(client, page)
     if (entries?.length) copy!.expiry.refresh()
@@ -74,12 +93,12 @@ export function backupSource(): PeerService {
       if (offset === 0) release(client)
       if (offset > 0 || copies.size >= MAX_COPIES) sendPage(client, attempt, offset)
       else {
-        copies.set(client, { attempt, expiry: setTimeout(() => release(client), COPY_IDLE_MS).unref() })
+        copies.set(client, { attempt, offset: 0, expiry: setTimeout(() => release(client), COPY_IDLE_MS).unref() })
         const read: ClientRequest = {
           type: 'ClientRequest',
           session: client,
           serial: attempt,
-          command: { action: 'get', key: '' },
+          command: BARRIER,
         }
         deliver?.(read)
       }
@@ -89,7 +108,7 @@ export function backupSource(): PeerService {
       const { session: client, serial, status } = message as ClientReply
       const copy = copies.get(client)
       if (copy?.attempt !== serial || copy.entries !== undefined) return
-      if (status === 'ok') copy.entries = [...(host.state() as RaftState<Dictionary>).data]
+      if (status === 'ok') copy.entries = entriesOf(replication, host.state() as RaftState)
       sendPage(client, serial, 0)
     },
     stop: async () => {
@@ -98,7 +117,7 @@ export function backupSource(): PeerService {
   }
 }
 
-/** Fetches the dictionary as of one moment. If a server fails, starts again with the next until `retryForMs` is over. */
+/** Fetches the data as of one moment. If a server fails, starts again with the next until `retryForMs` is over. */
 export async function* raftEntries(
   options: SessionOptions,
   retryForMs: number,

@@ -2,7 +2,6 @@ import { UsageError } from '../../sim/validation/usage-error.ts'
 import { parseListenAddress } from '../cluster/shared-options.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { ClientSession, type SessionOptions } from './client-session.ts'
-import { clientWeb } from './client-web.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { aborted, listenForInterruption } from '../../runner/terminal/interruption.ts'
 import { formatAddress } from '../../runtime/net/addresses/address-text.ts'
@@ -13,6 +12,9 @@ import { isInsecure } from '../cluster/tls.ts'
 import { isInsideContainer } from '../compose/inside.ts'
 import { backupRoute } from './backup-over-http.ts'
 import { DEFAULT_RETRY_MS } from '../compose/backup-requests.ts'
+import { SystemNode } from '../../nodes/system/system-node.ts'
+import { edgeOf, HTTP_SERVICE } from '../../runtime/http/routes-edge.ts'
+import { readParameters } from '../cluster/configuration.ts'
 
 interface PageOptions {
   readonly allowedHosts?: readonly string[]
@@ -26,14 +28,17 @@ export async function clientPage(
   { allowedHosts = [], insecure = false }: PageOptions,
 ): Promise<number> {
   const listen = parseListenAddress('--http')(place)
-  const { client, name } = options.system
-  if (client.web === undefined) throw new UsageError('no-page', `--http is not supported by the ${name} client.`)
+  const { layout, system } = options
+  const { name, definition } = system
+  const member = new SystemNode(definition, { parameters: readParameters(layout, system) }, options.client)
+  if (member.role.hasGateway !== true)
+    throw new UsageError('no-page', `--http applies only to routes with servedBy: 'gateway', and ${name} has none.`)
+  const edge = edgeOf(member.http()!)
   const interruption = listenForInterruption(['SIGINT', 'SIGTERM', 'SIGHUP'])
   // A backup lists every key, which the API otherwise does not. Only containers need this way to the host.
   const backupRoutes = isInsideContainer() ? [backupRoute(options, DEFAULT_RETRY_MS)] : []
-  const { layout } = options
-  const { service, scheme, tokenFile, authorityFile } = await clientService(
-    clientWeb(client, client.web, backupRoutes),
+  const { service, scheme, tokenFile, authorityFile } = clientService(
+    { ...edge, routes: [...edge.routes, ...backupRoutes] },
     {
       layout,
       listen,
@@ -42,7 +47,7 @@ export async function clientPage(
       isInContainer: isInsideContainer(),
     },
   )
-  const session = await open({ ...options, services: { page: service } }, listen)
+  const session = await open({ ...options, services: { [HTTP_SERVICE]: service } }, listen)
   try {
     print(`${name} is at ${scheme}://${formatAddress(service.address!)}/ until Ctrl-C.`)
     if (tokenFile !== undefined) print(`Requests need the token in ${tokenFile}.`)

@@ -4,7 +4,7 @@ import type { Address, Millis, NodeId, Tagged } from '../../sim/machine/machine.
 import { hostMachine, type HostedMachine } from '../../runtime/host/host-machine.ts'
 import { silentLog } from '../../runtime/log/log.ts'
 import type { PeerServices } from '../../runtime/host/services.ts'
-import type { ClientRequest, ReplicatedSystem } from './system.ts'
+import type { ReplicatedSystem } from './system.ts'
 import type { Shown } from '../cluster/system/shown.ts'
 import { temporaryFolder, type TemporaryFolder } from '../../runtime/host/data/temporary-folder.ts'
 import { readClient, readParameters } from '../cluster/configuration.ts'
@@ -12,6 +12,10 @@ import type { Layout } from '../cluster/layout.ts'
 import type { KnownCluster } from '../../runtime/net/known-cluster.ts'
 import { knownClusterOf } from '../cluster/other-cluster.ts'
 import { tlsFor } from '../cluster/tls.ts'
+import type { ClientRequest } from './requests.ts'
+import type { Answered } from '../../nodes/raft/messages/asking.ts'
+import { SystemNode } from '../../nodes/system/system-node.ts'
+import { HTTP_SERVICE } from '../../runtime/http/routes-edge.ts'
 
 export interface SessionOptions {
   readonly layout: Layout
@@ -45,15 +49,18 @@ export class ClientSession {
   static async open(options: SessionOptions): Promise<ClientSession> {
     const { layout, system, client, timeoutMs, services = {} } = options
     const servers = options.servers ?? readClient(layout, system, client).servers
-    const parameters: unknown = readParameters(layout, system)
+    // Servers identify clients by name, and several processes may share one configuration.
+    const self = `${client}-${randomBytes(6).toString('hex')}`
+    const plan = { servers: Object.keys(servers), parameters: readParameters(layout, system) }
+    const member = new SystemNode(system.definition, plan, self)
+    const pool = system.replication.poolOf(member.setup, timeoutMs)
     const waiting: ClientSession['waiting'] = new Map()
     const folder = await temporaryFolder('client')
     try {
       const node = await hostMachine({
-        // Servers identify clients by name, and several processes may share one configuration.
-        self: `${client}-${randomBytes(6).toString('hex')}`,
-        machine: () => system.client.machine({ servers: Object.keys(servers), parameters, timeoutMs }),
-        protocol: system.protocol,
+        self,
+        machine: () => (Object.hasOwn(services, HTTP_SERVICE) ? member.gateway(pool) : pool),
+        protocol: member.protocol,
         peers: servers,
         log: silentLog,
         clientOf: options.cluster ?? knownClusterOf(layout),
@@ -64,8 +71,7 @@ export class ClientSession {
           [PERSON]: {
             start: async () => undefined,
             receive: (message) => {
-              const id = system.client.idOf(message)
-              if (id !== undefined) waiting.get(id)?.(message)
+              waiting.get((message as Answered).id)?.(message)
             },
             stop: async () => undefined,
           },

@@ -24,6 +24,8 @@ import { ClientSession, type SessionOptions } from './client-session.ts'
 import { MEMBER_HELP, memberWork } from './members/member-words.ts'
 import { Operator } from './members/operator.ts'
 import type { Members, ReplicatedSystem } from './system.ts'
+import { raftMembers } from './members/requests.ts'
+import { helpOf, parseRequest } from './requests.ts'
 
 type Work = (session: ClientSession, deadline: AbortSignal) => Promise<Shown>
 
@@ -50,7 +52,7 @@ export async function replicatedClient(
   const work = words.length === 0 ? undefined : workOf(place, words, address)
   if (typeof work === 'string') throw new UsageError('bad-request', work)
   if (work === undefined && options.json === true) {
-    throw new UsageError('no-request', `--json requires a request, such as petrel client ${name} get KEY --json.`)
+    throw new UsageError('no-request', `--json requires a request, such as petrel client ${name} status --json.`)
   }
   // These need no session, and `verify` and `recover` must work without a configuration.
   if (typeof backup === 'function') {
@@ -116,12 +118,12 @@ async function runOnce(
 }
 
 function runWork(place: SessionOptions, session: ClientSession, work: Work): Promise<Shown> {
-  const diagnose = (): Promise<string | undefined> => diagnoseCluster(place, session)
+  const diagnose = (): Promise<string | undefined> => diagnoseCluster(session)
   return runWithDeadline({ timeoutMs: place.timeoutMs, diagnose, say: warn }, (deadline) => work(session, deadline))
 }
 
-async function diagnoseCluster({ system }: SessionOptions, session: ClientSession): Promise<string | undefined> {
-  return describeProblem(await session.ask(system.client.members.look))
+async function diagnoseCluster(session: ClientSession): Promise<string | undefined> {
+  return describeProblem(await session.ask(raftMembers.look))
 }
 
 function describeProblem({ leader, servers, answering }: Members): string | undefined {
@@ -132,7 +134,7 @@ function describeProblem({ leader, servers, answering }: Members): string | unde
 
 async function diagnoseInNewSession(place: SessionOptions): Promise<string | undefined> {
   const session = await ClientSession.open(place)
-  return diagnoseCluster(place, session).finally(() => session.close())
+  return diagnoseCluster(session).finally(() => session.close())
 }
 
 /** The host reaches only the HTTP API of the containers. */
@@ -158,7 +160,7 @@ function workOf(place: SessionOptions, words: readonly string[], address?: Addre
   if (typeof work === 'string') return work
   if (work !== undefined)
     return (session, deadline) => work(new Operator({ layout, system, session, deadline, patienceMs, say: warn }))
-  const request = system.client.parse(words)
+  const request = parseRequest(system.replication, words)
   return typeof request === 'string' ? request : (session) => session.ask(request)
 }
 
@@ -206,7 +208,7 @@ async function runInteractively(place: SessionOptions, session: ClientSession, s
   for await (const line of lines) {
     const words = splitWords(line)
     if (words[0] === 'quit' || words[0] === 'exit') break
-    if (words[0] === 'help') print([...system.client.help, ...MEMBER_HELP, ...OWN_HELP].join('\n'))
+    if (words[0] === 'help') print([...helpOf(system.replication), ...MEMBER_HELP, ...OWN_HELP].join('\n'))
     else if (words[0] === 'history') print(asked.map((text, index) => `${index + 1}  ${text}`).join('\n'))
     else if (words.length > 0) {
       asked.push(line.trim())

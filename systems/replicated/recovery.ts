@@ -1,6 +1,5 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Dictionary, dictionary } from '../../nodes/dictionary/dictionary.ts'
 import { raftServer } from '../../nodes/raft/server.ts'
 import { lastIndex, termAt } from '../../nodes/raft/state/log.ts'
 import type { RaftContext, RaftState } from '../../nodes/raft/state/state.ts'
@@ -11,21 +10,23 @@ import { journalImage } from '../../nodes/storage/journal.ts'
 import { plural } from '../../reports/text/words.ts'
 import { DataDirectoryInUse, lockDataDirectory } from '../../runtime/host/data/data-lock.ts'
 import { diskFolderOf, hasDisk } from '../../runtime/host/data/disk-image.ts'
-import type { Disk, Millis, NodeId, PlainData } from '../../sim/machine/machine.ts'
+import type { Disk, NodeId, PlainData } from '../../sim/machine/machine.ts'
 import { NotDone } from '../cluster/attempt.ts'
 import type { BackupEntry } from '../cluster/backup-file.ts'
 import { readMarks } from './rollback-guard.ts'
+import { type BackedUp, entriesOf } from './backup-entries.ts'
+import { type Replication, SESSION_TTL_MS } from '../../nodes/replicated/replication.ts'
+import type { StateMachine } from '../../nodes/raft/messages/state-machine.ts'
 
-/** The disks of a new cluster whose first snapshot holds these entries. */
+/** The disks of a new cluster whose first snapshot holds this data. */
 export function restoredRaftDisks(
   servers: readonly NodeId[],
-  entries: readonly BackupEntry[],
+  { data, logTimeMs }: BackedUp,
 ): ReadonlyMap<NodeId, ReadonlyMap<string, Uint8Array>> {
-  const data: Dictionary = new Map(entries.map(([key, value]) => [key, value!]))
   const contents: SnapshotContents = {
     lastIndex: 1,
     lastTerm: 1,
-    stampMs: 0,
+    stampMs: logTimeMs,
     configuration: { index: 0, servers },
     sessions: new Map(),
     data,
@@ -38,7 +39,7 @@ export function restoredRaftDisks(
         empty,
         journalImage(
           [
-            ['begins', 1, 1, 0],
+            ['begins', 1, 1, logTimeMs],
             ['term', 1, null],
           ],
           empty.length,
@@ -74,9 +75,9 @@ export interface Survivor {
 export async function readSurvivor(
   server: NodeId,
   dataDirectory: string,
-  sessionTtlMs: Millis,
+  replication: Replication,
   isMarkedRemoved = false,
-): Promise<{ readonly data: Dictionary; readonly survivor: Survivor }> {
+): Promise<{ readonly entries: Iterable<BackupEntry>; readonly survivor: Survivor }> {
   if (!hasDisk(dataDirectory))
     throw new NotDone(`${dataDirectory} holds no data. Run this on the host of a surviving server`)
   const lock = await lockDataDirectory(dataDirectory).catch((error: unknown) => {
@@ -84,11 +85,12 @@ export async function readSurvivor(
   })
   try {
     const folder = diskFolderOf(dataDirectory)
-    const { configuration, data, log, restoredIndex } = applyWholeLog(server, folder, sessionTtlMs)
+    const state = applyWholeLog(server, folder, replication.stateMachine)
+    const { configuration, log, restoredIndex } = state
     const last = lastIndex(log)
     const committed = Math.max(restoredIndex, ...readMarks(dataDirectory).values())
     return {
-      data,
+      entries: entriesOf(replication, state),
       survivor: {
         server,
         wasRemoved: isMarkedRemoved || !configuration.servers.includes(server),
@@ -126,7 +128,7 @@ export function describeLoss(survivor: Survivor): readonly string[] {
 function ignore(): void {}
 
 /** Runs the real server with its output discarded, so that repeated commands are deduplicated as they were live. */
-function applyWholeLog(self: NodeId, folder: string, sessionTtlMs: Millis): RaftState<Dictionary> {
+function applyWholeLog(self: NodeId, folder: string, stateMachine: StateMachine): RaftState {
   const exists = (path: string): boolean => existsSync(join(folder, path))
   const disk: Disk = {
     read: (path) => (exists(path) ? readFileSync(join(folder, path)) : undefined),
@@ -146,8 +148,8 @@ function applyWholeLog(self: NodeId, folder: string, sessionTtlMs: Millis): Raft
   const ctx = { self, now: 0, disk, exit, buggify: () => false, ...outputs } as unknown as RaftContext
   const machine = raftServer({
     servers: [self],
-    stateMachine: dictionary,
-    sessionTtlMs,
+    stateMachine,
+    sessionTtlMs: SESSION_TTL_MS,
     unopenedSessions: true,
     snapshotAfterEntries: Infinity,
   })

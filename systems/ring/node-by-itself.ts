@@ -86,8 +86,11 @@ function parametersOf(system: OpenSystem, { parameters, replicas }: OwnWords): u
     )
   }
   if (parameters !== undefined) return readParameters({ parametersFile: parameters }, system)
-  const written = { ...system.defaultParameters, ...(replicas === undefined ? {} : system.replicated(replicas)) }
-  const parsed = system.parameters.safeParse(written)
+  const written = {
+    ...system.definition.defaultParameters,
+    ...(replicas === undefined ? {} : system.replicated(replicas)),
+  }
+  const parsed = system.definition.parameters.safeParse(written)
   if (!parsed.success) throw new Error(parsed.error.message)
   return parsed.data
 }

@@ -17,6 +17,8 @@ import { tapFor } from '../cluster/server-wishes.ts'
 import { checkBug } from '../cluster/bug-guard.ts'
 import { rememberedSeeds } from './find-ring.ts'
 import { namesIn } from '../../runtime/tls/node-certificates.ts'
+import { SystemNode } from '../../nodes/system/system-node.ts'
+import { nodeCodeOf } from '../cluster/node-code.ts'
 
 export interface OpenNode {
   /** The URL that clients and other nodes use. It is also the node's id. */
@@ -62,11 +64,12 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, options: Ser
     url,
     keyFile,
   })
+  const member = new SystemNode(system.definition, configuration, url)
+  const { services: ofDefinition, ...code } = nodeCodeOf(system.definition, member)
   const peers = ringPeers(url, seeds, voters).map((other) => [other, addressOfUrl(other)!] as const)
   return {
     self: url,
-    machine: () => system.server({ self: url, ...configuration }),
-    protocol: system.protocol,
+    ...code,
     peers: Object.fromEntries(peers),
     placeOf: addressOfUrl,
     listen,
@@ -74,7 +77,7 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, options: Ser
     limits: system.limits,
     insecure: options.insecure,
     cluster: { idFile: node.idFile, members: system.membersIn, isAuxiliary: role === 'gateway' },
-    ...listenerOptions(system, { ...node, keyFile }, edge, services, options),
+    ...listenerOptions(system, { ...node, keyFile }, edge, { ...ofDefinition, ...services }, options),
     ...tapFor(system, configuration, options),
   }
 }

@@ -7,12 +7,13 @@ import type { NodeScheme } from '../../runtime/net/addresses/node-url.ts'
 import type { KnownCluster } from '../../runtime/net/known-cluster.ts'
 import type { HostLimits } from '../../runtime/net/limits.ts'
 import type { Fetch } from '../../runtime/tls/node-fetch.ts'
-import type { AnyMachine, NodeId, PlainData } from '../../sim/machine/machine.ts'
+import type { NodeId, PlainData } from '../../sim/machine/machine.ts'
 import type { BackupEntry } from '../cluster/backup-file.ts'
 import type { Backups } from '../cluster/system/membership.ts'
 import type { DiskFiles, NodeRole } from '../cluster/system/options.ts'
 import type { Shown } from '../cluster/system/shown.ts'
 import type { DeployedSystem } from '../cluster/system/system.ts'
+import type { NodeSetup } from '../../nodes/system/system.ts'
 
 /** The input for creating a node of an {@link OpenSystem}. It is plain data, because recordings store it. */
 export interface OpenNodeConfiguration<Parameters> {
@@ -88,6 +89,11 @@ export interface Electorate {
   readonly disk: (self: NodeId) => ReadonlyMap<string, Uint8Array>
 }
 
+/** What a ring has told a node. */
+export function ringInputOf<Parameters>({ id, plan }: NodeSetup<Parameters>): OpenNodeInput<Parameters> {
+  return { ...(plan as OpenNodeConfiguration<Parameters>), self: id }
+}
+
 export interface OpenNodeInput<Parameters> extends OpenNodeConfiguration<Parameters> {
   /** The URL that the node advertises. */
   readonly self: NodeId
@@ -130,7 +136,8 @@ export interface OpenSystem<Parameters = any> extends DeployedSystem<Parameters>
   readonly withBugs: () => Promise<OpenSystem>
   /** With `https`, nodes use mutual TLS. */
   readonly scheme: NodeScheme
-  readonly server: (input: OpenNodeInput<Parameters>) => AnyMachine
+  /** The cluster's members according to a server's state. */
+  readonly membersIn: (state: unknown) => readonly NodeId[]
   /** Creates a node's HTTP API. */
   readonly http: (parameters: Parameters, surroundings: NodeEnvironment) => NodeEdge
   readonly electorate?: Electorate

@@ -11,7 +11,7 @@ import { hostMachine, type HostedMachine } from '../../runtime/host/host-machine
 import { reservePorts } from '../support/ports.ts'
 import { addressOfUrl } from '../../runtime/net/addresses/node-url.ts'
 import { dhtKvSystem } from '../../systems/dht-kv/system.ts'
-import { raftKvSystem } from '../../systems/raft-kv/system.ts'
+import { raftKvSystem } from '../../systems/raft-kv-entry.ts'
 import type { Address } from '../../sim/machine/machine.ts'
 import { running } from '../systems/cluster/support/running.ts'
 import { until } from '../runtime/host/support/hosted.ts'

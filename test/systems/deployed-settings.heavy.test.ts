@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { planRun, topologyOf } from '../../explore/plan/plan-run.ts'
 import type { Scenario, Topology } from '../../explore/scenario/scenario.ts'
-import { SEARCH_PARAMETERS, searchGatewayOptions } from '../../nodes/deployments/distrisearch.ts'
+import { SEARCH_PARAMETERS, searchGatewayOptions, searchNodeOptions } from '../../nodes/deployments/distrisearch.ts'
 import { PIPELINE_BROKER_OPTIONS, PIPELINE_NODE_PROTOCOL, PIPELINE_OPTIONS } from '../../nodes/deployments/pipeline.ts'
 import type { ConfiguredNode } from '../../scenarios/deployed.ts'
 import { dhtKv } from '../../scenarios/dht-kv.ts'
@@ -17,9 +17,18 @@ import { setUp } from '../../systems/cluster/setup/set-up.ts'
 import type { DeployedSystem } from '../../systems/cluster/system/system.ts'
 import { dhtKvSystem } from '../../systems/dht-kv/system.ts'
 import { distriSearchSystem } from '../../systems/distrisearch/system.ts'
-import { raftKvSystem } from '../../systems/raft-kv/system.ts'
+import { raftKvSystem } from '../../systems/raft-kv-entry.ts'
 import { temporaryFolder } from '../support/temp-folder.ts'
-import type { OpenSystem } from '../../systems/ring/system.ts'
+import { type OpenSystem, ringInputOf } from '../../systems/ring/system.ts'
+import { dhtKvOptions } from '../../nodes/deployments/dht-kv.ts'
+import type { NodeSetup } from '../../nodes/system/system.ts'
+
+/** How each definition derives its machine's options. */
+const OPTIONS_OF: Record<string, (setup: NodeSetup<never>) => object> = {
+  'raft-kv': (setup) => raftKvSystem.replication.configurationOf(setup),
+  'dht-kv': (setup) => dhtKvOptions(ringInputOf(setup)),
+  distrisearch: (setup) => searchNodeOptions(ringInputOf(setup)),
+}
 
 /** These options name nodes and hosts, which have other names in simulation. */
 const NAMES = new Set(['servers', 'known', 'seeds', 'voters', 'computer', 'name'])
@@ -67,9 +76,10 @@ function deploy(system: DeployedSystem, parameters?: Readonly<Record<string, unk
   const addresses = Object.fromEntries([1, 2, 3].map((port) => [`n${port}`, { host: '127.0.0.1', port }]))
   setUp(layout, system, { addresses, clients: 0, parameters })
   let options: object | undefined
-  const server = system.server as unknown as (input: object, create: (given: object) => unknown) => never
-  const capturing = { ...system, server: (input: object) => server(input, (given) => (options = given)) }
-  const host = serverOptions(layout, capturing as DeployedSystem, 'n2', role && { role })
+  const machine = (setup: NodeSetup<never>) => (options = OPTIONS_OF[system.name]!(setup))
+  const roles = Object.entries(system.definition.roles).map(([name, one]) => [name, { ...one, machine }])
+  const capturing = { ...system, definition: { ...system.definition, roles: Object.fromEntries(roles) } }
+  const host = serverOptions(layout, capturing, 'n2', role && { role })
   host.machine()
   return { host, options: options! }
 }

@@ -24,9 +24,7 @@ const REAL_WORLD = [
   'runtime',
   'nodes',
   'checks/judges/differences.ts',
-  'sim/validation/duration.ts',
-  'sim/validation/nearest.ts',
-  'sim/validation/usage-error.ts',
+  'sim/validation',
   ...SHARED_DATA,
   ...SHARED_RULES,
 ]
@@ -60,9 +58,9 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
   'sim/machine/machine.ts': { project: [], packages: [] },
   sim: { project: ['sim'], packages: ['bson', 'seedrandom'] },
   checks: { project: ['checks'], packages: [] },
-  explore: { project: ['sim', 'checks', 'explore'], packages: ['fast-check', 'fflate', 'seedrandom'] },
+  explore: { project: ['sim', 'checks', 'explore', 'nodes/system'], packages: ['fast-check', 'fflate', 'seedrandom'] },
   nodes: {
-    project: ['nodes', 'checks', ...MACHINE_API],
+    project: ['nodes', 'checks', 'sim/validation', 'sim/process/user-frame.ts', ...MACHINE_API],
     packages: ['@noble/hashes/legacy.js', '@noble/hashes/sha2.js', '@noble/hashes/utils.js', 'zod'],
   },
   scenarios: { project: ['sim', 'checks', 'explore', 'nodes', 'scenarios'], packages: [] },
@@ -189,7 +187,18 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
     node: true,
   },
   systems: {
-    project: ['systems', 'runner', 'reports', 'scenarios', 'explore', 'checks', 'index.ts', ...REAL_WORLD],
+    project: [
+      'systems',
+      'runner',
+      'reports',
+      'scenarios',
+      'explore',
+      'checks',
+      'index.ts',
+      'nodejs/modules',
+      'sim/delivery/refusals.ts',
+      ...REAL_WORLD,
+    ],
     packages: [
       '@opentelemetry/api',
       'chardet',
@@ -281,6 +290,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
     packages: [
       'petrel',
       'petrel/checks',
+      'petrel/systems',
       'petrel/testing',
       'petrel/vitest',
       'vitest',
@@ -298,6 +308,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'ioredis',
       'mongodb',
       'pg',
+      'zod',
     ],
     node: true,
   },

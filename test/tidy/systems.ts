@@ -4,7 +4,7 @@ import { finding, type Source, type SyntaxNode, walk } from './source.ts'
 
 const CATALOGUE = /^commands\/catalogue\//
 /** The code that serves any system. */
-const SHARED = /^(?:commands|systems\/(?:cluster|compose|fixed|replicated|ring|pipeline))\//
+const SHARED = /^(?:commands|systems\/(?:cluster|compose|fixed|own|replicated|ring|pipeline))\//
 /** The part of it that also serves any membership. */
 const ABOVE_MEMBERSHIPS = /^(?:commands|systems\/(?:cluster|compose))\//
 const MEMBERSHIPS = /^systems\/(?:fixed|replicated|ring)\//

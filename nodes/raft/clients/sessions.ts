@@ -87,7 +87,7 @@ function execute(
   const repeated = raft.rules.isRepeat(session, serial)
   const next = repeated
     ? { serial: session!.serial, answer: session!.answer, usedMs }
-    : { serial, answer: raft.stateMachine.apply(state.data, command!), usedMs }
+    : { serial, answer: raft.stateMachine.apply(state.data, command!, usedMs), usedMs }
   if (expires) sessions.delete(name)
   sessions.set(name, next)
   return next.serial === serial ? { status: 'ok', answer: next.answer } : undefined

@@ -21,8 +21,6 @@ const address = z.strictObject({ host: z.string().min(1).max(255), port: z.int()
 /** Lists every server ever added, so `MAX_SERVERS` does not apply. */
 const addresses = z.record(nodeId, address.nullable()).optional()
 
-const scalar = z.union([z.string(), z.number(), z.boolean(), z.null(), z.undefined(), z.instanceof(Uint8Array)])
-
 const serverStatus = z.strictObject({
   role: z.enum(['follower', 'pre-candidate', 'candidate', 'leader']),
   term,
@@ -39,11 +37,7 @@ const adminSchemas = {
   Status: z.strictObject({ type: z.literal('Status'), serial: count }),
   StatusReply: serverStatus.extend({ type: z.literal('StatusReply'), serial: count }),
   // Any command passes, so that the agent can answer an invalid one with the state machine's reason.
-  Ask: z.strictObject({
-    type: z.literal('Ask'),
-    id: count,
-    command: z.record(z.string(), z.union([scalar, address])).nullable(),
-  }),
+  Ask: z.strictObject({ type: z.literal('Ask'), id: count, command: z.unknown() }),
 }
 
 function replySchema(answer: z.ZodType): z.ZodType {

@@ -1,3 +1,4 @@
+import { stampAt } from '../state/log.ts'
 import type { Raft } from '../state/raft.ts'
 import { answer } from '../state/replies.ts'
 import type { Read } from '../state/state.ts'
@@ -23,5 +24,6 @@ export function serveReads(raft: Raft): void {
 function serve(raft: Raft, read: Read): void {
   const { state, ctx } = raft
   if (state.role !== 'leader') state.followerReads++
-  answer(ctx, read, { status: 'ok', answer: raft.stateMachine.apply(state.data, read.command) })
+  const logTimeMs = stampAt(state.log, state.lastApplied)
+  answer(ctx, read, { status: 'ok', answer: raft.stateMachine.apply(state.data, read.command, logTimeMs) })
 }

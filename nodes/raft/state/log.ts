@@ -32,6 +32,11 @@ export function lastStampMs(log: Log): number {
   return log.entries[log.entries.length - 1]?.stampMs ?? log.baseStampMs
 }
 
+/** Returns the log time of an entry that is in the log, or of the last compacted one. */
+export function stampAt(log: Log, index: number): number {
+  return entryAt(log, index)?.stampMs ?? log.baseStampMs
+}
+
 /** Returns 0 if the index is below `baseIndex` or past the end of the log. */
 export function termAt(log: Log, index: number): number {
   return index === log.baseIndex ? log.baseTerm : (entryAt(log, index)?.term ?? 0)

@@ -45,7 +45,7 @@ export function beginSnapshot(raft: Raft, lastIndex: number): SnapshotInProgress
     sessions: raft.rules.sessionsInSnapshot(state.sessions),
     data: state.data,
   }
-  const image = beginImage(contents as unknown as { readonly [field: string]: PlainData })
+  const image = beginImage(contents as unknown as PlainData, raft.stateMachine.slicesFields === true ? 2 : 1)
   return { lastIndex, lastTerm, configuration, image, journal: null }
 }
 

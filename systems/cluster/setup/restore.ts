@@ -1,21 +1,24 @@
 import type { DeployedSystem } from '../system/system.ts'
-import { schemaWords } from '../../../runtime/schema-words.ts'
+import { schemaWords } from '../../../sim/validation/schema-words.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
-import { type BackupEntry, readBackup } from '../backup-file.ts'
+import { type BackupEntry, type BackupSummary, readBackup } from '../backup-file.ts'
 import type { Layout } from '../layout.ts'
 import type { VerifiedBackup } from '../system/membership.ts'
 import type { SetUpOptions } from '../system/options.ts'
 import { isUnused } from './first-set-up.ts'
 
-/** Adds the data and parameters of a backup to the options of a new cluster. The whole file is verified first. */
-export async function withBackup(
+export interface Backup extends BackupSummary {
+  readonly file: string
+  readonly entries: readonly BackupEntry[]
+}
+
+/** Reads the backup that a setup is to restore. The whole file is verified. */
+export async function readRestored(
   layout: Layout,
   system: DeployedSystem,
-  file: string | undefined,
-  options: SetUpOptions,
-  inContainers = false,
-): Promise<SetUpOptions & { readonly restoredKeys?: number }> {
-  if (file === undefined) return options
+  file: string,
+  inContainers: boolean,
+): Promise<Backup> {
   const { restore, describeRestore } = system.membership.backupsOf?.(system) ?? {}
   if (restore === undefined) {
     const advice = describeRestore?.(layout, file, inContainers) ?? `${system.name} has no backups.`
@@ -24,15 +27,29 @@ export async function withBackup(
   if (!isUnused(layout))
     throw new UsageError('not-empty', `${layout.directory} already holds a cluster. Restore into another --directory.`)
   const entries: BackupEntry[] = []
-  const backup = await readBackup(file, system.name, (entry) => entries.push(entry))
-  const { TLS, INSECURE: _, ...saved } = backup.parameters
-  const parameters = { ...system.defaultParameters, ...saved, ...options.parameters }
-  const parsed = system.parameters.safeParse(parameters)
-  if (!parsed.success)
-    throw new UsageError('bad-backup', `${file} has invalid parameters: ${schemaWords(parsed.error)}.`)
+  return { ...(await readBackup(file, system.name, (entry) => entries.push(entry))), file, entries }
+}
+
+/** The parameters of a backup with these overrides, as they are written and as the system's schema reads them. */
+export function restoredParameters(
+  { definition }: DeployedSystem,
+  backup: Backup,
+  overrides: SetUpOptions['parameters'],
+): { readonly written: Readonly<Record<string, unknown>>; readonly parsed: unknown } {
+  const { TLS: _tls, INSECURE: _insecure, ...saved } = backup.parameters
+  const written = { ...definition.defaultParameters, ...saved, ...overrides }
+  const parsed = definition.parameters.safeParse(written)
+  if (parsed.success) return { written, parsed: parsed.data }
+  throw new UsageError('bad-backup', `${backup.file} has invalid parameters: ${schemaWords(parsed.error)}.`)
+}
+
+/** Adds the data and parameters of a backup to the options of a new cluster. */
+export async function withBackup(system: DeployedSystem, backup: Backup, options: SetUpOptions): Promise<SetUpOptions> {
+  const { file, entries, tokens } = backup
+  const { written, parsed } = restoredParameters(system, backup, options.parameters)
   // Data that was protected by TLS stays protected.
-  const tls = options.tls === true || TLS === true
-  const restored = { ...options, parameters, tls, restoredKeys: entries.length }
-  const verified: VerifiedBackup = { file, entries, tokens: backup.tokens, parameters: parsed.data }
-  return { ...restored, ...(await restore(verified, restored)) }
+  const tls = options.tls === true || backup.parameters['TLS'] === true
+  const restored = { ...options, parameters: written, tls }
+  const verified: VerifiedBackup = { file, entries, tokens, parameters: parsed }
+  return { ...restored, ...(await system.membership.backupsOf!(system)!.restore!(verified, restored)) }
 }

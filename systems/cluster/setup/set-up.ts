@@ -16,6 +16,7 @@ import { isSetUp, rawParameters } from '../configuration.ts'
 import { chooseClusterId, drawClusterId, labelNewData } from './cluster-id.ts'
 import { hasFiles, isUnused, refuseUnfinishedRestore, setUpAtomically, stagingOf } from './first-set-up.ts'
 import type { SetUpSteps } from '../system/membership.ts'
+import { apiTokenOf } from '../api-token.ts'
 
 export interface SetUp {
   readonly servers: readonly NodeId[]
@@ -48,7 +49,7 @@ export function setUp(layout: Layout, system: DeployedSystem, options: SetUpOpti
     if (isUnused(layout))
       setUpAtomically(layout, kind, parametersOf(system, options), (pending) => {
         writeDisks(pending, job)
-        writeConfiguration(pending, job, servers)
+        writeConfiguration(pending, job, steps.servers ?? servers)
       })
     else setUpAgain(layout, job)
   } catch (error) {
@@ -63,10 +64,11 @@ export function setUp(layout: Layout, system: DeployedSystem, options: SetUpOpti
 
 /** Rewrites the configuration of a directory that has one already, or has data. */
 function setUpAgain(layout: Layout, job: SetUpJob): void {
-  const { isNew, founders } = job.steps.checkExisting()
+  const { isNew, founders, updateNodes } = job.steps.checkExisting()
   if (isNew) writeDisks(layout, job)
   else if (!isSetUp(layout)) chooseClusterId(layout)
   protectFolder(layout.data)
+  updateNodes?.()
   writeConfiguration(layout, job, founders)
 }
 
@@ -139,26 +141,38 @@ function writeConfiguration(
   const { addresses, tls = false, insecure = false } = options
   protectFolder(layout.configuration)
   if (tls || steps.needsKey) createClusterKey(layout.keyFile)
-  const servers = Object.fromEntries(Object.entries(addresses).map(([id, at]) => [id, formatAddress(at)]))
-  for (const node of Object.keys(addresses)) {
-    writeJson(configurationFile(layout, node), {
-      system: system.name,
-      node,
-      listen: [servers[node]],
-      ...steps.settingsOf(node, founders),
-    })
-  }
+  if (steps.needsToken === true && !insecure) apiTokenOf(layout)
+  writeNodeFiles(layout, system, steps, addresses, founders)
+  const ids = steps.servers ?? Object.keys(addresses)
+  const servers = Object.fromEntries(ids.map((id) => [id, formatAddress(addresses[id]!)]))
   for (const node of clients) writeJson(configurationFile(layout, node), { system: system.name, node, servers })
   if (!existsSync(layout.parametersFile)) {
     writeJson(layout.parametersFile, parametersOf(system, options))
+  } else if (options.replacesParameters === true) {
+    const { TLS, INSECURE } = rawParameters(layout)
+    const access = { tls: tls || TLS, insecure: insecure || (!tls && INSECURE) }
+    writeJson(layout.parametersFile, parametersOf(system, { ...options, ...access }))
   } else if (tls || insecure) {
     const { INSECURE: _, ...kept } = rawParameters(layout)
     writeJson(layout.parametersFile, { ...kept, ...accessParameters(options) })
   }
 }
 
+export function writeNodeFiles(
+  layout: Layout,
+  { name }: DeployedSystem,
+  steps: SetUpSteps,
+  addresses: Addresses,
+  founders: readonly NodeId[],
+): void {
+  for (const [node, address] of Object.entries(addresses)) {
+    const settings = steps.settingsOf(node, founders)
+    writeJson(configurationFile(layout, node), { system: name, node, listen: [formatAddress(address)], ...settings })
+  }
+}
+
 function parametersOf(system: DeployedSystem, options: SetUpOptions): object {
-  return { ...system.defaultParameters, ...options.parameters, ...accessParameters(options) }
+  return { ...system.definition.defaultParameters, ...options.parameters, ...accessParameters(options) }
 }
 
 function accessParameters({ tls = false, insecure = false }: SetUpOptions): object {

@@ -4,6 +4,8 @@ import type { Address, NodeId } from '../../../sim/machine/machine.ts'
 export interface ImageOptions {
   readonly optionalPackages?: readonly string[]
   readonly hasDockerCli?: boolean
+  /** The module of a user's system, which the image gets with all that it imports. */
+  readonly applicationFile?: string
 }
 
 /** A service that runs a `petrel` command. */

@@ -37,6 +37,8 @@ export interface Membership<System> {
   /** The `hostMachine` options of one of them. */
   hostOptions(layout: Layout, system: System, id: NodeId, wishes: ServerWishes): HostOptions
 
+  /** Present if the nodes need ports besides their own: how many. */
+  countFurtherPorts?(system: System, parameters: unknown, nodes: readonly NodeId[]): number
   /** Applies the flags of `petrel setup` to the addresses that it has planned. It writes nothing. */
   planSetUp(layout: Layout, system: System, flags: SetUpFlags, planned: Addresses): Promise<SetUpPlan>
   /** Throws if the options cannot give a cluster. */
@@ -74,6 +76,10 @@ export interface SetUpPlan {
 export interface SetUpSteps {
   /** Whether the cluster needs a key even without TLS. */
   readonly needsKey: boolean
+  /** Whether nodes serve HTTP beyond loopback, so that all hosts need the same token. */
+  readonly needsToken?: boolean
+  /** The nodes of the first role, if there are further roles. Clients know only these. */
+  readonly servers?: readonly NodeId[]
   /** Whether a server refuses to start without the disk that setup wrote. */
   readonly needsDisk: boolean
   readonly firstDisk: (id: NodeId) => DiskFiles
@@ -90,6 +96,8 @@ export interface ExistingSetUp {
   readonly isNew: boolean
   /** The servers that the cluster was created with. */
   readonly founders: readonly NodeId[]
+  /** Gives the new nodes of further roles their disks, and removes the configuration of former ones. */
+  readonly updateNodes?: () => void
 }
 
 /** The parts of `petrel up` that depend on the membership. */
@@ -98,6 +106,10 @@ export interface UpSteps {
   readonly use: string
   /** Whether a repeated setup can give the servers other ports. */
   readonly canMoveServers: boolean
+  /** Whether `petrel up` gives them other ports itself, if it is asked to or if theirs are taken. */
+  readonly choosesPorts?: boolean
+  /** Counts the nodes as `--nodes` does, if that is not all of them. */
+  readonly countServers?: () => number
   /** For a directory that is not set up yet. */
   readonly setUpOptions: SetUpPlan['options']
   /** Throws if the flags contradict the setup. */
@@ -147,6 +159,8 @@ export interface ClientCall {
 export interface Backups {
   /** A request of `petrel client` that writes a backup. */
   readonly exampleRequest: string
+  /** What one entry of a backup file holds. Default: `key`. */
+  readonly unit?: string
   /** Present if `petrel setup` restores a backup file: gives the disks of the new cluster. */
   readonly restore?: (backup: VerifiedBackup, options: SetUpOptions) => Promise<Pick<SetUpOptions, 'disks' | 'tokens'>>
   /** Present if a backup is restored into a running cluster instead: says how. */

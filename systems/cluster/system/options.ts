@@ -20,6 +20,10 @@ export interface SetUpOptions {
   readonly tokens?: number | undefined
   /** Overrides for the default parameters. */
   readonly parameters?: Readonly<Record<string, unknown>> | undefined
+  /** Whether `parameters` also replace those of an existing setup. */
+  readonly replacesParameters?: boolean
+  /** Whether the nodes will run in containers. */
+  readonly isCompose?: boolean
   /** Overwrites an existing configuration. Data is never overwritten. */
   readonly force?: boolean
   /** Enables mutual TLS. A cluster that has it keeps it. */
@@ -100,8 +104,11 @@ export interface NodeFlags extends OwnWords {
 }
 
 export interface ClientOptions {
+  readonly config?: string
   readonly directory?: string
   readonly name: string
+  /** Whether `--name` was given, and is not just its default. */
+  readonly hasName?: boolean
   readonly timeout?: number
   readonly key?: string
   readonly json?: boolean

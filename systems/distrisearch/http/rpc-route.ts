@@ -1,7 +1,7 @@
 import type { JSONRPCRequest, JSONRPCServer } from 'json-rpc-2.0'
 import { z } from 'zod'
 import type { HttpAnswer, HttpExchange, ServedRoute } from '../../../runtime/http/routes.ts'
-import { schemaWords } from '../../../runtime/schema-words.ts'
+import { schemaWords } from '../../../sim/validation/schema-words.ts'
 import { auditAs } from '../access/audit.ts'
 import { found, refused } from './answers.ts'
 

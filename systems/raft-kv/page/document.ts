@@ -1,5 +1,5 @@
 import { embeddedPage } from '../../../runtime/http/embedded-page.ts'
-import type { HttpPage } from '../../../runtime/http/routes.ts'
+import type { HttpPage } from '../../../nodes/system/http/routes-part.ts'
 import { DictionaryPage } from './page.ts'
 
 const STYLE = `

@@ -3,6 +3,7 @@ import { ClientSession } from '../client-session.ts'
 import { configuredHere } from '../../fixed/server-file.ts'
 import type { Layout } from '../../cluster/layout.ts'
 import { knownAddresses, writeMembers } from './member-files.ts'
+import { raftMembers } from './requests.ts'
 
 /** Notes that may indicate a membership change. */
 const MEMBERSHIP_NOTES: ReadonlySet<string> = new Set([
@@ -60,7 +61,7 @@ export class FileKeeper {
     const session = await ClientSession.open({ layout, system, client: 'files', servers, timeoutMs: TIMEOUT_MS })
     try {
       const before = JSON.stringify(configuredHere(layout, system))
-      const members = await session.ask(system.client.members.look)
+      const members = await session.ask(raftMembers.look)
       // Another process may have written a membership that is newer than this answer.
       this.isDue ||= before !== JSON.stringify(configuredHere(layout, system))
       // Without a leader there is no reliable answer. The next note triggers another attempt.

@@ -2,7 +2,13 @@ import type { Address, NodeId } from '../../../sim/machine/machine.ts'
 import { formatAddress } from '../../../runtime/net/addresses/address-text.ts'
 import type { Members, ReplicatedSystem } from '../system.ts'
 import { type ClientConfiguration, clientsHere } from '../../cluster/configuration.ts'
-import { configuredHere, type ServerFile } from '../../fixed/server-file.ts'
+import {
+  configuredHere,
+  formatAddresses,
+  formatRoles,
+  nodeFilesHere,
+  type ServerFile,
+} from '../../fixed/server-file.ts'
 import { configurationFile, type Layout } from '../../cluster/layout.ts'
 import { writeJson } from '../../cluster/setup/write-json.ts'
 import { foundersOf, isSameSet } from '../../fixed/founders.ts'
@@ -34,6 +40,8 @@ export function writeMembers(
   const places = knownAddresses(layout, system, addresses)
   const members = Object.fromEntries(servers.flatMap((id) => (places[id] === undefined ? [] : [[id, places[id]]])))
   for (const file of configuredHere(layout, system)) writeServer(layout, memberFile(file, members), file)
+  for (const file of nodeFilesHere(layout, system).filter(({ role }) => role !== undefined))
+    writeServer(layout, { ...file, servers: members }, file)
   for (const file of clientsHere(layout, system)) {
     if (!sameAddresses(file.servers, members)) writeClient(layout, { ...file, servers: members })
   }
@@ -47,6 +55,8 @@ function memberFile(file: ServerFile, members: AddressMap): ServerFile {
     system: file.system,
     node,
     listen: file.listen,
+    http: file.http,
+    others: file.others,
     servers: isMember ? members : { ...members, [node]: file.servers[node]! },
     founders,
     ...(isMember ? {} : { state: file.state === 'joining' ? 'joining' : 'removed' }),
@@ -61,13 +71,15 @@ export function writeServer(layout: Layout, file: ServerFile, before?: ServerFil
   writeJson(configurationFile(layout, file.node), document)
 }
 
-function documentOf({ system, node, listen, servers, founders, state, replaces }: ServerFile): object {
+function documentOf(file: ServerFile): object {
+  const { system, node, listen, servers, founders, state, replaces } = file
   const foundersDiffer = founders !== undefined && !isSameSet(founders, Object.keys(servers))
   return {
     system,
     node,
     listen: listen.map(formatAddress),
     servers: formatAddresses(servers),
+    ...formatRoles(file),
     ...(foundersDiffer ? { founders } : {}),
     ...(state === undefined ? {} : { state }),
     ...(replaces === undefined ? {} : { replaces }),
@@ -76,10 +88,6 @@ function documentOf({ system, node, listen, servers, founders, state, replaces }
 
 function writeClient(layout: Layout, { system, node, servers }: ClientConfiguration): void {
   writeJson(configurationFile(layout, node), { system, node, servers: formatAddresses(servers) })
-}
-
-function formatAddresses(places: AddressMap): Readonly<Record<NodeId, string>> {
-  return Object.fromEntries(Object.entries(places).map(([id, at]) => [id, formatAddress(at)]))
 }
 
 function sameAddresses(one: AddressMap, other: AddressMap): boolean {

@@ -11,10 +11,12 @@ import { dataDirectoryOf, type Layout } from '../../cluster/layout.ts'
 import { labelNewData } from '../../cluster/setup/cluster-id.ts'
 import { isFree, isHere } from '../../cluster/setup/plan-addresses.ts'
 import { foundersHere, foundersOf, writeFounders } from '../../fixed/founders.ts'
-import { configuredHere, type ServerFile } from '../../fixed/server-file.ts'
+import { configuredHere, nodeFilesHere, peersIn, type ServerFile } from '../../fixed/server-file.ts'
 import { refuseMixedFamilies } from '../../fixed/set-up.ts'
 import type { Members, ReplicatedSystem } from '../system.ts'
 import { knownAddresses, writeServer } from './member-files.ts'
+import { formatServer } from '../../../nodes/raft/storage/persistence.ts'
+import { portsAfter } from '../../fixed/roles.ts'
 
 /** Describes the server to add. */
 export interface Wish {
@@ -44,7 +46,11 @@ export async function prepareServer(
   const names = [...founders, ...Object.keys(places), ...Object.keys(members.addresses), ...serversWithData(layout)]
   const node = requested.name ?? nextName(members.servers, names)
   checkServerName(members.servers, node)
-  const address = requested.address ?? known?.servers[node] ?? (await nextAddress(places, members, requested))
+  const taken = nodeFilesHere(layout, system).flatMap((one) => [
+    ...Object.values(peersIn(one)),
+    ...(one.http ? [one.http] : []),
+  ])
+  const address = requested.address ?? known?.servers[node] ?? (await nextAddress(places, members, requested, taken))
   const hasVacated = (id: NodeId): boolean =>
     !members.answering.includes(id) &&
     (id === requested.replaces || files.some((one) => one.node === id && one.state === 'removed'))
@@ -58,7 +64,7 @@ export async function prepareServer(
         `${node} was already a server of this cluster, but its data is not on this host. Reusing the name with an empty disk could lose acknowledged writes. Choose a new name.`,
       )
     }
-    writeNewDisk(layout, system, node, founders)
+    writeNewDisk(layout, node, founders)
   }
   const listen = requested.address === undefined && known !== undefined ? known.listen : [address]
   const replaces = requested.replaces ?? known?.replaces
@@ -66,6 +72,8 @@ export async function prepareServer(
     system: system.name,
     node,
     listen,
+    http: known?.http ?? (await nextHttpAddress(files, address, taken)),
+    others: files[0]?.others,
     servers: { ...Object.fromEntries(members.servers.map((id) => [id, places[id]!])), [node]: address },
     founders,
     state: 'joining',
@@ -106,6 +114,7 @@ async function nextAddress(
   places: Readonly<Record<NodeId, Address>>,
   members: Members,
   { replaces }: Wish,
+  taken: readonly Address[],
 ): Promise<Address> {
   const hosts = new Set(members.servers.flatMap((id) => places[id]?.host ?? []))
   const host = replaces === undefined ? (hosts.size === 1 ? [...hosts][0] : undefined) : places[replaces]?.host
@@ -115,10 +124,23 @@ async function nextAddress(
       'The servers are on several hosts. Specify the address of the new one with --address.',
     )
   }
-  const ports = Object.values(places).flatMap((at) => (at.host === host ? [at.port] : []))
-  let port = Math.max(...ports) + 1
-  while (isHere({ host, port }) && !(await isFree(host, port))) port++
-  return { host, port }
+  return nextFreePort(host, [...Object.values(places), ...taken])
+}
+
+/** Undefined unless the other servers serve HTTP. */
+async function nextHttpAddress(
+  files: readonly ServerFile[],
+  own: Address,
+  taken: readonly Address[],
+): Promise<Address | undefined> {
+  return files.some(({ http }) => http !== undefined) ? nextFreePort(own.host, [own, ...taken]) : undefined
+}
+
+async function nextFreePort(host: string, taken: readonly Address[]): Promise<Address> {
+  const nextPort = portsAfter(taken)
+  let address = nextPort(host)
+  while (isHere(address) && !(await isFree(host, address.port))) address = nextPort(host)
+  return address
 }
 
 function checkAddressUnused(places: Readonly<Record<NodeId, Address>>, node: NodeId, address: Address): void {
@@ -131,11 +153,11 @@ function checkAddressUnused(places: Readonly<Record<NodeId, Address>>, node: Nod
 }
 
 /** Builds the disk in a temporary folder and renames it, so that it appears atomically. */
-function writeNewDisk(layout: Layout, system: ReplicatedSystem, node: NodeId, founders: readonly NodeId[]): void {
+function writeNewDisk(layout: Layout, node: NodeId, founders: readonly NodeId[]): void {
   const staging = join(layout.directory, `${node}.new`)
   rmSync(staging, { recursive: true, force: true })
   protectFolder(staging)
-  writeDisk(staging, system.disk(node))
+  writeDisk(staging, formatServer(node))
   writeFounders(staging, founders)
   labelNewData(layout, staging)
   protectFolder(layout.data)

@@ -13,6 +13,7 @@ import { writeMembers, writeServer } from './member-files.ts'
 import { isHere } from '../../cluster/setup/plan-addresses.ts'
 import { prepareServer } from './new-server.ts'
 import { aborted } from '../../../runner/terminal/interruption.ts'
+import { raftMembers } from './requests.ts'
 
 export interface OperatorOptions {
   readonly layout: Layout
@@ -107,10 +108,10 @@ export class Operator {
 
   /** Fetches the leader's view of the membership, waiting for a leader if necessary. */
   private async fetchMembers(): Promise<Members> {
-    const { patienceMs, deadline, session, system } = this.options
+    const { patienceMs, deadline, session } = this.options
     const untilMs = performance.now() + patienceMs
     for (;;) {
-      const members = await session.ask(system.client.members.look)
+      const members = await session.ask(raftMembers.look)
       if (members.leader !== null) return members
       if (performance.now() > untilMs || deadline.aborted) throw new NotDone(explainNoLeader(members, this.options))
       await pause()
@@ -169,10 +170,10 @@ export class Operator {
   }
 
   private async change(change: MemberChange): Promise<Changed> {
-    const { session, system, deadline } = this.options
+    const { session, deadline } = this.options
     if (deadline.aborted) throw new NotDone('the time ran out. Repeat the command')
     const timedOut = this.deadlinePassed.then((): Changed => ({ outcome: 'unknown', reason: 'no answer in time' }))
-    const changed = await Promise.race([session.ask(system.client.members.change(change)), timedOut])
+    const changed = await Promise.race([session.ask(raftMembers.change(change)), timedOut])
     if (changed.outcome !== 'failed') this.mayHaveChanged = true
     return changed
   }

@@ -12,21 +12,18 @@ import {
 import { readRecording } from '../../../runtime/recording/read-recording.ts'
 import { consistentCut } from '../../../runner/branch/cut.ts'
 import { surveyOf } from '../../../runner/branch/survey.ts'
-import { recordedCode } from '../../../commands/replay/recorded-code.ts'
 import { chord } from '../../../scenarios/chord.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
 import { sharedFolder } from '../../support/temp-folder.ts'
-import { recordedCluster } from '../../runtime/recording/support/raft-cluster.ts'
+import { codeOf, recordedCluster } from '../../runtime/recording/support/raft-cluster.ts'
 import { sized } from '../../support/extended.ts'
 
 const SEEDS = 20
 const shared = sharedFolder()
-let codeOf: Awaited<ReturnType<typeof recordedCode>>
 let recording: string
 let events: number
 
 beforeAll(async () => {
-  codeOf = await recordedCode(undefined)
   recording = await recordedCluster(join(shared, 'healthy'), {}, async (cluster) => {
     await cluster.answers(40)
     const { leader } = cluster

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { recordedCode } from '../../../commands/replay/recorded-code.ts'
 import { replayRecording } from '../../../runtime/recording/replay/replay-recording.ts'
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { recordedCluster, type RecordedCluster } from './support/raft-cluster.ts'
+import { codeOf } from './support/raft-cluster.ts'
 
 test('five Raft servers that are killed and restarted under load replay without divergence', async () => {
   let recorded!: RecordedCluster
@@ -21,7 +21,7 @@ test('five Raft servers that are killed and restarted under load replay without 
   })
   const states = new Map<NodeId, unknown>()
   const { divergence, events, incarnations } = replayRecording(recording, {
-    codeOf: await recordedCode(undefined),
+    codeOf,
     onEvent: ({ self }, _number, node) => void states.set(self, node.state),
   })
   expect(divergence).toBeUndefined()

@@ -10,13 +10,13 @@ import { setUp } from '../../../systems/cluster/setup/set-up.ts'
 import { reservePorts } from '../../support/ports.ts'
 import { hostMachine } from '../../../runtime/host/host-machine.ts'
 import { serverOptions } from '../../../systems/cluster/server-options.ts'
-import { raftKvSystem } from '../../../systems/raft-kv/system.ts'
+import { raftKvSystem } from '../../../systems/raft-kv-entry.ts'
 import { dhtKvSystem } from '../../../systems/dht-kv/system.ts'
 import { withTls } from '../../../systems/cluster/tls.ts'
 import { ClientSession } from '../../../systems/replicated/client-session.ts'
 import { clusterFetch, clientCredentials } from '../../../runtime/tls/node-fetch.ts'
 import type { DeployedSystem } from '../../../systems/cluster/system/system.ts'
-import type { ClientRequest } from '../../../systems/replicated/system.ts'
+import { type ClientRequest, parseRequest } from '../../../systems/replicated/requests.ts'
 
 function newKey(): { readonly keyFile: string } {
   const keyFile = join(temporaryFolder(), 'access.key')
@@ -64,7 +64,7 @@ test('raft-kv replicates over TLS, keeps its data private and does not start wit
   const { layout } = await cluster(raftKvSystem, 3)
   const session = await ClientSession.open({ layout, system: raftKvSystem, client: 'c1', timeoutMs: 60_000 })
   onTestFinished(() => session.close())
-  const request = raftKvSystem.client.parse(['set', 'bird', 'petrel']) as ClientRequest
+  const request = parseRequest(raftKvSystem.replication, ['set', 'bird', 'petrel']) as ClientRequest
   expect(await session.ask(request)).toMatchObject({ outcome: 'yes' })
   for (const folder of [layout.data, join(layout.data, 'n1/disk')]) expect(statSync(folder).mode & 0o777).toBe(0o700)
   rmSync(layout.keyFile)

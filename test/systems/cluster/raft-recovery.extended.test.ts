@@ -4,19 +4,19 @@ import { expect, onTestFinished, test } from 'vitest'
 import { writeBackup } from '../../../systems/cluster/backup-file.ts'
 import { ClientSession } from '../../../systems/replicated/client-session.ts'
 import { layoutOf } from '../../../systems/cluster/layout.ts'
-import type { ClientRequest } from '../../../systems/replicated/system.ts'
 import { readMarks } from '../../../systems/replicated/rollback-guard.ts'
-import { raftKvSystem as system } from '../../../systems/raft-kv/system.ts'
+import { raftKvSystem as system } from '../../../systems/raft-kv-entry.ts'
 import { type Site, readiness, replaceFolder, site } from './support/site.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
+import { type ClientRequest, parseRequest } from '../../../systems/replicated/requests.ts'
 
 const SERVERS = ['n1', 'n2', 'n3']
 
 async function clientOf({ directory }: Site): Promise<(...words: string[]) => Promise<string>> {
   const session = await ClientSession.open({ layout: layoutOf(directory), system, client: 'c1' })
   onTestFinished(() => session.close())
-  return async (...words) => (await session.ask(system.client.parse(words) as ClientRequest)).text
+  return async (...words) => (await session.ask(parseRequest(system.replication, words) as ClientRequest)).text
 }
 
 test('the data folder of an earlier cluster with the same server names is refused', async () => {

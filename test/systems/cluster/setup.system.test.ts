@@ -7,7 +7,7 @@ import { readClient, readParameters } from '../../../systems/cluster/configurati
 import { readServer } from '../../../systems/fixed/server-file.ts'
 import { serverOptions } from '../../../systems/cluster/server-options.ts'
 import { setUp } from '../../../systems/cluster/setup/set-up.ts'
-import { raftKvSystem } from '../../../systems/raft-kv/system.ts'
+import { raftKvSystem } from '../../../systems/raft-kv-entry.ts'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { petrelJson } from '../../cli/support/petrel.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'

@@ -70,7 +70,7 @@ async function start(
     ...replicasAsParameters(replicas),
     ...parameters,
   }
-  const parsed = dhtKvSystem.parameters.safeParse(written)
+  const parsed = dhtKvSystem.definition.parameters.safeParse(written)
   if (!parsed.success) throw new Error(parsed.error.message)
   const listen = [{ host: '127.0.0.1', port: Number(new URL(url).port) }]
   const made = { url, listen, seeds, tokens, parameters: parsed.data, dataDirectory }

@@ -82,7 +82,7 @@ async function start(
   options: SearchRingOptions,
 ): Promise<SearchRingNode> {
   const { replicas = 3, folder = '' } = options
-  const parsed = distriSearchSystem.parameters.safeParse({
+  const parsed = distriSearchSystem.definition.parameters.safeParse({
     ...defaultSearchParameters,
     ...majorityQuorums(replicas),
     GOSSIP_INTERVAL: '100ms',

@@ -9,10 +9,11 @@ import { formatServer } from '../../../../nodes/raft/storage/persistence.ts'
 import { raftProtocol } from '../../../../nodes/raft/messages/protocol.ts'
 import { raftSchemas } from '../../../../nodes/raft/messages/schemas.ts'
 import { raftServer } from '../../../../nodes/raft/server.ts'
-import { raftKvClient } from '../../../../systems/raft-kv/client.ts'
 import type { AnyMachine, Context } from '../../../../sim/machine/machine.ts'
 import { World } from '../../../../sim/world.ts'
 import { HandDriven } from '../../support/hand-driven.ts'
+import { raftKvSystem } from '../../../../systems/raft-kv-entry.ts'
+import { SystemNode } from '../../../../nodes/system/system-node.ts'
 
 const SERVERS = ['n1', 'n2', 'n3']
 const set = { action: 'set', key: 'x', value: 'a' }
@@ -69,7 +70,8 @@ describe('raftAgent', () => {
 
   test('in `petrel client`, spreads reads over all servers using a single random stream', () => {
     const parameters = { SERVER_TIMEOUT: 150, TIME_TO_RETRY: 2_000 }
-    const one = new HandDriven<SessionPoolState>(raftKvClient.machine({ servers: SERVERS, parameters } as never), 'c1')
+    const { setup } = new SystemNode(raftKvSystem.definition, { servers: SERVERS, parameters }, 'c1')
+    const one = new HandDriven<SessionPoolState>(raftKvSystem.replication.poolOf(setup), 'c1')
     const named = vi.spyOn(one.ctx.random, 'named')
     const asked = new Set<string>()
     for (let id = 0; id < 50; id++) {

@@ -6,12 +6,16 @@ import { formatServer } from '../../../../nodes/raft/storage/persistence.ts'
 import { diskFolderOf, writeDisk } from '../../../../runtime/host/data/disk-image.ts'
 import { hostMachine, type HostedMachine } from '../../../../runtime/host/host-machine.ts'
 import { reservePorts } from '../../../support/ports.ts'
-import { recordedCode } from '../../../../commands/replay/recorded-code.ts'
 import { recordTo, type RecordOptions } from '../../../../runtime/recording/record-to.ts'
-import type { RaftParameters } from '../../../../nodes/deployments/raft-kv.ts'
-import type { ServerConfiguration } from '../../../../systems/fixed/system.ts'
 import type { Address, AnyMachine, Context, NodeId, PlainData } from '../../../../sim/machine/machine.ts'
 import { until } from '../../host/support/hosted.ts'
+import { codeOfSystem } from '../../../../commands/replay/recorded-code.ts'
+import { raftKvSystem } from '../../../../systems/raft-kv-entry.ts'
+import type { NodePlan } from '../../../../nodes/system/system.ts'
+import type { RecordedMachine } from '../../../../runtime/recording/replay/replay-recording.ts'
+
+const withBugs = await raftKvSystem.withBugs()
+export const codeOf = (recorded: RecordedMachine) => codeOfSystem(withBugs, recorded)
 
 interface LoadState {
   answered: number
@@ -52,7 +56,7 @@ export class RecordedCluster {
   readonly nodes = new Map<NodeId, HostedMachine>()
   private readonly folder: string
   readonly servers: readonly NodeId[]
-  private readonly configuration: ServerConfiguration<Pick<RaftParameters, 'HEARTBEAT_TIMEOUT' | 'ELECTION_INTERVAL'>>
+  private readonly configuration: NodePlan
   private readonly record: Partial<RecordOptions>
   private peers: Readonly<Record<NodeId, Address>> = {}
 
@@ -77,14 +81,14 @@ export class RecordedCluster {
       this.servers.map((self, place) => [self, { host: '127.0.0.1', port: ports[place]! }]),
     )
     for (const self of this.servers) await this.start(self)
-    const { protocol } = (await recordedCode(undefined))({ self: 'n1', ...this.recorded })
+    const { protocol } = codeOf({ self: 'n1', ...this.recorded })
     const machine = (): AnyMachine => load(this.servers)
     const dataDirectory = join(this.folder, 'load')
     this.nodes.set('load', await hostMachine({ self: 'load', machine, protocol, peers: this.peers, dataDirectory }))
   }
 
   async start(self: NodeId, disk: ReadonlyMap<string, Uint8Array> = formatServer(self)): Promise<void> {
-    const code = (await recordedCode(undefined))({ self, ...this.recorded })
+    const code = codeOf({ self, ...this.recorded })
     const dataDirectory = join(this.folder, self)
     writeDisk(dataDirectory, disk)
     const tap = recordTo(this.recording, { ...this.recorded, ...this.record })

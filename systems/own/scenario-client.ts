@@ -1,26 +1,30 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { readChecked } from '../../../systems/cluster/configuration.ts'
-import { dataDirectoryOf } from '../../../systems/cluster/layout.ts'
-import { printable } from '../../../systems/cluster/printable.ts'
-import { writeJson } from '../../../systems/cluster/setup/write-json.ts'
-import type { Scenario } from '../../../explore/scenario/scenario.ts'
-import { planOperations } from '../../../explore/scenario/topology.ts'
-import { UsageError } from '../../../sim/validation/usage-error.ts'
-import { ExitCode } from '../../../runner/terminal/exit-code.ts'
-import { exitingOnSignals } from '../../../runner/terminal/interruption.ts'
-import { print, printJson, warn } from '../../../runner/terminal/output.ts'
-import { plainJson } from '../../../runner/terminal/plain-json.ts'
-import { shellCommand } from '../../../runner/terminal/shell-command.ts'
-import { unknownName } from '../../../runner/terminal/suggest.ts'
-import { hostMachine, type HostOptions } from '../../../runtime/host/host-machine.ts'
-import type { HistoryRecorder, Millis, PlainData } from '../../../sim/machine/machine.ts'
-import { starting } from '../../../systems/cluster/run-node.ts'
-import { layoutFor, readCluster, realTopology, SEED, settingsOf } from './cluster-file.ts'
-import { findOwnScenario } from './find-scenario.ts'
-import { describeSilent, runWithDeadline } from '../../../systems/cluster/deadline.ts'
+import { readChecked } from '../cluster/configuration.ts'
+import { dataDirectoryOf, type Layout } from '../cluster/layout.ts'
+import { printable } from '../cluster/printable.ts'
+import { writeJson } from '../cluster/setup/write-json.ts'
+import type { Scenario } from '../../explore/scenario/scenario.ts'
+import { planOperations } from '../../explore/scenario/topology.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
+import { ExitCode } from '../../runner/terminal/exit-code.ts'
+import { exitingOnSignals } from '../../runner/terminal/interruption.ts'
+import { print, printJson, warn } from '../../runner/terminal/output.ts'
+import { plainJson } from '../../runner/terminal/plain-json.ts'
+import { shellCommand } from '../../runner/terminal/shell-command.ts'
+import { unknownName } from '../../runner/terminal/suggest.ts'
+import { hostMachine, type HostOptions } from '../../runtime/host/host-machine.ts'
+import type { HistoryRecorder, Millis, PlainData } from '../../sim/machine/machine.ts'
+import { starting } from '../cluster/run-node.ts'
+import { describeSilent, runWithDeadline } from '../cluster/deadline.ts'
 import { AwaitedPeers } from './awaited-peers.ts'
+import { knownClusterOf } from '../cluster/other-cluster.ts'
+import type { Addresses, ClientOptions } from '../cluster/system/options.ts'
+import type { DeployedSystem } from '../cluster/system/system.ts'
+import { isInsecure, tlsFor } from '../cluster/tls.ts'
+import { configuredHere, peersIn } from '../fixed/server-file.ts'
+import { realTopology, SEED } from './real-topology.ts'
 
 /** Only for clients that never give up by themselves. */
 const DEFAULT_TIMEOUT_MS: Millis = 30_000
@@ -31,13 +35,10 @@ const EXIT_CODES = {
   failed: ExitCode.unavailable,
 }
 
-interface Options {
-  readonly config?: string
-  readonly directory?: string
-  readonly name?: string | undefined
-  readonly timeout?: Millis
-  readonly json?: boolean
-  readonly insecure?: boolean
+interface Cluster {
+  readonly layout: Layout
+  readonly system: DeployedSystem
+  readonly scenario: Scenario
 }
 
 type Result =
@@ -45,10 +46,17 @@ type Result =
   | { readonly outcome: 'no' | 'unknown' | 'failed'; readonly reason: string }
 
 /** Runs a client machine of the user's scenario with a workload of one operation, and prints its result. */
-export async function scenarioClientCommand(name: string, words: readonly string[], options: Options): Promise<number> {
-  const scenario = await findOwnScenario(name, options.config)
+export async function scenarioClient(
+  cluster: Cluster,
+  words: readonly string[],
+  options: ClientOptions,
+): Promise<number> {
+  const {
+    scenario,
+    system: { name },
+  } = cluster
   const input = parseInput(scenario, words)
-  const result = await exitingOnSignals(() => perform(scenario, input, options))
+  const result = await exitingOnSignals(() => perform(cluster, input, options))
   if (options.json === true) printJson({ schema: 1, command: 'client', request: words, ...result })
   else if (result.outcome === 'yes') print(printable(JSON.stringify(result.output)))
   else if (result.outcome !== 'unknown') warn(printable(`the operation failed: ${result.reason}`))
@@ -75,13 +83,23 @@ function parseInput(scenario: Scenario, words: readonly string[]): PlainData {
   }
 }
 
-async function perform(scenario: Scenario, input: PlainData, options: Options): Promise<Result> {
-  const layout = layoutFor(scenario, options.directory)
-  const cluster = readCluster(layout, scenario)
-  const settings = settingsOf(scenario, cluster)
+/** The peers and the size of the cluster, according to the configuration of its first server. */
+function readCluster({ layout, system }: Cluster): { readonly addresses: Addresses; readonly nodes: number } {
+  const [file] = configuredHere(layout, system)
+  if (file === undefined)
+    throw new UsageError(
+      'no-configuration',
+      `${layout.directory} has no cluster of ${system.name}. Start one with petrel up ${system.name}, or use another --directory.`,
+    )
+  return { addresses: peersIn(file), nodes: system.membership.upSteps(layout, system, {}).countServers!() }
+}
+
+async function perform(cluster: Cluster, input: PlainData, options: ClientOptions): Promise<Result> {
+  const { layout, scenario } = cluster
+  const { addresses, ...settings } = readCluster(cluster)
   const { protocol, nodes } = realTopology(scenario, settings)
   const clients = nodes.filter(({ role }) => role === 'client').map(({ id }) => id)
-  const self = options.name ?? clients[0]
+  const self = options.hasName === true ? options.name : clients[0]
   if (self === undefined) throw new UsageError('no-client', `${scenario.name} has no node with the role "client".`)
   const client = clients.includes(self) ? clients.indexOf(self) : unknownName('client', self, clients)
   const dataDirectory = dataDirectoryOf(layout, self)
@@ -100,9 +118,11 @@ async function perform(scenario: Scenario, input: PlainData, options: Options): 
       return peers.observe(machine)
     },
     protocol,
-    peers: cluster.peers,
-    insecure: options.insecure,
-    listen: [cluster.peers[self] ?? { host: '127.0.0.1', port: 0 }],
+    peers: addresses,
+    ...tlsFor(layout),
+    clientOf: knownClusterOf(layout),
+    insecure: options.insecure === true || isInsecure(layout),
+    listen: [addresses[self] ?? { host: '127.0.0.1', port: 0 }],
     dataDirectory,
     ...(firstDisk && { firstDisk }),
     history: {

@@ -1,4 +1,4 @@
-import type { AnyMachine, Context, NodeId } from '../../../sim/machine/machine.ts'
+import type { AnyMachine, Context, NodeId } from '../../sim/machine/machine.ts'
 
 /** Observes to which peers a client machine has sent messages, and which of them have not replied since. */
 export class AwaitedPeers {

@@ -1,6 +1,6 @@
 import { z } from 'zod'
-import type { Millis } from '../../../sim/machine/machine.ts'
-import { parseDuration } from '../../../runner/terminal/arguments.ts'
+import type { Millis } from '../../sim/machine/machine.ts'
+import { parseDuration } from '../../sim/validation/duration.ts'
 
 const MINUTE_MS = 60_000
 const HOUR_MS = 3_600_000

@@ -1,0 +1,142 @@
+/** The nodes, workload and properties of a scenario that simulates a `defineSystem`. */
+import type { Property } from '../../checks/property.ts'
+import { withOutsideDefaults } from '../../nodes/system/http/outside-part.ts'
+import { isHttpRequest } from '../../nodes/system/http/messages.ts'
+import {
+  listNodes,
+  type NodesByRole,
+  planOfNodes,
+  protocolOf,
+  rolesOf,
+  SystemNode,
+} from '../../nodes/system/system-node.ts'
+import type { NodePlan, System } from '../../nodes/system/system.ts'
+import { makeOdd } from '../../nodes/system/testing/odd-requests.ts'
+import type { AnyMachine, Millis, NodeId, PlainData, Random } from '../../sim/machine/machine.ts'
+import { schemaWords } from '../../sim/validation/schema-words.ts'
+import { UsageError } from '../../sim/validation/usage-error.ts'
+import type { NodeSpec, ScenarioInput, Topology } from './scenario.ts'
+import type { Erased } from '../../nodes/system/erased.ts'
+
+/** The role of a fake, which no fault touches. It injects the faults of its own connections. */
+export const OUTSIDE_ROLE = 'outside'
+export const GATEWAY_ROLE = 'gateway'
+const GATEWAYS = ['gateway1', 'gateway2']
+const ODD_REQUEST_SHARE = 0.05
+
+/** What a scenario says about the system that it simulates. */
+export interface SimulatedSystem<Parameters = Erased> {
+  readonly system: System<Parameters>
+  /** The new version of the system in a rolling upgrade. */
+  readonly upgradedSystem?: System
+  /** Overrides the system's default parameters, in the form of `params.json`. */
+  readonly parameters?:
+    | Readonly<Record<string, unknown>>
+    | ((setup: Required<Pick<ScenarioInput, 'choose' | 'timeoutFactor'>>) => Readonly<Record<string, unknown>>)
+  /** A `fakeOutside` for each outside service of the system, by its name. */
+  readonly services?: Readonly<Record<NodeId, { readonly machine: (name: string, timeoutMs?: Millis) => AnyMachine }>>
+}
+
+export interface SystemTopology extends Topology {
+  /** The nodes that clients talk to: those that serve HTTP, or else those of the first role. */
+  readonly servers: readonly NodeId[]
+}
+
+const PRODUCTION: Pick<ScenarioInput, 'choose'> = { choose: (_name, options) => options[0]! }
+
+function parametersOf(
+  { parameters = {} }: SimulatedSystem,
+  system: System,
+  { choose, timeoutFactor = 1 }: Pick<ScenarioInput, 'choose' | 'timeoutFactor'>,
+): unknown {
+  const given = typeof parameters === 'function' ? parameters({ choose, timeoutFactor }) : parameters
+  const parsed = system.parameters.safeParse({ ...system.defaultParameters, ...given })
+  if (parsed.success) return parsed.data
+  const words = schemaWords(parsed.error)
+  throw new UsageError(
+    'bad-scenario',
+    `The parameters of ${system.name} are invalid: ${words}. Set the scenario's "parameters".`,
+  )
+}
+
+/** The first role with its usual count, and the properties that the roles bring. */
+export function describeSystem(simulated: SimulatedSystem): {
+  readonly firstRole: string
+  readonly count: number
+  readonly properties: readonly Property[]
+} {
+  const { system, services = {} } = simulated
+  const unfaked = Object.keys(system.outside ?? {}).find((name) => !Object.hasOwn(services, name))
+  if (unfaked !== undefined)
+    throw new UsageError(
+      'bad-scenario',
+      `${system.name} calls the outside service ${unfaked}. Give the scenario its fake: services: { ${unfaked}: fakeOutside(…) }.`,
+    )
+  const roles = Object.entries(rolesOf(system, parametersOf(simulated, system, PRODUCTION)))
+  const [firstRole, { count }] = roles[0]!
+  return { firstRole, count, properties: roles.flatMap(([name, role]) => role.properties?.(name) ?? []) }
+}
+
+/** The nodes of the system and its fakes, without clients. */
+export function systemTopology(simulated: SimulatedSystem, input: ScenarioInput): SystemTopology {
+  const { system, upgradedSystem } = simulated
+  const parameters = parametersOf(simulated, system, input)
+  const ids = listNodes(system, parameters, input.settings.nodes)
+  const plan: NodePlan = { ...planOfNodes(ids), parameters, bug: input.settings.bug }
+  const upgraded = upgradedSystem && { ...plan, parameters: parametersOf(simulated, upgradedSystem, input) }
+  const protocol = protocolOf(system, parameters)
+  const upgradedProtocol = upgraded && protocolOf(upgradedSystem, upgraded.parameters)
+  const fakes = fakesOf(simulated, parameters)
+  // A gateway is nobody's peer, as in production.
+  const peers = [...Object.values(ids).flat(), ...fakes.map(({ id }) => id)]
+  const specOf = (role: string, id: NodeId): NodeSpec => {
+    const node = new SystemNode(system, { ...plan, role }, id, input.choose)
+    const disk = node.role.firstDisk?.(id)
+    const versions = upgraded && {
+      protocol,
+      upgradedProtocol: upgradedProtocol!,
+      upgraded: () => new SystemNode(upgradedSystem, { ...upgraded, role }, id, input.choose).machine(),
+    }
+    return { id, role, peers, machine: () => node.machine(), ...(disk && { disk }), ...versions }
+  }
+  const members = Object.entries(ids).flatMap(([role, own]) => own.map((id) => specOf(role, id)))
+  const gateways = gatewaysOf(system, plan, input)
+  return {
+    protocol: { ...upgradedProtocol, ...protocol },
+    decodesMessages: true,
+    nodes: [...members, ...gateways, ...fakes],
+    servers: gateways.length > 0 ? GATEWAYS : findHttpServers(system, parameters, ids),
+  }
+}
+
+function findHttpServers(system: System, parameters: unknown, ids: NodesByRole): readonly NodeId[] {
+  const roles = Object.entries(rolesOf(system, parameters))
+  const [name] = roles.find(([, { http }]) => http !== undefined) ?? roles[0]!
+  return ids[name]!
+}
+
+function gatewaysOf(system: System, plan: NodePlan, { choose }: ScenarioInput): readonly NodeSpec[] {
+  const [role] = Object.entries(rolesOf(system, plan.parameters)).find(([, { hasGateway }]) => hasGateway) ?? []
+  if (role === undefined) return []
+  return GATEWAYS.map((id) => ({
+    id,
+    role: GATEWAY_ROLE,
+    peers: plan.servers,
+    machine: () => new SystemNode(system, { ...plan, role }, id, choose).gateway(),
+  }))
+}
+
+function fakesOf({ system, services = {} }: SimulatedSystem, parameters: unknown): readonly NodeSpec[] {
+  return Object.entries(services).map(([id, service]) => {
+    const outside = system.outside?.[id]?.(parameters)
+    if (outside === undefined)
+      throw new UsageError('bad-scenario', `${system.name} has no outside service ${id}. Remove it from "services".`)
+    return { id, role: OUTSIDE_ROLE, machine: () => service.machine(id, withOutsideDefaults(outside).timeoutMs) }
+  })
+}
+
+/** Now and then makes a request odd. It has a random stream of its own, so the other requests stay as they are. */
+export function sometimesOdd(input: PlainData, random: Random): PlainData {
+  const odd = random.named('odd requests')
+  return isHttpRequest(input) && odd.chance(ODD_REQUEST_SHARE) ? makeOdd(input, odd) : input
+}
