@@ -53,6 +53,8 @@ export function branchScenario(scenario: Scenario, casting: Casting, names: Reco
     return {
       ...made,
       protocol,
+      // What a real node has refused, its simulation must refuse in every run.
+      decodesMessages: true,
       nodes: [...cast.map((node) => resumedSpecOf(node, absentPeers)), ...newNodes.map(newSpecOf)],
       ...(spawn === undefined ? {} : { spawn: (index: number) => renamed(spawn(index), names.all) }),
       faults: {

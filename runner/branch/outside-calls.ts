@@ -1,17 +1,9 @@
 /** The traffic between recorded nodes and names that were not recorded, such as services and clients. */
+import { type HttpMessage, NOT_SENT_CODES } from '../../nodes/system/http/messages.ts'
 import { decodePlain } from '../../sim/encoding/encoding.ts'
 import type { Millis, NodeId, Tagged } from '../../sim/machine/machine.ts'
 import type { SaidMessage } from './outputs.ts'
 import type { Survey } from './survey.ts'
-
-/** The fields of the HTTP messages that tell whether a call had an effect. */
-type HttpMessage =
-  | { readonly type: 'http/request'; readonly id: number }
-  | { readonly type: 'http/response'; readonly id: number; readonly response: { readonly status: number } }
-  | { readonly type: 'http/error'; readonly id: number; readonly code: string }
-
-/** The errors after which a request has certainly not reached its server. */
-const NOT_SENT_CODES: ReadonlySet<string> = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN'])
 
 /** A message that has left a recorded node for a name that was not recorded. */
 export interface OutsideMessage extends SaidMessage {
