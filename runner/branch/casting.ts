@@ -1,4 +1,5 @@
 import type { Scenario, ScenarioInput, Settings } from '../../explore/scenario/scenario.ts'
+import { HTTP_PROTOCOL } from '../../nodes/system/http/messages.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { NodeMoment } from './moment.ts'
@@ -90,7 +91,8 @@ function withRoles(
 }
 
 function rejectOtherProtocol(scenario: Scenario, settings: Settings, moments: readonly NodeMoment[]): void {
-  const { protocol } = scenario.topology(shapeOf(settings))
+  // A scenario's clients may bypass the routes that the deployed nodes have.
+  const protocol = { ...HTTP_PROTOCOL, ...scenario.topology(shapeOf(settings)).protocol }
   for (const { id, code } of moments) {
     const unknown = Object.keys(code.protocol).find((type) => !Object.hasOwn(protocol, type))
     if (unknown !== undefined)

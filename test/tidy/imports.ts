@@ -170,6 +170,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'nodejs',
       'reports',
       'nodes/broker',
+      'nodes/system/http/messages.ts',
       'scenarios',
       'explore',
       'checks',

@@ -10,6 +10,7 @@ import {
   type RecordingBranch,
 } from '../../../runner/branch/branch-recording.ts'
 import { readRecording } from '../../../runtime/recording/read-recording.ts'
+import type { RecordedMachine } from '../../../runtime/recording/replay/replay-recording.ts'
 import { consistentCut } from '../../../runner/branch/cut.ts'
 import { surveyOf } from '../../../runner/branch/survey.ts'
 import { chord } from '../../../scenarios/chord.ts'
@@ -185,8 +186,8 @@ describe('a branch is rejected', () => {
       /was recorded with the message type \w+, which chord does not use/,
     ],
     [
-      'if the scenario lacks a recorded node',
-      { settings: { nodes: 3 } },
+      'if the scenario lacks a recorded node whose code gives no role',
+      { settings: { nodes: 3 }, codeOf: (recorded: RecordedMachine) => ({ ...codeOf(recorded), role: undefined }) },
       /^n4 is in the recording, but raft-kv with 3 servers has only n1/,
     ],
   ] as const)('%s', (_what, options, expectedError) => {
