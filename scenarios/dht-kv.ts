@@ -7,9 +7,10 @@ import type {
   Settings,
   Topology,
 } from '../explore/scenario/scenario.ts'
-import { DHT_KV_PROTOCOL, DHT_PARAMETERS, dhtKvOptions } from '../nodes/deployments/dht-kv.ts'
+import { DHT_PARAMETERS, dhtKvOptions } from '../nodes/deployments/dht-kv.ts'
 import { DEFAULT_TOKENS, majorityQuorums, RING_LIMITS, ringPeers } from '../nodes/deployments/ring.ts'
 import { scaleTime } from '../nodes/deployments/scale-time.ts'
+import { defineDhtKv, type DhtKvPlan } from '../nodes/dht-kv/definition.ts'
 import { dhtBugs, dhtNodeWithBug } from '../nodes/dht/bugs/index.ts'
 import { dhtClient, type DhtOperation, type Wish } from '../nodes/dht/client.ts'
 import { defaultDhtOptions, type DhtOptions } from '../nodes/dht/state/dht.ts'
@@ -27,7 +28,8 @@ import {
   returnedKeysAreRead,
 } from '../nodes/dht/properties/sees-writes.ts'
 import { dhtSightings } from '../nodes/dht/properties/sightings.ts'
-import type { NodeId, Random } from '../sim/machine/machine.ts'
+import { protocolOf, SystemNode } from '../nodes/system/system-node.ts'
+import type { AnyMachine, NodeId, Random } from '../sim/machine/machine.ts'
 import { describeBugs } from '../nodes/planted-bug.ts'
 import { dhtNodeWords } from './summaries/dht.ts'
 import { suspicionProperties } from '../nodes/dht/properties/suspicion.ts'
@@ -36,6 +38,7 @@ import { reportedDhtBugs } from './reported-bugs/dht.ts'
 import { plantReportedBug } from './reported-bugs/reported-bug.ts'
 import { chooserOf } from '../explore/scenario/topology.ts'
 import { type ConfiguredNode, deployedSeeds, hasDeployedSettings } from './deployed.ts'
+import { oddWishes } from './plans/odd-dht-requests.ts'
 import { withRemovedNode } from './plans/removed-node.ts'
 
 const DEFAULTS = { nodes: 6, clients: 3, operations: 240, durationMs: 16_000 }
@@ -78,6 +81,8 @@ const VARIED_CHANGES: readonly RingChange[] = ['join', 'join', 'add', 'leave']
 /** A deployed node exits when it has left, so nobody adds it again. */
 const DEPLOYED_CHANGES: readonly RingChange[] = ['join', 'join', 'join', 'leave']
 
+const DEPLOYED_PROTOCOL = protocolOf(defineDhtKv(), DHT_PARAMETERS)
+
 const LATE_OPERATIONS = 40
 const LATE_EVERY_MS = 60
 
@@ -89,7 +94,9 @@ function workload(
   choose: ScenarioInput['choose'],
 ): readonly Omit<PlannedOperation, 'id' | 'client'>[] {
   const { durationMs, nodes } = settings
-  const actions = hasDeployedSettings({ choose }) ? DEPLOYED_CHANGES : VARIED_CHANGES
+  const isDeployed = hasDeployedSettings({ choose })
+  const actions = isDeployed ? DEPLOYED_CHANGES : VARIED_CHANGES
+  const sometimesOdd = isDeployed ? oddWishes(random.named('odd requests')) : undefined
   const spacingMs = (durationMs * LAST_OPERATION_AT) / count
   const writeShare = random.pick(WRITE_SHARES)
   const keys = KEYS.slice(0, random.pick(KEY_COUNTS))
@@ -100,7 +107,7 @@ function workload(
     const input = changes
       ? change(random, actions, nodes, givesUp)
       : drawRequest(random, writeShare, keys, `${client + 1}.${place + 1}`)
-    return { atMs, input }
+    return { atMs, input: sometimesOdd?.(input) ?? input }
   })
 }
 
@@ -122,7 +129,7 @@ function drawRequest(random: Random, writeShare: number, keys: readonly string[]
   return random.chance(DELETES) ? { action: 'delete', key, isBlind } : { action: 'put', key, value, isBlind }
 }
 
-function createServer(configuration: Parameters<typeof dhtNodeWithBug>[0]): ReturnType<typeof dhtNodeWithBug> {
+function createServer(configuration: Overrides): ReturnType<typeof dhtNodeWithBug> {
   return plantReportedBug(dhtNodeWithBug(configuration), reportedDhtBugs, configuration.bug)
 }
 
@@ -130,13 +137,34 @@ function serversOf({ nodes }: Settings): readonly NodeId[] {
   return Array.from({ length: nodes }, (_, place) => `n${place + 1}`)
 }
 
-function deployedOptions({ settings, choose, timeoutFactor = 1 }: ScenarioInput, id: NodeId): DhtOptions {
-  const options = dhtKvOptions({
+type Overrides = Parameters<typeof dhtNodeWithBug>[0]
+
+/** How a run builds one of its servers. */
+interface ServerRecipe {
+  readonly options: DhtOptions
+  readonly machine: (overrides: Overrides) => AnyMachine
+}
+
+/** A server as its process builds it, with its routes. Only its times are shorter. */
+function deployedServer({ settings, choose, timeoutFactor = 1 }: ScenarioInput, id: NodeId): ServerRecipe {
+  const plan: DhtKvPlan = {
     seeds: deployedSeeds(id, serversOf(settings), choose),
     tokens: DEFAULT_TOKENS,
     parameters: { ...DHT_PARAMETERS, ...majorityQuorums(choose('quorums', QUORUMS).replicas) },
-  })
-  return scaleTime(options, TIME_SCALE * timeoutFactor)
+  }
+  const scaled = (options: DhtOptions): DhtOptions => scaleTime(options, TIME_SCALE * timeoutFactor)
+  return {
+    options: scaled(dhtKvOptions(plan)),
+    machine: (overrides) => {
+      const system = defineDhtKv({ create: (options) => createServer({ ...scaled(options), ...overrides }) })
+      return new SystemNode(system, plan, id).machine()
+    },
+  }
+}
+
+function variedServer(input: ScenarioInput): ServerRecipe {
+  const options = variedOptions(input)
+  return { options, machine: (overrides) => createServer({ ...options, ...overrides }) }
 }
 
 /** Nodes join only when a client asks them to, and stay up when they have left, so that they can join again. */
@@ -172,19 +200,21 @@ export function dhtKvTopology(
   const input = isDeployed ? given : { ...given, choose: choicesFor(given) }
   const { settings, operations, choose, timeoutFactor = 1 } = input
   const servers = serversOf(settings)
-  const varied = isDeployed ? undefined : variedOptions(input)
-  const optionsOf = (id: NodeId): DhtOptions => ({ ...(varied ?? deployedOptions(input, id)), ...changed })
+  const varied = isDeployed ? undefined : variedServer(input)
+  const recipeOf = (id: NodeId): ServerRecipe => varied ?? deployedServer(input, id)
   const first = servers.slice(0, choose('first members', [3, 4, settings.nodes]))
-  const disks = foundedDisks(first, optionsOf('n1').tokens, choose('ring', RINGS))
+  const disks = foundedDisks(first, changed.tokens ?? recipeOf('n1').options.tokens, choose('ring', RINGS))
   const node = (id: string): ConfiguredNode => {
-    const options = { ...optionsOf(id), ...(disks.has(id) ? { joinsAtStart: true } : ofJoiners), bug: settings.bug }
+    const recipe = recipeOf(id)
+    const overrides = { ...changed, ...(disks.has(id) ? { joinsAtStart: true } : ofJoiners), bug: settings.bug }
+    const options = { ...recipe.options, ...overrides }
     return {
       id,
       role: 'server',
       options,
       peers: ringPeers(id, options.seeds),
-      machine: () => createServer(options),
-      upgraded: () => createServer({ ...options, maxItemsPerMessage: 3, retryMs: timeoutFactor * 70 }),
+      machine: () => recipe.machine(overrides),
+      upgraded: () => recipe.machine({ ...overrides, maxItemsPerMessage: 3, retryMs: timeoutFactor * 70 }),
       ...(disks.has(id) ? { disk: disks.get(id)! } : {}),
     }
   }
@@ -196,6 +226,7 @@ export function dhtKvTopology(
       dhtClient({
         servers,
         operations: own,
+        usesHttp: isDeployed,
         serverTimeoutMs,
         timeToRetryMs: timeoutFactor * 2_500,
         catchesUp: timeoutFactor > 1,
@@ -204,8 +235,9 @@ export function dhtKvTopology(
   })
   return {
     protocol: isDeployed
-      ? DHT_KV_PROTOCOL
+      ? DEPLOYED_PROTOCOL
       : dhtProtocol(choose('transport of contents', ['datagram', 'stream'] as const)),
+    decodesMessages: isDeployed,
     deployment: { namesAreAddresses: true, limits: RING_LIMITS },
     nodes: [
       ...servers.map(node),

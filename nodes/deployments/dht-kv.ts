@@ -1,4 +1,4 @@
-/** The definition of `dht-kv`, from which its processes and its scenarios are built. */
+/** The parameters of `dht-kv`, and the options that they give to a node. */
 import type { Millis } from '../../sim/machine/machine.ts'
 import type { Protocol } from '../../sim/machine/protocol.ts'
 import { dhtProtocol } from '../dht/messages/protocol.ts'

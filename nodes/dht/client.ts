@@ -1,8 +1,8 @@
 import type { ClientContext, ClientMachine, Millis, NodeId, PlainData } from '../../sim/machine/machine.ts'
-import { keyResponse } from './messages/key-response.ts'
+import type { HttpRequest } from '../system/http/messages.ts'
+import { type ClientMessage, httpRequestOf, type Reply, replyIn } from './client-api.ts'
 import type { Member } from './messages/member.ts'
-import type { DhtMessage } from './messages/messages.ts'
-import type { Answer, Context, DhtRequest, ShownEvent } from './messages/requests.ts'
+import type { Context, DhtRequest, ShownEvent } from './messages/requests.ts'
 
 /** A workload operation. Unless it is blind, a write carries the context of the client's last read of the key. */
 export type Wish =
@@ -11,6 +11,10 @@ export type Wish =
   | { readonly action: 'delete'; readonly key: string; readonly isBlind: boolean }
   /** `join` and `leave` are sent to `node` itself. `remove` and `add` are sent to any other node. */
   | { readonly action: 'join' | 'leave' | 'remove' | 'add'; readonly node: NodeId }
+  | Probe
+
+/** An HTTP request that changes nothing, and may be invalid. Its output is the status. */
+type Probe = { readonly action: 'probe'; readonly request: HttpRequest }
 
 /** An operation as recorded in the history. `saw` lists the values that a write replaces, or is null if it is blind. */
 export type DhtInput =
@@ -18,6 +22,13 @@ export type DhtInput =
   | { readonly action: 'put'; readonly key: string; readonly value: string; readonly saw: readonly string[] | null }
   | { readonly action: 'delete'; readonly key: string; readonly saw: readonly string[] | null }
   | { readonly action: 'join' | 'leave' | 'remove' | 'add'; readonly node: NodeId }
+  | Probe
+
+/** An operation in a few words, such as `get apple`. */
+export function describeInput(input: Wish | DhtInput): string {
+  if (input.action === 'probe') return `${input.request.method} ${input.request.path}`
+  return `${input.action} ${'key' in input ? input.key : input.node}`
+}
 
 export interface DhtOperation {
   readonly id: number
@@ -35,6 +46,8 @@ export interface DhtClientConfiguration {
   /** The timeout of the whole request, including retries. */
   readonly timeToRetryMs: Millis
   readonly pauseMs?: Millis
+  /** Send HTTP requests to the routes of `dht-kv`, instead of the messages that those routes make. */
+  readonly usesHttp?: boolean
   /** Run overdue reads and writes instead of skipping them, for slow clients on real processes. */
   readonly catchesUp?: boolean
   /** When the last operation is due, measured from the start of the run. None starts more than `LATE_MS` later. */
@@ -59,18 +72,19 @@ interface ClientState {
   readonly read: Map<string, { readonly values: readonly string[]; readonly context: Context }>
 }
 
-type Ctx = ClientContext<DhtMessage, ClientTimer>
+type Ctx = ClientContext<ClientMessage, ClientTimer>
 
 /** Each attempt has its own request id: operation id × ATTEMPTS + attempt number. */
 const ATTEMPTS = 64
 
 /** A client that runs its operations sequentially on random nodes, and tries another node after a 503, a 504 or a timeout. */
-export function dhtClient(client: DhtClientConfiguration): ClientMachine<ClientState, DhtMessage, ClientTimer> {
+export function dhtClient(client: DhtClientConfiguration): ClientMachine<ClientState, ClientMessage, ClientTimer> {
   return {
     start: (ctx) => start(client, ctx),
     onMessage: (state, ctx, _from, message) => {
-      if (message.type !== 'Answer' || state.current === null) return
-      if (Math.floor(message.id / ATTEMPTS) === state.current.id) onAnswer(client, state, ctx, message.answer)
+      const reply = replyIn(message)
+      if (reply === undefined || state.current === null) return
+      if (Math.floor(reply.id / ATTEMPTS) === state.current.id) onReply(client, state, ctx, reply)
     },
     onTimer: (state, ctx, timer) => {
       if (timer === 'next') begin(client, state, ctx)
@@ -156,7 +170,7 @@ function sendRequest(client: DhtClientConfiguration, state: ClientState, ctx: Ct
   state.server = serverFor(client, state, ctx, operation)
   const id = operation.id * ATTEMPTS + Math.min(state.attempts, ATTEMPTS - 1)
   state.attempts++
-  ctx.send(state.server, { type: 'Request', id, request: requestOf(state, operation.input) })
+  ctx.send(state.server, messageOf(client, state, id, operation.input))
   ctx.setTimer('retry', client.serverTimeoutMs)
 }
 
@@ -171,7 +185,14 @@ function serverFor({ servers }: DhtClientConfiguration, state: ClientState, ctx:
   return ctx.random.named(`operation ${id}`).pick(others.length === 0 ? servers : others)
 }
 
-function requestOf({ read, added }: ClientState, planned: Wish): DhtRequest {
+function messageOf(client: DhtClientConfiguration, state: ClientState, id: number, planned: Wish): ClientMessage {
+  if (planned.action === 'probe') return { type: 'http/request', id, request: planned.request }
+  const request = requestOf(state, planned)
+  if (client.usesHttp === true) return { type: 'http/request', id, request: httpRequestOf(request) }
+  return { type: 'Request', id, request }
+}
+
+function requestOf({ read, added }: ClientState, planned: Exclude<Wish, Probe>): DhtRequest {
   switch (planned.action) {
     case 'get':
       return { type: 'GET', key: planned.key }
@@ -194,16 +215,16 @@ function contextOf(read: ClientState['read'], { key, isBlind }: Wish & { isBlind
   return isBlind ? {} : { context: read.get(key)?.context ?? [] }
 }
 
-function onAnswer(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, answer: Answer): void {
+function onReply(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, reply: Reply): void {
   const { id, input } = state.current!
-  const { status, body } = keyResponse(answer)
+  const { status, body, events } = reply
   if (status !== 200 && status !== 504) state.refusals++
   if (status === 503 || status === 504) {
     ctx.setTimer('retry', client.pauseMs ?? PAUSE_MS)
     return
   }
-  if (input.action === 'add' && state.added === null && answer.events !== undefined) {
-    onEvents(client, state, ctx, state.current!, answer.events)
+  if (input.action === 'add' && state.added === null && events !== undefined) {
+    onEvents(client, state, ctx, state.current!, events)
     return
   }
   const attempts = state.attempts - state.refusals
@@ -211,7 +232,8 @@ function onAnswer(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, 
     const { values = [], context = [] } = body
     state.read.set(input.key, { values, context })
     ctx.history.ok(id, { values })
-  } else if (status === 200) ctx.history.ok(id, { attempts })
+  } else if (input.action === 'probe') ctx.history.ok(id, { status })
+  else if (status === 200) ctx.history.ok(id, { attempts })
   else if (status === 413 && attempts > 0) {
     // The key had no room for this attempt, but an earlier one may have been stored.
     ctx.history.info(id, body.error)

@@ -17,6 +17,11 @@ interface WithParts {
   $parts?: Record<string, unknown>
 }
 
+/** Undefined until the part has started. */
+export function partStateIn(nodeState: object, name: string): unknown {
+  return (nodeState as WithParts).$parts?.[name]
+}
+
 interface PartTimer extends Tagged {
   readonly $part: string
   readonly timer: TimerName

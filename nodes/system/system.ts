@@ -35,9 +35,9 @@ export interface NodeSetup<Parameters = unknown> {
   readonly plan: NodePlan<Parameters>
 }
 
-export interface Gauge {
+export interface Gauge<Parameters = Erased> {
   readonly help: string
-  readonly read: (state: Erased) => number
+  readonly read: (state: Erased, parameters: Parameters) => number
 }
 
 /** Nodes that run the same machine. */
@@ -56,7 +56,7 @@ export interface Role<Parameters = Erased> {
   /** Says why the node cannot serve clients now, which makes `/readyz` answer 503. */
   readonly whyNotReady?: (state: Erased, parameters: Parameters) => string | undefined
   /** Values for `/metrics`, by their Prometheus names. */
-  readonly gauges?: Readonly<Record<string, Gauge>>
+  readonly gauges?: Readonly<Record<string, Gauge<Parameters>>>
   /** Properties that every scenario of the system checks. */
   readonly properties?: (role: string) => readonly Property[]
   /** @internal Runs inside each node that sends to the role's name. It also gets the questions of the role's routes. */

@@ -1,5 +1,5 @@
 import { counted } from '../../checks/plain.ts'
-import type { DhtOperation } from '../../nodes/dht/client.ts'
+import { describeInput, type DhtOperation } from '../../nodes/dht/client.ts'
 import { isSettled } from '../../nodes/dht/membership/settle.ts'
 import type { DhtState } from '../../nodes/dht/state/state.ts'
 import { isTombstone } from '../../nodes/versions/siblings.ts'
@@ -11,7 +11,7 @@ export function dhtNodeWords(state: unknown): readonly string[] {
   // A scenario may add other nodes, such as a dashboard.
   if (node.current === undefined) return []
   const input = node.current?.input
-  return [input === undefined ? 'idle' : `${input.action} ${'key' in input ? input.key : input.node}`]
+  return [input === undefined ? 'idle' : describeInput(input)]
 }
 
 function serverWords(state: DhtState): readonly string[] {

@@ -20,7 +20,10 @@ export function nodeCodeOf({ outside = {} }: System, node: SystemNode): NodeCode
 
 function statusService({ whyNotReady, gauges = {} }: Role, parameters: unknown): PeerService {
   let host: ServiceHost
-  const readers = Object.entries(gauges).map(([name, { help, read }]) => [name, [help, () => read(host.state())]])
+  const readers = Object.entries(gauges).map(([name, { help, read }]) => [
+    name,
+    [help, () => read(host.state(), parameters)],
+  ])
   return {
     ...passiveService,
     attach: (attached) => {

@@ -1,32 +1,42 @@
-import { LEFT_RING } from '../../nodes/dht/membership/join-and-leave.ts'
-import { dhtNode } from '../../nodes/dht/node.ts'
-import { DHT_KV_PROTOCOL, dhtKvOptions, type DhtParameters } from '../../nodes/deployments/dht-kv.ts'
+import type { DhtParameters } from '../../nodes/deployments/dht-kv.ts'
 import { RING_LIMITS } from '../../nodes/deployments/ring.ts'
-import { type OpenSystem, ringInputOf } from '../ring/system.ts'
-import { dhtHttp } from './http.ts'
-import { defaultDhtParameters, dhtParametersSchema, replicasAsParameters } from './parameters.ts'
-import type { AnyMachine } from '../../sim/machine/machine.ts'
-import { ringMembers } from '../ring/ring-members.ts'
+import { defineDhtKv, type DhtKvVariant } from '../../nodes/dht-kv/definition.ts'
+import { replicasAsParameters } from '../../nodes/dht-kv/parameters.ts'
+import { LEFT_RING } from '../../nodes/dht/membership/join-and-leave.ts'
 import { JOURNAL_PATH } from '../../nodes/dht/state/persistence.ts'
 import type { DhtState } from '../../nodes/dht/state/state.ts'
-import { DHT_PANELS, dhtHealth } from './health.ts'
-import { dhtClient } from './client.ts'
+import type { SystemNode } from '../../nodes/system/system-node.ts'
+import { edgeOf } from '../../runtime/http/routes-edge.ts'
+import { parseNodeUrl } from '../../runtime/net/addresses/node-url.ts'
+import type { Panel } from '../cluster/system/containers.ts'
 import { RingMembership } from '../ring/membership.ts'
-import { defineSystem } from '../../nodes/system/define-system.ts'
-import type { System } from '../../nodes/system/system.ts'
-import type { DhtOptions } from '../../nodes/dht/state/dht.ts'
+import { ringMembers } from '../ring/ring-members.ts'
+import type { NodeEdge, NodeEnvironment, OpenSystem } from '../ring/system.ts'
+import { dhtClient } from './client.ts'
+import { ringPage } from './page/document.ts'
+import { slowLeaveWarnings } from './slow-leave.ts'
+
+const ON_REAL_HOSTS: DhtKvVariant = { nameAt: parseNodeUrl, page: ringPage }
+/** A request can have many megabytes. */
+const RECEIVE_REQUEST_MS = 60_000
+
+const DHT_PANELS: readonly Panel[] = [
+  { title: 'Members', query: 'petrel_dht_members' },
+  { title: 'Reachable members', query: 'petrel_dht_reachable_members' },
+  { title: 'Keys to hand over', query: 'petrel_dht_handover_keys' },
+]
 
 /** The DHT key-value store. Nodes and clients share one port. */
 export const dhtKvSystem: OpenSystem<DhtParameters> = {
   name: 'dht-kv',
-  definition: define((options) => dhtNode(options)),
+  definition: defineDhtKv(ON_REAL_HOSTS),
   membership: new RingMembership(),
   scheme: 'http',
   defaultClients: 0,
   membersIn: (state) => ringMembers(state as DhtState),
   journalPath: JOURNAL_PATH,
   client: dhtClient,
-  http: (parameters, { log }) => ({ ...dhtHttp(parameters), services: { health: dhtHealth(parameters, log) } }),
+  http: dhtEdge,
   backupFiles: async () => ({
     entries: (await import('./backup.ts')).dhtEntries,
     disks: (await import('./restore.ts')).restoredDhtDisks,
@@ -40,7 +50,7 @@ export const dhtKvSystem: OpenSystem<DhtParameters> = {
     return {
       ...dhtKvSystem,
       bugs: dhtBugs.map(({ id }) => id),
-      definition: define((options, bug) => dhtNodeWithBug({ ...options, bug })),
+      definition: defineDhtKv({ ...ON_REAL_HOSTS, create: (options, bug) => dhtNodeWithBug({ ...options, bug }) }),
     }
   },
   headline: (event, detail) => {
@@ -80,13 +90,11 @@ function describeEvent(detail: unknown): string {
   return `${type} ${name} ${uri}`
 }
 
-function define(create: (options: DhtOptions, bug?: string) => AnyMachine): System<DhtParameters> {
-  return defineSystem({
-    name: 'dht-kv',
-    about: 'a Dynamo-style key-value store with dynamic membership',
-    protocol: DHT_KV_PROTOCOL,
-    parameters: dhtParametersSchema,
-    defaultParameters: defaultDhtParameters,
-    roles: { server: { count: 3, machine: (setup) => create(dhtKvOptions(ringInputOf(setup)), setup.bug) } },
-  })
+function dhtEdge(parameters: DhtParameters, { log }: NodeEnvironment, member: SystemNode): NodeEdge {
+  const edge = edgeOf(member.http()!)
+  return {
+    ...edge,
+    limits: { ...edge.limits, requestMs: RECEIVE_REQUEST_MS },
+    services: { leave: slowLeaveWarnings(parameters, log) },
+  }
 }

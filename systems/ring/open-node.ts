@@ -56,15 +56,9 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, options: Ser
     ...(system.electorate === undefined ? {} : { computer: hostname().split('.')[0] || 'node' }),
     ...(node.node !== undefined && system.names?.isConfigurable(dataDirectory) === true ? { name: node.node } : {}),
   }
-  const { services, ...edge } = system.http(parameters, {
-    folder,
-    dataDirectory,
-    role: role ?? 'hybrid',
-    log,
-    url,
-    keyFile,
-  })
   const member = new SystemNode(system.definition, configuration, url)
+  const surroundings = { folder, dataDirectory, role: role ?? 'hybrid', log, url, keyFile }
+  const { services, ...edge } = system.http(parameters, surroundings, member)
   const { services: ofDefinition, ...code } = nodeCodeOf(system.definition, member)
   const peers = ringPeers(url, seeds, voters).map((other) => [other, addressOfUrl(other)!] as const)
   return {

@@ -13,6 +13,7 @@ import type { Backups } from '../cluster/system/membership.ts'
 import type { DiskFiles, NodeRole } from '../cluster/system/options.ts'
 import type { Shown } from '../cluster/system/shown.ts'
 import type { DeployedSystem } from '../cluster/system/system.ts'
+import type { SystemNode } from '../../nodes/system/system-node.ts'
 import type { NodeSetup } from '../../nodes/system/system.ts'
 
 /** The input for creating a node of an {@link OpenSystem}. It is plain data, because recordings store it. */
@@ -139,7 +140,7 @@ export interface OpenSystem<Parameters = any> extends DeployedSystem<Parameters>
   /** The cluster's members according to a server's state. */
   readonly membersIn: (state: unknown) => readonly NodeId[]
   /** Creates a node's HTTP API. */
-  readonly http: (parameters: Parameters, surroundings: NodeEnvironment) => NodeEdge
+  readonly http: (parameters: Parameters, surroundings: NodeEnvironment, member: SystemNode) => NodeEdge
   readonly electorate?: Electorate
   /** Present if the system needs a coordinator: asks the node at `url` for its URL. */
   readonly coordinatorAt?: (fetchFrom: Fetch, url: string) => Promise<string | undefined>

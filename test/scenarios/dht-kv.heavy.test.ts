@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { executeRun } from '../../explore/run/run.ts'
+import type { DhtInput } from '../../nodes/dht/client.ts'
 import { dhtKv } from '../../scenarios/dht-kv.ts'
 import { calmRun } from './support/calm-run.ts'
 import { sample, sized } from '../support/extended.ts'
@@ -56,5 +57,15 @@ describe('dht-kv', () => {
     const { operations, history } = executeRun(dhtKv, { ...plan, network, syncMs: [0.2, 2], faults: [] })
     expect(history.length).toBeGreaterThan(100)
     expect(operations.ok / history.length).toBeGreaterThan(0.85)
+  })
+
+  test('with the deployed settings, clients reach the routes, which refuse some of their odd requests', () => {
+    const { verdict, history } = executeRun(dhtKv, { ...planRun(dhtKv, 7, dhtKv.defaults), faults: [] })
+    const served = history.filter(({ outcome }) => outcome === 'ok')
+    const probes = served.filter(({ input }) => (input as DhtInput).action === 'probe')
+    const keys = served.flatMap(({ input }) => (input as { key?: string }).key ?? [])
+    expect(verdict).toBe('ok')
+    expect(probes.map(({ output }) => output)).toEqual(expect.arrayContaining([{ status: 200 }, { status: 400 }]))
+    expect(keys.filter((key) => !/^[a-z]{5}$/.test(key))).not.toEqual([])
   })
 })

@@ -20,3 +20,13 @@ export function keyResponse({ status, message, mayTakeEffect, values, context, i
   const [value] = [...values].sort()
   return { status, body: { value, values, context, isComplete } }
 }
+
+/** The status and the JSON body with which an HTTP API gives any answer. */
+export function httpAnswer(answer: Answer): { readonly status: KeyResponse['status']; readonly body: object } {
+  const { status, events, items, next, members } = answer
+  if (events !== undefined) return { status, body: events }
+  if (members !== undefined) return { status, body: { members, held: answer.held } }
+  if (answer.copies !== undefined) return { status, body: { position: answer.position, copies: answer.copies } }
+  if (items !== undefined) return { status, body: { items, next: next ?? null } }
+  return keyResponse(answer)
+}

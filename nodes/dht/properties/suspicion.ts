@@ -7,10 +7,12 @@ import {
   type Mistakes,
 } from '../../failure-detection/ground-truth.ts'
 import { followsModel, type Step } from '../../node-model.ts'
+import { refusesRequests } from '../../system/http/routes-part.ts'
+import type { ClientMessage } from '../client-api.ts'
 import { isDoubtful } from '../membership/doubt.ts'
 import { othersOf } from '../membership/membership.ts'
 import type { Member } from '../messages/member.ts'
-import type { DhtMessage } from '../messages/messages.ts'
+import type { DhtRequest } from '../messages/requests.ts'
 import { defaultDhtOptions, type Dht, type DhtOptions } from '../state/dht.ts'
 import type { DhtState } from '../state/state.ts'
 import { dhtState } from './dht-state.ts'
@@ -140,6 +142,14 @@ function collectEvidence(evidence: Evidence, state: DhtState, received: Received
     evidence.forwards = Array.from(state.forwards, ([request, { asked }]) => [request, asked.at(-1)!])
 }
 
+/** The request that has reached the machine, if it can be one to change the members. */
+function changeIn(message: ClientMessage | undefined, state: DhtState): DhtRequest | undefined {
+  if (message?.type === 'Request') return message.request
+  if (message?.type !== 'http/request' || refusesRequests(state)) return undefined
+  const { method, path, body } = message.request
+  return method === 'POST' && path === '/events' ? JSON.parse(body!) : undefined
+}
+
 /** An operator's request to remove a member succeeds exactly when that member is silent. */
 function wrongRemoval(
   evidence: Evidence,
@@ -147,9 +157,9 @@ function wrongRemoval(
   received: Received | undefined,
   silentBeforeMs: Millis,
 ): string | undefined {
-  const message = received?.message as DhtMessage | undefined
-  if (message?.type !== 'Request' || message.request.type !== 'REMOVE' || state.standing !== 'member') return undefined
-  const { nodeId } = message.request
+  const request = changeIn(received?.message as ClientMessage | undefined, state)
+  if (request?.type !== 'REMOVE' || state.standing !== 'member') return undefined
+  const { nodeId } = request
   const [member, ...others] = [...(evidence.history?.members.values() ?? [])].filter(
     (one) => one.id === nodeId || one.uri === nodeId,
   )

@@ -2,7 +2,7 @@
 import type { Context, Millis, NodeId, Tagged } from '../../../sim/machine/machine.ts'
 import type { Protocol } from '../../../sim/machine/protocol.ts'
 import { schemaWords } from '../../../sim/validation/schema-words.ts'
-import { drawFirstId, MACHINE, type Part } from '../parts.ts'
+import { drawFirstId, MACHINE, type Part, partStateIn } from '../parts.ts'
 import { findBadHeader, normalizeHeaders } from './headers.ts'
 import { type HttpMessage, type HttpResponse, isHttpResponse, problem } from './messages.ts'
 import { askOf, isImmediate, type Route } from './route.ts'
@@ -115,6 +115,12 @@ export function routesPart(http: Http, protocol: Protocol, receiver: string = MA
       endIfDrained(state, ctx)
     },
   }
+}
+
+/** Whether the node with this state has begun to stop, so that no further request reaches its machine. */
+export function refusesRequests(nodeState: object): boolean {
+  const state = partStateIn(nodeState, ROUTES) as State | undefined
+  return state !== undefined && state.phase !== 'serving'
 }
 
 function endIfDrained(state: State, ctx: Ctx): void {

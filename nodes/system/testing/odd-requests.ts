@@ -27,6 +27,10 @@ function oddInUrl(text: string, random: Random): string {
   return random.chance(0.7) ? text.padEnd(random.pick(LENGTHS), 'x') : encodeURIComponent(random.pick(TEXTS))
 }
 
+export function oddInBody(text: string, random: Random): string {
+  return random.chance(0.5) ? text.padEnd(random.pick(BODY_LENGTHS), 'x') : random.pick(BODY_TEXTS)
+}
+
 /** The first segment is left alone, because it rarely is a parameter. */
 function changesOfPath(request: HttpRequest): readonly Change[] {
   const [path] = splitTarget(request.path)
@@ -69,8 +73,7 @@ function parseOrUndefined(text = ''): unknown {
 
 function changesOfValue(value: unknown): readonly ((random: Random) => unknown)[] {
   if (typeof value === 'number') return [(random) => random.pick(NUMBERS)]
-  if (typeof value === 'string')
-    return [(random) => (random.chance(0.5) ? value.padEnd(random.pick(BODY_LENGTHS), 'x') : random.pick(BODY_TEXTS))]
+  if (typeof value === 'string') return [(random) => oddInBody(value, random)]
   if (typeof value !== 'object' || value === null) return []
   const replace = (field: string, inner: unknown): unknown =>
     Array.isArray(value) ? value.with(Number(field), inner) : { ...value, [field]: inner }

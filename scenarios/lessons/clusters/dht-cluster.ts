@@ -2,7 +2,7 @@ import type { History } from '../../../checks/history.ts'
 import { afterwards, always, type Property } from '../../../checks/property.ts'
 import type { NodeSpec, ScenarioInput, Topology } from '../../../explore/scenario/scenario.ts'
 import type { Lesson } from '../../../explore/session/lesson.ts'
-import { dhtClient, type DhtInput, type DhtOperation, type Wish } from '../../../nodes/dht/client.ts'
+import { describeInput, dhtClient, type DhtInput, type DhtOperation, type Wish } from '../../../nodes/dht/client.ts'
 import { foundedDisks } from '../../../nodes/dht/membership/founding.ts'
 import type { DhtMessage } from '../../../nodes/dht/messages/messages.ts'
 import type { TraceEvent } from '../../../sim/events/trace.ts'
@@ -132,10 +132,7 @@ function glanceAt(id: string, { items, tally }: DhtState): DhtGlance {
 
 /** Follows the keys, and leaves out gossip and acknowledgements. */
 function eventWords({ kind, label, body, notes, message: number }: TraceEvent): string | undefined {
-  if (kind === 'invoke') {
-    const input = body as DhtInput
-    return `${input.action} ${'key' in input ? input.key : input.node}`
-  }
+  if (kind === 'invoke') return describeInput(body as DhtInput)
   if (kind === 'return') return label
   const standing = notes.find(({ event }) => ['is member', 'is leaving', 'is removed'].includes(event))
   if (standing !== undefined && kind !== 'start') return standing.event

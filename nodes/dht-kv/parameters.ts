@@ -1,8 +1,8 @@
 import { z } from 'zod'
-import { DHT_PARAMETERS, type DhtParameters } from '../../nodes/deployments/dht-kv.ts'
-import { majorityQuorums } from '../../nodes/deployments/ring.ts'
-import { durationSchema, formatDuration } from '../../nodes/system/duration.ts'
-import { formatSize, sizeSchema } from '../cluster/system/size.ts'
+import { DHT_PARAMETERS, type DhtParameters } from '../deployments/dht-kv.ts'
+import { majorityQuorums } from '../deployments/ring.ts'
+import { durationSchema, formatDuration } from '../system/duration.ts'
+import { formatSize, sizeSchema } from './size.ts'
 
 export const defaultDhtParameters = {
   REPLICAS: DHT_PARAMETERS.REPLICAS,
