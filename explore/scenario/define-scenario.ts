@@ -6,7 +6,7 @@ import { userFile } from '../../sim/process/user-frame.ts'
 import { mustPass } from '../../sim/validation/checked.ts'
 import { isSystem } from '../../nodes/system/system.ts'
 import { httpClient } from '../../nodes/system/testing/http-client.ts'
-import { describeSystem, OUTSIDE_ROLE, type SimulatedSystem, sometimesOdd, systemTopology } from './system-scenario.ts'
+import { describeSystem, OUTSIDE_ROLE, type SimulatedSystem, oddRequestsOf, systemTopology } from './system-scenario.ts'
 import { scenarioDefinition, systemScenarioDefinition } from './checked-scenario.ts'
 import type {
   Control,
@@ -157,6 +157,7 @@ function scenarioOfSystem(definition: SystemScenarioDefinition): Scenario {
   const { firstRole, count, properties: ofRoles } = describeSystem(definition)
   const fakeRoles = system.outside === undefined ? [] : [OUTSIDE_ROLE]
   const sparedRoles = [...fakeRoles, ...(faults.sparedRoles ?? [])]
+  const sometimesOdd = oddRequestsOf(definition)
   const common: CommonDefinition = {
     ...definition,
     system: system.name,

@@ -17,6 +17,8 @@ import { schemaWords } from '../../sim/validation/schema-words.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { NodeSpec, ScenarioInput, Topology } from './scenario.ts'
 import type { Erased } from '../../nodes/system/erased.ts'
+import { Router } from '../../nodes/system/http/router.ts'
+import type { Route } from '../../nodes/system/http/route.ts'
 
 /** The role of a fake, which no fault touches. It injects the faults of its own connections. */
 export const OUTSIDE_ROLE = 'outside'
@@ -136,7 +138,21 @@ function fakesOf({ system, services = {} }: SimulatedSystem, parameters: unknown
 }
 
 /** Now and then makes a request odd. It has a random stream of its own, so the other requests stay as they are. */
-export function sometimesOdd(input: PlainData, random: Random): PlainData {
-  const odd = random.named('odd requests')
-  return isHttpRequest(input) && odd.chance(ODD_REQUEST_SHARE) ? makeOdd(input, odd) : input
+export function oddRequestsOf(simulated: SimulatedSystem): (input: PlainData, random: Random) => PlainData {
+  const router = new Router(listRoutes(simulated))
+  return (input, random) => {
+    const odd = random.named('odd requests')
+    if (!isHttpRequest(input) || !odd.chance(ODD_REQUEST_SHARE)) return input
+    const match = router.find(input.method, input.path)
+    return makeOdd(input, odd, 'route' in match ? match.route.path : undefined)
+  }
+}
+
+function listRoutes(simulated: SimulatedSystem): readonly Route<unknown>[] {
+  const { system } = simulated
+  const parameters = parametersOf(simulated, system, PRODUCTION)
+  const ids = listNodes(system, parameters)
+  const plan: NodePlan = { ...planOfNodes(ids), parameters }
+  const firstNodes = Object.values(ids).flatMap((own) => own.slice(0, 1))
+  return firstNodes.flatMap((id) => new SystemNode(system, plan, id).http()?.routes ?? [])
 }

@@ -17,8 +17,9 @@ const NUMBERS = [0, -1, 0.5, 0x8000_0000, Number.MAX_SAFE_INTEGER + 1, Number.MA
 /** Makes the request with one of its values changed. */
 type Change = (random: Random) => HttpRequest
 
-export function makeOdd(request: HttpRequest, random: Random): HttpRequest {
-  const places = [changesOfPath(request), changesOfQuery(request), changesOfHeaders(request), changesOfBody(request)]
+/** @param routePath the pattern of the request's route, such as `/jobs/:job` */
+export function makeOdd(request: HttpRequest, random: Random, routePath = ''): HttpRequest {
+  const places = [changesOfPath(request, routePath), changesOfQuery(request), changesOfHeaders(request), changesOfBody(request)]
   const available = places.filter((changes) => changes.length > 0)
   return available.length === 0 ? request : random.pick(random.pick(available))(random)
 }
@@ -31,11 +32,12 @@ export function oddInBody(text: string, random: Random): string {
   return random.chance(0.5) ? text.padEnd(random.pick(BODY_LENGTHS), 'x') : random.pick(BODY_TEXTS)
 }
 
-/** The first segment is left alone, because it rarely is a parameter. */
-function changesOfPath(request: HttpRequest): readonly Change[] {
+/** Only parameters change, so that the request keeps its route. */
+function changesOfPath(request: HttpRequest, routePath: string): readonly Change[] {
   const [path] = splitTarget(request.path)
   const segments = path.split('/')
-  return [...segments.keys()].slice(2).map((place) => (random) => {
+  const places = routePath.split('/').flatMap((part, place) => (part.startsWith(':') ? [place] : []))
+  return places.map((place) => (random) => {
     const changed = segments.with(place, oddInUrl(segments[place]!, random)).join('/')
     return { ...request, path: changed + request.path.slice(path.length) }
   })
