@@ -32,6 +32,9 @@ export async function importUserModule(
   const virtualModules = {
     petrel,
     'petrel/checks': await import('../../checks/index.ts'),
+    get 'petrel/systems'(): unknown {
+      return createRequire(import.meta.url)('../../systems/systems.js')
+    },
     get 'petrel/testing'(): unknown {
       // `files` lacks packages and computed imports.
       return testing ?? createRequire(import.meta.url)('../testing/index.js')

@@ -37,7 +37,7 @@ export function startableHere(
       if (!(error instanceof UsageError) || error.code !== 'no-disk') throw error
       last = error
       if (!system.membership.placesOf(layout, system, server).every(isHere)) continue
-      const replacement = system.membership.memberCommandOf?.(layout, system, `replace ${server}`)
+      const replacement = system.membership.replacementOf?.(layout, system, server)
       const advice = replacement === undefined ? '' : `. To replace it, run ${replacement}`
       lost.set(server, `has lost its disk and stays down${advice}`)
     }

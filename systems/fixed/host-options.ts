@@ -55,7 +55,7 @@ export function fixedHostOptions(
   const node = systemNodeOf(layout, system, file, options.bug)
   checkBug(system, options.bug, dataDirectory)
   if (!pathExists(diskFolderOf(dataDirectory))) {
-    const replacement = system.membership.memberCommandOf?.(layout, system, `replace ${self}`)
+    const replacement = system.membership.replacementOf?.(layout, system, self)
     const advice = replacement === undefined ? '' : ` Replace the server with ${replacement}.`
     throw new UsageError(
       'no-disk',

@@ -1,12 +1,12 @@
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import type { HostEnd } from '../../runtime/host/incarnation/host.ts'
 import type { Address, NodeId } from '../../sim/machine/machine.ts'
-import type { Layout } from '../cluster/layout.ts'
+import { dataDirectoryOf, type Layout } from '../cluster/layout.ts'
 import type { ComposePlan } from '../cluster/system/containers.ts'
 import type { Membership, NodeRun, SetUpPlan, SetUpSteps, UpSteps } from '../cluster/system/membership.ts'
 import type { Addresses, ServerWishes, SetUpFlags, SetUpOptions } from '../cluster/system/options.ts'
 import { checkSingleCluster } from './founders.ts'
-import { fixedHostOptions } from './host-options.ts'
+import { fixedHostOptions, systemNodeOf } from './host-options.ts'
 import { configuredHere, nodeFilesHere, readServer } from './server-file.ts'
 import { fixedSetUpSteps } from './set-up.ts'
 import type { DeployedSystem } from '../cluster/system/system.ts'
@@ -16,6 +16,8 @@ import { ownParameters } from '../cluster/configuration.ts'
 import { fixedComposePlan } from './compose-plan.ts'
 import { httpSteps } from './next-steps.ts'
 import { placeNodes, servesHttp } from './roles.ts'
+import { quoted } from '../../reports/text/quoted.ts'
+import { diskFolderOf } from '../../runtime/host/data/disk-image.ts'
 
 /** A cluster whose nodes and first disks are all created by setup. */
 export class FixedMembership implements Membership<DeployedSystem> {
@@ -40,6 +42,12 @@ export class FixedMembership implements Membership<DeployedSystem> {
 
   hostOptions(layout: Layout, system: DeployedSystem, id: NodeId, wishes: ServerWishes): HostOptions {
     return fixedHostOptions(layout, system, id, wishes)
+  }
+
+  replacementOf(layout: Layout, system: DeployedSystem, id: NodeId): string | undefined {
+    const { role } = systemNodeOf(layout, system, readServer(layout, system, id))
+    if (role.firstDisk !== undefined) return undefined
+    return `mkdir -p ${quoted(diskFolderOf(dataDirectoryOf(layout, id)))}, if its machine can do without its data`
   }
 
   countFurtherPorts(system: DeployedSystem, parameters: unknown, nodes: readonly NodeId[]): number {

@@ -12,7 +12,7 @@ import { foundersHere, foundersOf, isSameSet, writeFounders } from './founders.t
 import { configuredHere, formatAddresses, formatRoles, type ServerFile } from './server-file.ts'
 import type { DeployedSystem } from '../cluster/system/system.ts'
 import { makePrivateFolder } from '../../runtime/disk/make-folder.ts'
-import { hasDisk, writeDisk } from '../../runtime/host/data/disk-image.ts'
+import { diskFolderOf, hasDisk, writeDisk } from '../../runtime/host/data/disk-image.ts'
 import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
 import { labelNewData } from '../cluster/setup/cluster-id.ts'
 import { parseParameters } from '../cluster/setup/plan-cluster.ts'
@@ -37,7 +37,11 @@ export function fixedSetUpSteps(layout: Layout, system: DeployedSystem, options:
     needsToken: !Object.values(http).every(isLoopback),
     servers: names,
     firstDisk,
-    completeData: (id, dataDirectory) => (names.includes(id) ? writeFounders(dataDirectory, names) : undefined),
+    completeData: (id, dataDirectory) => {
+      // The folder tells an empty disk from a lost one.
+      makePrivateFolder(diskFolderOf(dataDirectory))
+      if (names.includes(id)) writeFounders(dataDirectory, names)
+    },
     settingsOf: (id, founders) => ({
       servers: formatAddresses(servers),
       ...formatRoles({ role: nodeOf(id).roleName, http: http[id], others }),
@@ -101,6 +105,7 @@ function planUpdate(
       makePrivateFolder(folder)
       labelNewData(layout, folder)
       writeDisk(folder, firstDisk(id))
+      makePrivateFolder(diskFolderOf(folder))
     }
     for (const id of before.filter((one) => !after.includes(one)))
       rmSync(configurationFile(layout, id), { force: true })

@@ -135,6 +135,11 @@ export class ReplicatedMembership extends FixedMembership implements Membership<
     return replicatedClient(layout, system, call)
   }
 
+  override replacementOf(layout: Layout, system: ReplicatedSystem, id: NodeId): string | undefined {
+    const isServer = readServer(layout, system, id).role === undefined
+    return isServer ? this.memberCommandOf(layout, system, `replace ${id}`) : super.replacementOf(layout, system, id)
+  }
+
   memberCommandOf({ directory }: Layout, system: ReplicatedSystem, request: string): string {
     return `petrel client ${system.name} ${request}${configFlagOf(system)} --directory ${quoted(directory)}`
   }

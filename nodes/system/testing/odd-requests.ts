@@ -19,7 +19,12 @@ type Change = (random: Random) => HttpRequest
 
 /** @param routePath the pattern of the request's route, such as `/jobs/:job` */
 export function makeOdd(request: HttpRequest, random: Random, routePath = ''): HttpRequest {
-  const places = [changesOfPath(request, routePath), changesOfQuery(request), changesOfHeaders(request), changesOfBody(request)]
+  const places = [
+    changesOfPath(request, routePath),
+    changesOfQuery(request),
+    changesOfHeaders(request),
+    changesOfBody(request),
+  ]
   const available = places.filter((changes) => changes.length > 0)
   return available.length === 0 ? request : random.pick(random.pick(available))(random)
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { NodeId } from '../../../sim/machine/machine.ts'
 import { syncWayToNow } from '../../../runtime/disk/durable.ts'
-import { hasDisk, writeDisk } from '../../../runtime/host/data/disk-image.ts'
+import { diskFolderOf, hasDisk, writeDisk } from '../../../runtime/host/data/disk-image.ts'
 import { makePrivateFolder } from '../../../runtime/disk/make-folder.ts'
 import { protectFolder } from '../../../runtime/disk/protect-folder.ts'
 import { formatAddress } from '../../../runtime/net/addresses/address-text.ts'
@@ -17,6 +17,7 @@ import { chooseClusterId, drawClusterId, labelNewData } from './cluster-id.ts'
 import { hasFiles, isUnused, refuseUnfinishedRestore, setUpAtomically, stagingOf } from './first-set-up.ts'
 import type { SetUpSteps } from '../system/membership.ts'
 import { apiTokenOf } from '../api-token.ts'
+import { pathExists } from '../../../runtime/disk/io-error.ts'
 
 export interface SetUp {
   readonly servers: readonly NodeId[]
@@ -58,8 +59,14 @@ export function setUp(layout: Layout, system: DeployedSystem, options: SetUpOpti
     throw new UsageError('not-writable', `${layout.directory} can't be set up (${message}).`)
   }
 
-  const withoutDisk = servers.filter((id) => steps.needsDisk && !hasDisk(dataDirectoryOf(layout, id)))
+  const withoutDisk = servers.filter((id) => steps.needsDisk && isDiskMissing(layout, steps, id))
   return { servers, clients: clientNames, withoutDisk }
+}
+
+function isDiskMissing(layout: Layout, steps: SetUpSteps, id: NodeId): boolean {
+  const dataDirectory = dataDirectoryOf(layout, id)
+  const beginsEmpty = steps.firstDisk(id).size === 0
+  return beginsEmpty ? !pathExists(diskFolderOf(dataDirectory)) : !hasDisk(dataDirectory)
 }
 
 /** Rewrites the configuration of a directory that has one already, or has data. */

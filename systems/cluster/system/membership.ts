@@ -57,7 +57,9 @@ export interface Membership<System> {
   standaloneOptions?(system: System, options: OwnWords & ServerWishes): HostOptions
   /** Present if there is a `petrel client`. Resolves to its exit code. */
   runClient?(layout: Layout, system: System, call: ClientCall): Promise<number>
-  /** Present if a server that cannot start can be replaced: the command for a request such as `replace n1`. */
+  /** The command that replaces a node whose disk is lost, if there is one. */
+  replacementOf?(layout: Layout, system: System, id: NodeId): string | undefined
+  /** Present if the members can change: the command for a request such as `add n4`. */
   memberCommandOf?(layout: Layout, system: System, request: string): string
   backupsOf?(system: System): Backups | undefined
 }
