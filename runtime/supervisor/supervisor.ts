@@ -51,7 +51,8 @@ export class Supervisor {
       launcher: processes,
       backoffMs: [100, 5_000],
       most: { restarts: 10, withinMs: 60_000 },
-      graceMs: 5_000,
+      // A machine has five seconds to stop, and its host needs a moment more.
+      graceMs: 8_000,
       onChange: () => undefined,
       ...options,
     }

@@ -2,6 +2,7 @@ import type { PlainData, Tagged } from '../machine/machine.ts'
 import type { Schema } from '../machine/protocol.ts'
 import { crc32 } from './checksum.ts'
 import { DecodeError, decodePlain, encodePlain } from './encoding.ts'
+import { schemaWords } from '../validation/schema-words.ts'
 
 export const CHECKSUM_BYTES = 4
 
@@ -47,5 +48,5 @@ export function applySchema(message: Tagged, schema: Schema<any> | undefined): D
   const parsed = schema.safeParse(message)
   return parsed.success
     ? { ok: true, message: parsed.data }
-    : { ok: false, reason: `not a ${message.type}: ${parsed.error.message}` }
+    : { ok: false, reason: `not a ${message.type}: ${schemaWords(parsed.error)}` }
 }
