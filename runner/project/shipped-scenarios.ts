@@ -9,7 +9,7 @@ export interface ShippedScenario {
 }
 
 const RAFT = ['raft', 'dictionary']
-const DHT = ['dht', 'gossip', 'merkle', 'ring', 'versions']
+const DHT = ['dht', 'dht-kv', 'gossip', 'merkle', 'ring', 'versions']
 const DISTRISEARCH = ['distrisearch', 'full-text']
 const COFFEE_SHOP = ['pipeline', 'coffee-shop']
 const BIKE_RIDES = ['pipeline', 'bike-rides']
@@ -75,6 +75,11 @@ export const shippedScenarios: readonly ShippedScenario[] = [
     name: 'distrisearch-accounts',
     folders: DISTRISEARCH,
     load: async () => (await import('../../scenarios/distrisearch-accounts.ts')).distriSearchAccounts,
+  },
+  {
+    name: 'raft-kv-http',
+    folders: [...RAFT, 'raft-kv', 'replicated'],
+    load: async () => (await import('../../scenarios/raft-kv-http.ts')).raftKvHttp,
   },
   {
     name: 'raft-kv-overlaps',

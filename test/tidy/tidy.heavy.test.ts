@@ -10,7 +10,8 @@ import { leftovers } from './leftovers.ts'
 import { longFunctions } from './lengths.ts'
 import { brokenLinks, missingPlaces } from './links.ts'
 import { forbiddenNames } from './names.ts'
-import { DETERMINISTIC, folderOf, LIBRARY, projectFiles, projectSources } from './source.ts'
+import { exportedBy, privateImports } from './public-names.ts'
+import { DETERMINISTIC, folderOf, LIBRARY, parse, projectFiles, projectSources, type Source } from './source.ts'
 import { importedMemberships, namedSystems } from './systems.ts'
 
 const sources = projectSources().filter(({ path }) => path !== 'test/canary/host.ts')
@@ -48,6 +49,19 @@ describe('the project is tidy', () => {
   test('commands and shared code name no system, and know memberships only by their interface', () => {
     expect(sources.flatMap(namedSystems)).toEqual([])
     expect(sources.flatMap(importedMemberships)).toEqual([])
+  })
+
+  test('raft-kv is defined with its state machine and with what the package exports', () => {
+    const byPath = new Map(sources.map((source) => [source.path, source]))
+    const exported = ['index.ts', 'systems/systems.ts'].flatMap((entry) => exportedBy(entry, byPath))
+    const findPrivate = (source: Source) => privateImports(source, exported, /^nodes\/(?:raft-kv|dictionary)\//)
+    const definition = sources.filter(({ path }) => path.startsWith('nodes/raft-kv/'))
+    expect(definition).not.toEqual([])
+    expect(definition.flatMap(findPrivate)).toEqual([])
+    const packages = definition.flatMap(importsOf).filter(({ target }) => target === undefined)
+    expect(new Set(packages.map(({ specifier }) => specifier))).toEqual(new Set(['zod']))
+    const intruder = parse('nodes/raft-kv/intruder.ts', "import { json, problem } from '../system/http/messages.ts'")
+    expect(findPrivate(intruder)).toEqual([expect.stringContaining('imports problem')])
   })
 
   test('there are no import cycles', () => {
