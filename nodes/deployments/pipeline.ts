@@ -1,4 +1,4 @@
-/** The definition of a deployed pipeline, from which its processes and its scenarios are built. */
+/** The names, the protocol and the options of a deployed pipeline's nodes. */
 import type { NodeId } from '../../sim/machine/machine.ts'
 import type { Protocol } from '../../sim/machine/protocol.ts'
 import { DEFAULTS as BROKER_DEFAULTS } from '../broker/broker.ts'

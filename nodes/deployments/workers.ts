@@ -2,6 +2,7 @@
 import type { Pipeline, Stage } from '../pipeline/declaration/pipeline.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 
+export const MAX_WORKERS = 64
 export const WORKER_KINDS = ['filter', 'join', 'aggregate'] as const
 
 type DedicatedKind = (typeof WORKER_KINDS)[number]

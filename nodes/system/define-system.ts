@@ -43,7 +43,7 @@ const someRoles = valuesOf(
       firstDisk: aFunction,
       http: orFunction(anHttp),
       whyNotReady: aFunction,
-      gauges: valuesOf(record({ required: { help: anyText, read: aFunction } })),
+      gauges: valuesOf(record({ required: { help: anyText, read: aFunction }, optional: { label: anyText } })),
       properties: aFunction,
       client: aFunction,
       hasGateway: aFlag,

@@ -37,7 +37,9 @@ export interface NodeSetup<Parameters = unknown> {
 
 export interface Gauge<Parameters = Erased> {
   readonly help: string
-  readonly read: (state: Erased, parameters: Parameters) => number
+  /** With a label, such as `queue`, `read` returns a number for each of its values. */
+  readonly label?: string
+  readonly read: (state: Erased, parameters: Parameters) => number | ReadonlyMap<string, number>
 }
 
 /** Nodes that run the same machine. */

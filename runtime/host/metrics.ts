@@ -101,19 +101,25 @@ function byTransport(datagrams: number, streams: number): readonly (readonly [st
   ]
 }
 
+/** With a label, `read` returns a number for each of its values. */
+export type GaugeReader = readonly [
+  help: string,
+  read: () => number | ReadonlyMap<string, number>,
+  label?: string | undefined,
+]
+
 /** Registers gauges, by name, that are read on each scrape. */
-export async function addGauges(
-  registry: Registry,
-  gauges: Readonly<Record<string, readonly [help: string, read: () => number]>>,
-): Promise<void> {
+export async function addGauges(registry: Registry, gauges: Readonly<Record<string, GaugeReader>>): Promise<void> {
   const { Gauge } = await import('prom-client')
-  for (const [name, [help, read]] of Object.entries(gauges)) {
-    const gauge: InstanceType<typeof Gauge> = new Gauge({
-      name,
-      help,
-      registers: [],
-      collect: (): void => gauge.set(read()),
-    })
+  for (const [name, [help, read, label]] of Object.entries(gauges)) {
+    const collect = (): void => {
+      const reading = read()
+      if (typeof reading === 'number') return gauge.set(reading)
+      gauge.reset()
+      for (const [labelValue, value] of reading) gauge.labels(labelValue).set(value)
+    }
+    const labelNames = label === undefined ? [] : [label]
+    const gauge: InstanceType<typeof Gauge> = new Gauge({ name, help, labelNames, registers: [], collect })
     registry.registerMetric(gauge)
   }
 }

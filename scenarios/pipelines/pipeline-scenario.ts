@@ -7,15 +7,10 @@ import type {
   Topology,
 } from '../../explore/scenario/scenario.ts'
 import { type BrokerConfiguration, messageBroker } from '../../nodes/broker/broker.ts'
-import {
-  BROKER,
-  GATEWAY,
-  PIPELINE_BROKER_OPTIONS,
-  PIPELINE_NODE_PROTOCOL,
-  PIPELINE_OPTIONS,
-} from '../../nodes/deployments/pipeline.ts'
+import { BROKER, GATEWAY, PIPELINE_BROKER_OPTIONS, PIPELINE_OPTIONS } from '../../nodes/deployments/pipeline.ts'
+import { definePipeline } from '../../nodes/deployments/pipeline-system.ts'
 import { scaleTime } from '../../nodes/deployments/scale-time.ts'
-import { PLAIN_WORKER, type Scale, scaledPipeline, stagesOf, workersOf } from '../../nodes/deployments/workers.ts'
+import { PLAIN_WORKER, type Scale, stagesOf } from '../../nodes/deployments/workers.ts'
 import { type PipelineBug, pipelineWorkerWithBug, pipelineGatewayWithBug } from '../../nodes/pipeline/bugs/index.ts'
 import {
   allSent,
@@ -32,7 +27,8 @@ import { pipelineProtocol } from '../../nodes/pipeline/gateway/protocol.ts'
 import type { GatewayOptions } from '../../nodes/pipeline/gateway/state.ts'
 import { answersRight } from '../../nodes/pipeline/trial/answers-right.ts'
 import type { PlainComputation } from '../../nodes/pipeline/trial/plain-computation.ts'
-import type { PlainData, Random } from '../../sim/machine/machine.ts'
+import { listNodes, SystemNode } from '../../nodes/system/system-node.ts'
+import type { NodeId, PlainData, Random } from '../../sim/machine/machine.ts'
 import { describeBugs } from '../../nodes/planted-bug.ts'
 import { planOf } from '../../nodes/pipeline/declaration/plan.ts'
 import { type ConfiguredNode, hasDeployedSettings } from '../deployed.ts'
@@ -126,25 +122,26 @@ function workload<Input extends { readonly [field: string]: PlainData }>(
 
 function deployedTopology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): Topology {
   const { settings, choose, timeoutFactor = 1 } = input
-  const options = { ...scaleTime(PIPELINE_OPTIONS, TIME_SCALE * timeoutFactor), bug: settings.bug }
-  const brokerOptions = scaleTime(PIPELINE_BROKER_OPTIONS, TIME_SCALE * timeoutFactor)
+  const scaled = <Options extends object>(options: Options): Options => scaleTime(options, TIME_SCALE * timeoutFactor)
+  const { bug } = settings
+  const system = definePipeline(trial, {
+    broker: (options) => messageBroker(scaled(options)),
+    gateway: (pipeline, options) => pipelineGatewayWithBug(pipeline, { ...scaled(options), bug }),
+    worker: (pipeline, options) => pipelineWorkerWithBug(pipeline, { ...scaled(options), bug }),
+  })
   const scale = chooseScale(trial.pipeline(1), choose)
   const hasPlainWorkers = stagesOf(trial.pipeline(1), scale, PLAIN_WORKER).length > 0
-  const counts = { workers: hasPlainWorkers ? settings.nodes : 0, scale }
-  const pipeline = scaledPipeline(trial, counts)
-  const gateway = pipelineGatewayWithBug(pipeline, options)
-  const workers = workersOf(counts).map(({ id, kind, instance }): ConfiguredNode => {
-    const own = { ...options, instance, stages: stagesOf(pipeline, scale, kind) }
-    const worker = pipelineWorkerWithBug(pipeline, own)
-    return { id, role: SERVER, options: own, machine: () => worker }
-  })
-  const servers: readonly ConfiguredNode[] = [
-    { id: BROKER, role: brokerRole(trial), options: brokerOptions, machine: () => messageBroker(brokerOptions) },
-    { id: GATEWAY, role: gatewayRole(trial), options, machine: () => gateway },
-    ...workers,
-  ]
+  const parameters = { workers: hasPlainWorkers ? settings.nodes : 0, scale }
+  const faultRoles: Readonly<Record<NodeId, string>> = { [BROKER]: brokerRole(trial), [GATEWAY]: gatewayRole(trial) }
+  const ids = Object.values(listNodes(system, parameters)).flat()
+  const servers = ids.map((id): ConfiguredNode => ({
+    id,
+    role: faultRoles[id] ?? SERVER,
+    options: scaled(id === BROKER ? PIPELINE_BROKER_OPTIONS : PIPELINE_OPTIONS),
+    machine: () => new SystemNode(system, { parameters }, id).machine(),
+  }))
   return {
-    protocol: PIPELINE_NODE_PROTOCOL,
+    protocol: system.protocol!,
     deployment: { tls: choose('tls', [false, true]) },
     nodes: [...servers, ...clientsOf(trial, input)],
     faults: { without: ['spawn', 'members'] },

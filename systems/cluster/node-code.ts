@@ -1,8 +1,8 @@
 /** The parts of a node's `hostMachine` options that follow from its system's definition. */
 import type { SystemNode } from '../../nodes/system/system-node.ts'
-import type { Role, System } from '../../nodes/system/system.ts'
+import type { Gauge, Role, System } from '../../nodes/system/system.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
-import { addGauges } from '../../runtime/host/metrics.ts'
+import { addGauges, type GaugeReader } from '../../runtime/host/metrics.ts'
 import { passiveService, type PeerService, type PeerServices, type ServiceHost } from '../../runtime/host/services.ts'
 import { OutsideService } from '../../runtime/http/outside-service.ts'
 
@@ -20,10 +20,8 @@ export function nodeCodeOf({ outside = {} }: System, node: SystemNode): NodeCode
 
 function statusService({ whyNotReady, gauges = {} }: Role, parameters: unknown): PeerService {
   let host: ServiceHost
-  const readers = Object.entries(gauges).map(([name, { help, read }]) => [
-    name,
-    [help, () => read(host.state(), parameters)],
-  ])
+  const readerOf = ({ help, read, label }: Gauge): GaugeReader => [help, () => read(host.state(), parameters), label]
+  const readers = Object.entries(gauges).map(([name, gauge]) => [name, readerOf(gauge)])
   return {
     ...passiveService,
     attach: (attached) => {

@@ -13,8 +13,9 @@ import { schemaWords } from '../../sim/validation/schema-words.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
 import type { ClusterOptions } from '../../runtime/host/cluster-identity.ts'
 import { BROKER, GATEWAY } from '../../nodes/deployments/pipeline.ts'
+import { type PipelineParameters, pipelineParameters } from '../../nodes/deployments/pipeline-system.ts'
 import { workersOf } from '../../nodes/deployments/workers.ts'
-import { formatScale, MAX_WORKERS } from './scale.ts'
+import { formatScale } from './scale.ts'
 
 export { BROKER, GATEWAY }
 /** The node id under which monitors reach the process that starts the others. */
@@ -54,9 +55,8 @@ const optional = z
     /** The operator has chosen to run without TLS beyond loopback. */
     insecure: z.boolean(),
     settings: z.record(z.string(), z.string()),
-    /** The number of dedicated workers for a kind of stage or for one stage. `workers` share the other stages. */
-    scale: z.record(z.string(), z.int().min(1).max(MAX_WORKERS)),
-    maxClients: z.int().min(1),
+    scale: pipelineParameters.shape.scale,
+    maxClients: pipelineParameters.shape.maxClients,
     checkIntervalMs: z.number().positive(),
     pingTimeoutMs: z.number().positive(),
     leaderTimeoutMs: z.number().positive(),
@@ -65,7 +65,7 @@ const optional = z
   .partial()
 
 const schema = optional.extend({
-  workers: z.int().min(0).max(MAX_WORKERS),
+  workers: pipelineParameters.shape.workers,
   gateway: address,
   broker: z.union([z.strictObject({ queues: z.string().regex(/^[a-z]\w{0,39}$/) }), address]),
   monitors: z.int().min(0).max(MAX_MONITORS).default(0),
@@ -158,6 +158,12 @@ export function versionOf({ settings = {}, scale }: PipelineDeployment): string 
   // Moving a stage to other workers leaves its rows behind, so it must restart the sessions as a new version does.
   const placement = scale === undefined ? {} : { scale: formatScale(scale) }
   return new URLSearchParams(Object.entries({ ...settings, ...placement }).sort()).toString()
+}
+
+export function parametersOf(deployment: PipelineDeployment): PipelineParameters {
+  const { workers, scale, maxClients, broker } = deployment
+  const queues = isRabbitMq(broker) ? broker.queues : undefined
+  return { workers, scale, maxClients, queues, version: versionOf(deployment) }
 }
 
 export function settingsOf(version: string): Readonly<Record<string, string>> {

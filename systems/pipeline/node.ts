@@ -1,30 +1,25 @@
 import { UsageError } from '../../sim/validation/usage-error.ts'
-import { messageBroker } from '../../nodes/broker/broker.ts'
-import { PIPELINE_BROKER_OPTIONS, PIPELINE_NODE_PROTOCOL, PIPELINE_OPTIONS } from '../../nodes/deployments/pipeline.ts'
-import { watched } from '../../nodes/monitor/health/watched.ts'
+import { PIPELINE_OPTIONS } from '../../nodes/deployments/pipeline.ts'
+import { definePipeline, type PipelineParameters } from '../../nodes/deployments/pipeline-system.ts'
 import { monitorProtocol } from '../../nodes/monitor/messages/protocol.ts'
 import { monitor } from '../../nodes/monitor/monitor.ts'
 import { pipelineGateway } from '../../nodes/pipeline/gateway/gateway.ts'
 import { pipelineWorker } from '../../nodes/pipeline/worker/worker.ts'
-import type { AnyMachine, NodeId } from '../../sim/machine/machine.ts'
+import { SystemNode } from '../../nodes/system/system-node.ts'
+import type { NodeId } from '../../sim/machine/machine.ts'
 import { rabbitMq } from '../../runtime/broker/rabbitmq.ts'
 import { dataDirectoryOf, type Layout } from '../cluster/layout.ts'
 import { START_PERIOD_MS } from '../cluster/start-period.ts'
 import type { HostOptions } from '../../runtime/host/host-machine.ts'
-import type { PeerService } from '../../runtime/host/services.ts'
+import { passiveService, type PeerService, type ServiceHost } from '../../runtime/host/services.ts'
 import type { PipelineSystem } from './pipeline-system.ts'
-import { scaledPipeline, stagesOf, workersOf } from '../../nodes/deployments/workers.ts'
+import { type NodeCode, nodeCodeOf } from '../cluster/node-code.ts'
 import { crashGuard } from './crash-guard.ts'
-import { pipelineHealth } from './health.ts'
 import { heapLimitBytes } from './heap.ts'
 import { checkScale } from './scale.ts'
 import { defaultMonitorOptions } from '../../nodes/monitor/state/monitor.ts'
-import type { WorkGuard } from '../../nodes/pipeline/worker/options.ts'
-import type { WorkerState } from '../../nodes/pipeline/worker/state.ts'
-import type { GatewayState } from '../../nodes/pipeline/gateway/state.ts'
 import {
   BROKER,
-  GATEWAY,
   isRabbitMq,
   monitorsOf,
   peersOf,
@@ -33,7 +28,7 @@ import {
   readDeployment,
   supervisorOf,
   tlsOf,
-  versionOf,
+  parametersOf,
   clusterOf,
 } from './deployment.ts'
 
@@ -98,24 +93,46 @@ export async function pipelineNode(
       'no-broker',
       `${layout.directory} uses RabbitMQ. Set PETREL_BROKER_URL, or pass --broker-file.`,
     )
-  const protocol = PIPELINE_NODE_PROTOCOL
-  if (self === BROKER) return { ...common, protocol, machine: () => watched(messageBroker(PIPELINE_BROKER_OPTIONS)) }
-  let state: GatewayState | WorkerState | undefined
-  let crashes: ReturnType<typeof crashGuard> | undefined
+  const { services, ...code } = memberCode(system, parametersOf(deployment), self, common.dataDirectory)
   return {
     ...common,
-    protocol,
-    machine: () => {
-      // Create the guard here, because the data directory is not locked until the machine starts.
-      crashes = crashGuard(common.dataDirectory)
-      const machine = machineOf(system, self, deployment, crashes.guard)
-      return watched({ ...machine, start: (ctx) => (state = machine.start(ctx)) })
-    },
-    services: {
-      health: { ...pipelineHealth(() => state), stop: async () => crashes?.close() },
-      ...(isRabbitMq(broker) ? { [BROKER]: await brokerAt(url!) } : {}),
-    },
+    ...code,
+    services: { ...services, ...(isRabbitMq(broker) && { [BROKER]: await brokerAt(url!) }) },
   }
+}
+
+/** The broker, the gateway or a worker, with what only a process has: a crash guard, a heap limit and `/healthz`. */
+function memberCode(
+  system: PipelineSystem,
+  parameters: PipelineParameters,
+  self: NodeId,
+  dataDirectory: string,
+): NodeCode {
+  const { maxClients = PIPELINE_OPTIONS.mostSessions } = parameters
+  const maxStageBytes = heapLimitBytes() / (maxClients * HEAP_SHARES_PER_CLIENT)
+  let crashes: ReturnType<typeof crashGuard> | undefined
+  // This runs when the machine is created, because the data directory is not locked before.
+  const guarded = <Options>(options: Options): Options => {
+    crashes = crashGuard(dataDirectory)
+    return { ...options, guard: crashes.guard, maxStageBytes }
+  }
+  const definition = definePipeline(system, {
+    gateway: (pipeline, options) => pipelineGateway(pipeline, guarded(options)),
+    worker: (pipeline, options) => pipelineWorker(pipeline, guarded(options)),
+  })
+  const member = new SystemNode(definition, { parameters }, self)
+  const code = nodeCodeOf(definition, member)
+  let host: ServiceHost | undefined
+  const health: PeerService = {
+    ...passiveService,
+    attach: (attached) => {
+      host = attached
+    },
+    // A node without its broker can do nothing, so it is not merely unready.
+    problem: () => member.role.whyNotReady?.(host?.state(), parameters),
+    stop: async () => crashes?.close(),
+  }
+  return { ...code, services: { ...code.services, health } }
 }
 
 export function monitorTimings(deployment: PipelineDeployment): typeof defaultMonitorOptions {
@@ -135,18 +152,4 @@ export function monitorTimings(deployment: PipelineDeployment): typeof defaultMo
     heartbeatMs,
     maxFailedAttempts: maxFailedChecks,
   }
-}
-
-function machineOf(system: PipelineSystem, self: NodeId, deployment: PipelineDeployment, guard: WorkGuard): AnyMachine {
-  const { broker, maxClients = PIPELINE_OPTIONS.mostSessions } = deployment
-  const own = scaledPipeline(system, deployment)
-  const pipeline = { ...own, name: isRabbitMq(broker) ? broker.queues : own.name, version: versionOf(deployment) }
-  const options = {
-    ...PIPELINE_OPTIONS,
-    guard,
-    maxStageBytes: heapLimitBytes() / (maxClients * HEAP_SHARES_PER_CLIENT),
-  }
-  if (self === GATEWAY) return pipelineGateway(pipeline, { ...options, mostSessions: maxClients })
-  const { kind, instance } = workersOf(deployment).find(({ id }) => id === self)!
-  return pipelineWorker(pipeline, { ...options, instance, stages: stagesOf(own, deployment.scale ?? {}, kind) })
 }

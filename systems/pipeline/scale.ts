@@ -1,9 +1,14 @@
 /** The text of `--scale`. */
-import { isWorkerKind, keysOfScale, type Scale, stagesOf, WORKER_KINDS } from '../../nodes/deployments/workers.ts'
+import {
+  MAX_WORKERS,
+  isWorkerKind,
+  keysOfScale,
+  type Scale,
+  stagesOf,
+  WORKER_KINDS,
+} from '../../nodes/deployments/workers.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { PipelineSystem } from './pipeline-system.ts'
-
-export const MAX_WORKERS = 64
 
 /** Parses the value of `--scale`. A stage may also be spelled as its workers are named, with hyphens. */
 export function parseScale(text: string): Scale {

@@ -6,7 +6,7 @@ import { pipelineWorker } from '../../../nodes/pipeline/worker/worker.ts'
 import type { World } from '../../../sim/world.ts'
 import { answers, sales, shops, shopSums } from './support/shop-sums.ts'
 import { gatewayOf, resultOf, sessionsKept, upload, WORKERS, worldOf } from './support/world.ts'
-import { pipelineHealth } from '../../../systems/pipeline/health.ts'
+import { findBrokerProblem } from '../../../nodes/deployments/pipeline-system.ts'
 
 const options = { probeMs: 200 }
 const slowUpload = (atMs = 0) => [[upload(1, { shops, sales }, { rowsPerBatch: 1, atMs })]]
@@ -181,14 +181,13 @@ describe('only the offending session fails', () => {
 test('a full broker disk shows in the status and the health check until it clears', () => {
   const world = worldOf(slowUpload(500))
   const messages = sentBy(world)
-  const health = pipelineHealth(() => gatewayOf(world))
   world.run(400)
   world.inject({ kind: 'disk-full', node: 'broker', forMs: 1_500 })
   world.run(1_500)
   expect([...messages].reverse().find((message) => message.type === 'session.status')?.problems).toEqual([
     expect.stringContaining('blocking publishers'),
   ])
-  expect(health.problem!()).toContain('blocking publishers')
+  expect(findBrokerProblem(gatewayOf(world))).toContain('blocking publishers')
   world.run(5_000)
-  expect([health.problem!(), resultOf(world, 'c1')]).toEqual([undefined, answers])
+  expect([findBrokerProblem(gatewayOf(world)), resultOf(world, 'c1')]).toEqual([undefined, answers])
 })
