@@ -17,7 +17,14 @@ import { defaultDhtOptions, type DhtOptions } from '../nodes/dht/state/dht.ts'
 import { foundedDisks } from '../nodes/dht/membership/founding.ts'
 import { countedIsHeld } from '../nodes/dht/properties/acknowledged.ts'
 import { dhtInvariants } from '../nodes/dht/properties/invariants.ts'
-import { clientsServed, noGhosts, replicasEqual, ringsAgree, ringSettles } from '../nodes/dht/properties/liveness.ts'
+import {
+  clientsServed,
+  noGhosts,
+  replicasEqual,
+  requestsAnswered,
+  ringsAgree,
+  ringSettles,
+} from '../nodes/dht/properties/liveness.ts'
 import { dhtMoments } from '../nodes/dht/properties/moments.ts'
 import { dhtProtocol } from '../nodes/dht/messages/protocol.ts'
 import {
@@ -237,7 +244,6 @@ export function dhtKvTopology(
     protocol: isDeployed
       ? DEPLOYED_PROTOCOL
       : dhtProtocol(choose('transport of contents', ['datagram', 'stream'] as const)),
-    decodesMessages: isDeployed,
     deployment: { namesAreAddresses: true, limits: RING_LIMITS },
     nodes: [
       ...servers.map(node),
@@ -309,6 +315,7 @@ export const dhtKv: Scenario = {
     noGhosts,
     ringSettles,
     replicasEqual,
+    requestsAnswered,
     clientsServed(durationMs * CALM_AT),
     ...dhtSightings,
   ],

@@ -17,8 +17,6 @@ export const PAGE_PATH = '/ui'
 const MAX_JSON_EXPANSION = 6
 /** Room for the rest of a request besides its key and value, mainly the context. */
 const ENVELOPE_BYTES = 256 * 1024
-/** Makes the HTTP timeout longer than the DHT's own. */
-const SLACK_MS = 5_000
 const ADMIN_BYTES = 256 * 1024
 const DEFAULT_PAGE_SIZE = 200
 
@@ -28,7 +26,7 @@ const anyJson = { safeParse: (value: unknown) => ({ success: true as const, data
 /** Returns the name of the node at an address. Throws if no node can have that address. */
 export type NameAt = (uri: string) => string
 
-export function dhtHttp({ MAX_BYTES, REQUEST_TIMEOUT }: DhtParameters, nameAt: NameAt): Http<DhtRequest, ClientAnswer> {
+export function dhtHttp({ MAX_BYTES }: DhtParameters, nameAt: NameAt): Http<DhtRequest, ClientAnswer> {
   const keyBody = {
     body: anyJson,
     maxBodyBytes: 2 * MAX_JSON_EXPANSION * MAX_BYTES + ENVELOPE_BYTES,
@@ -36,7 +34,8 @@ export function dhtHttp({ MAX_BYTES, REQUEST_TIMEOUT }: DhtParameters, nameAt: N
   }
   const redirection = respondNow(json(302, { page: PAGE_PATH }, { location: PAGE_PATH }))
   return {
-    timeoutMs: 2 * REQUEST_TIMEOUT + SLACK_MS,
+    // The node answers every request within REQUEST_TIMEOUT, so a second timer for each would only cost time.
+    timeoutMs: Infinity,
     routes: [
       route('POST /', keyBody, ({ body }) => keyRequest(body, MAX_BYTES)),
       route('GET /', {}, (): DhtRequest | Immediate => redirection),

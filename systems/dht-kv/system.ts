@@ -17,6 +17,8 @@ import { ringPage } from './page/document.ts'
 import { slowLeaveWarnings } from './slow-leave.ts'
 
 const ON_REAL_HOSTS: DhtKvVariant = { nameAt: parseNodeUrl, page: ringPage }
+/** Makes the HTTP server's timeout longer than the DHT's own. */
+const SLACK_MS = 5_000
 /** A request can have many megabytes. */
 const RECEIVE_REQUEST_MS = 60_000
 
@@ -91,10 +93,9 @@ function describeEvent(detail: unknown): string {
 }
 
 function dhtEdge(parameters: DhtParameters, { log }: NodeEnvironment, member: SystemNode): NodeEdge {
-  const edge = edgeOf(member.http()!)
   return {
-    ...edge,
-    limits: { ...edge.limits, requestMs: RECEIVE_REQUEST_MS },
+    ...edgeOf(member.http()!),
+    limits: { answerMs: 2 * parameters.REQUEST_TIMEOUT + SLACK_MS, requestMs: RECEIVE_REQUEST_MS },
     services: { leave: slowLeaveWarnings(parameters, log) },
   }
 }

@@ -5,6 +5,7 @@ import type { DhtInput } from '../client.ts'
 import { positionOf } from '../state/items.ts'
 import type { KeptSiblings } from '../state/kept-value.ts'
 import { replicaCount } from '../state/contents.ts'
+import { countUnanswered } from '../../system/http/routes-part.ts'
 import { dhtState } from './dht-state.ts'
 import { digestOf, lacksSomething } from '../state/history.ts'
 import { othersOf } from '../membership/membership.ts'
@@ -35,6 +36,12 @@ function isCutOff(view: ClusterView, node: string, state: DhtState): boolean {
   if (others.length === 0) return state.history.events.length === 0 && !isFullyHealed(view)
   return !others.some((other) => isRunning(view, other) && areConnected(view, node, other.uri))
 }
+
+/** The routes of `dht-kv` have no timeout of their own, so a request that the node forgot would keep its place for good. */
+export const requestsAnswered: EventuallyProperty = eventually('every HTTP request is answered', (view) => {
+  const owing = view.nodes.find((node) => countUnanswered(dhtState(node) ?? {}) > 0)
+  return owing && `${owing.id} has not answered a request`
+})
 
 /** Every node that takes part knows the same events, and so has the same ring. */
 export const ringsAgree: EventuallyProperty = eventually('all nodes come to one ring', (view) => {

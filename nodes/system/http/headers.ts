@@ -3,6 +3,8 @@ import type { HttpHeaders } from './messages.ts'
 
 const NAME = /^[\w!#$%&'*+.^`|~-]+$/
 const VALUE = /^[\t\x20-\x7e\x80-\xff]*$/
+const UPPER_CASE = /[A-Z]/
+const PADDED = /^[ \t]|[ \t]$/
 /** The host sets these for each connection or body. */
 const OF_TRANSPORT: ReadonlySet<string> = new Set([
   'connection',
@@ -21,7 +23,10 @@ function inLowerCase(name: string): string {
 
 /** The headers as a receiver reads them. */
 export function normalizeHeaders(headers: HttpHeaders = {}): Record<string, string> {
-  return Object.fromEntries(Object.entries(headers).map(([name, value]) => [inLowerCase(name), withoutPadding(value)]))
+  const entries = Object.entries(headers)
+  // Most headers are normal already, and this runs for every response.
+  if (!entries.some(([name, value]) => UPPER_CASE.test(name) || PADDED.test(value))) return { ...headers }
+  return Object.fromEntries(entries.map(([name, value]) => [inLowerCase(name), withoutPadding(value)]))
 }
 
 /** The headers with these lower-case names. */

@@ -123,6 +123,12 @@ export function refusesRequests(nodeState: object): boolean {
   return state !== undefined && state.phase !== 'serving'
 }
 
+/** The number of requests that the machine with this state has yet to answer. */
+export function countUnanswered(nodeState: object): number {
+  const state = partStateIn(nodeState, ROUTES) as State | undefined
+  return state?.waiting.size ?? 0
+}
+
 function endIfDrained(state: State, ctx: Ctx): void {
   if (state.phase !== 'draining' || state.waiting.size > 0) return
   state.phase = 'drained'
