@@ -38,6 +38,7 @@ describe('the final inspection of node states', () => {
       'the ring has no ghosts',
       'the ring settles',
       'all replicas are equal',
+      'every HTTP request is answered',
     ])
     expect(raftKv.properties(raftKv.defaults).filter((property) => isSeenLast(raftKv, property))).toEqual([])
   })
