@@ -44,6 +44,20 @@ test.each(['gateway', 'broker', 'worker-1', 'monitor-1'])('%s answers PING with 
   await expect.poll(() => replies, { timeout: 20_000 }).toEqual(['OK', 'OK'])
 })
 
+test('a gateway is unhealthy until its broker runs, and then shows its sessions and queues', async () => {
+  const { start } = await setUpOnFreePorts()
+  const [port] = await reservePorts(1)
+  const get = (path: string) => fetch(`http://127.0.0.1:${port}${path}`)
+  const problemAt = async (path: string) => ((await (await get(path)).json()) as { problem?: string }).problem
+  await start(['gateway', '--metrics', String(port)]).says(/"started"/)
+  await expect.poll(() => problemAt('/healthz'), { timeout: 20_000 }).toBe('not connected to the broker')
+  start(['broker'])
+  const metrics = async () => (await get('/metrics')).text()
+  await expect.poll(metrics, { timeout: 20_000 }).toMatch(/^petrel_pipeline_queue_messages\{queue="[^"]+".*\} \d+$/m)
+  expect(await metrics()).toMatch(/^petrel_pipeline_sessions\S* 0$/m)
+  expect([await problemAt('/healthz'), await problemAt('/readyz')]).toEqual([undefined, undefined])
+})
+
 test('MONITOR_ID selects the monitor', async () => {
   const monitor = (await setUpOnFreePorts()).start([], { MONITOR_ID: '1' })
   await monitor.says(/"leads"/)
