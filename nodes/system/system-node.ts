@@ -46,9 +46,17 @@ export function planOfNodes(nodes: NodesByRole): Pick<NodePlan, 'servers' | 'oth
   return { servers: first![1], ...(others.length > 0 && { others: Object.fromEntries(others) }) }
 }
 
+/** The messages of all nodes and gateways. */
 export function protocolOf(system: System, parameters: unknown, bug?: string): Protocol {
   const roles = Object.values(rolesOf(system, parameters, bug))
-  const usesHttp = system.outside !== undefined || roles.some(({ http }) => http !== undefined)
+  const hasGateway = roles.some((role) => role.hasGateway === true)
+  return { ...protocolOfMembers(system, roles), ...(hasGateway && HTTP_PROTOCOL) }
+}
+
+/** Nodes behind a gateway have no routes, so they must not accept requests for them. */
+function protocolOfMembers(system: System, roles: readonly Role[]): Protocol {
+  const servesRoutes = roles.some(({ http, hasGateway }) => http !== undefined && hasGateway !== true)
+  const usesHttp = servesRoutes || system.outside !== undefined
   return Object.assign({}, ...roles.map(({ protocol }) => protocol), system.protocol, usesHttp && HTTP_PROTOCOL)
 }
 
@@ -65,7 +73,7 @@ export class SystemNode {
     const { parameters, bug } = plan
     this.system = system
     this.roles = rolesOf(system, parameters, bug)
-    this.protocol = protocolOf(system, parameters, bug)
+    this.protocol = protocolOfMembers(system, Object.values(this.roles))
     this.roleName = plan.role ?? findRole(system, plan, id)
     this.role = this.findRoleNamed(this.roleName)
     const nodes = (role: string): readonly NodeId[] => {

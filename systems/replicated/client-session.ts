@@ -14,7 +14,7 @@ import { knownClusterOf } from '../cluster/other-cluster.ts'
 import { tlsFor } from '../cluster/tls.ts'
 import type { ClientRequest } from './requests.ts'
 import type { Answered } from '../../nodes/raft/messages/asking.ts'
-import { SystemNode } from '../../nodes/system/system-node.ts'
+import { protocolOf, SystemNode } from '../../nodes/system/system-node.ts'
 import { HTTP_SERVICE } from '../../runtime/http/routes-edge.ts'
 
 export interface SessionOptions {
@@ -60,7 +60,7 @@ export class ClientSession {
       const node = await hostMachine({
         self,
         machine: () => (Object.hasOwn(services, HTTP_SERVICE) ? member.gateway(pool) : pool),
-        protocol: member.protocol,
+        protocol: protocolOf(system.definition, plan.parameters),
         peers: servers,
         log: silentLog,
         clientOf: options.cluster ?? knownClusterOf(layout),
