@@ -181,6 +181,7 @@ function variedSettings({ settings, choose, timeless = false, timeoutFactor = 1 
   return {
     options: {
       ...raftKvOptions(members),
+      stateMachine: dictionary,
       minServers: MIN_MEMBERS,
       ...timesOf(timeoutFactor),
       // Logs are short under model checking.

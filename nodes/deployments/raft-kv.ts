@@ -46,5 +46,5 @@ export function raftKvProtocol(clientTransport: Carrier = 'stream', serverTransp
 
 /** The options of a server with the default parameters. */
 export function raftKvOptions({ servers, known = servers }: RaftKvInput): RaftKvOptions {
-  return { ...deployed, servers, known, stateMachine: dictionary }
+  return { ...deployed, servers, known } as RaftKvOptions
 }

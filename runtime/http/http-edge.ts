@@ -17,6 +17,7 @@ import { formatAddress } from '../net/addresses/address-text.ts'
 import { namesThisHost, OTHER_HOST } from '../net/addresses/host-header.ts'
 import { isLoopback } from '../net/addresses/loopback.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
+import { RETRY_AFTER_SECONDS } from '../../nodes/system/http/messages.ts'
 
 export interface HttpLimits {
   readonly bodyBytes: number
@@ -66,9 +67,6 @@ export interface HttpEdgeOptions {
   /** @internal True if the machine itself finishes or refuses requests at a graceful stop. */
   readonly isDrainedByMachine?: boolean
 }
-
-/** The shortest wait that the header can express. An election or a full queue is often over by then. */
-const RETRY_AFTER_SECONDS = '1'
 
 interface Waiting {
   readonly response: ServerResponse

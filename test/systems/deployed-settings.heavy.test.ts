@@ -43,6 +43,7 @@ const topologiesOf = (scenario: Scenario): Topology[] =>
 function flatten(options: object, prefix = ''): [string, unknown][] {
   return Object.entries(options).flatMap(([name, value]) => {
     if (NAMES.has(name) || value === undefined) return []
+    if (typeof value === 'function') return [[prefix + name, String(value)]]
     return typeof value === 'object' ? flatten(value, `${prefix}${name}.`) : [[prefix + name, value]]
   })
 }

@@ -25,6 +25,9 @@ export type HttpMessage =
 /** The errors after which a request has certainly not reached its server. */
 export const NOT_SENT_CODES: ReadonlySet<string> = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN'])
 
+/** The shortest wait that the header can express. An election or a full queue is often over by then. */
+export const RETRY_AFTER_SECONDS = '1'
+
 /** A response with a value as JSON. */
 export function json(status: number, value: unknown, headers: HttpHeaders = {}): HttpResponse {
   return { status, headers: { 'content-type': 'application/json', ...headers }, body: `${JSON.stringify(value)}\n` }

@@ -4,7 +4,7 @@ import type { Protocol } from '../../../sim/machine/protocol.ts'
 import { schemaWords } from '../../../sim/validation/schema-words.ts'
 import { drawFirstId, MACHINE, type Part, partStateIn } from '../parts.ts'
 import { findBadHeader, normalizeHeaders } from './headers.ts'
-import { type HttpMessage, type HttpResponse, isHttpResponse, problem } from './messages.ts'
+import { type HttpMessage, type HttpResponse, isHttpResponse, problem, RETRY_AFTER_SECONDS } from './messages.ts'
 import { askOf, isImmediate, type Route } from './route.ts'
 import { Router } from './router.ts'
 import type { Erased } from '../erased.ts'
@@ -144,6 +144,7 @@ function respond(ctx: Ctx, { from, id, isHead }: Caller, response: HttpResponse)
   const badHeader = findBadHeader(headers)
   if (badHeader !== undefined) throw new TypeError(`the response cannot be sent: ${badHeader}`)
   const hasBody = !isHead && !WITHOUT_BODY.has(status)
-  const sent = { status, headers: normalizeHeaders(headers), body: hasBody ? body.toWellFormed() : '' }
+  const usual = { 'content-type': 'text/plain; charset=utf-8', ...(status === 503 && { 'retry-after': RETRY_AFTER_SECONDS }) }
+  const sent = { status, headers: { ...usual, ...normalizeHeaders(headers) }, body: hasBody ? body.toWellFormed() : '' }
   ctx.send(from, { type: 'http/response', id, response: sent })
 }

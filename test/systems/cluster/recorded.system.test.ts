@@ -71,7 +71,7 @@ test(
 test('replay asks for a module when the recorded system is not bundled', async () => {
   const replay = await petrelInProcess(temporaryFolder(), ['replay', await recordedWalk(1)])
   expect(replay).toMatchObject({ status: 64, stdout: '' })
-  expect(replay.stderr).toContain('was recorded with the system "walk", which is not bundled. Pass the module')
+  expect(replay.stderr).toContain('was recorded with the system "walk", which is not bundled. Pass its configuration')
 })
 
 test('an unusable recording folder is reported before any server starts', async () => {
