@@ -236,17 +236,18 @@ function terminalReport(
 
 const MAX_DIVERGED = 10
 
-function divergenceLines(catalogue: Catalogue, { scenario, summary }: ScenarioOutcome): readonly string[] {
+function divergenceLines(catalogue: Catalogue, { scenario, summary, request }: ScenarioOutcome): readonly string[] {
   const { diverged = [], passes } = summary
   if (diverged.length === 0) return []
   const config = configOption(catalogue, scenario)
   const lastPass = passes.at(-1)!
   const strategy = lastPass.strategy === 'default' ? '' : ` --strategy ${lastPass.strategy}`
+  const bug = request.settings.bug === undefined ? '' : ` --bug ${quoted(request.settings.bug)}`
   const lines = diverged
     .slice(0, MAX_DIVERGED)
     .map(
       ({ seed, event, handler }) =>
-        `  seed ${seedText(seed)} differs at event #${event}: ${handler}\n    npx petrel run ${quoted(scenario.name)} --seed ${seedText(seed)} --verify${strategy}${config}`,
+        `  seed ${seedText(seed)} differs at event #${event}: ${handler}\n    npx petrel run ${quoted(scenario.name)} --seed ${seedText(seed)} --verify${bug}${strategy}${config}`,
     )
   const rest = diverged.length > MAX_DIVERGED ? [`  and ${diverged.length - MAX_DIVERGED} more`] : []
   return [['NOT DETERMINISTIC: two runs of the same seed differed', ...lines, ...rest, ''].join('\n')]

@@ -9,6 +9,8 @@ interface Memory {
   readonly seen: Map<number, { readonly server: string; readonly hash: number }>
   /** The last entry and the last snapshot of each server that were checked. */
   readonly checked: Map<string, { readonly applied: number; readonly snapshot: number }>
+  /** The hash that each object in a server's Maps had at the last check. */
+  readonly values: Map<string, ReadonlyMap<object, number>>
 }
 
 const RULES = 'apply must depend on its arguments alone, and replace the values of a Map instead of mutating them'
@@ -17,11 +19,11 @@ export function replicasAgree(role: string): AlwaysProperty<Memory> {
   return always(
     'replicas agree',
     (_view, memory, changed) => (changed.role === role && changed.up ? checkServer(memory, changed) : undefined),
-    (): Memory => ({ seen: new Map(), checked: new Map() }),
+    (): Memory => ({ seen: new Map(), checked: new Map(), values: new Map() }),
   )
 }
 
-function checkServer({ seen, checked }: Memory, { id, state }: NodeView): string | undefined {
+function checkServer({ seen, checked, values }: Memory, { id, state }: NodeView): string | undefined {
   const { lastApplied, data, snapshot } = state as RaftState
   const snapshotIndex = snapshot?.lastIndex ?? 0
   const before = checked.get(id)
@@ -39,5 +41,21 @@ function checkServer({ seen, checked }: Memory, { id, state }: NodeView): string
   const ofSnapshot = hasNewSnapshot
     ? compare('the snapshot', snapshotIndex, contentsOf(snapshot.bytes).data)
     : undefined
-  return ofSnapshot ?? compare('the data', lastApplied, data)
+  return ofSnapshot ?? compare('the data', lastApplied, data) ?? findMutation(values, id, data)
+}
+
+/** A mutation spoils a snapshot only while one is being written, which is brief in a run and long in production. */
+function findMutation(values: Memory['values'], server: string, data: object): string | undefined {
+  const maps = data instanceof Map ? [data] : Object.values(data).filter((field) => field instanceof Map)
+  const before = values.get(server)
+  const hashes = new Map<object, number>()
+  values.set(server, hashes)
+  for (const [key, value] of maps.flatMap((map) => [...map])) {
+    if (typeof value !== 'object' || value === null) continue
+    const hash = hashPlain(value, 0)
+    hashes.set(value, hash)
+    if ((before?.get(value) ?? hash) !== hash)
+      return `apply has mutated the value of the key ${JSON.stringify(key)} in a Map of ${server}, which can spoil a snapshot. Replace the value with a changed copy`
+  }
+  return undefined
 }

@@ -10,6 +10,13 @@ import type { CallOutcome } from '../system/outcome.ts'
 import type { NodeSetup, Role } from '../system/system.ts'
 import type { Erased } from '../system/erased.ts'
 
+/** What TypeScript infers for a literal answer, if it keeps a text such as `'free'` from becoming `string`. */
+type Frozen<Value> = Value extends readonly (infer Item)[]
+  ? readonly Frozen<Item>[]
+  : Value extends Map<unknown, unknown> | Set<unknown> | ArrayBufferView
+    ? Value
+    : { readonly [Field in keyof Value]: Frozen<Value[Field]> }
+
 /** A state machine for Raft to replicate. Commands, answers and data are plain data. */
 export interface ReplicatedDefinition<Data extends object, Command, Answer> {
   /** A command that does not fit is refused before it is proposed. It cannot be null or undefined. */
@@ -21,14 +28,14 @@ export interface ReplicatedDefinition<Data extends object, Command, Answer> {
    */
   readonly empty: () => Data
   /**
-   * Executes a command on every server, so it must depend on its arguments alone. `nowMs` is the time of the log: it
-   * never goes back, and it advances only with entries.
+   * Executes a command on every server, so it must depend on its arguments alone. `nowMs` is the time of the log. It
+   * starts at 0, never goes back, advances only with entries, and stands still while the cluster has no leader.
    */
   readonly apply: (
     data: Data,
     command: Command,
     context: { readonly nowMs: Millis; readonly bug: string | undefined },
-  ) => NoInfer<Answer>
+  ) => NoInfer<Answer | Frozen<Answer>>
   /** Selects the commands that change nothing. They are linearizable too, but skip the log. Default: none. */
   readonly readOnly?: (command: Command) => boolean
   /** Says why a command that fits its schema is refused all the same. */

@@ -25,7 +25,7 @@ const aDefinition = record({
  * Puts a state machine on Petrel's Raft. Its role serves routes, takes proposals from other roles, and has the member
  * changes, backups, health checks and rollback guard of `raft-kv`.
  */
-export function replicated<Data extends object, Command, Answer>(
+export function replicated<Data extends object, Command, const Answer>(
   definition: ReplicatedDefinition<Data, Command, Answer>,
 ): Replicated<Data, Command, Answer> {
   mustPass(aDefinition, definition, 'bad-system', 'replicated(…)')

@@ -2,6 +2,7 @@
 import type { AnyMachine, Context, Millis, NodeId, Random, Tagged, TimerName } from '../../sim/machine/machine.ts'
 import { refusePromise } from '../../sim/machine/promise.ts'
 import { ForwardingContext } from '../forwarding-context.ts'
+import type { Protocol } from '../../sim/machine/protocol.ts'
 
 /** A peer inside a machine. It gets what the machine sends to its name, and starts when it is first needed. */
 export interface Part extends AnyMachine {
@@ -38,6 +39,7 @@ interface InnerMessage {
 
 /** Reached only by a machine that answers each immediate answer with a new call. */
 const MAX_ANSWERS_PER_EVENT = 10_000
+const CALLS: ReadonlySet<string> = new Set(['fetch', 'propose'])
 const STOP: Tagged = { type: 'stop' }
 
 /**
@@ -45,11 +47,11 @@ const STOP: Tagged = { type: 'stop' }
  * sends to the machine is handled in the same event, after the running handler. At a graceful stop, the part with an
  * `onStop` finishes first.
  */
-export function withParts(machine: AnyMachine, parts: ReadonlyMap<string, Part>): AnyMachine {
+export function withParts(machine: AnyMachine, parts: ReadonlyMap<string, Part>, protocol: Protocol = {}): AnyMachine {
   if (parts.size === 0) return machine
   let exchange: Exchange | undefined
   const begin = (state: WithParts, ctx: AnyContext): Exchange => {
-    if (exchange?.outer !== ctx) exchange = new Exchange(machine, parts, ctx)
+    if (exchange?.outer !== ctx) exchange = new Exchange(machine, parts, protocol, ctx)
     return exchange.begin(state)
   }
   const hasStop = [machine, ...parts.values()].some(({ onStop }) => onStop !== undefined)
@@ -67,13 +69,15 @@ class Exchange {
   readonly outer: AnyContext
   private readonly machine: AnyMachine
   private readonly parts: ReadonlyMap<string, Part>
+  private readonly protocol: Protocol
   private readonly machineContext: MachineContext
   private readonly contexts = new Map<string, PartContext>()
   private readonly forParts: InnerMessage[] = []
   private readonly forMachine: InnerMessage[] = []
   private state: WithParts = {}
 
-  constructor(machine: AnyMachine, parts: ReadonlyMap<string, Part>, outer: AnyContext) {
+  constructor(machine: AnyMachine, parts: ReadonlyMap<string, Part>, protocol: Protocol, outer: AnyContext) {
+    this.protocol = protocol
     this.machine = machine
     this.parts = parts
     this.outer = outer
@@ -142,6 +146,15 @@ class Exchange {
     return true
   }
 
+  /** Without this, the error for a misspelt name would blame the protocol. */
+  refuseStrayCall(to: NodeId, { type }: Tagged): void {
+    if (!CALLS.has(type) || Object.hasOwn(this.protocol, type)) return
+    const names = [...this.parts.keys()].filter((name) => !name.startsWith('.')).join(', ') || 'none'
+    throw new TypeError(
+      `"${type}" was sent to ${to}, which is no replicated role or outside service. There are: ${names}`,
+    )
+  }
+
   runParts(): void {
     for (let next = this.forParts.shift(); next !== undefined; next = this.forParts.shift()) {
       const { from, to, message } = next
@@ -194,8 +207,9 @@ class MachineContext extends ForwardingContext<Tagged, TimerName> {
   }
 
   override send(to: NodeId, message: Tagged): void {
-    if (this.exchange.post(MACHINE, to, message)) this.exchange.runParts()
-    else this.outer.send(to, message)
+    if (this.exchange.post(MACHINE, to, message)) return this.exchange.runParts()
+    this.exchange.refuseStrayCall(to, message)
+    this.outer.send(to, message)
   }
 }
 

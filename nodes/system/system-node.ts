@@ -99,12 +99,12 @@ export class SystemNode {
       if (client !== undefined) parts.set(name, client(setup))
     for (const [name, outside] of Object.entries(this.system.outside ?? {}))
       parts.set(name, outsidePart(name, outside(setup.parameters)))
-    return withParts(role.machine(setup), parts)
+    return withParts(role.machine(setup), parts, this.protocol)
   }
 
   /** The machine of a process that is no member of the system: the role's client, behind the role's routes. */
   gateway(client: AnyMachine = this.role.client!(this.setup)): AnyMachine {
-    return withParts(client, new Map([[ROUTES, routesPart(this.http()!, {})]]))
+    return withParts(client, new Map([[ROUTES, routesPart(this.http()!, {})]]), this.protocol)
   }
 
   private findRoleNamed(name: string): Role {

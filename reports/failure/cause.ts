@@ -19,9 +19,12 @@ const NEEDS: { readonly [adversity: string]: string } = {
 export function causeLines(story: Story, style: Style, detail: 'brief' | 'full' = 'full'): readonly string[] {
   const explanation = explanationSentence(story)
   const cause = story.shrunk?.cause
+  const hasRarePaths = cause?.adversity === 'none' && (story.result?.faults['buggify'] ?? 0) > 0
+  const rarePaths = hasRarePaths ? '; ctx.buggify or a fake still takes a rare path in this run' : ''
   const lines = explanation === undefined ? [] : [`  CAUSE    ${explanation}`]
-  if (cause !== undefined && detail === 'full') lines.push(`  NEEDS    ${cause.fingerprint}  ${causeSentence(cause)}`)
-  else if (cause !== undefined && lines.length === 0) lines.push(`  NEEDS    ${causeSentence(cause)}`)
+  if (cause !== undefined && detail === 'full')
+    lines.push(`  NEEDS    ${cause.fingerprint}  ${causeSentence(cause)}${rarePaths}`)
+  else if (cause !== undefined && lines.length === 0) lines.push(`  NEEDS    ${causeSentence(cause)}${rarePaths}`)
   return lines.flatMap((line) => wrap(safe(line, style), columnsOf(style), 11)).map((text) => heading(text, style))
 }
 

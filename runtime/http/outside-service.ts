@@ -5,12 +5,17 @@ import { type Outside, RESPONSE_TOO_LARGE, withOutsideDefaults } from '../../nod
 import type { Tagged } from '../../sim/machine/machine.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { PeerService } from '../host/services.ts'
+import { addGauges } from '../host/metrics.ts'
+import type { Registry } from 'prom-client'
 
 const MASK = '[secret]'
 /** A shorter value would be masked in ordinary text. */
 const MIN_MASKED_LENGTH = 8
 
 export class OutsideService implements PeerService {
+  private readonly name: string
+  /** The number of calls by their status, or by the code of their error. */
+  private readonly results = new Map<string, number>()
   private readonly outside: Required<Outside>
   private readonly secretHeaders: Readonly<Record<string, string>>
   private readonly masked: readonly string[]
@@ -19,6 +24,7 @@ export class OutsideService implements PeerService {
 
   /** Throws a `UsageError` if the URL is unusable, or if the variable of a secret is not set. */
   constructor(name: string, outside: Outside, variables: NodeJS.ProcessEnv = process.env) {
+    this.name = name
     this.outside = withOutsideDefaults({ ...outside, url: checkedUrl(name, outside.url) })
     const secrets = Object.entries(this.outside.secrets)
     this.secretHeaders = Object.fromEntries(
@@ -35,11 +41,22 @@ export class OutsideService implements PeerService {
 
   receive(message: Tagged): void {
     const { id, request } = message as Extract<HttpMessage, { readonly type: 'http/request' }>
-    const answer = (reply: HttpMessage): void => void this.deliver!(reply)
+    const answer = (reply: Extract<HttpMessage, { readonly type: 'http/response' | 'http/error' }>): void => {
+      const result = reply.type === 'http/error' ? reply.code : String(reply.response.status)
+      this.results.set(result, (this.results.get(result) ?? 0) + 1)
+      this.deliver!(reply)
+    }
     this.fetch(request).then(
       (response) => answer({ type: 'http/response', id, response }),
       (error: Error) => answer({ type: 'http/error', id, code: codeOf(error) }),
     )
+  }
+
+  addMetrics(registry: Registry): Promise<void> {
+    const metric = `petrel_outside_${this.name.replaceAll('-', '_')}_calls`
+    return addGauges(registry, {
+      [metric]: [`Calls to ${this.name}, by status or error`, () => this.results, 'result'],
+    })
   }
 
   async stop(): Promise<void> {
@@ -71,7 +88,7 @@ export class OutsideService implements PeerService {
   }
 }
 
-function checkedUrl(name: string, text: string): string {
+export function checkedUrl(name: string, text: string): string {
   const url = URL.parse(text)
   const isPlain = url !== null && `${url.username}${url.password}${url.search}${url.hash}` === ''
   if (isPlain && /^https?:$/.test(url.protocol)) return url.href.replace(/\/$/, '')

@@ -82,7 +82,9 @@ export class SocketRules {
     this.reach.introduce(node, peer, address)
     const other = this.host.find(peer)
     if (address === undefined || other === undefined || other.spec.address !== undefined) return
-    if (!this.areEnforced || !this.isHosted(node)) return
+    // A branch has the nodes of a recording, whose addresses were real.
+    const isRecorded = other.spec.absentPeers !== undefined
+    if (isRecorded || !this.areEnforced || !this.isHosted(node)) return
     const problem = `${node.id} introduces ${peer} at ${address.host}:${address.port}, which Petrel cannot check.`
     node.doubts.set(problem, `Give the node ${peer} its address in the scenario's topology.`)
   }

@@ -114,7 +114,7 @@ export function readNodeFile<File extends { readonly system: string; readonly no
       'no-such-node',
       isSetUp(layout)
         ? `There is no ${kind} ${id} in ${layout.configuration}.`
-        : `${layout.directory} is not set up: run petrel setup ${system.name} --directory ${layout.directory} first.`,
+        : `${layout.directory} is not set up: run petrel setup ${system.name} --directory ${layout.directory} first, or name your cluster's --directory.`,
     )
   }
   checkNodeKind(path, id, kind)

@@ -12,6 +12,7 @@ import { serveStatus, type StatusServer } from '../../runtime/host/status-server
 import { formatAddress } from '../../runtime/net/addresses/address-text.ts'
 import { ListenError } from '../../runtime/net/addresses/listen-error.ts'
 import { endWithSupervisor } from '../../runtime/supervisor/parent-watchdog.ts'
+import { userFrame } from '../../sim/process/user-frame.ts'
 
 /** Runs a node in this process until it is stopped or exits. */
 export async function runNode(
@@ -48,7 +49,8 @@ export async function restartingAfterIoError(command: Promise<number>): Promise<
 export function exitCodeAfter(self: string, { how, reason, error }: HostEnd): number {
   if (error instanceof DataDirectoryInUse) throw new UnavailableError(`${self} stopped: ${reason}.`)
   if (how === 'exit') throw new UnavailableError(`${self} cannot run: ${reason}.`)
-  if (how === 'failed') warn(`${self} failed: ${reason}`)
+  const position = userFrame(error)
+  if (how === 'failed') warn(`${self} failed: ${reason}${position === undefined ? '' : ` (at ${position})`}`)
   return how === 'failed' ? ExitCode.internal : ExitCode.pass
 }
 

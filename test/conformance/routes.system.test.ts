@@ -7,7 +7,7 @@ import { z } from 'zod'
 import { replicated } from '../../nodes/replicated/replicated.ts'
 import { defineSystem } from '../../nodes/system/define-system.ts'
 import { type HttpRequest, type HttpResponse, json } from '../../nodes/system/http/messages.ts'
-import { respondNow, route } from '../../nodes/system/http/route.ts'
+import { respondNow, type Route, route } from '../../nodes/system/http/route.ts'
 import { SystemNode } from '../../nodes/system/system-node.ts'
 import type { System } from '../../nodes/system/system.ts'
 import { writeDisk } from '../../runtime/host/data/disk-image.ts'
@@ -23,7 +23,7 @@ import { temporaryFolder } from '../support/temp-folder.ts'
 const value = { body: z.strictObject({ value: z.json() }), maxBodyBytes: 200 }
 const tenant = { headers: z.object({ 'x-tenant': z.string().max(8).optional() }) }
 const paged = { query: z.object({ limit: z.coerce.number().int().default(1) }) }
-const routes = [
+const routes: readonly Route<{ key: string; write?: string }>[] = [
   route('PUT /items/:id', { ...value, ...tenant }, ({ params, headers, body }) => ({
     key: params.id,
     write: JSON.stringify([headers, body]),

@@ -95,6 +95,15 @@ test('the recording of a long id shows the refusal, and its branch fails', LONG,
   expect(branch).toContain('FAIL job-queue > sockets carry every message')
 })
 
+test.each([
+  [{ pollMS: 1 }, 'pollMS'],
+  [{ providerUrl: 'localhost:4010' }, 'must begin with http://'],
+])('setup refuses the parameters %j', async (parameters, words) => {
+  const { folder, petrel } = await project()
+  writeFileSync(join(folder, 'wrong.json'), JSON.stringify(parameters))
+  expect(await petrel('setup job-queue --parameters wrong.json', 64)).toContain(words)
+})
+
 test('a cluster does not start without the secret of its outside service', async () => {
   const command = running(['up', 'job-queue'], jobQueueProject(), { PROVIDER_TOKEN: '' })
   expect(await command.closed).toBe(64)

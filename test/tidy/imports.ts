@@ -198,6 +198,7 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
       'index.ts',
       'nodejs/modules',
       'sim/delivery/refusals.ts',
+      'sim/process/user-frame.ts',
       ...REAL_WORLD,
     ],
     packages: [

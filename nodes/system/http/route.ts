@@ -78,7 +78,7 @@ export function route<
   pattern: Pattern,
   rules: RouteRules<Params, Query, Headers, Body>,
   ask: (request: RouteRequest<Params, Query, Headers, Body>) => Question | Immediate,
-): Route<Question> {
+): Route<Exclude<Question, Immediate>> {
   const [, method, path] = PATTERN.exec(pattern) ?? []
   if (path === undefined) throw badRoute(pattern, 'write a method and a path, such as GET /jobs/:job')
   const headerNames = headerNamesOf(pattern, rules.headers)
@@ -98,7 +98,8 @@ export function route<
         if (parsed?.success === false) return respondNow(problem(400, `invalid ${noun}: ${schemaWords(parsed.error)}`))
         if (parsed !== undefined) given[part] = parsed.data
       }
-      return ask(given as unknown as RouteRequest<Params, Query, Headers, Body>)
+      const question = ask(given as unknown as RouteRequest<Params, Query, Headers, Body>)
+      return question as Exclude<Question, Immediate> | Immediate
     },
   }
 }

@@ -144,7 +144,10 @@ function respond(ctx: Ctx, { from, id, isHead }: Caller, response: HttpResponse)
   const badHeader = findBadHeader(headers)
   if (badHeader !== undefined) throw new TypeError(`the response cannot be sent: ${badHeader}`)
   const hasBody = !isHead && !WITHOUT_BODY.has(status)
-  const usual = { 'content-type': 'text/plain; charset=utf-8', ...(status === 503 && { 'retry-after': RETRY_AFTER_SECONDS }) }
+  const usual = {
+    'content-type': 'text/plain; charset=utf-8',
+    ...(status === 503 && { 'retry-after': RETRY_AFTER_SECONDS }),
+  }
   const sent = { status, headers: { ...usual, ...normalizeHeaders(headers) }, body: hasBody ? body.toWellFormed() : '' }
   ctx.send(from, { type: 'http/response', id, response: sent })
 }

@@ -28,9 +28,21 @@ type Timer =
   | (Call & { readonly type: 'late response'; readonly response: HttpResponse })
 type Ctx = Context<HttpMessage, Timer>
 
+/** A run has few calls, so a fault must strike more often than one `buggify` does. */
+const DRAWS_PER_FAULT = 4
+
+function strikes(ctx: Ctx, fault: string): boolean {
+  for (let draw = 0; draw < DRAWS_PER_FAULT; draw++) {
+    if (!ctx.buggify(fault)) continue
+    ctx.note(fault)
+    return true
+  }
+  return false
+}
+
 /**
- * Creates the fake of an outside service. While a run has faults, Petrel refuses some of its connections, resets some after
- * their effect, and delays some requests and responses until about the caller's timeout.
+ * Creates the fake of an outside service. While a run has faults, Petrel refuses some of its connections, resets some
+ * before or after their effect, loses some requests, and delays some requests and responses until about the caller's timeout.
  */
 export function fakeOutside<State, Question>({
   routes,
@@ -43,15 +55,18 @@ export function fakeOutside<State, Question>({
     const serve = (state: State, ctx: Ctx, { from, id }: Call, request: HttpRequest): void => {
       const question = askOf(router, request)
       const response = isImmediate(question) ? question.$response : handle(state, question, ctx)
-      if (ctx.buggify('connection reset')) ctx.send(from, { type: 'http/error', id, code: 'ECONNRESET' })
-      else if (ctx.buggify('late response')) ctx.setTimer({ type: 'late response', from, id, response }, lateMs)
+      if (strikes(ctx, 'connection reset after the effect'))
+        ctx.send(from, { type: 'http/error', id, code: 'ECONNRESET' })
+      else if (strikes(ctx, 'late response')) ctx.setTimer({ type: 'late response', from, id, response }, lateMs)
       else ctx.send(from, { type: 'http/response', id, response })
     }
     return {
       start,
       onMessage: (state: State, ctx: Ctx, from, { id, request }) => {
-        if (ctx.buggify('connection refused')) ctx.send(from, { type: 'http/error', id, code: 'ECONNREFUSED' })
-        else if (ctx.buggify('late request')) ctx.setTimer({ type: 'late request', from, id, request }, lateMs)
+        if (strikes(ctx, 'request lost')) return
+        if (strikes(ctx, 'connection refused')) ctx.send(from, { type: 'http/error', id, code: 'ECONNREFUSED' })
+        else if (strikes(ctx, 'connection reset')) ctx.send(from, { type: 'http/error', id, code: 'ECONNRESET' })
+        else if (strikes(ctx, 'late request')) ctx.setTimer({ type: 'late request', from, id, request }, lateMs)
         else serve(state, ctx, { from, id }, request)
       },
       onTimer: (state: State, ctx: Ctx, timer: Timer) => {

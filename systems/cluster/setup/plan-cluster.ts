@@ -8,6 +8,8 @@ import type { Layout } from '../layout.ts'
 import type { Addresses } from '../system/options.ts'
 import type { DeployedSystem } from '../system/system.ts'
 import { planAddresses, readAddresses } from './plan-addresses.ts'
+import { unknownName } from '../../../runner/terminal/suggest.ts'
+import { checkedUrl } from '../../../runtime/http/outside-service.ts'
 
 export interface ClusterWishes {
   /** The number of nodes of the first role. */
@@ -38,6 +40,8 @@ export async function planCluster(layout: Layout, system: DeployedSystem, wishes
   const given = (ofFile ?? ofCount) && { ...ofFile, ...ofCount }
   const kept = wishes.restoredParameters ?? ownParameters(layout)
   const parameters = parseParameters(system, { ...definition.defaultParameters, ...(given ?? kept) }, parametersFile)
+  if (ofFile !== undefined) refuseUnknownNames(system, ofFile, parameters, parametersFile!)
+  for (const [name, outside] of Object.entries(definition.outside ?? {})) checkedUrl(name, outside(parameters).url)
   if (listed !== undefined) return { addresses: listed, parameters: given }
 
   const ids = Object.values(listNodes(definition, parameters, ofCount === undefined ? servers : undefined)).flat()
@@ -48,6 +52,16 @@ export async function planCluster(layout: Layout, system: DeployedSystem, wishes
     addresses: Object.fromEntries(ids.map((id, index): [NodeId, Address] => [id, places[index]!])),
     parameters: given,
   }
+}
+
+/** A schema that is not strict drops a misspelt name, and the default would apply. */
+function refuseUnknownNames({ definition }: DeployedSystem, given: object, parsed: unknown, file: string): void {
+  const { shape } = definition.parameters as { readonly shape?: object }
+  if (shape === undefined) return
+  const known = Object.keys({ ...shape, ...(parsed as object) })
+  const unknown = Object.keys(given).find((name) => !known.includes(name))
+  if (unknown !== undefined)
+    unknownName('parameter', unknown, known, { owner: definition.name, hint: `Correct ${file}.` })
 }
 
 function readParametersFile(file: string): Readonly<Record<string, unknown>> {

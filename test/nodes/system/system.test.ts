@@ -67,6 +67,13 @@ describe('defineSystem', () => {
   })
 })
 
+test('a call to a misspelt name lists the names', () => {
+  const worker = { count: 1, machine: sender('counters', { type: 'propose', command: { add: 1 } }) }
+  const { world } = worldOf(defineSystem({ name: 'a', roles: { counter: counter.role({ count: 1 }), worker } }))
+  world.run(10)
+  expect(world.findings[0]!.summary).toMatch(/sent to counters, which is no replicated role .* There are: counter/)
+})
+
 describe('a call to an outside service', () => {
   const request = { method: 'POST', path: '/a' }
   const response = { status: 500, headers: { etag: '1', 'set-cookie': 'a' }, body: 'no' }

@@ -49,13 +49,14 @@ describe('set-up', () => {
     const again = (force: boolean): unknown => setUp(layout, raftKvSystem, { addresses: ADDRESSES, clients: 1, force })
     const journal = join(layout.data, 'n1/disk/raft/journal')
     writeFileSync(journal, 'what n1 promised')
-    writeFileSync(layout.parametersFile, 'what someone chose')
+    const chosen = readFileSync(layout.parametersFile, 'utf8').replace('10s', '11s')
+    writeFileSync(layout.parametersFile, chosen)
     expect(() => again(false)).toThrow(/is already set up\. Use another --directory, or .* --force\.$/)
     rmSync(join(layout.configuration, 'n1.json'))
     again(true)
     expect(existsSync(join(layout.configuration, 'n1.json'))).toBe(true)
     expect(readFileSync(journal, 'utf8')).toBe('what n1 promised')
-    expect(readFileSync(layout.parametersFile, 'utf8')).toBe('what someone chose')
+    expect(readFileSync(layout.parametersFile, 'utf8')).toContain('11s')
   })
 
   test('does not recreate a lost disk, and that server refuses to start', () => {
