@@ -7,7 +7,7 @@ import { CLUSTER_HEADER } from '../net/known-cluster.ts'
 import type { PeerService, ServiceHost } from '../host/services.ts'
 import { listenError } from '../net/addresses/listen-error.ts'
 import { bodyOf, passOver, type BodyBytes } from './body.ts'
-import { hangUpSignal } from './hang-up.ts'
+import { onHangUp } from './hang-up.ts'
 import { closeWithError } from '../net/close-with-error.ts'
 import type { AnyRoute, HttpAnswer, HttpExchange, HttpQuestion, ServedRoute } from './routes.ts'
 import { DEFAULT_MAX_BODY_BYTES } from '../../nodes/system/http/body.ts'
@@ -261,13 +261,7 @@ export class HttpEdge implements PeerService {
     this.refusal = undefined
     if (!this.deliver!(message)) this.settle(id, unavailable('the node is shutting down'))
     else if (this.refusal !== undefined) this.settle(id, problem(400, this.refusal))
-    else if (this.options.withdraw !== undefined) this.withdrawOnHangUp(id, response)
-  }
-
-  private withdrawOnHangUp(id: number, response: ServerResponse): void {
-    const hungUp = hangUpSignal(response)
-    if (hungUp.aborted) this.withdraw(id)
-    else hungUp.addEventListener('abort', () => this.withdraw(id))
+    else if (this.options.withdraw !== undefined) onHangUp(response, () => this.withdraw(id))
   }
 
   private withdraw(id: number): void {

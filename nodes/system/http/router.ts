@@ -69,18 +69,24 @@ function parametersOf(pattern: readonly string[], parts: readonly string[]): Rec
 /** Parses a query string, or returns an error message. */
 function queryOf(text: string): Record<string, string> | string {
   const query: Record<string, string> = {}
-  for (const pair of text.split('&').filter((part) => part !== '')) {
-    const [before = '', after = ''] = pair.replaceAll('+', ' ').split(/=(.*)/s)
-    const [name, value] = [decoded(before), decoded(after)]
+  for (const pair of text.split('&')) {
+    if (pair === '') continue
+    const spaced = pair.includes('+') ? pair.replaceAll('+', ' ') : pair
+    const mark = spaced.indexOf('=')
+    const name = decoded(mark < 0 ? spaced : spaced.slice(0, mark))
+    const value = mark < 0 ? '' : decoded(spaced.slice(mark + 1))
     if (name === undefined || value === undefined) return 'the query is not valid percent-encoded UTF-8'
     if (Object.hasOwn(query, name)) return `the query parameter ${name.slice(0, MAX_QUOTED_NAME_LENGTH)} is given twice`
-    Object.defineProperty(query, name, { value, enumerable: true })
+    // An assignment to this one name would set the prototype, and it is much faster for the others.
+    if (name === '__proto__') Object.defineProperty(query, name, { value, enumerable: true })
+    else query[name] = value
   }
   return query
 }
 
 /** Percent-decodes a string. Returns undefined if it is not valid UTF-8. */
 export function decoded(part: string): string | undefined {
+  if (!part.includes('%')) return part
   try {
     return decodeURIComponent(part)
   } catch {
