@@ -39,6 +39,7 @@ import { credentialOf } from '../fixed/next-steps.ts'
 import { placeNodes } from '../fixed/roles.ts'
 import { backedUpIn } from './backup-entries.ts'
 import { backupRoute } from './backup-over-http.ts'
+import { passiveService, type ServiceHost } from '../../runtime/host/services.ts'
 
 /** A Raft cluster. It has a client, which can change its members and take backups. */
 export class ReplicatedMembership extends FixedMembership implements Membership<ReplicatedSystem> {
@@ -122,9 +123,11 @@ export class ReplicatedMembership extends FixedMembership implements Membership<
     // The parent of a supervised node, such as `petrel up`, maintains the files of all nodes.
     if (layout === undefined || process.channel !== undefined) return super.runNode(system, node)
     const keeper = new FileKeeper(layout, system, (message) => log.warn({}, message))
-    const end = await run(server, (event, detail) => {
+    let host: ServiceHost | undefined
+    const services = { ...server.services, '.files': { ...passiveService, attach: (own: ServiceHost) => (host = own) } }
+    const end = await run({ ...server, services }, (event, detail) => {
       log.info({ note: event, detail }, event)
-      keeper.noted(event)
+      keeper.noted(event, (host?.state() as RaftState | undefined)?.configuration?.servers)
     })
     await keeper.close()
     return end

@@ -1,9 +1,11 @@
 import type { ReplicatedSystem } from '../system.ts'
 import { ClientSession } from '../client-session.ts'
-import { configuredHere } from '../../fixed/server-file.ts'
+import { configuredHere, type ServerFile } from '../../fixed/server-file.ts'
 import type { Layout } from '../../cluster/layout.ts'
 import { knownAddresses, writeMembers } from './member-files.ts'
 import { raftMembers } from './requests.ts'
+import { isSameSet } from '../../fixed/founders.ts'
+import type { NodeId } from '../../../sim/machine/machine.ts'
 
 /** Notes that may indicate a membership change. */
 const MEMBERSHIP_NOTES: ReadonlySet<string> = new Set([
@@ -18,6 +20,7 @@ export class FileKeeper {
   private readonly layout: Layout
   private readonly system: ReplicatedSystem
   private readonly onProblem: (message: string) => void
+  private configured: readonly NodeId[]
   private isDue = false
   private isClosed = false
   private work: Promise<void> | undefined
@@ -26,11 +29,14 @@ export class FileKeeper {
     this.layout = layout
     this.system = system
     this.onProblem = onProblem
+    this.configured = this.readMembers()
   }
 
-  /** Handles a note from a server. */
-  noted(event: string): void {
+  /** @param members the members according to the server that has written the note, if it runs in this process */
+  noted(event: string, members?: readonly NodeId[]): void {
     if (!MEMBERSHIP_NOTES.has(event) || this.isClosed) return
+    // Asking the cluster would stall a new leader for about 50 ms.
+    if (event === 'became leader' && members !== undefined && isSameSet(members, this.configured)) return
     this.isDue = true
     this.work ??= this.syncWhileDue().finally(() => {
       this.work = undefined
@@ -40,6 +46,20 @@ export class FileKeeper {
   async close(): Promise<void> {
     this.isClosed = true
     await this.work
+  }
+
+  /** The members on which this host's files agree. Empty if they do not. */
+  private readMembers(): readonly NodeId[] {
+    try {
+      const files = configuredHere(this.layout, this.system).filter(({ state }) => state !== 'removed')
+      const members = Object.keys(files[0]?.servers ?? {})
+      const agrees = ({ state, servers }: ServerFile): boolean =>
+        state === undefined && isSameSet(Object.keys(servers), members)
+      return files.every(agrees) ? members : []
+    } catch {
+      // The attempt to update the files reports the problem.
+      return []
+    }
   }
 
   private async syncWhileDue(): Promise<void> {
@@ -52,6 +72,7 @@ export class FileKeeper {
           `The configuration in ${this.layout.configuration} may be out of date: ${(error as Error).message}`,
         )
       }
+      this.configured = this.readMembers()
     }
   }
 
