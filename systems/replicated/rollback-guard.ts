@@ -107,7 +107,9 @@ export class RollbackGuard implements PeerService {
     const { state } = this
     if (state === undefined) return
     this.raiseAsLeader()
-    for (const server of state.configuration.servers) if (server !== this.self) this.sendMarks(server)
+    const { servers } = state.configuration
+    // The members would refuse a server that is still joining. It exchanges marks with the leader that calls it.
+    if (servers.includes(this.self)) for (const server of servers) if (server !== this.self) this.sendMarks(server)
     void this.save()
     this.checkLog(state)
   }
