@@ -47,8 +47,8 @@ export async function loadOwnSystem(
 async function findIn(configPath: string, name: string, bundledNames: readonly string[]): Promise<Found> {
   const { exported, namespace } = await loadUserModule(configPath)
   const systems = Object.values(namespace).filter(isSystem)
-  const hasDefault = Object.keys(namespace).includes('default')
-  const hasOnlySystems = systems.length > 0 && (!hasDefault || isSystem(exported))
+  const hasScenarios = ['scenarios', 'topology'].some((field) => field in Object(exported))
+  const hasOnlySystems = systems.length > 0 && !hasScenarios
   const own = hasOnlySystems ? [] : (await loadCatalogue(configPath, [name])).defaults
   const named = own.find((scenario) => scenario.name === name)
   if (named !== undefined && named.definition === undefined)

@@ -1,4 +1,4 @@
-import { globSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { globSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { until } from '../runtime/host/support/hosted.ts'
@@ -102,6 +102,20 @@ test.each([
   const { folder, petrel } = await project()
   writeFileSync(join(folder, 'wrong.json'), JSON.stringify(parameters))
   expect(await petrel('setup job-queue --parameters wrong.json', 64)).toContain(words)
+})
+
+test('the image has the system without its scenario, and commands find it there', LONG, async () => {
+  const { folder, petrel } = await project()
+  await petrel('setup job-queue --compose --directory site')
+  const [application, code] = [join(folder, 'site/image/application'), join(folder, 'site/image/petrel')]
+  expect(globSync('code/*.ts', { cwd: application }).sort()).toEqual([
+    'code/queue.ts',
+    'code/system.ts',
+    'code/worker.ts',
+  ])
+  symlinkSync(code, join(application, 'node_modules/petrel'))
+  const inImage = running(['setup', 'job-queue'], application, {}, code)
+  expect([await inImage.closed, inImage.text()]).toEqual([0, expect.stringContaining('job-queue is set up')])
 })
 
 test('a cluster does not start without the secret of its outside service', async () => {
