@@ -154,7 +154,7 @@ export function defineScenario(given: ScenarioDefinition | ServersOnlyDefinition
 
 function scenarioOfSystem(definition: SystemScenarioDefinition): Scenario {
   const { system, properties, operation, oddRequests = true, client = httpClient(), faults = {} } = definition
-  const { firstRole, count, properties: ofRoles } = describeSystem(definition)
+  const { firstRole, count, leads, properties: ofRoles } = describeSystem(definition)
   const fakeRoles = system.outside === undefined ? [] : [OUTSIDE_ROLE]
   const sparedRoles = [...fakeRoles, ...(faults.sparedRoles ?? [])]
   const sometimesOdd = oddRequestsOf(definition)
@@ -162,7 +162,12 @@ function scenarioOfSystem(definition: SystemScenarioDefinition): Scenario {
     ...definition,
     system: system.name,
     defaults: { nodes: count, durationMs: SYSTEM_DURATION_MS, ...definition.defaults },
-    faults: { quorumRole: firstRole, ...faults, ...(sparedRoles.length > 0 && { sparedRoles }) },
+    faults: {
+      quorumRole: firstRole,
+      ...(leads !== undefined && { leads }),
+      ...faults,
+      ...(sparedRoles.length > 0 && { sparedRoles }),
+    },
     properties: (settings) => [...(typeof properties === 'function' ? properties(settings) : properties), ...ofRoles],
     operation: (random, index, settings) => {
       const input = operation(random, index, settings)

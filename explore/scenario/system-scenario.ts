@@ -65,6 +65,8 @@ function parametersOf(
 export function describeSystem(simulated: SimulatedSystem): {
   readonly firstRole: string
   readonly count: number
+  /** The note with which a node of that role announces that it leads. */
+  readonly leads: string | undefined
   readonly properties: readonly Property[]
 } {
   const { system, services = {} } = simulated
@@ -75,8 +77,9 @@ export function describeSystem(simulated: SimulatedSystem): {
       `${system.name} calls the outside service ${unfaked}. Give the scenario its fake: services: { ${unfaked}: fakeOutside(…) }.`,
     )
   const roles = Object.entries(rolesOf(system, parametersOf(simulated, system, PRODUCTION)))
-  const [firstRole, { count }] = roles[0]!
-  return { firstRole, count, properties: roles.flatMap(([name, role]) => role.properties?.(name) ?? []) }
+  const [firstRole, { count, replication }] = roles[0]!
+  const leads = replication === undefined ? undefined : 'became leader'
+  return { firstRole, count, leads, properties: roles.flatMap(([name, role]) => role.properties?.(name) ?? []) }
 }
 
 /** The nodes of the system and its fakes, without clients. */

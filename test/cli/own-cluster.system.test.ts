@@ -59,6 +59,15 @@ test("petrel up and petrel client run a scenario's machines, which keep their da
   expect(await petrel('up sum --nodes 3')).toMatchObject({ status: 64, stderr: expect.stringContaining('not 3') })
 })
 
+test('petrel setup --tls and petrel node run a scenario too', async () => {
+  const folder = temporaryFolder({ 'petrel.config.ts': configOf(true, false) })
+  const petrel = (line: string) => petrelInProcess(folder, line.split(' '))
+  const [port] = await reservePorts(1)
+  expect((await petrel(`setup sum --tls --base-port ${port}`)).stdout).toContain('use TLS')
+  await running(['node', 'sum', 'n1'], folder).says(/listening/)
+  expect((await petrel('client sum {"amount":2}')).stdout).toBe('2\n')
+})
+
 test('a request that is not open gets a warning at the start, and when it is dropped', async () => {
   const { cluster, petrel } = await up({})
   await cluster.says(/would drop "add".*open: true/)

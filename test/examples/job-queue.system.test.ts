@@ -69,6 +69,10 @@ test('with TLS, each job takes effect once under kills, stops, a new member and 
   cluster.signal('SIGINT')
   await cluster.closed
   expect(await petrel('replay recording')).toContain('NO DIVERGENCE')
+  const branch = running('replay recording --branch end --runs 1 --nemesis kill'.split(' '), folder)
+  // One run need not reach a dead job, so its verdict can be UNKNOWN, but not because of the new member.
+  expect([0, 2]).toContain(await branch.closed)
+  expect(branch.text()).not.toContain('cannot check')
   const files = globSync('{recording,site}/**', { cwd: folder }).map((file) => join(folder, file))
   const contents = files.filter((file) => statSync(file).isFile()).map((file) => readFileSync(file, 'latin1'))
   expect(contents.some((text) => text.includes('for [secret]'))).toBe(true)
