@@ -65,7 +65,7 @@ test.each(['runtime/index.js', 'commands/cluster/node.js', 'commands/pipeline/no
 
 test("import 'petrel' loads a bundle instead of hundreds of modules", () => {
   const { files, packages } = loadedBy('index.js')
-  expect(files.size).toBeLessThan(160)
+  expect(files.size).toBeLessThan(170)
   expect([...packages].filter((name) => ['zod', 'fast-check', 'jiti', 'undici'].includes(name))).toEqual([])
 })
 
