@@ -39,7 +39,7 @@ const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   replay: ['. --branch end', '.', 'raft-kv', 'failure.token'],
   chaos: ['distrisearch --https', 'raft-kv'],
   record: ['--from api.har', 'npm test'],
-  setup: SYSTEMS,
+  setup: [...SYSTEMS, 'own'],
   up: [...SYSTEMS, 'own'],
   node: [...SYSTEMS.map((system) => `${system} n1`), 'dht-kv', 'distrisearch', 'own n1'],
   client: [
