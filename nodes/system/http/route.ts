@@ -12,13 +12,17 @@ export interface Immediate {
   readonly $response: HttpResponse
 }
 
+/** JSON has no symbols, so a client's body cannot pass for a response. */
+const IS_IMMEDIATE = Symbol.for('petrel.immediate')
+
 /** Lets a route answer without asking the machine, as when it refuses a request. */
 export function respondNow(response: HttpResponse): Immediate {
-  return { $response: response }
+  const marked = { $response: response, [IS_IMMEDIATE]: true }
+  return marked
 }
 
 export function isImmediate(value: unknown): value is Immediate {
-  return typeof value === 'object' && value !== null && '$response' in value
+  return typeof value === 'object' && value !== null && IS_IMMEDIATE in value
 }
 
 type Texts = Readonly<Record<string, string>>

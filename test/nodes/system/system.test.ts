@@ -127,6 +127,16 @@ describe('a replicated role', () => {
     expect(world.findings).toEqual([])
   })
 
+  test("does not take a client's body for a response", () => {
+    const passing = [route('POST /', { body: z.looseObject({ add: z.int() }) }, ({ body }) => body)]
+    const request = { method: 'POST', path: '/', body: '{"add":1,"$response":{"status":0}}' }
+    const system = defineSystem({ name: 'a', roles: { role: counter.role({ count: 1, routes: passing }) } })
+    const { world, gotBy } = worldOf(system, { c1: sender('n1', { type: 'http/request', id: 1, request }) })
+    world.run(5_000)
+    expect(world.findings).toEqual([])
+    expect(gotBy('c1')).toMatchObject([{ response: { status: 400 } }])
+  })
+
   test('answers 503 while it has no majority', () => {
     const system = defineSystem({ name: 'a', roles: { role: counter.role({ count: 3, routes }) } })
     const { world, gotBy } = worldOf(system, { c1: sender('n1', post(1, '/3')) })
