@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { z } from 'zod'
 import { pathExists } from '../../runtime/disk/io-error.ts'
 import { makePrivateFolder } from '../../runtime/disk/make-folder.ts'
-import { hasDisk, writeDisk } from '../../runtime/host/data/disk-image.ts'
+import { diskFolderOf, hasDisk, writeDisk } from '../../runtime/host/data/disk-image.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { address, readChecked } from '../cluster/configuration.ts'
 import { dataDirectoryOf, type Layout } from '../cluster/layout.ts'
@@ -42,6 +42,8 @@ export function upgradeClusterFile(layout: Layout, system: DeployedSystem): void
     makePrivateFolder(folder)
     // A node of such a cluster got its disk when it first started.
     if (!hasDisk(folder)) writeDisk(folder, steps.firstDisk(id))
+    // Without this folder, a node that has never stored anything would count as having lost its disk.
+    makePrivateFolder(diskFolderOf(folder))
     labelNewData(layout, folder)
   }
   writeNodeFiles(layout, system, steps, addresses, steps.servers ?? ids)

@@ -68,6 +68,16 @@ test('petrel setup --tls and petrel node run a scenario too', async () => {
   expect((await petrel('client sum {"amount":2}')).stdout).toBe('2\n')
 })
 
+test('a directory of 0.9 starts although its node has stored nothing', async () => {
+  const [port] = await reservePorts(1)
+  const folder = temporaryFolder({
+    'petrel.config.ts': configOf(true, false),
+    'old/configuration/cluster.json': JSON.stringify({ scenario: 'sum', nodes: 1, peers: { n1: `127.0.0.1:${port}` } }),
+  })
+  const cluster = running(['up', 'sum', '--directory', 'old'], folder)
+  expect((await cluster.says(/is up|does not contain the disk/))[0]).toBe('is up')
+})
+
 test('a request that is not open gets a warning at the start, and when it is dropped', async () => {
   const { cluster, petrel } = await up({})
   await cluster.says(/would drop "add".*open: true/)
