@@ -36,11 +36,6 @@ function drawRequest(random: Random): HttpRequest {
   ])
 }
 
-/** An odd request may have another path. */
-function isAboutKey(request: unknown): boolean {
-  return (request as HttpRequest).path.startsWith(PATH_BEFORE_KEY)
-}
-
 /** What a request means according to the manual. It shares no code with the routes that it judges. */
 function commandOf({ method, path, body }: HttpRequest): DictionaryCommand {
   const key = decodeURIComponent(path.slice(PATH_BEFORE_KEY.length))
@@ -70,7 +65,6 @@ const httpDictionary: Model<Found, HttpRequest, HttpResponse> = {
 
 /** Undefined if no status fits the body. */
 function statusFor(request: HttpRequest, response: HttpResponse): number | undefined {
-  if (!isAboutKey(request)) return 404
   const command = commandOf(request)
   const found = foundIn(request, response)
   if (found === undefined) return undefined
@@ -98,7 +92,7 @@ export function raftKvHttpScenario(system: System): Scenario {
     parameters: ({ timeoutFactor }) => ({ TIME_TO_RETRY: `${Math.round(timeoutFactor * TIME_TO_RETRY_MS)}ms` }),
     client: httpClient({ timeoutMs: CLIENT_TIMEOUT_MS }),
     operation: drawRequest,
-    properties: [linearizable(httpDictionary, { concerns: isAboutKey }), statusesFit],
+    properties: [linearizable(httpDictionary), statusesFit],
   })
 }
 

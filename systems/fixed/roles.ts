@@ -25,7 +25,7 @@ export function placeNodes({ definition }: DeployedSystem, parameters: unknown, 
   })
 }
 
-/** Throws if a file of addresses has left out a role, or has names that the system does not know. */
+/** Throws if a file of addresses has left out a role, or a node of a scenario. */
 export function refuseMissingNodes(system: DeployedSystem, parameters: unknown, nodes: readonly PlacedNode[]): void {
   const usual = Object.entries(listNodes(system.definition, parameters))
   const needed = system.countParameter === undefined ? [] : usual.flatMap(([, ids]) => ids)

@@ -37,7 +37,7 @@ function isCutOff(view: ClusterView, node: string, state: DhtState): boolean {
   return !others.some((other) => isRunning(view, other) && areConnected(view, node, other.uri))
 }
 
-/** The routes of `dht-kv` have no timeout of their own, so a request that the node forgot would keep its place for good. */
+/** The routes of `dht-kv` have no timeout of their own, so a request that the node forgot would keep its place for ever. */
 export const requestsAnswered: EventuallyProperty = eventually('every HTTP request is answered', (view) => {
   const owing = view.nodes.find((node) => countUnanswered(dhtState(node) ?? {}) > 0)
   return owing && `${owing.id} has not answered a request`

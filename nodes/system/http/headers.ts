@@ -18,7 +18,7 @@ const OF_TRANSPORT: ReadonlySet<string> = new Set([
 ])
 
 function inLowerCase(name: string): string {
-  if (!/[A-Z]/.test(name)) return name
+  if (!UPPER_CASE.test(name)) return name
   return name.replaceAll(/[A-Z]/g, (letter) => String.fromCharCode(letter.charCodeAt(0) + 32))
 }
 
@@ -37,7 +37,6 @@ export function pickHeaders(headers: HttpHeaders | undefined, names: readonly st
 }
 
 function withoutPadding(value: string): string {
-  if (value.trim() === value) return value
   return value.replace(/^[ \t]+/, '').replace(/(?<![ \t])[ \t]+$/, '')
 }
 

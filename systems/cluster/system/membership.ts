@@ -22,7 +22,7 @@ import type {
  * no state. Each method gets the system, so that a variant of a system, such as one with planted bugs, can be a copy.
  */
 export interface Membership<System> {
-  /** Whether a server that exits with code 0 has left for good, and must not be restarted. */
+  /** Whether a server that exits with code 0 has left permanently, and must not be restarted. */
   readonly isCleanExitFinal: boolean
 
   /** The system as it is in a cluster with TLS. */
