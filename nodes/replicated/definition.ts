@@ -40,7 +40,10 @@ export interface ReplicatedDefinition<Data extends object, Command, Answer> {
   readonly readOnly?: (command: Command) => boolean
   /** Says why a command that fits its schema is refused all the same. */
   readonly refusal?: (command: Command) => string | undefined
-  /** Makes backups readable, with one line for each key. Default: the data in Petrel's binary encoding. */
+  /**
+   * Makes backups readable, with one line for each key. After their restore, `nowMs` starts at 0 again. Default: the data
+   * and the time in Petrel's binary encoding.
+   */
   readonly backup?: {
     readonly entriesOf: (data: Data) => [key: string, value: string][]
     readonly dataOf: (entries: readonly (readonly [key: string, value: string])[]) => Data
