@@ -32,7 +32,7 @@ export class OutsideCalls {
     const request = this.open.get(key)
     this.open.delete(key)
     const mayHaveEffect =
-      answer.type === 'http/response' ? answer.response.status < 400 : !NOT_SENT_CODES.has(answer.code)
+      answer.type === 'http/response' ? !rulesOutEffect(answer.response.status) : !NOT_SENT_CODES.has(answer.code)
     if (request !== undefined && !mayHaveEffect) this.messages.delete(request)
   }
 
@@ -50,6 +50,11 @@ export class OutsideCalls {
   get handled(): readonly OutsideMessage[] {
     return [...this.messages.difference(new Set(this.open.values()))]
   }
+}
+
+/** A server can fail after its work, so only 503 among the server errors promises that nothing was done. */
+function rulesOutEffect(status: number): boolean {
+  return (status >= 400 && status < 500) || status === 503
 }
 
 function callKey(service: NodeId, id: number): string {

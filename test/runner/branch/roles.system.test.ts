@@ -199,7 +199,7 @@ describe('a branch of a server, a worker and their services', () => {
     const from = branch()
     for (let seed = 1; seed <= 30; seed++) {
       const { provider, auditor, w1 } = statesAtEnd(from, seed)
-      expect(provider).toEqual({ handled: [0, 2, 4, UNANSWERED] })
+      expect(provider).toEqual({ handled: [0, 1, 2, 4, UNANSWERED] })
       expect(auditor).toEqual({ handled: [...ANSWERS.keys()] })
       // Only the open call is answered by the fake.
       expect(w1).toMatchObject({ answered: [...ANSWERS.keys()] })
