@@ -43,6 +43,8 @@ export interface NodeView {
   readonly state: unknown
   /** The reason that the node gave, if it exited gracefully. */
   readonly exitReason?: string | undefined
+  /** In a simulated run: the exit code of a Node.js program that has exited and is still down. */
+  readonly exitCode?: number | undefined
   /** True if a disk fault lost, corrupted or rolled back synced data. */
   readonly diskHarmed?: boolean
   /** In a simulated run: the lines that a Node.js program has printed, across restarts. */

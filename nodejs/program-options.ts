@@ -58,6 +58,10 @@ export interface NodeProgramOptions {
   readonly host?: string
   /** What its disk guarantees in a power loss. */
   readonly disk?: DiskProfile
+  /** @internal Whether each start has a new pid namespace, as in a container. Default: false, as on a bare host. */
+  readonly isContainer?: boolean
+  /** @internal After an exit with one of these codes, only a power loss of its host starts the program again. */
+  readonly finalExitCodes?: readonly number[]
 }
 
 const OPTIONS = record({
@@ -133,6 +137,8 @@ export function specOf(file: string | FileUrl | undefined, options: NodeProgramO
     project,
     listsProject: options.projectFiles !== undefined && projectFiles !== false,
     files,
+    isContainer: options.isContainer ?? false,
+    finalExitCodes: options.finalExitCodes ?? [],
     mount: { host, profile: disk, initial: { paths: [...files.keys()], read } },
   }
 }

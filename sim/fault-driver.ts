@@ -51,6 +51,10 @@ export class FaultDriver {
     if (awaitsSends) host.delivery.onSend = this.sent.bind(this)
   }
 
+  get hasActiveFault(): boolean {
+    return this.active.size > 0
+  }
+
   private sent(node: SimulatedNode, type: string): void {
     this.noted(node, sendOf(type))
   }

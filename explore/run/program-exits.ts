@@ -1,4 +1,5 @@
 import type { SimulatedNode } from '../../sim/node/node.ts'
+import { STACK_LINE } from '../../sim/process/restart-loops.ts'
 import type { World } from '../../sim/world.ts'
 import type { ProgramExit } from '../result.ts'
 
@@ -11,7 +12,7 @@ export class ProgramExits {
   private readonly lines = new Map<string, readonly string[]>()
 
   printed({ id, incarnation, machine }: SimulatedNode, line: string): void {
-    if (machine?.onKernel === undefined || /^\s+at |^\s*[}\]],?$/.test(line)) return
+    if (machine?.onKernel === undefined || STACK_LINE.test(line)) return
     const key = `${id} ${incarnation}`
     this.lines.set(key, [...(this.lines.get(key) ?? []), line].slice(-KEPT_LINES))
   }

@@ -32,6 +32,10 @@ export interface ProgramSpec {
   readonly listsProject: boolean
   /** The initial files on its disk, by path. They take precedence over the project's. */
   readonly files: ReadonlyMap<string, Uint8Array>
+  /** Whether each start has a new pid namespace. */
+  readonly isContainer?: boolean
+  /** The exit codes after which the supervisor does not restart it. */
+  readonly finalExitCodes?: readonly number[]
   /** Its host and disk profile. */
   readonly mount?: AnyMachine['mount']
 }

@@ -29,6 +29,8 @@ export interface Socket {
   readonly port: number
   /** The client's port. */
   readonly fromPort: number
+  /** The interface through which the client has connected. */
+  readonly by: Interface
   /** False once the process has closed the socket or died. */
   isOpen: boolean
   /** Both directions. Undefined until the handshake reaches the server. */
@@ -56,9 +58,9 @@ export interface ConnectCall {
   readonly by: Interface
 }
 
-/** The bytes of one write, or a control packet that opens, ends or resets the connection. */
+/** The bytes of one write, a record of a TLS handshake, or a control packet that opens, ends or resets the connection. */
 export interface Segment {
-  readonly kind: 'open' | 'data' | 'end' | 'reset'
+  readonly kind: 'open' | 'data' | 'handshake' | 'end' | 'reset'
   bytes: Uint8Array
   atUs: number
   readonly number: number
@@ -209,11 +211,20 @@ export function keepShare(flow: Flow, share: number): void {
   const kept: Segment[] = []
   flow.bytes = 0
   for (const segment of flow.segments) {
-    if (room <= 0) break
+    const cutsRecord = segment.kind === 'handshake' && room < segment.bytes.length
+    if (room <= 0 || cutsRecord) break
     segment.bytes = segment.bytes.subarray(0, room)
     room -= segment.bytes.length
     flow.bytes += segment.bytes.length
     kept.push(segment)
   }
   flow.segments = kept
+}
+
+/** The event of a segment that is not data, and so is never split or merged. */
+export function eventOfWhole({ kind, bytes }: Segment, { from, to }: Flow): KernelEvent {
+  const { id: socket, port, fromPort, by } = to
+  if (kind === 'open') return { kind: 'accepted', socket, port, from: from.node.id, fromPort, by }
+  if (kind === 'handshake') return { kind, socket, bytes }
+  return kind === 'end' ? { kind: 'ended', socket } : { kind: 'failed', socket, error: 'ECONNRESET' }
 }

@@ -5,6 +5,7 @@ import {
   type ConnectionHost,
   type ConnectionTask,
   dropUnbuffered,
+  eventOfWhole,
   type Flow,
   type KeepAlive,
   keepShare,
@@ -96,7 +97,7 @@ export class Connections {
 
   connect(node: Endpoint, { socket: id, port: wanted, ownPort, by }: ConnectCall, to: Endpoint, cause: number): Socket {
     const port = this.host.director?.onlyPortOf?.(to) ?? wanted
-    const socket: Socket = { node, id, port, fromPort: ownPort, isOpen: true, flows: undefined }
+    const socket: Socket = { node, id, port, fromPort: ownPort, by, isOpen: true, flows: undefined }
     this.tableOf(node).sockets.set(id, socket)
     const pair = mix(mix(node.key, to.key), port)
     const count = (this.attempts.get(pair) ?? 0) + 1
@@ -116,6 +117,11 @@ export class Connections {
     out.isFull ||= waits
     this.put(out, 'data', cause, sent)
     this.host.director?.sent(out, out.segments.at(-1)!)
+  }
+
+  writeHandshake(node: Endpoint, id: number, bytes: Uint8Array, cause: number): void {
+    const out = this.outgoingFlow(node, id)
+    if (out !== undefined) this.put(out, 'handshake', cause, bytes)
   }
 
   endWriting(node: Endpoint, id: number, cause: number): void {
@@ -147,6 +153,10 @@ export class Connections {
   outgoingFlow(node: Endpoint, id: number): Flow | undefined {
     const out = this.socketOf(node, id)?.flows?.out
     return out?.isEnded === false ? out : undefined
+  }
+
+  peerOf(node: Endpoint, id: number): Endpoint | undefined {
+    return this.socketOf(node, id)?.flows?.out.to.node
   }
 
   socketsOf(node: Endpoint): readonly Socket[] {
@@ -244,13 +254,10 @@ export class Connections {
       this.host.heard(to.node, from.node, { kind: 'data', socket: to.id, bytes }, last.number, last.cause)
       return
     }
-    const { kind, number, cause } = flow.segments.shift()!
-    const event: KernelEvent =
-      kind === 'open'
-        ? { kind: 'accepted', socket: to.id, port: to.port, from: from.node.id, fromPort: to.fromPort }
-        : kind === 'end'
-          ? { kind: 'ended', socket: to.id }
-          : { kind: 'failed', socket: to.id, error: 'ECONNRESET' }
+    const segment = flow.segments.shift()!
+    const { kind, bytes, number, cause } = segment
+    const event = eventOfWhole(segment, flow)
+    flow.bytes -= bytes.length
     if (kind === 'end') to.hasSeenEnd = true
     if (kind === 'reset') this.forget(to, 'reset')
     this.host.heard(to.node, from.node, event, number, cause)
@@ -267,7 +274,7 @@ export class Connections {
   /** Handles segments that arrive at a closed socket. Data triggers a reset, but a plain close does not. */
   private refuse(flow: Flow): void {
     const { from, to, segments } = flow
-    const isWritten = segments.some(({ kind }) => kind === 'data' || kind === 'open')
+    const isWritten = segments.some(({ kind }) => kind !== 'end' && kind !== 'reset')
     const { cause } = segments[0]!
     this.empty(flow)
     if (!isWritten || !from.isOpen) return

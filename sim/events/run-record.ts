@@ -1,4 +1,5 @@
 import type { HistoryRecorder, PlainData } from '../machine/machine.ts'
+import { crc32 } from '../encoding/checksum.ts'
 import type { PastOperation } from './past.ts'
 import { TRACE_KINDS, type Trace, type TraceEvent, type TraceNote } from './trace.ts'
 import type { IoRecord } from './io.ts'
@@ -6,7 +7,7 @@ import type { IoRecord } from './io.ts'
 const CHECKPOINT_EVERY = 64
 
 /**
- * The rolling 64-bit hash over every event's metadata, with checkpoints, and an optional hash of contents event by
+ * The rolling 64-bit hash over every event's metadata and the bytes that programs send, with checkpoints, and an optional hash of contents event by
  * event. Two lanes of 32 bits, as JavaScript has no fast 64-bit integers.
  */
 export class TraceHash {
@@ -32,6 +33,12 @@ export class TraceHash {
     this.b = Math.imul(b ^ (b >>> 14) ^ atUs, 0x9e3779b1)
     this.contents?.push(this.a)
     if (++this.events % CHECKPOINT_EVERY === 0) this.checkpoints.push(this.a)
+  }
+
+  addBytes(bytes: Uint8Array): void {
+    const checksum = crc32(bytes)
+    this.a = Math.imul(this.a ^ checksum, 0x9e3779b1)
+    this.b = Math.imul(this.b ^ checksum, 0x27d4eb2f)
   }
 
   addContent(hash: number): void {

@@ -154,6 +154,8 @@ export type DiskFault =
       readonly kind: 'disk-error'
       readonly node: NodeId
       readonly probability: number
+      /** Only the operation with this number can fail. They count from 1 when the fault begins, across restarts. */
+      readonly onlyCall?: number
       readonly restartAfterMs?: Millis
     } & Lasting)
   | ({ readonly kind: 'disk-full'; readonly node: NodeId; readonly restartAfterMs?: Millis } & Lasting)

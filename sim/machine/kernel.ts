@@ -12,6 +12,8 @@ export interface Kernel {
   readonly choices: Choices
   /** How often the node has started. */
   readonly incarnation: number
+  /** The time since the run began, whatever the node's clock says. */
+  readonly elapsedMs: number
   /** All host names, in order of creation. */
   hosts(): readonly NodeId[]
   /** The nodes on which a Node.js program has started. Broadcasts reach only these. */
@@ -43,6 +45,19 @@ export interface Kernel {
    * there is room again.
    */
   write(socket: number, bytes: Uint8Array): boolean
+  /**
+   * Sends a record of a TLS handshake, in order with the writes. It arrives whole, as a `handshake` event, so whatever
+   * decodes the protocol of the connection does not see it.
+   */
+  writeHandshake(socket: number, bytes: Uint8Array): void
+  /** Declares that this node serves TLS with a certificate. From then on, TLS clients shake hands with it. */
+  offerCertificate(): void
+  /** Whether a process of this node has called `offerCertificate`. */
+  hasCertificate(): boolean
+  /** The same for the node at the other end of a connection. */
+  peerHasCertificate(socket: number): boolean
+  /** Makes the trace hash depend on bytes that the program sends. */
+  addToTraceHash(bytes: Uint8Array): void
   /** How many written bytes the other end has not read yet. */
   unreadBytes(socket: number): number
   /** Probes the other end whenever the connection has been idle for this long; 0 turns that off. */
@@ -181,7 +196,7 @@ export interface SignalEvent {
 /** With `ending`, a tab ends its page in order to load the next, which is no failure. */
 export type ProcessFailure =
   | { readonly error: unknown; readonly crash?: Crash }
-  | { readonly reason: string; readonly ending?: 'reloaded' | 'navigated' }
+  | { readonly reason: string; readonly ending?: 'reloaded' | 'navigated'; readonly exitCode?: number }
 
 /** The Node.js error code for a connection that failed. */
 export type ConnectionError = 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT'
@@ -197,8 +212,10 @@ export type KernelEvent =
       readonly port: number
       readonly from: NodeId
       readonly fromPort: number
+      readonly by: Interface
     }
   | { readonly kind: 'data'; readonly socket: number; readonly bytes: Uint8Array }
+  | { readonly kind: 'handshake'; readonly socket: number; readonly bytes: Uint8Array }
   /** The peer has finished writing. */
   | { readonly kind: 'ended'; readonly socket: number }
   /** The buffer has room again after a write filled it. */

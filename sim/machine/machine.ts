@@ -227,6 +227,8 @@ export interface AnyMachine {
   readonly database?:
     | { readonly isSpared: boolean; readonly describe: () => string; readonly limits?: string | undefined }
     | undefined
+  /** @internal For a Node.js program: the exit codes after which it is not restarted. */
+  readonly supervision?: { readonly finalExitCodes: readonly number[] } | undefined
   /** For a Node.js program: the host whose disk it shares with other programs, and the profile of that disk. */
   readonly mount?:
     | {

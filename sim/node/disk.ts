@@ -12,6 +12,8 @@ export type DiskUse = 'read' | 'grow' | 'change'
 export interface DiskHost {
   /** Throws a {@link DiskError} where the disk is full or broken. */
   gate(use: DiskUse, path: string): void
+  /** Runs a system call of a program, which a broken disk fails as a whole or not at all. */
+  asOneCall<Result>(path: string, call: () => Result): Result
   /** `wrote` and `synced` append the operation to the current handler's output. */
   wrote(write: Write): void
   synced(): void
@@ -44,6 +46,8 @@ export class SimulatedDisk implements Disk {
   readonly watchers = new Set<DiskWatcher>()
   /** The paths that {@link seed} was called for. They hide the program's initial files at those paths. */
   seeded: Map<string, File> | undefined
+  /** How often its host has lost power. */
+  powerLosses = 0
   private seededInImage: Map<string, File> | undefined
   private readonly files = new Map<string, File>()
   /** Writes that are not durable yet, in order. */
@@ -85,6 +89,12 @@ export class SimulatedDisk implements Disk {
     return [...this.files.keys()]
   }
 
+  /** Whether any name begins with the prefix. Unlike `list`, it cannot fail. */
+  hasPathsIn(prefix: string): boolean {
+    for (const path of this.files.keys()) if (path.startsWith(prefix)) return true
+    return false
+  }
+
   /** An in-memory lookup, which disk faults do not affect. */
   fileAt(path: string): File | undefined {
     return this.files.get(path)
@@ -120,10 +130,8 @@ export class SimulatedDisk implements Disk {
     return [...this.files].find(([, other]) => other === file)?.[0] ?? path
   }
 
-  /** The contents without a copy, valid until the next write. */
-  view(path: string, file: File | undefined): Uint8Array | undefined {
-    this.host.gate('read', path)
-    return file?.bytes.subarray(0, file.length)
+  asOneCall<Result>(path: string, call: () => Result): Result {
+    return this.host.asOneCall(path, call)
   }
 
   /** Creates an empty file, or a hard link to an existing one. */

@@ -42,6 +42,11 @@ export class File {
     return `inode ${this.attributes?.inode}`
   }
 
+  /** The contents without a copy, valid until the next write. */
+  view(): Uint8Array {
+    return this.bytes.subarray(0, this.length)
+  }
+
   copy(): File {
     const copy = new File()
     copy.bytes = slabCopy(this.bytes.subarray(0, this.length))

@@ -20,5 +20,17 @@ export function syncLatencyUs(node: SimulatedNode, rangeMs: readonly [min: Milli
 
 /** Whether the sync with this number fails. */
 export function syncFails(node: SimulatedNode, count: number): boolean {
-  return node.diskErrorRate > 0 && draw(mix(node.luck, count), 5) * UNIT < node.diskErrorRate
+  return isExposedToError(node) && draw(mix(node.luck, count), 5) * UNIT < node.diskErrorRate
+}
+
+/** Whether the next operation on a node's disk fails. */
+export function diskCallFails(node: SimulatedNode): boolean {
+  const count = node.diskCount++
+  return isExposedToError(node) && draw(mix(node.luck, count), 13) * UNIT < node.diskErrorRate
+}
+
+/** Counts a call towards `onlyCall`. */
+function isExposedToError({ diskErrorRate, diskErrorAim }: SimulatedNode): boolean {
+  if (diskErrorRate === 0) return false
+  return diskErrorAim === undefined || diskErrorAim.earlierCalls-- === 0
 }

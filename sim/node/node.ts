@@ -166,11 +166,19 @@ export class SimulatedNode implements Endpoint {
   slowByUs: number
   slowSyncByUs: number
   diskErrorRate: number
+  /** For a `disk-error` fault with `onlyCall`: its id, and how many calls come before that one. */
+  diskErrorAim: { readonly fault: number; earlierCalls: number } | undefined
   diskFull = false
   /** Whether a fault lost, corrupted or rolled back synced data. */
   diskHarmed = false
   /** The reason that the node gave, if it exited gracefully. */
   exitReason: string | undefined
+  /** While its program is down after an exit of its own: the exit code. */
+  exitCode: number | undefined
+  /** Whether that code tells the supervisor not to restart it. A power loss still does. */
+  hasFinalExit = false
+  /** Whether one of its processes has served TLS with a certificate. */
+  hasCertificate = false
   losesSyncs = false
   armedCrash: ArmedCrash | undefined
   /** Crashes still to come while it recovers. */

@@ -1,8 +1,8 @@
 import { DiskError } from '../machine/machine.ts'
 import type { DiskHost, DiskUse } from '../node/disk.ts'
+import { diskCallFails } from '../node/luck.ts'
 import { OutputKind, type SimulatedNode } from '../node/node.ts'
 import type { Write } from '../node/write.ts'
-import { draw, mix, UNIT } from '../random/mix.ts'
 
 interface ControllerHost {
   readonly handlers: { readonly handling: SimulatedNode | undefined }
@@ -14,6 +14,7 @@ interface ControllerHost {
 export class DiskController implements DiskHost {
   private readonly host: ControllerHost
   private readonly owner: SimulatedNode
+  private isInCall = false
 
   constructor(host: ControllerHost, node: SimulatedNode) {
     this.host = host
@@ -32,10 +33,20 @@ export class DiskController implements DiskHost {
       this.host.count('disk-full')
       throw new DiskError('ENOSPC', path)
     }
-    const use = node.diskCount++
-    if (node.diskErrorRate === 0 || draw(mix(node.luck, use), 13) * UNIT >= node.diskErrorRate) return
+    if (this.isInCall || !diskCallFails(node)) return
     this.host.count('disk-error')
     throw new DiskError('EIO', path)
+  }
+
+  asOneCall<Result>(path: string, call: () => Result): Result {
+    const wasInCall = this.isInCall
+    this.gate('read', path)
+    this.isInCall = true
+    try {
+      return call()
+    } finally {
+      this.isInCall = wasInCall
+    }
   }
 
   wrote(write: Write): void {

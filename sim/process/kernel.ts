@@ -39,7 +39,7 @@ export interface KernelHost {
     | undefined
   readonly delivery: { messages: number; forkOfSegment(number: number): MessageFate | undefined }
   readonly processes: {
-    stop(node: SimulatedNode, reason: string, ending?: OrderlyEnding): void
+    stop(node: SimulatedNode, reason: string, ending?: OrderlyEnding, exitCode?: number): void
     stopAfter(node: SimulatedNode, error: unknown, crash?: Crash): void
   }
   find(id: NodeId): SimulatedNode | undefined
@@ -111,6 +111,9 @@ export class Kernels {
       case 'write':
         connections.write(node, call.socket, call.bytes, call.waits, cause)
         break
+      case 'write-handshake':
+        connections.writeHandshake(node, call.socket, call.bytes, cause)
+        break
       case 'end-writing':
         connections.endWriting(node, call.socket, cause)
         break
@@ -126,7 +129,7 @@ export class Kernels {
         break
       case 'fail':
         if ('error' in call.failure) this.host.processes.stopAfter(node, call.failure.error, call.failure.crash)
-        else this.host.processes.stop(node, call.failure.reason, call.failure.ending)
+        else this.host.processes.stop(node, call.failure.reason, call.failure.ending, call.failure.exitCode)
         break
     }
   }
@@ -237,4 +240,5 @@ const TRACE_LABELS: readonly (readonly [KernelEvent['kind'], string])[] = [
   ['ended', 'tcp end'],
   ['drained', 'tcp room'],
   ['failed', 'tcp error'],
+  ['handshake', 'tls handshake'],
 ]

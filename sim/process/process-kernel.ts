@@ -36,6 +36,7 @@ export type KernelCall =
       readonly by: Interface
     }
   | { readonly call: 'write'; readonly socket: number; readonly bytes: Uint8Array; readonly waits: boolean }
+  | { readonly call: 'write-handshake'; readonly socket: number; readonly bytes: Uint8Array }
   | { readonly call: 'end-writing' | 'pause-reading' | 'resume-reading'; readonly socket: number }
   | { readonly call: 'keep-alive'; readonly socket: number; readonly idleMs: number; readonly probes?: KeepAliveProbes }
   | { readonly call: 'close'; readonly socket: number; readonly abruptly: boolean }
@@ -64,11 +65,12 @@ export interface KernelCaller {
       }
     | undefined
   readonly nodes: readonly SimulatedNode[]
-  readonly hash: { readonly events: number }
+  readonly hash: { readonly events: number; addBytes(bytes: Uint8Array): void }
   readonly kernels: {
     nextMessage(): number
     readonly connections: {
       unreadBytes(node: SimulatedNode, socket: number): number
+      peerOf(node: SimulatedNode, socket: number): { readonly index: number } | undefined
       isListening(node: SimulatedNode, port: number): boolean
     }
   }
@@ -182,6 +184,27 @@ export class ProcessKernel implements Kernel {
     return !waits
   }
 
+  writeHandshake(socket: number, bytes: Uint8Array): void {
+    this.enqueue({ call: 'write-handshake', socket, bytes })
+  }
+
+  offerCertificate(): void {
+    this.node.hasCertificate = true
+  }
+
+  hasCertificate(): boolean {
+    return this.node.hasCertificate
+  }
+
+  peerHasCertificate(socket: number): boolean {
+    const peer = this.host.kernels.connections.peerOf(this.node, socket)
+    return peer !== undefined && this.host.nodes[peer.index]!.hasCertificate
+  }
+
+  addToTraceHash(bytes: Uint8Array): void {
+    this.host.hash.addBytes(bytes)
+  }
+
   unreadBytes(socket: number): number {
     return this.host.kernels.connections.unreadBytes(this.node, socket)
   }
@@ -253,7 +276,6 @@ export class ProcessKernel implements Kernel {
     return this.host.faultDriver.tabs.statusOf(this.node)
   }
 
-  /** The time since the run began, whatever the node's clock says. */
   get elapsedMs(): Millis {
     return this.host.nowUs / 1000
   }

@@ -24,6 +24,7 @@ import { userFrame } from './user-frame.ts'
 import type { IoCapture } from './io-capture.ts'
 import type { Crash } from '../machine/kernel.ts'
 import type { Director } from '../delivery/director.ts'
+import { type RestartLoopHost, RestartLoops } from './restart-loops.ts'
 import { runsWhileFrozen } from './tabs.ts'
 
 /** The parameters of a restart. */
@@ -41,6 +42,7 @@ export interface ProcessHost extends ResumeHost {
   readonly director: Director | undefined
   eventsNow: number
   readonly options: { readonly superviseMs?: readonly [Millis, Millis]; readonly scheduling?: Scheduling | undefined }
+  readonly faultDriver: RestartLoopHost['faultDriver']
   readonly handlers: { readonly handling: SimulatedNode | undefined }
   readonly hash: { readonly events: number }
   record(
@@ -74,9 +76,11 @@ export class Processes {
     readonly reason: string
   }[] = []
   private readonly host: ProcessHost
+  private readonly loops: RestartLoops
 
   constructor(host: ProcessHost) {
     this.host = host
+    this.loops = new RestartLoops(host)
   }
 
   /** Gives a new node its disk. */
@@ -86,7 +90,7 @@ export class Processes {
 
   /** Handles a `start` event, unless the node has started since it was queued. A first start has no request. */
   startIfDue(node: SimulatedNode, incarnation: number, request: unknown): void {
-    if (node.up || node.ended || node.lost || node.incarnation !== incarnation) return
+    if (node.up || node.ended || node.lost || node.hasFinalExit || node.incarnation !== incarnation) return
     // A node's host is unknown until its first start, so wait while any shared host is stalled by a blocking sync.
     const stalled = incarnation === 0 ? this.host.nodes.find(stallsSharedHost) : undefined
     if (stalled !== undefined) {
@@ -133,6 +137,9 @@ export class Processes {
     node.disk.keepImage()
     node.up = true
     node.incarnation++
+    node.exitCode = undefined
+    node.hasFinalExit = false
+    this.loops.started(node, request.cause >= SUPERVISOR)
     node.luck = mix(mix(mix(this.host.seed, node.key), request.cause), node.recoveryCrashes)
     node.timers = new Map()
     node.lastArmed = undefined
@@ -232,8 +239,11 @@ export class Processes {
   ): boolean {
     if (power) {
       this.losePower(node, fault ?? 0)
-      for (const other of onHostOf(node, this.host.nodes))
-        if (other !== node && this.die(other, power, 'power loss', fault)) other.awaitsPower = true
+      for (const other of onHostOf(node, this.host.nodes)) {
+        const startsAtBoot = other !== node && (other.hasFinalExit || this.die(other, power, 'power loss', fault))
+        if (startsAtBoot) other.awaitsPower = true
+        other.hasFinalExit = false
+      }
     }
     return this.die(node, power, reason, fault, ending)
   }
@@ -281,7 +291,8 @@ export class Processes {
   }
 
   /** Stops a node that failed on its own. Its page cache survives, and the supervisor, if any, restarts it. */
-  stop(node: SimulatedNode, reason: string, ending?: OrderlyEnding): void {
+  stop(node: SimulatedNode, reason: string, ending?: OrderlyEnding, exitCode?: number): void {
+    node.exitCode = exitCode
     if (node.deploy !== undefined && !node.ended) {
       this.replace(node, `${reason} after SIGTERM`)
       return
@@ -292,9 +303,22 @@ export class Processes {
       ...(ending && { ending }),
     })
     this.goDown(node, 'killed')
+    this.supervise(node, reason)
+    // The exit may have waited for a sync, in which case no handler is running to notify the observer.
+    if (exitCode !== undefined) this.host.observe?.(node)
+  }
+
+  /** Schedules the restart of a node that has stopped. */
+  private supervise(node: SimulatedNode, reason: string): void {
     const afterMs = node.restartAfterMs ?? this.supervisorsDelayMs(node)
     if (afterMs === undefined || node.ended) return
-    this.startIn(node, afterMs, { cause: SUPERVISOR + node.supervised++, disk: 'kept', upgrade: false })
+    // A script test and a model check decide the restarts themselves.
+    const supervision = this.host.director === undefined ? node.machine?.supervision : undefined
+    const backoffMs = supervision === undefined ? 0 : this.loops.exited(node, reason)
+    node.hasFinalExit = supervision?.finalExitCodes.some((code) => code === node.exitCode) === true
+    if (node.hasFinalExit || node.ended) return
+    const request: StartRequest = { cause: SUPERVISOR + node.supervised++, disk: 'kept', upgrade: false }
+    this.startIn(node, Math.max(afterMs, backoffMs), request)
   }
 
   private supervisorsDelayMs(node: SimulatedNode): Millis | undefined {
@@ -305,6 +329,7 @@ export class Processes {
 
   /** Handles a graceful exit. */
   end(node: SimulatedNode, reason: string): void {
+    if (node.machine?.supervision !== undefined) node.exitCode = 0
     if (node.deploy !== undefined) {
       this.replace(node, `${reason} after SIGTERM`, 'exited')
       return
@@ -392,6 +417,7 @@ export class Processes {
             : 'lost'
       return drawn % 3 === 0 ? 'kept' : drawn % 3 === 1 ? 'lost' : tear(write, drawn)
     }
+    node.disk.powerLosses++
     const torn = node.disk.losePower(fateOf, this.host.io)
     for (let count = 0; count < torn; count++) this.host.count('torn-write')
   }

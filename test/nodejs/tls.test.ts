@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import certificates from './conformance/support/certificates.json' with { type: 'json' }
 import { output, run } from './support/programs.ts'
 
 test('https clients and fetch reach an https server, which can then close', async () => {
@@ -58,9 +59,55 @@ test('a plain connection can be upgraded, before or after it is established', as
   expect([...output(world, 'n2')].sort()).toEqual(['closed', 'echo', 'echo', 'echo', 'exit 0'])
 })
 
-test('inspecting a client certificate is reported as unsupported', async () => {
+test('a server without a certificate cannot inspect that of a client', async () => {
   const n1 = `
     import tls from 'node:tls'
     tls.createServer({ requestCert: true }, (socket) => socket.getPeerCertificate()).listen(1, () => tls.connect(1))`
-  expect((await run({ n1 })).findings[0]!.summary).toContain('authentication by client certificate')
+  expect((await run({ n1 })).findings[0]!.summary).toContain('a client certificate for a server that has none')
+})
+
+const WITH_CERTIFICATES = `const { authority, stranger, member } = ${JSON.stringify(certificates)}`
+
+const SECURE_SERVER = `${WITH_CERTIFICATES}
+  import https from 'node:https'
+  https.createServer(member, (request, response) => response.end(String(request.socket.servername))).listen(443)`
+
+test('a server with a certificate answers plain clients, and those without an authority of their own', async () => {
+  const n2 = `
+    for (const url of ['https://n1', 'http://n1:443']) console.log(await (await fetch(url)).text())`
+  const world = await run({ n1: SECURE_SERVER, n2 })
+  expect(world.findings).toEqual([])
+  expect(output(world, 'n2')).toEqual(['n1', 'false'])
+})
+
+test('a client with an authority judges a certificate by its own clock, and trusts a stand-in that has none', async () => {
+  const n2 = `${WITH_CERTIFICATES}
+    import https from 'node:https'
+    const ask = (host, { cert }) => new Promise((done) =>
+      https.get({ host, ca: cert, agent: false }, ({ statusCode }) => done(statusCode)).on('error', ({ code }) => done(code)))
+    console.log(await ask('n1', authority), await ask('n1', stranger), await ask('n3', stranger))
+    setTimeout(async () => console.log(await ask('n1', authority)), 2000)`
+  const n3 = `import http from 'node:http'; http.createServer((_, response) => response.end()).listen(443)`
+  const centuryMs = 100 * 365 * 86_400_000
+  const faults = [{ id: 1, kind: 'clock-jump', node: 'n2', atMs: 1000, byMs: centuryMs }] as const
+  const world = await run({ n1: SECURE_SERVER, n2, n3 }, { faults })
+  expect(output(world, 'n2')).toEqual(['200 UNABLE_TO_VERIFY_LEAF_SIGNATURE 200', 'CERT_HAS_EXPIRED'])
+})
+
+test('an upgraded connection has a handshake too', async () => {
+  const n1 = `${WITH_CERTIFICATES}
+    import net from 'node:net'
+    import tls from 'node:tls'
+    net.createServer((plain) => {
+      plain.write('S')
+      new tls.TLSSocket(plain, { isServer: true, ...member }).end('hello')
+    }).listen(1)`
+  const n2 = `${WITH_CERTIFICATES}
+    import net from 'node:net'
+    import tls from 'node:tls'
+    const plain = net.connect(1, 'n1').once('data', () => {
+      const socket = tls.connect({ socket: plain, ca: authority.cert })
+      socket.on('data', (bytes) => console.log(socket.getPeerCertificate().subject.CN, String(bytes)))
+    })`
+  expect(output(await run({ n1, n2 }, { scheduling: 'fixed' }), 'n2')).toEqual(['member hello'])
 })

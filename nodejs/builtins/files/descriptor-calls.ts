@@ -18,7 +18,7 @@ import {
   timesOf,
 } from './arguments.ts'
 import type { Descriptors, OpenFile } from './descriptors.ts'
-import { asCall, systemCall } from './failure.ts'
+import { asCall } from './failure.ts'
 import type { FileSystem } from './file-system.ts'
 import { type StatsOptions, statsOf } from './stats.ts'
 
@@ -36,7 +36,11 @@ export function onDescriptors(files: FileSystem, descriptors: Descriptors) {
   ): Work<Result> {
     checkedDescriptor(descriptor)
     yield { syscall, costMs: bytes / BYTES_PER_MS }
-    return asCall(syscall, () => action(descriptors.file(descriptor)))
+    return asCall(syscall, () => {
+      const open = descriptors.file(descriptor)
+      // Linux frees a descriptor whatever happens, and a local disk reports no error there.
+      return syscall === 'close' ? action(open) : files.exposedToErrors(open.path, () => action(open))
+    })
   }
   function* sync(descriptor: number, syscall: string): Work<void> {
     const code = yield { ...descriptors.syncStep(checkedDescriptor(descriptor)), keepsThread: syscall === 'write' }
@@ -70,7 +74,7 @@ export function onDescriptors(files: FileSystem, descriptors: Descriptors) {
   return {
     open: (path: PathLike, flags?: string | number | null, mode?: number): Work<number> => {
       const [name, bits, permissions] = [named(path), flagBits(flags, 'r'), modeOf(mode ?? 0o666)]
-      return systemCall('open', () => descriptors.open(name, bits, permissions), name)
+      return files.systemCall('open', () => descriptors.open(name, bits, permissions), name)
     },
     close: (descriptor: number) => on(descriptor, 'close', () => descriptors.close(descriptor)),
     read: (descriptor: number, ...place: unknown[]): Work<number> => {

@@ -22,12 +22,6 @@ export function asCall<Result>(syscall: string, action: () => Result, path?: str
   }
 }
 
-/** Like {@link asCall}, as one step of a thread pool job. */
-export function* systemCall<Result>(syscall: string, action: () => Result, path?: string, dest?: string): Work<Result> {
-  yield { syscall }
-  return asCall(syscall, action, path, dest)
-}
-
 /** Returns undefined instead of failing with ENOENT. */
 export function* unlessMissing<Result>(work: Work<Result>): Work<Result | undefined> {
   try {

@@ -6,7 +6,9 @@ import { finish, mixText } from '../../../sim/random/mix.ts'
 import type { Program } from '../../host/program.ts'
 import type { ProjectFiles } from '../../host/project-files.ts'
 import { HOME } from '../../helpers/place.ts'
-import { Failure } from './failure.ts'
+import type { Work } from '../later.ts'
+import { asCall, Failure } from './failure.ts'
+import { isInProc, type ProcEntry, procEntryAt } from './proc.ts'
 
 export type Kind = 'file' | 'folder' | 'link' | 'device'
 
@@ -22,10 +24,6 @@ export interface Entry {
 
 const FOLDERS = new Set(['/', HOME, '/root', '/tmp'])
 const DEVICES = new Set(['/dev/null', '/dev/stdin', '/dev/stdout', '/dev/stderr'])
-/** Metrics clients read this. */
-const SYSTEM_FILES = new Map([
-  ['/proc/self/limits', Buffer.from('Max open files            1048576              1048576              files\n')],
-])
 const MAX_LINKS_FOLLOWED = 40
 const MAX_NAME_BYTES = 255
 const NOTHING = new Uint8Array(0)
@@ -55,6 +53,17 @@ export class FileSystem {
     return this.program.ctx.disk as SimulatedDisk
   }
 
+  /** Runs `action` as one step of a thread pool job, and gives a failure the form of Node's errors. */
+  *systemCall<Result>(syscall: string, action: () => Result, path: string, dest?: string): Work<Result> {
+    yield { syscall }
+    return asCall(syscall, () => this.exposedToErrors(dest ?? path, action), path, dest)
+  }
+
+  /** Runs `action` as one call, which a `disk-error` fault can fail unless the path is on no disk. */
+  exposedToErrors<Result>(path: string, action: () => Result): Result {
+    return isInProc(path) || DEVICES.has(path) ? action() : this.disk.asOneCall(path, action)
+  }
+
   // ── Lookups ──────────────────────────────────────────────────────────────────────────────────────────────────
 
   absolute(name: string): string {
@@ -72,7 +81,7 @@ export class FileSystem {
       if (this.isOnDisk(path)) throw new Failure('ENOTDIR')
       if (part === '' || part === '.') continue
       const next = part === '..' ? path.slice(0, Math.max(0, path.lastIndexOf('/'))) : this.canonical(`${path}/${part}`)
-      const target = this.disk.fileAt(next)?.attributes?.target
+      const target = this.targetOf(next)
       if (target === undefined || (parts.length === 0 && !follows)) path = next
       else {
         if (++followed > MAX_LINKS_FOLLOWED) throw new Failure('ELOOP')
@@ -81,6 +90,16 @@ export class FileSystem {
       }
     }
     return path || '/'
+  }
+
+  /** Undefined unless there is a symbolic link at the path. */
+  targetOf(path: string): string | undefined {
+    const inProc = this.procEntryAt(path)
+    return inProc?.kind === 'link' ? inProc.target : this.disk.fileAt(path)?.attributes?.target
+  }
+
+  private procEntryAt(path: string): ProcEntry | undefined {
+    return isInProc(path) ? procEntryAt(this.program, path) : undefined
   }
 
   /** A path that leaves the project and comes back through the workspace must reach the same files. */
@@ -104,7 +123,8 @@ export class FileSystem {
   kindOf(path: string): Kind | undefined {
     const file = this.disk.fileAt(path)
     if (file !== undefined) return file.attributes?.target === undefined ? 'file' : 'link'
-    if (this.initialKind(path) === 'file') return 'file'
+    const initialKind = this.initialKind(path)
+    if (initialKind !== undefined) return initialKind
     if (DEVICES.has(path)) return 'device'
     if (this.isFolder(path)) return 'folder'
     if (this.kindOf(posix.dirname(path)) === 'file') throw new Failure('ENOTDIR')
@@ -119,7 +139,7 @@ export class FileSystem {
 
   isFolder(path: string): boolean {
     const below = `${path}/`
-    if (FOLDERS.has(path) || this.isOnDisk(below) || this.disk.list(below).length > 0) return true
+    if (FOLDERS.has(path) || this.isOnDisk(below) || this.disk.hasPathsIn(below)) return true
     return this.initialKind(path) === 'folder'
   }
 
@@ -127,12 +147,14 @@ export class FileSystem {
   contentOf({ kind, path, file, given }: Entry): Uint8Array {
     if (kind === 'folder') throw new Failure('EISDIR')
     if (path === '/dev/stdin') return Buffer.concat(this.program.input)
-    return kind === 'device' ? NOTHING : (this.disk.view(path, file) ?? given!)
+    return kind === 'device' ? NOTHING : (file?.view() ?? given!)
   }
 
   /** The names in a folder, sorted. */
   namesIn(path: string): readonly string[] {
     if (this.mustExist(path) !== 'folder') throw new Failure('ENOTDIR')
+    const inProc = this.procEntryAt(path)
+    if (inProc?.kind === 'folder') return inProc.names
     const below = path === '/' ? '/' : `${path}/`
     const namesOf = (paths: readonly string[]): string[] =>
       paths.filter((name) => name.startsWith(below)).map((name) => name.slice(below.length).split('/')[0]!)
@@ -142,18 +164,20 @@ export class FileSystem {
       ...(path !== HOME || listsProject ? this.project.namesIn(path) : []),
     ]
     const unchanged = initial.filter((name) => this.initialKind(below + name) !== undefined)
-    return [...new Set([...namesOf([...this.disk.list(below), ...FOLDERS]), ...unchanged])]
+    return [...new Set([...namesOf([...this.disk.paths, ...FOLDERS]), ...unchanged])]
       .filter((name) => name !== '')
       .sort()
   }
 
   private given(path: string): Uint8Array {
+    const inProc = this.procEntryAt(path)
+    if (inProc?.kind === 'file') return Buffer.from(inProc.text)
     if (this.program.place.overlaid(path).length > 1 && !path.includes('/node_modules/'))
       this.program.doubt({
         problem: `read ${path.slice(1)} above its project, where several directories have one, and got the nearest.`,
         remedy: 'Set "cwd" to the root of the workspace to keep them apart.',
       })
-    return this.program.spec.files.get(path) ?? SYSTEM_FILES.get(path) ?? this.project.read(path)
+    return this.program.spec.files.get(path) ?? this.project.read(path)
   }
 
   /** The kind of the initial file at a path. Undefined once it was copied to the disk, so that deletions last. */
@@ -161,13 +185,14 @@ export class FileSystem {
     const { seeded } = this.disk
     const { files } = this.program.spec
     if (seeded?.has(path) || seeded?.has(`${path}/`)) return undefined
-    if (files.has(path) || SYSTEM_FILES.has(path)) return 'file'
+    if (files.has(path)) return 'file'
+    if (isInProc(path)) return this.procEntryAt(path)?.kind
     return [...files.keys()].some((name) => name.startsWith(`${path}/`)) ? 'folder' : this.project.kindOf(path)
   }
 
   /** Copies an initial file, or a folder without its contents, to the disk. */
   private copyToDisk(path: string): void {
-    if (FOLDERS.has(path) || this.isOnDisk(path) || this.isOnDisk(`${path}/`)) return
+    if (FOLDERS.has(path) || isInProc(path) || this.isOnDisk(path) || this.isOnDisk(`${path}/`)) return
     const kind = this.initialKind(path)
     if (kind === undefined) return
     const file = kind === 'file' ? this.disk.seed(path, this.given(path)) : this.disk.seed(`${path}/`, NOTHING)
@@ -270,6 +295,7 @@ export class FileSystem {
 
   /** Copies an initial file to the disk, or checks that the folder of a new one exists. */
   prepareChange(path: string): void {
+    if (isInProc(path)) throw new Failure('EACCES')
     this.copyToDisk(path)
     if (this.isOnDisk(path) || this.isOnDisk(`${path}/`)) return
     if (this.mustExist(posix.dirname(path)) !== 'folder') throw new Failure('ENOTDIR')

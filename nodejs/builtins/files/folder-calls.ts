@@ -12,7 +12,7 @@ import {
   optionsOf,
   type PathLike,
 } from './arguments.ts'
-import { Failure, systemCall, unlessMissing } from './failure.ts'
+import { Failure, unlessMissing } from './failure.ts'
 import type { FileSystem, Kind } from './file-system.ts'
 import { Dir } from './folder.ts'
 import { treeError } from './trees.ts'
@@ -64,18 +64,18 @@ export function onFolders(files: FileSystem, later: Later) {
       const [name, mode] = [named(path), modeOf(isMode ? given : (options.mode ?? 0o777))]
       const make = (): string | undefined =>
         options.recursive === true ? makeAll(name, mode) : void files.makeFolder(files.resolve(name, false), mode)
-      return systemCall('mkdir', make, name)
+      return files.systemCall('mkdir', make, name)
     },
     *mkdtemp(prefix: PathLike, given?: unknown): Work<string | Buffer> {
       const options = optionsOf(given)
       const name = named(prefix) + Array.from({ length: 6 }, () => random.pick(LETTERS)).join('')
-      yield* systemCall('mkdtemp', () => files.makeFolder(files.resolve(name), 0o700), `${named(prefix)}XXXXXX`)
+      yield* files.systemCall('mkdtemp', () => files.makeFolder(files.resolve(name), 0o700), `${named(prefix)}XXXXXX`)
       return encodedName(name, options)
     },
     *readdir(path: PathLike, given?: unknown): Work<readonly (string | Buffer | Dirent)[]> {
       const options: Options = optionsOf(given)
       const folder = named(path)
-      const entries = yield* systemCall('scandir', () => entriesIn(folder, options), folder)
+      const entries = yield* files.systemCall('scandir', () => entriesIn(folder, options), folder)
       if (options.withFileTypes === true) return entries
       return entries.map(({ name, parentPath }) =>
         parentPath === folder ? name : posix.relative(files.absolute(folder), files.absolute(`${parentPath}/${name}`)),
@@ -85,22 +85,22 @@ export function onFolders(files: FileSystem, later: Later) {
       const options: Options = optionsOf(given)
       const name = named(path)
       if (options.bufferSize !== undefined) checkedInteger(options.bufferSize, 'options.bufferSize', 1)
-      return systemCall('opendir', () => new Dir(name, entriesIn(name, options), later), name)
+      return files.systemCall('opendir', () => new Dir(name, entriesIn(name, options), later), name)
     },
   }
 }
 
 function removing(files: FileSystem) {
-  const kindOf = (name: string): Work<Kind> => systemCall('lstat', () => files.find(name, false).kind, name)
+  const kindOf = (name: string): Work<Kind> => files.systemCall('lstat', () => files.find(name, false).kind, name)
   const removeFolder = (name: string): Work<void> =>
-    systemCall('rmdir', () => files.removeFolder(files.resolve(name, false)), name)
+    files.systemCall('rmdir', () => files.removeFolder(files.resolve(name, false)), name)
   /** Removes a directory tree one entry at a time, so a kill can leave part of it behind. */
   function* removeTree(name: string, retries = 0): Work<void> {
     if ((yield* kindOf(name)) !== 'folder') {
-      yield* systemCall('unlink', () => files.unlink(files.resolve(name, false)), name)
+      yield* files.systemCall('unlink', () => files.unlink(files.resolve(name, false)), name)
       return
     }
-    for (const entry of yield* systemCall('scandir', () => files.namesIn(files.resolve(name)), name))
+    for (const entry of yield* files.systemCall('scandir', () => files.namesIn(files.resolve(name)), name))
       yield* unlessMissing(removeTree(posix.join(name, entry), retries))
     try {
       yield* removeFolder(name)

@@ -12,7 +12,7 @@ import {
   type Time,
   timesOf,
 } from './arguments.ts'
-import { Failure, systemCall } from './failure.ts'
+import { Failure } from './failure.ts'
 import type { Entry, FileSystem } from './file-system.ts'
 import { fileSystemStats, type StatsOptions, statsOf } from './stats.ts'
 
@@ -23,11 +23,11 @@ const NOT_FOLLOWING: ReadonlySet<string> = new Set(['lstat', 'lchown', 'lutime',
 export function onNames(files: FileSystem) {
   const on = <Result>(path: PathLike, syscall: string, action: (entry: Entry) => Result): Work<Result> => {
     const name = named(path)
-    return systemCall(syscall, () => action(files.find(name, !NOT_FOLLOWING.has(syscall))), name)
+    return files.systemCall(syscall, () => action(files.find(name, !NOT_FOLLOWING.has(syscall))), name)
   }
   const onTwo = (syscall: string, action: (from: string, to: string) => void) => (from: PathLike, to: PathLike) => {
     const [source, target] = [named(from), named(to)]
-    return systemCall(syscall, () => action(source, target), source, target)
+    return files.systemCall(syscall, () => action(source, target), source, target)
   }
   const stat =
     (syscall: string) =>
@@ -59,9 +59,9 @@ export function onNames(files: FileSystem) {
     },
     readlink: (path: PathLike, given?: unknown): Work<string | Buffer> => {
       const options = optionsOf(given)
-      return on(path, 'readlink', ({ kind, file }) => {
-        if (kind !== 'link') throw new Failure('EINVAL')
-        return encodedName(file!.attributes!.target!, options)
+      return on(path, 'readlink', (entry) => {
+        if (entry.kind !== 'link') throw new Failure('EINVAL')
+        return encodedName(files.targetOf(entry.path)!, options)
       })
     },
     link: onTwo('link', (from, to) => files.link(files.find(from, false), files.resolve(to, false))),

@@ -24,7 +24,7 @@ export function statsOf(disk: SimulatedDisk, { kind, path, file, given }: Entry,
     kind === 'folder'
       ? FOLDER_BYTES
       : kind === 'link'
-        ? Buffer.byteLength(attributes!.target!)
+        ? Buffer.byteLength(attributes?.target ?? '')
         : ((file ?? given)?.length ?? 0)
   const fields: Record<string, number> = {
     dev: 1,

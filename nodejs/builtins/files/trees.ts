@@ -4,7 +4,7 @@ import { isPromise } from 'node:util/types'
 import type { Work } from '../later.ts'
 import { checkedInteger, checkedOptions, codedError, invalidType, named, type PathLike } from './arguments.ts'
 import type { onContents } from './contents.ts'
-import { systemCall, unlessMissing } from './failure.ts'
+import { unlessMissing } from './failure.ts'
 import type { FileSystem } from './file-system.ts'
 import type { onNames } from './names.ts'
 
@@ -109,7 +109,7 @@ export function cpOf(files: FileSystem, calls: Calls) {
       if (options.recursive !== true)
         throw cpError('EISDIR', 'Path is a directory', from, 'EISDIR', `${from} is a directory (not copied)`)
       yield* calls.mkdir(to, { recursive: true, mode: source.mode })
-      for (const name of yield* systemCall('opendir', () => files.namesIn(files.resolve(from)), from))
+      for (const name of yield* files.systemCall('opendir', () => files.namesIn(files.resolve(from)), from))
         yield* copy(posix.join(from, name), posix.join(to, name), options)
       return
     }

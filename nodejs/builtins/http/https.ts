@@ -5,12 +5,14 @@ import type { Sandbox } from '../../host/sandbox.ts'
 import { callable } from '../ancestor.ts'
 import { simulated } from '../refused.ts'
 import type { NetClasses } from '../sockets/net.ts'
-import { secureServerOf } from '../sockets/tls.ts'
+import type { Network } from '../sockets/network.ts'
+import { secureServerOf } from '../tls/tls-server.ts'
 
-/** The program's own modules. */
+/** The program's own modules, and its network. */
 interface Modules {
   readonly http: typeof http
   readonly tls: typeof tls
+  readonly network: Network
 }
 
 /** `node:https`: the program's `node:http` over its `node:tls`. */
@@ -36,10 +38,16 @@ function httpsClasses(modules: () => Modules): { Agent: typeof http.Agent; Serve
     defaultPort = 443
     protocol = 'https:'
 
+    /** Connections with different certificates or authorities must not share a pool. */
+    override getName(options?: real.RequestOptions): string {
+      return real.Agent.prototype.getName.call(this, options)
+    }
+
     override createConnection(options: object): tls.TLSSocket {
       return modules().tls.connect(options)
     }
   }
-  const Server = secureServerOf(modules().http.Server as never, modules().tls.TLSSocket as never, 'request')
+  const network = (): Network => modules().network
+  const Server = secureServerOf(modules().http.Server as never, modules().tls.TLSSocket as never, network, 'https')
   return { Agent: callable(Agent), Server }
 }

@@ -2,6 +2,7 @@ import { EventEmitter } from 'node:events'
 import type http from 'node:http'
 import real from 'node:http2'
 import type net from 'node:net'
+import { isIP } from 'node:net'
 import type tls from 'node:tls'
 import { codedError } from '../../host/errors.ts'
 import type { ProgramTimers } from '../../host/timers.ts'
@@ -35,9 +36,10 @@ export function http2Of(timers: ProgramTimers, builtin: Builtin): object {
     if (!isSecure && url.protocol !== 'http:')
       throw codedError('ERR_HTTP2_UNSUPPORTED_PROTOCOL', `protocol "${url.protocol}" is unsupported.`)
     const address = { host: url.hostname.replaceAll(/[[\]]/g, ''), port: Number(url.port || (isSecure ? 443 : 80)) }
+    const negotiation = { ALPNProtocols: ['h2'], ...(isIP(address.host) === 0 && { servername: address.host }) }
     const socket =
       options.createConnection?.(url, options) ??
-      (builtin(isSecure ? 'tls' : 'net') as typeof net).connect({ ...address, ALPNProtocols: ['h2'], ...options })
+      (builtin(isSecure ? 'tls' : 'net') as typeof net).connect({ ...address, ...negotiation, ...options })
     const session = new Http2Session(timers, socket as tls.TLSSocket, options.settings, url)
     return listener ? session.once('connect', listener) : session
   }
@@ -70,7 +72,7 @@ function serverOf(timers: ProgramTimers, builtin: Builtin, isSecure: boolean, it
     if (server.timeout) session.setTimeout(server.timeout, () => server.emit('timeout', session) || session.destroy())
     server.emit('session', session)
   }
-  // Simulated TLS negotiates nothing, so the first bytes tell the protocol.
+  // Without a certificate nothing is negotiated, so the first bytes tell the protocol.
   const detect = (socket: tls.TLSSocket, before: Buffer): unknown =>
     socket.once('data', (more: Buffer) => {
       const bytes = Buffer.concat([before, more])
@@ -80,7 +82,7 @@ function serverOf(timers: ProgramTimers, builtin: Builtin, isSecure: boolean, it
       socket.emit('data', bytes)
     })
   const plain = (builtin(isSecure ? 'tls' : 'net') as typeof tls).createServer(
-    { ALPNProtocols: ['h2'], ...options },
+    { ALPNProtocols: http1 ? ['h2', 'http/1.1'] : ['h2'], ...options },
     (socket) =>
       http1
         ? detect(

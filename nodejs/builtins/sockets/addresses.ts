@@ -64,9 +64,9 @@ export class Addresses {
     return this.addressOf(this.program.ctx.self)
   }
 
-  /** The address of `node` as this node sees it. */
-  addressFor(node: NodeId): string {
-    return node === this.program.ctx.self ? LOOPBACK : this.addressOf(node)
+  /** The address from which `node` reaches this node. As on Linux, it is that of the interface, even within a host. */
+  sourceOf(node: NodeId, by: Interface): string {
+    return node === this.program.ctx.self && by === 'loopback' ? LOOPBACK : this.addressOf(node)
   }
 
   /**

@@ -19,6 +19,8 @@ export interface DatagramMessage extends Tagged {
   readonly from: number
   readonly bytes: Uint8Array
   readonly isBroadcast?: boolean
+  /** True if it was sent to a loopback address. */
+  readonly isLoopback?: boolean
 }
 
 interface Options {
@@ -101,17 +103,20 @@ class UdpHandle extends Handle {
       from: this.#local!.port,
       bytes,
       ...(isBroadcast ? { isBroadcast } : {}),
+      ...(addresses.interfaceOf(address) === 'loopback' ? { isLoopback: true } : {}),
     }
+    program.ctx.kernel.addToTraceHash(bytes)
     for (const node of isBroadcast ? program.ctx.kernel.programs() : [addresses.find(address)])
       if (node !== undefined) program.ctx.send(node, datagram)
     return bytes.length + 1
   }
 
-  receive(from: NodeId, { bytes, from: port, isBroadcast = false }: DatagramMessage): void {
+  receive(from: NodeId, { bytes, from: port, isBroadcast = false, isLoopback = false }: DatagramMessage): void {
     const { addresses } = this.network
     const own = this.#local!.address
-    const source = isBroadcast ? addresses.addressOf(from) : addresses.addressFor(from)
-    const isForOtherAddress = isBroadcast || (addresses.interfaceOf(own) === 'loopback' && source !== LOOPBACK)
+    const by = isLoopback ? 'loopback' : 'network'
+    const source = addresses.sourceOf(from, by)
+    const isForOtherAddress = isBroadcast || addresses.interfaceOf(own) !== by
     if (this.isClosed || (isForOtherAddress && !EVERYWHERE.has(own))) return
     if (this.#peer !== undefined && (this.#peer.port !== port || addresses.find(this.#peer.address) !== from)) return
     const address = this.#options.type === 'udp4' ? source : source === LOOPBACK ? '::1' : MAPPED + source

@@ -121,7 +121,7 @@ export class SimulatedServer extends ancestor(EventEmitter) {
   #accept(event: KernelEvent): void {
     if (event.kind !== 'accepted') return
     const { program, addresses } = this.#network
-    const from = addresses.addressFor(event.from)
+    const from = addresses.sourceOf(event.from, event.by)
     const { address: bound, family } = this.#address
     // A server for both families sees an IPv4 address as a mapped IPv6 one.
     const seen = (address: string): string => (bound === '::1' ? bound : family === 'IPv6' ? MAPPED + address : address)

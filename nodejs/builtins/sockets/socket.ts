@@ -184,7 +184,9 @@ export class SimulatedSocket extends ancestor(Duplex) {
     const move = (): void => {
       other.removeAllListeners('data')
       this.#attach(other._handle!)
-      while (other.readableLength > 0) this.push(other.read())
+      const buffered: Buffer[] = []
+      while (other.readableLength > 0) buffered.push(Buffer.from(other.read() as Buffer))
+      if (buffered.length > 0) other._handle!.putBack(Buffer.concat(buffered))
       if (this.connecting) this.#connected(other._handle!)
       else this.read(0)
     }

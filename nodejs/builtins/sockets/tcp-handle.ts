@@ -52,6 +52,10 @@ export class TcpHandle extends Handle {
     return this.#written === undefined ? 0 : this.#kernel.unreadBytes(this.#number)
   }
 
+  get peerHasCertificate(): boolean {
+    return this.#kernel.peerHasCertificate(this.#number)
+  }
+
   /** Starts connecting, and abandons any earlier attempt. */
   connect(
     peer: SocketAddress,
@@ -86,9 +90,17 @@ export class TcpHandle extends Handle {
     this.#update()
     if (this.#isPaused) this.#kernel.resumeReading(this.#number)
     this.#isPaused = false
-    if (this.#unread.length > 0 || this.#error !== undefined)
-      this.network.timers.after(NEXT_POLL_MS, () => this.callBack(() => this.#deliver()))
+    if (this.#unread.length > 0 || this.#error !== undefined) this.#deliverSoon()
     return 0
+  }
+
+  /** Takes back bytes that a socket has buffered, for the socket that replaces it. */
+  putBack(bytes: Uint8Array): void {
+    this.#unread.unshift(bytes)
+    this.bytesRead -= bytes.length
+    if (this.#hasEnded) this.#unread.push('end')
+    this.#hasEnded = false
+    this.#deliverSoon()
   }
 
   readStop(): number {
@@ -103,9 +115,16 @@ export class TcpHandle extends Handle {
     const code = this.isClosed ? 'EBADF' : this.#error
     if (code !== undefined) return done(socketError(code, 'write'))
     this.bytesWritten += bytes.length
+    this.#kernel.addToTraceHash(bytes)
     if (bytes.length === 0 || this.#kernel.write(this.#number, new Uint8Array(bytes))) return done()
     this.#written = AsyncResource.bind(done)
     return this.#update()
+  }
+
+  writeHandshake(bytes: Uint8Array): void {
+    if (this.isClosed) return
+    this.#kernel.addToTraceHash(bytes)
+    this.#kernel.writeHandshake(this.#number, bytes)
   }
 
   shutdown(): void {
@@ -147,10 +166,14 @@ export class TcpHandle extends Handle {
       this.#deliver()
       if (!this.isClosed) this.#endWrite(socketError(this.#error, 'write'))
     } else {
-      this.#unread.push(event.kind === 'data' ? event.bytes : 'end')
+      this.#unread.push('bytes' in event ? event.bytes : 'end')
       if (this.#isReading) this.#deliver()
       else this.readStop()
     }
+  }
+
+  #deliverSoon(): void {
+    this.network.timers.after(NEXT_POLL_MS, () => this.callBack(() => this.#deliver()))
   }
 
   #deliver(): void {

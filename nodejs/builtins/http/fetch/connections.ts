@@ -1,7 +1,10 @@
+import { isIP } from 'node:net'
 import type { ProgramTimers } from '../../../host/timers.ts'
-import { connectBy, type NetClasses } from '../../sockets/net.ts'
+import type { SimulatedSocket } from '../../sockets/socket.ts'
 import { Connection } from './connection.ts'
 import type { Asked, Exchange, Listener } from './exchange.ts'
+
+export type Connect = (options: object, isHttps: boolean) => SimulatedSocket
 
 const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/
 
@@ -10,39 +13,43 @@ export function isLoopback(hostname: string): boolean {
   return LOOPBACK.test(hostname)
 }
 
-/** The connection pool of `fetch`, by host and port. */
+/** The connection pool of `fetch`, by scheme, host and port. */
 export class Connections {
   private readonly timers: ProgramTimers
-  private readonly net: () => NetClasses
+  private readonly connect: Connect
   private readonly httpsPortOf: (host: string) => number
-  private readonly byHost = new Map<string, Connection[]>()
+  private readonly byOrigin = new Map<string, Connection[]>()
 
-  constructor(timers: ProgramTimers, net: () => NetClasses, httpsPortOf: (host: string) => number) {
+  constructor(timers: ProgramTimers, connect: Connect, httpsPortOf: (host: string) => number) {
     this.httpsPortOf = httpsPortOf
     this.timers = timers
-    this.net = net
+    this.connect = connect
   }
 
   ask(asked: Asked, listener: Listener): Exchange {
     const { host, isHttps } = asked
-    return this.to(isHttps && !/:\d+$/.test(host) ? `${host}:${this.httpsPortOf(host)}` : host).ask(asked, listener)
+    const hostAndPort = isHttps && !/:\d+$/.test(host) ? `${host}:${this.httpsPortOf(host)}` : host
+    return this.to(hostAndPort, isHttps === true).ask(asked, listener)
   }
 
-  private to(host: string): Connection {
-    const open = this.byHost.get(host)?.filter((connection) => !connection.isClosed) ?? []
+  private to(host: string, isHttps: boolean): Connection {
+    const origin = `${isHttps ? 'https' : 'http'}://${host}`
+    const open = this.byOrigin.get(origin)?.filter((connection) => !connection.isClosed) ?? []
     let connection = open.find(({ isIdle }) => isIdle)
     if (connection === undefined) {
       const { hostname, port } = new URL(`http://${host}`)
+      const name = hostname.replace(/^\[|\]$/g, '')
       const options = {
-        host: hostname.replace(/^\[|\]$/g, ''),
+        host: name,
+        servername: isHttps && isIP(name) === 0 ? name : undefined,
         port: Number(port || 80),
         keepAlive: true,
         keepAliveInitialDelay: 60_000,
       }
-      connection = new Connection(connectBy(this.net().Socket, [options]), this.timers)
+      connection = new Connection(this.connect(options, isHttps), this.timers)
       open.push(connection)
     }
-    this.byHost.set(host, open)
+    this.byOrigin.set(origin, open)
     return connection
   }
 }

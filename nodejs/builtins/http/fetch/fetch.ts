@@ -2,8 +2,7 @@ import type zlib from 'node:zlib'
 import { ofRequest } from '../../../host/failed-requests.ts'
 import { forms } from '../../../host/running.ts'
 import type { ProgramTimers } from '../../../host/timers.ts'
-import type { NetClasses } from '../../sockets/net.ts'
-import { Connections } from './connections.ts'
+import { type Connect, Connections } from './connections.ts'
 import type { Head } from './exchange.ts'
 import { HeldAnswer } from './held-answer.ts'
 import { nodeFetch } from './node-fetch.ts'
@@ -14,7 +13,7 @@ type Fetch = typeof globalThis.fetch
 
 /** The parts of the program's runtime that `fetch` depends on. */
 export interface FetchHost {
-  readonly net: () => NetClasses
+  readonly connect: Connect
   readonly zlib: () => typeof zlib
   readonly timers: ProgramTimers
   readonly httpsPortOf: (host: string) => number
@@ -27,8 +26,8 @@ const EMPTY = new Set([204, 205, 304])
  * `fetch`. Simple requests take a fast path, because Node's implementation costs several times as much as the rest of a
  * run. All others use Node's `fetch` over the same simulated connections.
  */
-export function fetchOf({ net, zlib: library, timers, httpsPortOf }: FetchHost): Fetch {
-  const connections = new Connections(timers, net, httpsPortOf)
+export function fetchOf({ connect, zlib: library, timers, httpsPortOf }: FetchHost): Fetch {
+  const connections = new Connections(timers, connect, httpsPortOf)
   return async function fetch(input, init = {}) {
     const plain = plainRequestOf(input, init)
     if (plain === undefined) {
