@@ -39,8 +39,13 @@ export const RUN_RULES: OptionRules = {
     {
       name: 'a run in the viewer',
       matches: has('watch'),
-      takes: [...ONE_RUN, '--watch'],
+      takes: [...ONE_RUN, '--watch', '--deployed'],
       advice: ADD_EXHAUSTIVE,
+    },
+    {
+      name: 'a sweep of the deployed program',
+      matches: has('deployed'),
+      takes: [...ONE_RUN, ...SWEEP, '--shard', '--deployed'].filter((flag) => flag !== '--wire') as Flag[],
     },
     {
       name: 'a sweep',

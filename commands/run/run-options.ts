@@ -30,6 +30,7 @@ export interface RunOptions {
   readonly shrink: boolean
   readonly wire?: boolean
   readonly watch?: boolean
+  readonly deployed?: boolean
   readonly config?: string
   readonly reporter?: Reporter
   readonly outputFile?: string
@@ -54,6 +55,7 @@ export function addRun(program: Command): Command {
         'run raft-kv --bug R14 --bail --html failure.html',
         'run --time-limit 5m --reporter junit --output-file petrel.xml',
         'run raft-kv --runs 200 --coverage',
+        'run raft-kv --deployed --runs 20',
         'run raft-kv --exhaustive --nodes 2 --depth 6',
       ),
     )
@@ -64,6 +66,10 @@ export function addRun(program: Command): Command {
   addSweepOptions(run)
   addReportOptions(run)
   addLocalOptions(run)
+  run.option(
+    '--deployed',
+    "Run the system's real setup, nodes and clients on simulated Node.js, instead of only its state machines (default: 100 runs)",
+  )
   run.option(
     '--shard <part>',
     'Run only part of the seeds, e.g. 2/16 for the second of 16 parts (see petrel merge)',

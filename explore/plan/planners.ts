@@ -25,9 +25,10 @@ import { aimAtSteps } from './step-plan.ts'
 import { subjectOf } from '../scenario/topology.ts'
 import { BROWSER_ROLE } from '../../sim/faults/tab-faults.ts'
 import type { RunPlan } from '../result.ts'
+import { planDeployedRun } from './deployed/plan.ts'
 
 /** `tabs` are async nodes without a server, which leaves the general strategies nothing to disturb. */
-export type ScenarioKind = 'script' | 'machines' | 'programs' | 'async nodes' | 'tabs' | 'explored page'
+export type ScenarioKind = 'script' | 'machines' | 'programs' | 'async nodes' | 'tabs' | 'explored page' | 'deployed'
 
 /** The planners of each strategy that applies. The first one that returns a plan decides, and the last always does. */
 type Planners = { readonly [Name in StrategyName]?: readonly Planner[] }
@@ -129,6 +130,7 @@ const PLANNERS: Readonly<Record<ScenarioKind, Planners>> = {
   'async nodes': { ...forGeneralStrategies(thenActingAgain(planDrawnRun)), ...TAB_PLANNERS },
   tabs: TAB_PLANNERS,
   'explored page': { default: [byExplorer] },
+  deployed: { default: [planDeployedRun] },
 }
 
 const KIND_NAMES: Readonly<Record<ScenarioKind, string>> = {
@@ -138,10 +140,12 @@ const KIND_NAMES: Readonly<Record<ScenarioKind, string>> = {
   'async nodes': 'has async nodes',
   tabs: 'has only tabs',
   'explored page': 'explores a page',
+  deployed: 'runs the deployed program',
 }
 
 export function kindOf(scenario: Scenario, seed: number, settings: Settings): ScenarioKind {
   if (scenario.search !== undefined) return 'script'
+  if (scenario.deployed !== undefined) return 'deployed'
   if (scenario.asyncNodes === undefined)
     return programsOf(scenario, seed, settings).length > 0 ? 'programs' : 'machines'
   if (scenario.asyncNodes.explorer !== undefined) return 'explored page'

@@ -6,7 +6,14 @@ import { userFile } from '../../sim/process/user-frame.ts'
 import { mustPass } from '../../sim/validation/checked.ts'
 import { isSystem } from '../../nodes/system/system.ts'
 import { httpClient } from '../../nodes/system/testing/http-client.ts'
-import { describeSystem, OUTSIDE_ROLE, type SimulatedSystem, oddRequestsOf, systemTopology } from './system-scenario.ts'
+import {
+  describeSystem,
+  OUTSIDE_ROLE,
+  type SimulatedSystem,
+  oddRequestsOf,
+  systemTopology,
+  writtenParametersOf,
+} from './system-scenario.ts'
 import { scenarioDefinition, systemScenarioDefinition } from './checked-scenario.ts'
 import type {
   Control,
@@ -179,7 +186,11 @@ function scenarioOfSystem(definition: SystemScenarioDefinition): Scenario {
     const clients = clientsOf(client, servers, input).map((spec) => ({ ...spec, peers: servers }))
     return { ...topology, nodes: [...nodes, ...clients], deployment: definition.deployment }
   })
-  return { ...scenario, definition: system }
+  return {
+    ...scenario,
+    definition: system,
+    parametersOf: (choose) => writtenParametersOf(definition, system, { choose }),
+  }
 }
 
 function scenarioOf(definition: CommonDefinition, topology: Scenario['topology']): Scenario {

@@ -46,13 +46,24 @@ export interface SystemTopology extends Topology {
 
 const PRODUCTION: Pick<ScenarioInput, 'choose'> = { choose: (_name, options) => options[0]! }
 
-function parametersOf(
+type Choices = Pick<ScenarioInput, 'choose' | 'timeoutFactor'>
+
+/** The parameters of a run, in the form of `params.json`. */
+export function writtenParametersOf(
   { parameters = {} }: SimulatedSystem,
   system: System,
-  { choose, timeoutFactor = 1 }: Pick<ScenarioInput, 'choose' | 'timeoutFactor'>,
-): unknown {
+  { choose, timeoutFactor = 1 }: Choices,
+): Readonly<Record<string, unknown>> {
   const given = typeof parameters === 'function' ? parameters({ choose, timeoutFactor }) : parameters
-  const parsed = system.parameters.safeParse({ ...system.defaultParameters, ...given })
+  return { ...system.defaultParameters, ...given }
+}
+
+function parametersOf(simulated: SimulatedSystem, system: System, choices: Choices): unknown {
+  return parseParameters(system, writtenParametersOf(simulated, system, choices))
+}
+
+export function parseParameters(system: System, written: Readonly<Record<string, unknown>>): unknown {
+  const parsed = system.parameters.safeParse(written)
   if (parsed.success) return parsed.data
   const words = schemaWords(parsed.error)
   throw new UsageError(

@@ -115,6 +115,7 @@ const LATER_STRATEGIES_OF: Readonly<Record<ScenarioKind, typeof chooseForMachine
   'async nodes': chooseForAsyncNodes,
   tabs: chooseForAsyncNodes,
   'explored page': () => [],
+  deployed: () => [],
 }
 
 export function passTotalsOf(strategy: StrategyName, totals: SweepTotals, wallMs: number): PassTotals {

@@ -1,6 +1,12 @@
 import type { AnyMachine, Millis, NodeId } from '../../../sim/machine/machine.ts'
 import { type ClientOperation, type Reply, workloadClient } from '../../workload-client.ts'
-import { type HttpMessage, type HttpRequest, type HttpResponse, isHttpRequest } from '../http/messages.ts'
+import {
+  type HttpMessage,
+  type HttpRequest,
+  type HttpResponse,
+  isHttpRequest,
+  NOT_SENT_CODES,
+} from '../http/messages.ts'
 import { STATUS_OF_OUTCOME } from '../outcome.ts'
 
 export interface HttpClientOptions {
@@ -36,13 +42,19 @@ export function httpClient(options: HttpClientOptions = {}): (setup: Setup) => A
       timeoutMs: timeoutMs * timeoutFactor,
       ...(prepare && { prepare: (planned, answered) => prepare(planned, answered as Parameters<typeof prepare>[1]) }),
       request: ({ id, input }) => ({ type: 'http/request', id, request: checked(input) }),
-      reply: (message) => (message.type === 'http/response' ? replyOf(message.id, message.response) : undefined),
+      reply: readReply,
     })
 }
 
 function checked(input: HttpRequest): HttpRequest {
   if (isHttpRequest(input)) return input
   throw new TypeError(`an operation must be a request such as { method: 'PUT', path: '/a', body: JSON.stringify(…) }`)
+}
+
+function readReply(message: HttpMessage): Reply | undefined {
+  if (message.type === 'http/response') return replyOf(message.id, message.response)
+  if (message.type !== 'http/error') return undefined
+  return { operation: message.id, outcome: NOT_SENT_CODES.has(message.code) ? 'fail' : 'info', reason: message.code }
 }
 
 function replyOf(operation: number, { status, headers = {}, body = '' }: HttpResponse): Reply {

@@ -1,0 +1,61 @@
+/** How the simulated commands find a user's system, and the fakes of its outside services. */
+import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import type { Scenario } from '../../../explore/scenario/scenario.ts'
+import { Place } from '../../../nodejs/helpers/place.ts'
+import type { System } from '../../../nodes/system/system.ts'
+import { isSystem } from '../../../nodes/system/system.ts'
+import { UsageError } from '../../../sim/validation/usage-error.ts'
+import { loadUserModule } from '../../project/load-user-code.ts'
+import type { Deployment } from '../site/driver.ts'
+import { seenPath } from '../site/programs.ts'
+
+export interface SystemSource {
+  /** The module that exports the system, if there is one without tests. */
+  readonly systemFile: string | undefined
+  /** The configuration that lists the scenario, with its client and its planted bugs. */
+  readonly configPath: string | undefined
+}
+
+export interface Launch {
+  readonly commonWords: readonly string[]
+  readonly options: NonNullable<Deployment['options']>
+}
+
+const REDIRECT = fileURLToPath(new URL('./redirect-outside.js', import.meta.url))
+const SECRET = 'a-secret-of-the-simulation'
+
+export async function findSource(
+  { definition, definedIn }: Scenario,
+  configPath: string | undefined,
+): Promise<SystemSource> {
+  const file = definition?.definedIn
+  // Loading a test file would define its tests again.
+  if (file === undefined || file === definedIn) return { systemFile: undefined, configPath }
+  const { namespace } = await loadUserModule(file)
+  const isExported = Object.values(namespace).some((value) => isSystem(value) && value.name === definition!.name)
+  return { systemFile: isExported ? file : undefined, configPath }
+}
+
+/** @param needsScenario whether the commands use the scenario's client or one of its planted bugs */
+export function launchOf(name: string, { systemFile, configPath }: SystemSource, needsScenario: boolean): Launch {
+  const file = needsScenario ? configPath : (systemFile ?? configPath)
+  if (file === undefined) {
+    const remedy = needsScenario
+      ? 'List the scenario in petrel.config.ts'
+      : 'Export the system from a module of its own'
+    throw new UsageError('bad-scenario', `The petrel command cannot load ${name}, so it cannot be deployed. ${remedy}.`)
+  }
+  const cwd = new Place(join(dirname(file), 'package.json')).root
+  return { commonWords: ['--config', seenPath(file, cwd)], options: { cwd } }
+}
+
+/** Gives the nodes a value for each secret, and sends their calls to the fakes. */
+export function withFakes({ commonWords, options }: Launch, { outside }: System, parameters: unknown): Launch {
+  if (outside === undefined) return { commonWords, options }
+  const services = Object.entries(outside).map(([name, describe]) => [name, describe(parameters)] as const)
+  const urls = services.map(([name, { url }]) => [name, URL.parse(url)?.href.replace(/\/$/, '')])
+  const secrets = services.flatMap(([, service]) => Object.values(service.secrets ?? {}).map((name) => [name, SECRET]))
+  const env = { ...Object.fromEntries(secrets), PETREL_FAKES: JSON.stringify(Object.fromEntries(urls)) }
+  return { commonWords, options: { ...options, env, preload: [seenPath(REDIRECT, options.cwd!)] } }
+}
