@@ -200,7 +200,7 @@ function addUp(program: Command): void {
     .addOption(recordOption())
     .option('--verbose', 'Print server logs to standard error')
   addDeploymentOptions(up)
-  up.action((system, options) => end(implementationOf(system).up(options)))
+  up.action((system, options) => serve(() => implementationOf(system).up(options)))
 }
 
 function addNode(program: Command): void {
@@ -274,9 +274,14 @@ function addNode(program: Command): void {
     .addOption(bugOption())
     .addOption(recordOption())
     .action(async (system, id, options) => {
-      const { restartingAfterIoError } = await import('../../systems/cluster/run-node.ts')
-      await end(restartingAfterIoError(implementationOf(system).node(id, options)))
+      await serve(() => implementationOf(system).node(id, options))
     })
+}
+
+/** Runs a command that a supervisor may restart. */
+async function serve(command: () => Promise<number>): Promise<void> {
+  const { restartingAfterIoError } = await import('../../systems/cluster/run-node.ts')
+  await end(restartingAfterIoError(command()))
 }
 
 function addClient(program: Command): void {
@@ -340,7 +345,8 @@ function addClient(program: Command): void {
     )
     .action((system, words, options, command) => {
       const hasName = command.getOptionValueSource('name') === 'cli'
-      return end(implementationOf(system).client(words, options, hasName))
+      const client = (): Promise<number> => implementationOf(system).client(words, options, hasName)
+      return options.http === undefined ? end(client()) : serve(client)
     })
   for (const option of decidingOptions(`${PIPELINES}: `)) client.addOption(option)
   for (const { pipeline, flag } of FLAGS) client.addOption(flagOption(flag, `${pipeline}: `))

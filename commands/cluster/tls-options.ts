@@ -3,6 +3,7 @@ import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { ServerWishes } from '../../systems/cluster/system/options.ts'
 import { readCertificate } from '../../runtime/tls/node-certificates.ts'
 import { parseListenAddress } from '../../systems/cluster/shared-options.ts'
+import { isIoError } from '../../runtime/disk/io-error.ts'
 
 export interface TlsOptions {
   /** The certificate file presented to clients. `tlsKey` is its private key file. */
@@ -32,6 +33,7 @@ function certificateIn(cert?: string, key?: string): NonNullable<ServerWishes['c
   try {
     readCertificate(files)
   } catch (error) {
+    if (isIoError(error)) throw error
     const { message } = error as Error
     throw new UsageError('bad-certificate', `--tls-cert ${cert} and --tls-key ${key} can't be used (${message}).`)
   }

@@ -5,6 +5,7 @@ import { print, printJson } from '../../runner/terminal/output.ts'
 import { type ReadCount, describeCause } from '../../systems/pipeline/tables/rejected-rows.ts'
 import { counted } from './counted.ts'
 import type { FoundTables } from '../../systems/pipeline/tables/find-tables.ts'
+import { isIoError } from '../../runtime/disk/io-error.ts'
 
 /** The result of processing a client's files. */
 export interface Outcome extends FoundTables {
@@ -58,6 +59,7 @@ export function makeResultsFolder(path: string): void {
   try {
     mkdirSync(path, { recursive: true })
   } catch (error) {
+    if (isIoError(error)) throw error
     throw new UsageError('no-folder', `--results ${path} cannot be created: ${(error as Error).message}.`)
   }
 }

@@ -1,9 +1,10 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { resolve } from 'node:path'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { describeLoadFailure } from './load-failure.ts'
 import { userFiles } from '../../nodejs/modules/user-files.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 export interface UserModule {
   /** Its default export. */
@@ -20,7 +21,7 @@ export async function importUserModule(
   loadPetrel: (sources: readonly string[]) => Promise<object>,
 ): Promise<UserModule> {
   const path = resolve(given)
-  if (!existsSync(path)) throw new UsageError('no-such-file', `There is no file ${path}.`)
+  if (!pathExists(path)) throw new UsageError('no-such-file', `There is no file ${path}.`)
   const files = userFiles(path)
   const sources = files.map((file) => readFileSync(file, 'utf8'))
   const petrel = await loadPetrel(sources)

@@ -1,8 +1,9 @@
-import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { readText } from '../text/read-text.ts'
 import { parseSegmentName } from './segments/layout.ts'
+import { pathExists } from '../disk/io-error.ts'
 
 /**
  * The manifest of a finished recording, with the size of each segment. A killed process's recording can end anywhere,
@@ -17,7 +18,7 @@ type Contents = Readonly<Record<string, number>>
  * case the recording is still usable.
  */
 export function writeContents(directory: string): string | undefined {
-  if (!existsSync(directory)) return undefined
+  if (!pathExists(directory)) return undefined
   const file = join(directory, CONTENTS)
   const bytesOf = (path: string): number => statSync(join(directory, path)).size
   const contents: Contents = Object.fromEntries(segmentsIn(directory).map((path) => [path, bytesOf(path)]))
@@ -38,7 +39,7 @@ export function refuseCutShort(directory: string): void {
     if (!file.endsWith(CONTENTS) || !statSync(file).isFile()) continue
     const folder = join(file, '..')
     for (const [segment, bytes] of Object.entries(readContents(file))) {
-      const left = existsSync(join(folder, segment)) ? statSync(join(folder, segment)).size : undefined
+      const left = pathExists(join(folder, segment)) ? statSync(join(folder, segment)).size : undefined
       if (left === bytes) continue
       const now = left === undefined ? 'is missing' : `was ${count(bytes)} bytes long but is now ${count(left)}`
       throw new UsageError(

@@ -1,10 +1,11 @@
-import { existsSync, readdirSync, statSync } from 'node:fs'
+import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { refuseCutShort } from './contents.ts'
 import { parseSegmentName } from './segments/layout.ts'
 import { readSegment, type Segment } from './segments/read-segment.ts'
+import { pathExists } from '../disk/io-error.ts'
 
 /** The consecutive recorded segments of one process. Early segments may have been deleted. */
 export interface RecordedIncarnation {
@@ -21,7 +22,7 @@ export interface RecordedIncarnation {
  * a gap.
  */
 export function readRecording(directory: string): readonly RecordedIncarnation[] {
-  if (!existsSync(directory) || !statSync(directory).isDirectory())
+  if (!pathExists(directory) || !statSync(directory).isDirectory())
     throw new UsageError('no-recording', `${directory}: there is no such folder.`)
   refuseCutShort(directory)
   const files = new Map<string, { readonly path: string; readonly segment: number }[]>()

@@ -1,5 +1,6 @@
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Shown } from './system/shown.ts'
+import { isIoError } from '../../runtime/disk/io-error.ts'
 
 /** A cluster operation did not complete. With the outcome `unknown`, it may still have taken effect. */
 export class NotDone extends Error {
@@ -11,12 +12,12 @@ export class NotDone extends Error {
   }
 }
 
-/** Runs a cluster operation, turning `NotDone` and `UsageError` into a result for the user. */
+/** Runs a cluster operation, turning `NotDone`, `UsageError` and an I/O error into a result for the user. */
 export async function attempt(change: () => Promise<Shown>): Promise<Shown> {
   try {
     return await change()
   } catch (error) {
-    if (!(error instanceof NotDone || error instanceof UsageError)) throw error
+    if (!(error instanceof NotDone || error instanceof UsageError || isIoError(error))) throw error
     const outcome = error instanceof NotDone ? error.outcome : 'failed'
     const reason = error.message
     return { outcome, text: outcome === 'failed' ? `not done: ${reason}` : reason, document: { reason } }

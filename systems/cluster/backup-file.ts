@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { createReadStream, createWriteStream, existsSync, readdirSync, renameSync, rmSync, openSync } from 'node:fs'
+import { createReadStream, createWriteStream, readdirSync, renameSync, rmSync, openSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { pidExists } from '../../runtime/host/data/lock-holder.ts'
 import { pipeline } from 'node:stream/promises'
@@ -8,6 +8,7 @@ import { MOST_TOKENS } from '../../nodes/dht/messages/member.ts'
 import { syncWayToNow } from '../../runtime/disk/durable.ts'
 import { removeAtExit } from '../../runtime/disk/remove-at-exit.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
+import { isIoError, pathExists } from '../../runtime/disk/io-error.ts'
 
 /** A key and its value. In the DHT, a key can have several concurrent values. */
 export type BackupEntry = readonly [key: string, ...values: string[]]
@@ -59,7 +60,7 @@ export async function storeBackup(
   system: string,
   content: AsyncIterable<string | Uint8Array>,
 ): Promise<BackupSummary> {
-  if (existsSync(file)) throw new UsageError('bad-backup', `${file} already exists. Choose another name.`)
+  if (pathExists(file)) throw new UsageError('bad-backup', `${file} already exists. Choose another name.`)
   const temporary = `${file}.${process.pid}.partial`
   const cancelRemoval = removeAtExit([temporary])
   try {
@@ -72,7 +73,7 @@ export async function storeBackup(
   } catch (error) {
     throw explained(error, `Cannot write ${file}`)
   } finally {
-    if (existsSync(temporary)) rmSync(temporary)
+    if (pathExists(temporary)) rmSync(temporary)
     cancelRemoval()
   }
 }
@@ -162,5 +163,7 @@ function invalid(file: string, reason: string): UsageError {
 
 function explained(error: unknown, what: string): unknown {
   const { syscall, message } = error as NodeJS.ErrnoException
-  return syscall === undefined ? error : new UsageError('bad-backup', `${what} (${message}).`)
+  if (syscall === undefined) return error
+  const explanation = `${what} (${message}).`
+  return new UsageError(isIoError(error) ? 'unavailable' : 'bad-backup', explanation)
 }

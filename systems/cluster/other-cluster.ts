@@ -1,10 +1,10 @@
-import { existsSync } from 'node:fs'
 import { readLabel } from '../../runtime/host/data/cluster-files.ts'
 import { CLUSTER_HEADER, KnownCluster } from '../../runtime/net/known-cluster.ts'
 import type { Fetch } from '../../runtime/tls/node-fetch.ts'
 import type { Layout } from './layout.ts'
 import { printable } from './printable.ts'
 import type { Shown } from './system/shown.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 /** The cluster of a deployment directory. Undefined if it has no id, so that its clients accept any cluster. */
 export function knownClusterOf({ idFile }: Layout): KnownCluster | undefined {
@@ -26,7 +26,7 @@ export function checkedFetch(fetchFrom: Fetch, cluster: KnownCluster | undefined
     if (protocol === 'data:') return fetchFrom(url, options)
     const headers = { ...(options?.headers as Record<string, string> | undefined), [CLUSTER_HEADER]: cluster.label.id }
     const response = await fetchFrom(url, { ...options, headers }).catch((error: unknown) => {
-      if (hasOtherIssuer(error) && keyFile !== undefined && existsSync(keyFile)) cluster.admitsId(origin, null)
+      if (hasOtherIssuer(error) && keyFile !== undefined && pathExists(keyFile)) cluster.admitsId(origin, null)
       throw error
     })
     if (cluster.admitsId(origin, response.headers.get(CLUSTER_HEADER) ?? undefined)) return response

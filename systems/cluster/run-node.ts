@@ -32,7 +32,7 @@ export async function runNode(
 }
 
 /**
- * Runs the command of a node, and ends an I/O error with the exit code after which a supervisor starts the node again.
+ * Runs a command that serves, and ends an I/O error with the exit code after which a supervisor starts it again.
  * Other commands give 69 for such an error, which rules out a restart.
  */
 export async function restartingAfterIoError(command: Promise<number>): Promise<number> {
@@ -40,7 +40,7 @@ export async function restartingAfterIoError(command: Promise<number>): Promise<
     return await command
   } catch (error) {
     if (!isIoError(error)) throw error
-    warn(`The node could not use its disk, and can be started again: ${error.message}`)
+    warn(`The process could not use its disk, and can be started again: ${error.message}`)
     return ExitCode.internal
   }
 }

@@ -1,11 +1,12 @@
 /** Copies a user's system into the build context of the image: the files that it imports, and the packages that they do. */
-import { cpSync, existsSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
 import { dirname, join, relative, sep } from 'node:path'
 import { importedPackages, userFiles } from '../../nodejs/modules/user-files.ts'
 import { tsconfigOf } from '../../nodejs/modules/tsconfig.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { copyPackages, isInstalled } from './packages.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 export const APPLICATION_FOLDER = 'application'
 
@@ -47,7 +48,7 @@ function findManifest(path: string): string | undefined {
   const folder = dirname(path)
   if (folder === path) return undefined
   const manifest = join(folder, 'package.json')
-  return existsSync(manifest) ? manifest : findManifest(folder)
+  return pathExists(manifest) ? manifest : findManifest(folder)
 }
 
 function commonFolder(one: string, other: string): string {

@@ -1,5 +1,4 @@
 /** Reads the nodes and ports of a Compose file, so that rewriting the file keeps them. */
-import { existsSync } from 'node:fs'
 import { parseDocument } from 'yaml'
 import { MOST_CONFIGURATION_BYTES, readText } from '../../runtime/text/read-text.ts'
 import { parseAddress } from '../../runtime/net/addresses/address-text.ts'
@@ -7,6 +6,7 @@ import type { Address, NodeId } from '../../sim/machine/machine.ts'
 import type { Layout } from '../cluster/layout.ts'
 import type { Addresses } from '../cluster/system/options.ts'
 import { composeFileOf } from './published.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 interface Service {
   readonly scale?: number
@@ -17,7 +17,7 @@ interface Service {
 /** A damaged file has none, so that a repeated setup can replace it. */
 function readServices(layout: Layout): Readonly<Record<string, Service | null>> {
   const file = composeFileOf(layout)
-  if (!existsSync(file)) return {}
+  if (!pathExists(file)) return {}
   const document = parseDocument(readText(file, MOST_CONFIGURATION_BYTES))
   return document.errors.length > 0 ? {} : (document.toJS()?.services ?? {})
 }

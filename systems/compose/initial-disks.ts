@@ -2,7 +2,7 @@
  * How the service `init` fills the volumes of a new cluster. The keys of a backup are copied only once, so that they do
  * not come back after `down --volumes` has deleted them.
  */
-import { existsSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { makeFolder } from '../../runtime/disk/make-folder.ts'
 import { diskFolderOf, hasDisk } from '../../runtime/host/data/disk-image.ts'
@@ -12,6 +12,7 @@ import { writeInitialDisks } from '../cluster/setup/set-up.ts'
 import { type DeployedSystem, hasBackupFiles } from '../cluster/system/system.ts'
 import { CONTAINER_USER } from './image.ts'
 import type { SetUpSteps } from '../cluster/system/membership.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 /** Exists only in a directory whose `data` has the keys of a backup. */
 export const RESTORE_FOLDER = 'restore'
@@ -34,7 +35,7 @@ export function prepareEmptyDisks(
   const disks = join(folder, EMPTY_DISKS)
   // An earlier cluster in this directory may have left these.
   if (isNewRestore) rmSync(join(folder, DONE_FILE), { force: true })
-  if (existsSync(disks)) rmSync(disks, { recursive: true })
+  if (pathExists(disks)) rmSync(disks, { recursive: true })
   if (!hasBackupFiles(system)) return
   const steps = system.membership.setUpSteps(layout, system, { addresses, clients: 0 })
   if (!holdsBackup(layout, steps, addresses)) return
@@ -65,7 +66,7 @@ export interface DiskCopy {
 }
 
 export function planDiskCopy({ directory, data }: Layout): DiskCopy {
-  if (!existsSync(data)) return { script: [], mounts: [] }
+  if (!pathExists(data)) return { script: [], mounts: [] }
   const ifNew = (copy: readonly string[]): readonly string[] => [
     '# Only a new cluster gets initial disks. A node that lost its volume must not start as if it were new.',
     'if [ -z "$$(find data -mindepth 2 -maxdepth 2)" ]; then',
@@ -74,7 +75,7 @@ export function planDiskCopy({ directory, data }: Layout): DiskCopy {
     'fi',
   ]
   const dataMount = './data:/setup/data:ro'
-  if (!existsSync(join(directory, RESTORE_FOLDER, EMPTY_DISKS))) {
+  if (!pathExists(join(directory, RESTORE_FOLDER, EMPTY_DISKS))) {
     const copy = ['echo "The volumes are empty. Copying the initial disks from data/."', 'cp -R /setup/data/. data']
     return { script: ifNew(copy), mounts: [dataMount] }
   }

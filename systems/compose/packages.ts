@@ -1,8 +1,9 @@
 /** Copies installed packages into the build context of an image, so that the build needs no npm registry. */
-import { cpSync, existsSync, readFileSync, realpathSync } from 'node:fs'
+import { cpSync, readFileSync, realpathSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { UsageError } from '../../sim/validation/usage-error.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 /** Types and source maps are much of the packages' size, and are never loaded. */
 const UNUSED_FILE = /\.(d\.[cm]?ts|[cm]?[jt]s\.map)$/
@@ -51,7 +52,7 @@ export function dependenciesOf(folder: string): readonly string[] {
 function findFolder(name: string, importer: string): string | undefined {
   // The slash keeps a package such as punycode from being taken for the built-in module.
   const parents = createRequire(join(importer, 'package.json')).resolve.paths(`${name}/`) ?? []
-  return parents.map((parent) => join(parent, name)).find((path) => existsSync(join(path, 'package.json')))
+  return parents.map((parent) => join(parent, name)).find((path) => pathExists(join(path, 'package.json')))
 }
 
 export function isInstalled(name: string, importer: string): boolean {

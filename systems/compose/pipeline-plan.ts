@@ -1,6 +1,6 @@
 /** The containers of a data pipeline. */
 import { randomBytes } from 'node:crypto'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { nodeLabel } from '../../runtime/supervisor/container-peer.ts'
 import type { Address, NodeId } from '../../sim/machine/machine.ts'
@@ -19,6 +19,7 @@ import { containerPath, NODE_PORT, nodeService } from './nodes.ts'
 import { projectNameOf } from './project.ts'
 import { composeFileOf } from './published.ts'
 import { healthCheck, LOGGING } from './service.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 const BROKER_URL_FILE = 'broker.url'
 const RABBITMQ_ACCOUNT_FILE = 'rabbitmq.env'
@@ -40,7 +41,7 @@ const RABBITMQ_SERVICE = {
 /** A project keeps the image that it has. RabbitMQ cannot open a volume that a newer series has used. */
 function rabbitMqService(layout: Layout): object {
   const file = composeFileOf(layout)
-  const before = existsSync(file) ? readFileSync(file, 'utf8') : ''
+  const before = pathExists(file) ? readFileSync(file, 'utf8') : ''
   const [, image = RABBITMQ_IMAGE] = /\$\{RABBITMQ_IMAGE:-([^}]+)\}/.exec(before) ?? []
   return { image: `\${RABBITMQ_IMAGE:-${image}}`, ...RABBITMQ_SERVICE }
 }
@@ -62,7 +63,7 @@ export function writeBrokerUrl({ configuration }: Layout, url: string): void {
 }
 
 export function hasRabbitMqContainer({ configuration }: Layout): boolean {
-  return existsSync(join(configuration, RABBITMQ_ACCOUNT_FILE))
+  return pathExists(join(configuration, RABBITMQ_ACCOUNT_FILE))
 }
 
 /** An existing password is kept, because RabbitMQ reads it only at its first start. */

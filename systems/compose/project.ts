@@ -1,5 +1,5 @@
 /** Writes the Compose project of a system: the parts that all five have in common. */
-import { existsSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
 import { readLabel } from '../../runtime/host/data/cluster-files.ts'
@@ -15,6 +15,7 @@ import { composeFileOf, runsInContainers, writePublished } from './published.ts'
 import { healthCheck, LOGGING, UNPRIVILEGED } from './service.ts'
 import type { ComposePlan, PetrelService } from '../cluster/system/containers.ts'
 import { containerPath } from './nodes.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 const STATUS_PORT = 9101
 /** Enough to tell the clusters of one host apart, and short enough for readable container names. */
@@ -44,7 +45,7 @@ export function refuseOtherKind(layout: Layout, wantsContainers: boolean): void 
   if (!wantsContainers)
     throw new UsageError('in-containers', `${directory} runs in containers. Add --compose, or use another --directory.`)
   const folders = [layout.configuration, layout.data, join(directory, IMAGE_FOLDER)]
-  const taken = existsSync(composeFileOf(layout)) ? composeFileOf(layout) : folders.find((folder) => hasFiles(folder))
+  const taken = pathExists(composeFileOf(layout)) ? composeFileOf(layout) : folders.find((folder) => hasFiles(folder))
   if (taken !== undefined)
     throw new UsageError('already-set-up', `${taken} was not written with --compose. Use another --directory.`)
 }
@@ -60,7 +61,7 @@ export function writeProject(layout: Layout, plan: ComposePlan, grafana?: Addres
     `${IMAGE_FOLDER}/petrel`,
     ...(plan.applicationFile === undefined ? [] : [`${IMAGE_FOLDER}/application`, '.env']),
   ]
-  if (!existsSync(ignoreFile)) writeFileSync(ignoreFile, ignored.map((path) => `/${path}\n`).join(''))
+  if (!pathExists(ignoreFile)) writeFileSync(ignoreFile, ignored.map((path) => `/${path}\n`).join(''))
   writeImage(join(layout.directory, IMAGE_FOLDER), plan)
 }
 

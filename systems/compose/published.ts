@@ -1,5 +1,4 @@
 /** Records that a directory runs in containers, and at which ports this host reaches them. */
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { quoted } from '../../reports/text/quoted.ts'
 import { MOST_CONFIGURATION_BYTES, readText } from '../../runtime/text/read-text.ts'
@@ -8,6 +7,7 @@ import { formatAddress, parseAddress } from '../../runtime/net/addresses/address
 import type { Address } from '../../sim/machine/machine.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Layout } from '../cluster/layout.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 /** The file is outside `configuration`, so that commands inside the containers do not see it. */
 function publishedFileOf({ directory }: Layout): string {
@@ -23,7 +23,7 @@ export function composeCommandOf(layout: Layout): string {
 }
 
 export function runsInContainers(layout: Layout): boolean {
-  return existsSync(publishedFileOf(layout))
+  return pathExists(publishedFileOf(layout))
 }
 
 export function writePublished(layout: Layout, addresses: readonly Address[]): void {

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { readChecked } from '../cluster/configuration.ts'
@@ -25,6 +24,7 @@ import type { DeployedSystem } from '../cluster/system/system.ts'
 import { isInsecure, tlsFor } from '../cluster/tls.ts'
 import { configuredHere, peersIn } from '../fixed/server-file.ts'
 import { realTopology, SEED } from './real-topology.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 /** Only for clients that never give up by themselves. */
 const DEFAULT_TIMEOUT_MS: Millis = 30_000
@@ -146,7 +146,7 @@ async function perform(cluster: Cluster, input: PlainData, options: ClientOption
 /** Returns how many operations this client has sent before. Servers may take a repeated id for a retry. */
 function countOperation(dataDirectory: string, { name }: Scenario): number {
   const file = join(dataDirectory, 'operations.json')
-  const { count } = existsSync(file)
+  const { count } = pathExists(file)
     ? readChecked(file, z.object({ count: z.int().nonnegative() }), name)
     : { count: 0 }
   writeJson(file, { count: count + 1 })

@@ -1,9 +1,10 @@
-import { closeSync, existsSync, fsyncSync, openSync, readFileSync, writeSync } from 'node:fs'
+import { closeSync, fsyncSync, openSync, readFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import type { WorkGuard } from '../../nodes/pipeline/worker/options.ts'
 import { DiskError } from '../../sim/machine/machine.ts'
 import { writeJson } from '../cluster/setup/write-json.ts'
+import { isIoError, pathExists } from '../../runtime/disk/io-error.ts'
 
 /** The crashes in a row that block a session. It is below the five restarts after which monitors give up on a node. */
 const MAX_CRASHES = 4
@@ -32,7 +33,7 @@ export function crashGuard(directory: string): { readonly guard: WorkGuard; read
       history.blocked = [...history.blocked, session].slice(-MAX_BLOCKED)
     history.suspects.push(interrupted)
   }
-  if (interrupted !== undefined || existsSync(historyPath)) writeJson(historyPath, history)
+  if (interrupted !== undefined || pathExists(historyPath)) writeJson(historyPath, history)
   const file = openSync(currentPath, 'w')
   const noteWork = (line: string): void => asDiskOperation(currentPath, () => writeSync(file, `${line}\n`, 0))
   // This reserves the block, so that the writes below succeed on a full disk.
@@ -71,7 +72,8 @@ function asDiskOperation(path: string, write: () => void): void {
 function readJson(path: string, select = (text: string): string => text): unknown {
   try {
     return JSON.parse(select(readFileSync(path, 'utf8')))
-  } catch {
+  } catch (error) {
+    if (isIoError(error)) throw error
     return undefined
   }
 }

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { UsageError } from '../../sim/validation/usage-error.ts'
@@ -16,6 +15,7 @@ import { BROKER, GATEWAY } from '../../nodes/deployments/pipeline.ts'
 import { type PipelineParameters, pipelineParameters } from '../../nodes/deployments/pipeline-system.ts'
 import { workersOf } from '../../nodes/deployments/workers.ts'
 import { formatScale } from './scale.ts'
+import { isIoError, pathExists } from '../../runtime/disk/io-error.ts'
 
 export { BROKER, GATEWAY }
 /** The node id under which monitors reach the process that starts the others. */
@@ -79,11 +79,12 @@ function fileOf({ configuration }: Layout, system: string): string {
 /** Reads the deployment file. Undefined before setup. */
 export function readDeployment(layout: Layout, system: string): PipelineDeployment | undefined {
   const path = fileOf(layout, system)
-  if (!existsSync(path)) return undefined
+  if (!pathExists(path)) return undefined
   let document: unknown
   try {
     document = JSON.parse(readText(path, MOST_CONFIGURATION_BYTES))
   } catch (error) {
+    if (isIoError(error)) throw error
     throw new UsageError('bad-configuration', `${path} can't be read: ${(error as Error).message}.`)
   }
   const parsed = schema.safeParse(document)
@@ -146,7 +147,7 @@ export function supervisorOf(deployment: PipelineDeployment, node: NodeId): Node
 /** The `hostMachine` option for a node or client. A missing key never falls back to plain text. */
 export function tlsOf({ keyFile }: Layout, deployment: PipelineDeployment | undefined): Pick<HostOptions, 'tls'> {
   if (deployment?.tls !== true) return {}
-  if (existsSync(keyFile)) return { tls: { keyFile } }
+  if (pathExists(keyFile)) return { tls: { keyFile } }
   throw new UsageError(
     'no-key',
     `This pipeline uses TLS, but its key ${keyFile} is missing. Copy it from the host where it was set up.`,

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { raftServer } from '../../nodes/raft/server.ts'
 import { lastIndex, termAt } from '../../nodes/raft/state/log.ts'
@@ -17,6 +17,7 @@ import { readMarks } from './rollback-guard.ts'
 import { type BackedUp, entriesOf } from './backup-entries.ts'
 import { type Replication, SESSION_TTL_MS } from '../../nodes/replicated/replication.ts'
 import type { StateMachine } from '../../nodes/raft/messages/state-machine.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 /** The disks of a new cluster whose first snapshot holds this data. */
 export function restoredRaftDisks(
@@ -129,7 +130,7 @@ function ignore(): void {}
 
 /** Runs the real server with its output discarded, so that repeated commands are deduplicated as they were live. */
 function applyWholeLog(self: NodeId, folder: string, stateMachine: StateMachine): RaftState {
-  const exists = (path: string): boolean => existsSync(join(folder, path))
+  const exists = (path: string): boolean => pathExists(join(folder, path))
   const disk: Disk = {
     read: (path) => (exists(path) ? readFileSync(join(folder, path)) : undefined),
     list: (prefix = '') => [JOURNAL_PATH, SNAPSHOT_PATH].filter((path) => path.startsWith(prefix) && exists(path)),

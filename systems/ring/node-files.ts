@@ -25,6 +25,8 @@ export interface OpenNodeFile {
   readonly tokens: number
   /** The initial voters, if the system elects a leader. */
   readonly voters?: readonly string[] | undefined
+  /** The node in whose place it was added, so that a repeated `replace` adds no further one. */
+  readonly replaces?: string | undefined
 }
 
 const openNodeSchema = ({ scheme }: OpenSystem): Schema<OpenNodeFile> => {
@@ -44,6 +46,7 @@ const openNodeSchema = ({ scheme }: OpenSystem): Schema<OpenNodeFile> => {
     seeds: z.array(url),
     tokens: z.int().min(1).max(MOST_TOKENS),
     voters: z.array(url).optional(),
+    replaces: z.string().optional(),
   })
 }
 
@@ -56,13 +59,18 @@ export function nodesHere(layout: Layout, system: OpenSystem): readonly OpenNode
   return namesHere(layout).servers.map((id) => readOpenNode(layout, system, id))
 }
 
+export interface NewNode extends Pick<OpenNodeFile, 'replaces'> {
+  /** Default: the next free one, as for the address. */
+  readonly name?: NodeId | undefined
+  readonly address?: Address | undefined
+}
+
 /** Writes the configuration file of a joining node. A running `petrel up` then starts it. */
 export async function writeNode(
   layout: Layout,
   system: OpenSystem,
   nodes: readonly OpenNodeFile[],
-  name: NodeId | undefined,
-  address: Address | undefined,
+  { name, address, replaces }: NewNode,
 ): Promise<OpenNodeFile> {
   const [first] = nodes
   const node = name ?? nextName(layout, nodes)
@@ -74,7 +82,16 @@ export async function writeNode(
   if (taken !== undefined)
     throw new UsageError('same-address', `${taken.node} already uses ${formatAddress(at)}. Choose a different address.`)
   const url = nodeUrl(at, system.scheme)
-  const file = { system: system.name, node, listen: [at], url, tokens: first!.tokens }
+  const file = {
+    system: system.name,
+    node,
+    listen: [at],
+    url,
+    tokens: first!.tokens,
+    ...(replaces !== undefined && { replaces }),
+  }
+  // A node that returns no longer counts as replaced.
+  for (const other of nodes) if (other.replaces === node) writeNodeFile(layout, { ...other, replaces: undefined })
   const seeds = nodes.slice(0, 2).map((other) => other.url)
   writeNodeFile(layout, { ...file, seeds })
   return { ...file, seeds }

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { DEFAULT_TOKENS } from '../../nodes/deployments/ring.ts'
 import { writeDurably } from '../../runtime/disk/durable.ts'
@@ -16,6 +16,7 @@ import { usesTls } from '../cluster/tls.ts'
 import { FOUNDER_FILE, hasRun } from './first-start.ts'
 import { readOpenNode } from './node-files.ts'
 import type { OpenSystem } from './system.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 export interface OpenSetUp {
   readonly tokens?: number
@@ -119,6 +120,6 @@ function wasAt(layout: Layout, system: OpenSystem, id: NodeId, url: string): boo
     if (!(error instanceof UsageError)) throw error
     // The configuration is lost or damaged, but the journal has the URL of every member.
     const journal = join(diskFolderOf(dataDirectoryOf(layout, id)), system.journalPath)
-    return !existsSync(journal) || readFileSync(journal).includes(url)
+    return !pathExists(journal) || readFileSync(journal).includes(url)
   }
 }

@@ -1,4 +1,4 @@
-import { existsSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { join, resolve as resolvePath } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { UsageError } from '../../sim/validation/usage-error.ts'
@@ -9,6 +9,7 @@ import { writeDurably } from '../../runtime/disk/durable.ts'
 import type { Layout } from '../cluster/layout.ts'
 import type { OpenSystem } from './system.ts'
 import type { Shown } from '../cluster/system/shown.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 const MAX_ATTEMPTS = 5
 const RETRY_MS = 2_000
@@ -34,7 +35,7 @@ function markerOf({ directory }: Layout): string {
 
 /** Whether `petrel up --restore` created this cluster and was stopped before it had restored every file. */
 export function isRestoreUnfinished(layout: Layout): boolean {
-  return existsSync(markerOf(layout))
+  return pathExists(markerOf(layout))
 }
 
 export function markRestoreUnfinished(layout: Layout, isUnfinished: boolean): void {

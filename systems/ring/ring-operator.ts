@@ -5,7 +5,7 @@ import type { Fetch } from '../../runtime/tls/node-fetch.ts'
 import type { OpenSystem } from './system.ts'
 import type { Shown } from '../cluster/system/shown.ts'
 import { attempt, markAsUnknown, NotDone } from '../cluster/attempt.ts'
-import { type OpenNodeFile, nodesHere, removeNode, writeNode } from './node-files.ts'
+import { type NewNode, type OpenNodeFile, nodesHere, removeNode, writeNode } from './node-files.ts'
 import type { Layout } from '../cluster/layout.ts'
 import { ask, REQUEST_TIMEOUT_MS } from '../cluster/http-request.ts'
 import { membersAt, reasonIn, membersAndLeaversAt, operatorFetch } from './ring-nodes.ts'
@@ -141,7 +141,7 @@ export class RingOperator {
 
   add(name?: NodeId, address?: Address): Promise<Shown> {
     return this.attemptChange(async () => {
-      const node = await this.addMember(name, address)
+      const node = await this.addMember({ name, address })
       return this.done(`${node.node} is a member`, node.node)
     })
   }
@@ -161,10 +161,12 @@ export class RingOperator {
     return this.attemptChange(async () => {
       const members = await this.fetchMembers()
       const old = await this.resolve(name)
+      const begun = this.files.find(({ replaces }) => replaces === old)
       // A configured node may have been evicted while it was down.
-      if (!this.files.some(({ node }) => node === old)) this.find(old, members)
-      const node = await this.addMember(undefined, address)
-      await this.removeMember(old)
+      const isThere = this.files.some(({ node }) => node === old) || members.some((member) => isNamed(member, old))
+      if (!isThere && begun === undefined) this.find(old, members)
+      const node = await this.addMember({ name: begun?.node, address, replaces: old })
+      if (isThere) await this.removeMember(old)
       return this.done(`${node.node} has replaced ${name}`, node.node)
     })
   }
@@ -240,11 +242,11 @@ export class RingOperator {
     throw new NotDone(`no other node is responding. Start them with ${startCommand}`)
   }
 
-  private async addMember(name?: NodeId, address?: Address): Promise<OpenNodeFile> {
+  private async addMember(wanted: NewNode): Promise<OpenNodeFile> {
     const { layout, say, system } = this.options
     await this.fetchMembers()
     const node =
-      this.files.find((file) => file.node === name) ?? (await writeNode(layout, system, this.files, name, address))
+      this.files.find((file) => file.node === wanted.name) ?? (await writeNode(layout, system, this.files, wanted))
     // A configured node joins whenever it starts.
     this.mayHaveChanged = true
     const beganMs = performance.now()
@@ -280,7 +282,7 @@ export class RingOperator {
   /** Finds a member by its configured name, or by its ring name, URL or id. */
   private find(name: string, members: readonly Named[]): Named {
     const url = this.files.find(({ node }) => node === name)?.url
-    const found = members.find((one) => [one.uri, one.name, one.nodeId].includes(url ?? name))
+    const found = members.find((one) => isNamed(one, url ?? name))
     if (found !== undefined) return found
     const there = members.map(({ uri }) => this.nameOf(uri) ?? uri)
     throw new NotDone(`${name} is not a member of the ring. Members: ${there.join(', ')}`)
@@ -338,4 +340,8 @@ export class RingOperator {
       await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS))
     }
   }
+}
+
+function isNamed({ uri, name, nodeId }: Named, given: string): boolean {
+  return [uri, name, nodeId].includes(given)
 }

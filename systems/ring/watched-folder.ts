@@ -1,4 +1,4 @@
-import { existsSync, realpathSync, statSync } from 'node:fs'
+import { realpathSync, statSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { warn } from '../../runner/terminal/output.ts'
@@ -6,6 +6,7 @@ import type { Layout } from '../cluster/layout.ts'
 import { CONTAINER_USER_ID } from '../compose/image.ts'
 import type { OpenSystem } from './system.ts'
 import type { NodeRole } from '../cluster/system/options.ts'
+import { pathExists } from '../../runtime/disk/io-error.ts'
 
 interface FolderOptions {
   readonly folder?: string
@@ -68,7 +69,7 @@ function contains(folder: string, path: string): boolean {
 
 /** Resolves the links in a path whose end need not exist yet. */
 function realPathOf(path: string): string {
-  return existsSync(path) ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path))
+  return pathExists(path) ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path))
 }
 
 /** On other platforms the engine runs in a virtual machine, which maps the owners. */

@@ -1,7 +1,7 @@
 /** The deployed `dht-kv`, through its HTTP API and its command line. */
 import type { ScenarioInput } from '../../../explore/scenario/scenario.ts'
 import { Cluster, NODE_PORT, OPERATOR, RESTORED } from '../cluster/cluster.ts'
-import { backUpAndRestore, changeMembers } from '../cluster/operator.ts'
+import { backUpAndRestore, changeMembers, insistOnCommand, RESTORED_DIRECTORY } from '../cluster/operator.ts'
 import { type ClusterTask, drawClusterTasks, drawTaskTimeMs, listChanges, planTask, tasksOf } from '../cluster/tasks.ts'
 import { deskOf } from '../own/command-workload.ts'
 import { type Actor, failureOfCommand, failureOfReply, printedDocument, type Result } from '../site/actor.ts'
@@ -15,7 +15,6 @@ import { readsAreCurrent, type StoreRequest, type Values } from './stored-values
 const KEYS = ['petrel', 'tern', 'skua', 'auk']
 const TYPES = { get: 'GET', set: 'PUT', delete: 'DELETE' } as const
 const STATUSES = [200, 404, 503, 504]
-const BACKUP_FILE = '/srv/ring.backup'
 const COMMAND_SHARE = 0.02
 
 export const dhtKvDriver: Driver = {
@@ -89,9 +88,16 @@ async function runCommand(actor: Actor, cluster: Cluster, { action, key, value }
 
 function backUp(actor: Actor, cluster: Cluster): Promise<void> {
   return backUpAndRestore(actor, cluster, {
-    request: ['backup', BACKUP_FILE],
-    setUpWords: ['--restore', BACKUP_FILE, '--insecure'],
+    kind: 'backup',
     reads: KEYS.map((key): StoreRequest => ({ action: 'get', key, via: 'backup' })),
-    open: async () => (request) => send(actor, { host: RESTORED }, request as StoreRequest),
+    open: async () => {
+      const pem = await insistOnCommand(
+        actor,
+        'a certificate is issued',
+        cluster.words('client', ['certificate'], RESTORED_DIRECTORY),
+      )
+      return (request) =>
+        send(actor, { host: RESTORED, tls: { key: pem, cert: pem, ca: pem } }, request as StoreRequest)
+    },
   })
 }

@@ -13,28 +13,30 @@ const COPY_MS = 500
 
 /** How a system's backup is made, and how its data is read again. */
 export interface BackupSteps {
-  /** The request of `petrel client` that writes it. */
-  readonly request: readonly string[]
-  /** Options of the `petrel setup` that makes the new cluster. */
-  readonly setUpWords: readonly string[]
+  /** A backup is a file, from which `petrel setup` restores. A checkpoint is restored into a running cluster. */
+  readonly kind: 'backup' | 'checkpoint'
   /** The reads whose results the backup must hold. */
   readonly reads: readonly PlainData[]
-  /** Finishes the restore once the new node is started, and returns how to read from it. */
+  /** Returns how to read from the new cluster, given the files of its node. */
   readonly open: (files: Files) => Promise<(input: PlainData) => Promise<Result>>
 }
 
-export async function insistOnCommand(actor: Actor, goal: string, words: readonly string[]): Promise<void> {
+/** Returns what the successful attempt has printed. */
+export async function insistOnCommand(actor: Actor, goal: string, words: readonly string[]): Promise<string> {
+  let printed = ''
   await actor.insist(TASKS_FINISH, goal, async () => {
     const result = await actor.command(ADMIN, words)
+    printed = result.lines.join('\n')
     return result.exitCode === 0 ? undefined : describeCommand(result)
   })
+  return printed
 }
 
 export async function changeMembers(actor: Actor, cluster: Cluster, task: MemberTask): Promise<void> {
   const { site } = actor
   const { spare } = cluster
   if (task.kind === 'transfer')
-    return insistOnCommand(actor, `${task.node} has led`, cluster.words('client', ['transfer', task.node]))
+    return void (await insistOnCommand(actor, `${task.node} has led`, cluster.words('client', ['transfer', task.node])))
   const old: NodeId | undefined = task.kind === 'replace' ? task.node : undefined
   if (old !== undefined) {
     cluster.members.delete(old)
@@ -70,19 +72,30 @@ async function startSpare(actor: Actor, cluster: Cluster): Promise<void> {
  */
 export async function backUpAndRestore(actor: Actor, cluster: Cluster, steps: BackupSteps): Promise<void> {
   const { site } = actor
+  const { kind } = steps
   let ids: readonly number[] = []
-  await actor.insist(TASKS_FINISH, 'a backup is made', async () => {
+  let attempts = 0
+  let path = `/srv/${kind}`
+  await actor.insist(TASKS_FINISH, `a ${kind} is made`, async () => {
+    // A backup never replaces a file, and an attempt that was killed may have left a whole one.
+    if (kind === 'backup') path = `/srv/backup-${++attempts}`
     ids = steps.reads.map((input) => actor.invoke(input))
-    const result = await actor.command(ADMIN, cluster.words('client', steps.request))
+    const result = await actor.command(ADMIN, cluster.words('client', [kind, path]))
     if (result.exitCode === 0) return undefined
-    for (const id of ids) actor.end(id, { outcome: 'fail', reason: 'the backup was not made' })
+    for (const id of ids) actor.end(id, { outcome: 'fail', reason: `the ${kind} was not made` })
     return describeCommand(result)
   })
-  await setUpRestored(actor, cluster, steps.setUpWords)
+  await setUpRestored(actor, cluster, kind === 'backup' ? ['--restore', path, '--tls'] : [])
   const [first] = cluster.servers
   const files = filesOfNode(site.filesOf(ADMIN), first!, RESTORED_DIRECTORY)
   site.install(RESTORED, files)
   site.start(RESTORED, { kind: 'node', words: cluster.words('node', [first!], RESTORED_DIRECTORY) })
+  if (kind === 'checkpoint')
+    await insistOnCommand(
+      actor,
+      'the checkpoint is restored',
+      cluster.words('client', ['restore', path], RESTORED_DIRECTORY),
+    )
   const read = await steps.open(files)
   for (const [index, id] of ids.entries())
     await actor.insist(TASKS_FINISH, 'the restored cluster answers', async () => {
@@ -101,7 +114,7 @@ async function setUpRestored(actor: Actor, cluster: Cluster, more: readonly stri
   let hasFinishedEarlier = false
   // An attempt can be cut off after its last step.
   const excuses = ({ message }: Exit): boolean =>
-    (hasFinishedEarlier = attempts > 1 && /already set up|already has|is not empty/.test(message))
+    (hasFinishedEarlier = attempts > 1 && /is already set up|already holds a cluster/.test(message))
   await actor.insist(TASKS_FINISH, 'the backup is restored', async () => {
     attempts++
     const result = await actor.command(ADMIN, words, { excuses })

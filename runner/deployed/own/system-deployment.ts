@@ -37,7 +37,6 @@ interface RunOptions extends SystemOptions {
 }
 
 const PARAMETERS_FILE = '/root/parameters.json'
-const BACKUP_FILE = '/srv/system.backup'
 const RESTORED_GATEWAY = 'restored-gateway'
 const NOT_NODES: readonly string[] = ['client', GATEWAY_ROLE, OUTSIDE_ROLE]
 
@@ -190,8 +189,7 @@ export class SystemDeployment implements Deployment {
       ? { host: RESTORED_GATEWAY, node: undefined }
       : { host: RESTORED, node: this.cluster.servers[0] }
     await backUpAndRestore(actor, this.cluster, {
-      request: ['backup', BACKUP_FILE],
-      setUpWords: ['--restore', BACKUP_FILE, '--tls'],
+      kind: 'backup',
       reads: this.reads,
       open: async (files) => {
         if (hasGateway) this.startGateway(site, RESTORED_GATEWAY, files, 'c1', RESTORED_DIRECTORY)

@@ -23,6 +23,7 @@ export interface Launch {
 }
 
 const REDIRECT = fileURLToPath(new URL('./redirect-outside.js', import.meta.url))
+const LOADER = fileURLToPath(new URL('./simulated-jiti.js', import.meta.url))
 const SECRET = 'a-secret-of-the-simulation'
 
 export async function findSource(
@@ -47,7 +48,7 @@ export function launchOf(name: string, { systemFile, configPath }: SystemSource,
     throw new UsageError('bad-scenario', `The petrel command cannot load ${name}, so it cannot be deployed. ${remedy}.`)
   }
   const cwd = new Place(join(dirname(file), 'package.json')).root
-  return { commonWords: ['--config', seenPath(file, cwd)], options: { cwd } }
+  return { commonWords: ['--config', seenPath(file, cwd)], options: { cwd, modules: { jiti: LOADER } } }
 }
 
 /** Gives the nodes a value for each secret, and sends their calls to the fakes. */

@@ -2,6 +2,7 @@ import { lstatSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { lockDataDirectory, lockFileOf } from './data-lock.ts'
+import { isIoError } from '../../disk/io-error.ts'
 
 /** A temporary directory owned by this process. */
 export interface TemporaryFolder {
@@ -25,8 +26,13 @@ export async function temporaryFolder(
   let unlock = (): void => undefined
   const remove = (): void => {
     unlock()
-    rmSync(path, { recursive: true, force: true, maxRetries: 5 })
     process.off('exit', remove)
+    try {
+      rmSync(path, { recursive: true, force: true, maxRetries: 5 })
+    } catch (error) {
+      // The owner's work is done, and its result must not become a failure.
+      if (!isIoError(error)) throw error
+    }
   }
   process.once('exit', remove)
   try {

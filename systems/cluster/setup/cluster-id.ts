@@ -1,9 +1,10 @@
-import { existsSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { drawLabel, labelFileOf, readLabel, writeLabel } from '../../../runtime/host/data/cluster-files.ts'
 import { hasDisk } from '../../../runtime/host/data/disk-image.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { dataDirectoryOf, type Layout } from '../layout.ts'
 import { serversWithData } from '../configuration.ts'
+import { pathExists } from '../../../runtime/disk/io-error.ts'
 
 export function drawClusterId({ idFile }: Layout): void {
   writeLabel(idFile, drawLabel('final'))
@@ -13,7 +14,7 @@ export function drawClusterId({ idFile }: Layout): void {
 export function chooseClusterId(layout: Layout): void {
   const folders = serversWithData(layout)
     .map((id) => dataDirectoryOf(layout, id))
-    .filter((folder) => hasDisk(folder) || existsSync(labelFileOf(folder)))
+    .filter((folder) => hasDisk(folder) || pathExists(labelFileOf(folder)))
   const ids = new Set(
     folders
       .map((folder) => readLabel(labelFileOf(folder)))

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, renameSync, rmdirSync, rmSync } from 'node:fs'
+import { readdirSync, renameSync, rmdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { quoted } from '../../../reports/text/quoted.ts'
 import { syncWayToNow } from '../../../runtime/disk/durable.ts'
@@ -8,6 +8,7 @@ import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Layout } from '../layout.ts'
 import { type DeployedSystem, hasBackupFiles } from '../system/system.ts'
 import { writeJson } from './write-json.ts'
+import { pathExists } from '../../../runtime/disk/io-error.ts'
 
 export type SetUpKind = 'setup' | 'restore'
 
@@ -35,7 +36,7 @@ export function setUpAtomically(
   parameters: object,
   write: (pending: Layout) => void,
 ): void {
-  const hadDirectory = existsSync(layout.directory)
+  const hadDirectory = pathExists(layout.directory)
   const parametersFile = pendingFileOf(layout, kind)
   try {
     discard(layout)
@@ -45,8 +46,8 @@ export function setUpAtomically(
     renameSync(parametersFile, layout.parametersFile)
     syncWayToNow(layout.parametersFile)
   } catch (error) {
-    if (existsSync(layout.configuration)) discard(layout)
-    if (!hadDirectory && existsSync(layout.directory) && !hasFiles(layout.directory)) rmdirSync(layout.directory)
+    if (pathExists(layout.configuration)) discard(layout)
+    if (!hadDirectory && pathExists(layout.directory) && !hasFiles(layout.directory)) rmdirSync(layout.directory)
     throw error
   }
 }
@@ -69,12 +70,12 @@ export function refuseUnfinishedRestore(layout: Layout, system: DeployedSystem):
 }
 
 function unfinishedKind(layout: Layout): SetUpKind | 'unrecorded' | undefined {
-  if (!existsSync(layout.configuration) || existsSync(layout.parametersFile)) return undefined
+  if (!pathExists(layout.configuration) || pathExists(layout.parametersFile)) return undefined
   if (hasOtherData(layout)) return undefined
-  const pending = (['restore', 'setup'] as const).find((kind) => existsSync(pendingFileOf(layout, kind)))
+  const pending = (['restore', 'setup'] as const).find((kind) => pathExists(pendingFileOf(layout, kind)))
   // A failed setup or restore of release 0.3.0 left the cluster id and the staged disks.
   const hasOnlyId = entriesOf(layout.configuration).every((name) => name === 'cluster.id')
-  return pending ?? (hasOnlyId && existsSync(stagingOf(layout)) && !hasFiles(layout.data) ? 'unrecorded' : undefined)
+  return pending ?? (hasOnlyId && pathExists(stagingOf(layout)) && !hasFiles(layout.data) ? 'unrecorded' : undefined)
 }
 
 /** Data that someone has copied here since must never be taken for the remains of a setup. */
@@ -91,7 +92,7 @@ function pendingFileOf({ parametersFile }: Layout, kind: SetUpKind): string {
 /** Empties the folders instead of removing them, if they are mount points or links. The configuration goes last. */
 function discard(layout: Layout): void {
   rmSync(stagingOf(layout), { recursive: true, force: true })
-  for (const folder of [layout.data, layout.configuration].filter((one) => existsSync(one))) {
+  for (const folder of [layout.data, layout.configuration].filter((one) => pathExists(one))) {
     for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true })
     try {
       rmdirSync(folder)

@@ -6,6 +6,7 @@ import { parseAddress } from '../../../runtime/net/addresses/address-text.ts'
 import { NODE_NAME } from '../configuration.ts'
 import type { Addresses } from '../system/options.ts'
 import { networkInterfaces } from 'node:os'
+import { isIoError } from '../../../runtime/disk/io-error.ts'
 
 const FIRST_PORT = 7101
 const PORT_STEP = 100
@@ -70,7 +71,7 @@ function textOf(file: string): string {
   try {
     return readText(file, MOST_CONFIGURATION_BYTES)
   } catch (error) {
-    if (error instanceof UsageError) throw error
+    if (error instanceof UsageError || isIoError(error)) throw error
     throw new UsageError('bad-addresses', `${file} can't be read (${(error as Error).message}).`)
   }
 }

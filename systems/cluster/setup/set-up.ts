@@ -1,4 +1,4 @@
-import { existsSync, renameSync, rmSync } from 'node:fs'
+import { renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { NodeId } from '../../../sim/machine/machine.ts'
@@ -17,7 +17,7 @@ import { chooseClusterId, drawClusterId, labelNewData } from './cluster-id.ts'
 import { hasFiles, isUnused, refuseUnfinishedRestore, setUpAtomically, stagingOf } from './first-set-up.ts'
 import type { SetUpSteps } from '../system/membership.ts'
 import { apiTokenOf } from '../api-token.ts'
-import { pathExists } from '../../../runtime/disk/io-error.ts'
+import { isIoError, pathExists } from '../../../runtime/disk/io-error.ts'
 
 export interface SetUp {
   readonly servers: readonly NodeId[]
@@ -55,7 +55,7 @@ export function setUp(layout: Layout, system: DeployedSystem, options: SetUpOpti
     else setUpAgain(layout, job)
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
-    if (code === undefined || error instanceof UsageError) throw error
+    if (code === undefined || error instanceof UsageError || isIoError(error)) throw error
     throw new UsageError('not-writable', `${layout.directory} can't be set up (${message}).`)
   }
 
@@ -153,7 +153,7 @@ function writeConfiguration(
   const ids = steps.servers ?? Object.keys(addresses)
   const servers = Object.fromEntries(ids.map((id) => [id, formatAddress(addresses[id]!)]))
   for (const node of clients) writeJson(configurationFile(layout, node), { system: system.name, node, servers })
-  if (!existsSync(layout.parametersFile)) {
+  if (!pathExists(layout.parametersFile)) {
     writeJson(layout.parametersFile, parametersOf(system, options))
   } else if (options.replacesParameters === true) {
     const { TLS, INSECURE } = rawParameters(layout)

@@ -1,6 +1,6 @@
 /** Adds Prometheus and Grafana to a Compose project. */
 import { randomBytes } from 'node:crypto'
-import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { stringify } from 'yaml'
 import type { Address, NodeId } from '../../../sim/machine/machine.ts'
@@ -8,6 +8,7 @@ import type { Layout } from '../../cluster/layout.ts'
 import { LOGGING, UNPRIVILEGED } from '../service.ts'
 import { dashboardOf, DATA_SOURCE } from './dashboard.ts'
 import type { Panel } from '../../cluster/system/containers.ts'
+import { pathExists } from '../../../runtime/disk/io-error.ts'
 
 /** Joins Grafana to Prometheus, so that Grafana need not be on the nodes' network. */
 export const MONITORING_NETWORK = 'monitoring_network'
@@ -111,7 +112,7 @@ function filesOf({ system, panels, targets }: MonitoringPlan): Readonly<Record<s
 /** An existing password is kept, because Grafana reads it only at its first start. */
 function createGrafanaAccount(layout: Layout): void {
   const file = grafanaAccountFileOf(layout)
-  if (existsSync(file)) return
+  if (pathExists(file)) return
   const password = randomBytes(16).toString('hex')
   writeFileSync(file, `GF_SECURITY_ADMIN_USER=admin\nGF_SECURITY_ADMIN_PASSWORD=${password}\n`, { mode: 0o600 })
 }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { existsSync, readdirSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { type FileVersion, isOfSystem, fileKey } from '../../../nodes/distrisearch/files/version.ts'
@@ -11,6 +11,7 @@ import { lockDataDirectory } from '../../../runtime/host/data/data-lock.ts'
 import { unlessMissing } from '../files/reading.ts'
 import { Manifest, writeManifest } from './checkpoint-manifest.ts'
 import { NotDone } from './node-client.ts'
+import { pathExists } from '../../../runtime/disk/io-error.ts'
 
 export const GENERATIONS = 5
 
@@ -39,7 +40,7 @@ export class CheckpointFolder {
   /** The saved checkpoints, newest first. */
   generations(): readonly Manifest[] {
     const paths = [this.newest, ...this.olderNumbers().map((number) => join(this.older, `${number}.jsonl`))]
-    return paths.filter((path) => existsSync(path)).map((path) => new Manifest(path))
+    return paths.filter((path) => pathExists(path)).map((path) => new Manifest(path))
   }
 
   /** Reads a chunk. Returns undefined if it is missing or damaged, and throws if it cannot be read. */
@@ -65,7 +66,7 @@ export class CheckpointFolder {
     makeFolder(dirname(path))
     this.unfinished.add(`${path}.new`)
     // A damaged chunk that this one replaces belongs to an earlier generation.
-    if (!existsSync(path)) this.unfinished.add(path)
+    if (!pathExists(path)) this.unfinished.add(path)
     await writeFile(`${path}.new`, bytes, { mode: 0o600, flush: true })
     await rename(`${path}.new`, path)
   }
@@ -90,7 +91,7 @@ export class CheckpointFolder {
       await this.rotate(next)
       await this.prune()
     } finally {
-      for (const path of [...this.unfinished, next.path]) if (existsSync(path)) await rm(path)
+      for (const path of [...this.unfinished, next.path]) if (pathExists(path)) await rm(path)
       this.unfinished.clear()
       cancelRemoval()
       lock.unlock()
@@ -115,7 +116,7 @@ export class CheckpointFolder {
 
   private async rotate(next: Manifest): Promise<void> {
     for (const folder of [...this.pieceFolders(), this.pieces]) await syncFolder(folder)
-    if (existsSync(this.newest))
+    if (pathExists(this.newest))
       await rename(this.newest, join(this.older, `${(this.olderNumbers()[0] ?? 0) + 1}.jsonl`))
     await syncFolder(this.older)
     await rename(next.path, this.newest)
@@ -151,7 +152,7 @@ export class CheckpointFolder {
 }
 
 function namesIn(folder: string, pattern: RegExp): readonly string[] {
-  return existsSync(folder) ? readdirSync(folder).filter((name) => pattern.test(name)) : []
+  return pathExists(folder) ? readdirSync(folder).filter((name) => pattern.test(name)) : []
 }
 
 function sha256(bytes: Uint8Array): string {

@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { basename } from 'node:path'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { duration, plural, sizeInWords } from '../../../reports/text/words.ts'
@@ -18,6 +18,7 @@ import { printable } from '../../cluster/printable.ts'
 import { consistencyOf, BAD_CONSISTENCY } from '../http/request-options.ts'
 import { splitOptions } from './options.ts'
 import { markAsUnknown } from '../../cluster/attempt.ts'
+import { pathExists } from '../../../runtime/disk/io-error.ts'
 
 export const searchClient: OpenSystemClient = {
   help: `search WORDS [type=pdf] [folder=FOLDER] [limit=50], get NODE/PATH [FILE], put FILE [PATH] [overwrite=true], delete NODE/PATH, nodes, problems, ${CHECKPOINT_HELP}, authority, ${ACCOUNT_HELP}`,
@@ -125,7 +126,7 @@ function idOf(fileName: string): string {
 function get(fileName: string, localPath: string, consistency?: string): Work {
   const id = idOf(fileName)
   const target = localPath === '' ? basename(fileName) : localPath
-  if (target !== '-' && existsSync(target)) {
+  if (target !== '-' && pathExists(target)) {
     throw new UsageError('file-exists', `${target} already exists. Choose another output file.`)
   }
   return async (client) => {

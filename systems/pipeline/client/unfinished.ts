@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
+import { readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { z } from 'zod'
 import type { Millis } from '../../../sim/machine/machine.ts'
@@ -7,6 +7,7 @@ import { writeJson } from '../../cluster/setup/write-json.ts'
 import { syncWayToNow } from '../../../runtime/disk/durable.ts'
 import { makeFolder } from '../../../runtime/disk/make-folder.ts'
 import { processIn } from '../../../runtime/host/data/data-lock.ts'
+import { isIoError, pathExists } from '../../../runtime/disk/io-error.ts'
 
 /** The local files of a session whose results are not complete yet. */
 export interface Unfinished {
@@ -42,7 +43,7 @@ export function openUnfinished(results: string, data: string): Unfinished {
     if (processIn(workingIn(directory)) !== undefined) continue
     const paths = pathsOf(results, session)
     // A client can crash after it has published its results, and before it has removed these files.
-    const isPublished = existsSync(paths.folder)
+    const isPublished = pathExists(paths.folder)
     if (!isPublished && description?.data === own) return { ...paths, ...description, isResumed: true }
     if (isPublished || Date.now() - statSync(directory).mtimeMs > ABANDONED_AFTER_MS) giveUp(paths)
   }
@@ -90,7 +91,8 @@ function workingIn(directory: string): string {
 function descriptionIn(directory: string): Description | undefined {
   try {
     return schema.parse(JSON.parse(readFileSync(join(directory, DESCRIPTION), 'utf8')))
-  } catch {
+  } catch (error) {
+    if (isIoError(error)) throw error
     return undefined
   }
 }

@@ -2,6 +2,7 @@ import { readdirSync, statSync, type Dirent, realpathSync, accessSync, constants
 import { join, basename } from 'node:path'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Entity } from '../../../nodes/tables/entity.ts'
+import { isIoError } from '../../../runtime/disk/io-error.ts'
 
 export interface FoundTables {
   /** The sorted file paths of each table. */
@@ -103,7 +104,9 @@ function isSearchable(folder: string): boolean {
   try {
     accessSync(folder, constants.R_OK | constants.X_OK)
     return basename(folder) !== 'node_modules'
-  } catch {
+  } catch (error) {
+    // Skipping it would leave a part of a table out of the results.
+    if (isIoError(error)) throw error
     return false
   }
 }

@@ -9,6 +9,7 @@ import { Speller, type TableRow, AmbiguousCell, type RawBatch } from './speller.
 import type { Spelling } from './spelling.ts'
 import type { TimeZones } from './time-zones.ts'
 import { utf8Of } from './utf8.ts'
+import { isIoError } from '../../../runtime/disk/io-error.ts'
 
 export type Columns = readonly (readonly [name: string, kind: ColumnKind])[]
 
@@ -146,6 +147,7 @@ function checkExtraCells(cells: readonly string[], width: number, line: number):
 
 function asUsageError(path: string, error: unknown): unknown {
   if (error instanceof TextFault) return new UsageError('bad-table', `${path}, line ${error.line}: ${error.message}.`)
+  if (isIoError(error)) return error
   const { code = '', message } = error as NodeJS.ErrnoException
   if (code.startsWith('Z_')) return new UsageError('bad-table', `${path} is not a valid gzip file: ${message}.`)
   return /^E[A-Z]+$/.test(code) ? new UsageError('no-table', `${path} can't be read: ${message}.`) : error

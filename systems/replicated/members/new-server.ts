@@ -1,4 +1,4 @@
-import { existsSync, renameSync, rmSync } from 'node:fs'
+import { renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { syncWayToNow } from '../../../runtime/disk/durable.ts'
 import { protectFolder } from '../../../runtime/disk/protect-folder.ts'
@@ -17,6 +17,7 @@ import type { Members, ReplicatedSystem } from '../system.ts'
 import { knownAddresses, writeServer } from './member-files.ts'
 import { formatServer } from '../../../nodes/raft/storage/persistence.ts'
 import { portsAfter } from '../../fixed/roles.ts'
+import { pathExists } from '../../../runtime/disk/io-error.ts'
 
 /** Describes the server to add. */
 export interface Wish {
@@ -56,7 +57,7 @@ export async function prepareServer(
     (id === requested.replaces || files.some((one) => one.node === id && one.state === 'removed'))
   checkAddressUnused(Object.fromEntries(Object.entries(places).filter(([id]) => !hasVacated(id))), node, address)
   refuseMixedFamilies({ ...places, [node]: address })
-  const hasData = existsSync(diskFolderOf(dataDirectoryOf(layout, node)))
+  const hasData = pathExists(diskFolderOf(dataDirectoryOf(layout, node)))
   if (!hasData && known === undefined) {
     if (names.includes(node)) {
       throw new UsageError(

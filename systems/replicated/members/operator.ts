@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import type { Address, Millis, NodeId } from '../../../sim/machine/machine.ts'
 import { diskFolderOf } from '../../../runtime/host/data/disk-image.ts'
 import { formatAddress } from '../../../runtime/net/addresses/address-text.ts'
@@ -14,6 +13,7 @@ import { isHere } from '../../cluster/setup/plan-addresses.ts'
 import { prepareServer } from './new-server.ts'
 import { aborted } from '../../../runner/terminal/interruption.ts'
 import { raftMembers } from './requests.ts'
+import { pathExists } from '../../../runtime/disk/io-error.ts'
 
 export interface OperatorOptions {
   readonly layout: Layout
@@ -121,7 +121,7 @@ export class Operator {
   private async addMember({ node, servers }: ServerFile): Promise<void> {
     const { layout, patienceMs, say } = this.options
     const address = servers[node]!
-    if (isHere(address) && !existsSync(diskFolderOf(dataDirectoryOf(layout, node)))) {
+    if (isHere(address) && !pathExists(diskFolderOf(dataDirectoryOf(layout, node)))) {
       throw new NotDone(`the disk of ${node} is lost: add a server with a different name`)
     }
     const beganMs = performance.now()

@@ -2,7 +2,7 @@
 import type { ScenarioInput } from '../../../../explore/scenario/scenario.ts'
 import type { NodeId } from '../../../../sim/machine/machine.ts'
 import { Cluster, OPERATOR, RESTORED } from '../../cluster/cluster.ts'
-import { backUpAndRestore, changeMembers, insistOnCommand, RESTORED_DIRECTORY } from '../../cluster/operator.ts'
+import { backUpAndRestore, changeMembers, RESTORED_DIRECTORY } from '../../cluster/operator.ts'
 import {
   type ClusterTask,
   drawClusterTasks,
@@ -35,7 +35,6 @@ import {
 } from './watched-folder.ts'
 
 const KEYS = ['x.txt', 'y.txt']
-const CHECKPOINTS = '/srv/checkpoints'
 const COMMAND_SHARE = 0.04
 const CHANCE_OF_ACCOUNT = 0.25
 
@@ -146,15 +145,9 @@ async function runCommand(actor: Actor, cluster: Cluster, { action, key, value =
 
 function backUp(actor: Actor, cluster: Cluster): Promise<void> {
   return backUpAndRestore(actor, cluster, {
-    request: ['checkpoint', CHECKPOINTS],
-    setUpWords: [],
+    kind: 'checkpoint',
     reads: KEYS.map((key): StoreRequest => ({ action: 'get', key, via: 'checkpoint' })),
     open: async (files) => {
-      await insistOnCommand(
-        actor,
-        'the checkpoint is restored',
-        cluster.words('client', ['restore', CHECKPOINTS], RESTORED_DIRECTORY),
-      )
       const api = new SearchApi(configurationIn(files, 'access.key', RESTORED_DIRECTORY), { rejectUnauthorized: false })
       return (request) => api.perform(actor, { ...(request as StoreRequest), via: RESTORED })
     },
