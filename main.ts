@@ -1,32 +1,7 @@
-/** The `petrel` command line. Each command loads its implementation only when it runs, to keep start-up fast. */
+/** The `petrel` command line. Each command loads its options and implementation only when it runs, to keep start-up fast. */
 import { enableCompileCache } from 'node:module'
 import { Command, CommanderError } from 'commander'
 import { UsageError } from './sim/validation/usage-error.ts'
-import { addRun } from './commands/run/run-options.ts'
-import { addMerge } from './commands/run/merge-options.ts'
-import { addFleet } from './commands/run/fleet-options.ts'
-import { addReplay } from './commands/replay/replay-options.ts'
-import { addMutants } from './commands/mutants-options.ts'
-import { addList } from './commands/list-options.ts'
-import { addShrink } from './commands/failures/shrink-options.ts'
-import { addExplore } from './commands/failures/explore-options.ts'
-import { addCorpus } from './commands/failures/corpus-options.ts'
-import { addAccept, addFindings } from './commands/findings/findings-options.ts'
-import { addDiff } from './commands/failures/diff-options.ts'
-import { addReport } from './commands/report/report-options.ts'
-import { addCheck } from './commands/check/check-options.ts'
-import { addCluster } from './commands/cluster/cluster-options.ts'
-import { addChaos } from './commands/chaos/chaos-options.ts'
-import { addBench } from './bench/options.ts'
-import { addDemo } from './commands/demo-options.ts'
-import { addInit } from './commands/init/init-options.ts'
-import { addTest } from './commands/test/test-options.ts'
-import { addRecord } from './commands/record/record-options.ts'
-import { addMaelstrom } from './commands/maelstrom/maelstrom-options.ts'
-import { addLab } from './commands/lab/lab-options.ts'
-import { addMaelstromTest } from './commands/maelstrom/maelstrom-test-options.ts'
-import { addLearn } from './commands/learn/learn-options.ts'
-import { addCompute, addData } from './commands/pipeline/pipeline-options.ts'
 import { ExitCode } from './runner/terminal/exit-code.ts'
 import { systemRefusal } from './runner/terminal/system-refusal.ts'
 import { UnavailableError } from './runner/terminal/unavailable-error.ts'
@@ -53,14 +28,13 @@ Exit codes:
 /** Runs the command given by the arguments after `petrel`. Sets `process.exitCode` and returns it. */
 export async function main(argv: readonly string[]): Promise<number> {
   process.exitCode = undefined
-  await createProgram()
-    .parseAsync(argv.length === 0 ? ['--help'] : argv, { from: 'user' })
-    .catch(fail)
+  const program = await createProgram(argv[0])
+  await program.parseAsync(argv.length === 0 ? ['--help'] : argv, { from: 'user' }).catch(fail)
   return Number(process.exitCode ?? ExitCode.pass)
 }
 
-/** Declares every command and option. */
-export function createProgram(): Command {
+/** Declares every command and option. If `firstWord` names a command, only that one is declared. */
+export async function createProgram(firstWord = ''): Promise<Command> {
   const program = new Command('petrel')
     .description(FIRST_STEPS)
     .version(petrelVersion(), '-v, --version', 'Print the version number')
@@ -73,92 +47,170 @@ export function createProgram(): Command {
     .showHelpAfterError('See petrel --help.')
     .addHelpText('after', examples('init', 'run raft-kv --bug R14 --bail', 'test -- npm test', 'demo', 'replay --help'))
     .addHelpText('after', EXIT_CODES)
-  addCommands(program)
+  const isCommand = Object.values(COMMANDS).some((group) => Object.hasOwn(group, firstWord))
+  for (const [heading, group] of Object.entries(COMMANDS)) {
+    program.commandsGroup(heading)
+    for (const [name, declare] of Object.entries(group)) if (!isCommand || name === firstWord) await declare(program)
+  }
   // Declared again so that only the top-level help command is in this group: subcommands share the first one.
   return program.commandsGroup('Learn:').helpCommand('help [command]', 'Show help for a command')
 }
 
-/** Implementations import their option types, so they are loaded here: the option files doing it would be a cycle. */
-function addCommands(program: Command): void {
-  program.commandsGroup('Start here:')
-  addInit(program).action(async (folder, options) =>
-    end((await import('./commands/init/init.ts')).initCommand(folder, options)),
-  )
-  const run = addRun(program).action(async (scenarios, options) => {
-    // Keeping the compiled code of the modules saves about a tenth of a short command.
-    enableCompileCache()
-    if (options.exhaustive === true)
-      return end((await import('./commands/run/exhaustive.ts')).exhaustiveCommand(scenarios, options))
-    return end((await import('./commands/run/run.ts')).runCommand(scenarios, options))
-  })
-  addReplay(program).action(async (token, options) =>
-    end((await import('./commands/replay/replay.ts')).replayCommand(token, options)),
-  )
-  addTest(program).action(async (command, options) =>
-    end((await import('./commands/test/test.ts')).testCommand(command, options)),
-  )
-  addDemo(program).action(async (folder) => end((await import('./commands/demo.ts')).demoCommand(folder, run.opts())))
-
-  program.commandsGroup('Debug a simulated run:')
-  addReport(program).action(async (token, options) =>
-    end((await import('./commands/report/report.ts')).reportCommand(token, options)),
-  )
-  addShrink(program).action(async (token, options) =>
-    end((await import('./commands/failures/shrink.ts')).shrinkCommand(token, options)),
-  )
-  addExplore(program).action(async (token, options) =>
-    end((await import('./commands/failures/explore.ts')).exploreCommand(token, options)),
-  )
-  addDiff(program).action(async (first, second, options) =>
-    end((await import('./commands/failures/diff.ts')).diffCommand(first, second, options)),
-  )
-
-  program.commandsGroup('Manage simulations:')
-  addList(program).action(async (options) => end((await import('./commands/list.ts')).listCommand(options)))
-  addCorpus(program)
-  addMerge(program).action(async (files, options) =>
-    end((await import('./commands/run/merge.ts')).mergeCommand(files, options)),
-  )
-  addFleet(program)
-
-  program.commandsGroup('Go further with a service:')
-  addRecord(program).action(async (command, options) =>
-    end((await import('./commands/record/record.ts')).recordCommand(command, options)),
-  )
-  addFindings(program).action(async (folder, options) =>
-    end((await import('./commands/findings/findings.ts')).findingsCommand(folder, options)),
-  )
-  addAccept(program).action(async (folder, options) =>
-    end((await import('./commands/findings/accept.ts')).acceptCommand(folder, options)),
-  )
-
-  program.commandsGroup('Other kinds of testing:')
-  addCheck(program).action(async (files, options) =>
-    end((await import('./commands/check/check.ts')).checkCommand(files, options)),
-  )
-  addChaos(program).action(async (scenario, options) =>
-    end((await import('./commands/chaos/chaos.ts')).chaosCommand(scenario, options)),
-  )
-  const maelstrom = addMaelstrom(program).action(async (workload, file, args, options) => {
-    const { maelstromCommand } = await import('./commands/maelstrom/maelstrom.ts')
-    return end(maelstromCommand(workload, { program: file, arguments: args }, options))
-  })
-  addMaelstromTest(maelstrom).action(async (args, options) =>
-    end((await import('./commands/maelstrom/maelstrom-test.ts')).maelstromTestCommand(args, options)),
-  )
-  addMutants(program).action(async (options) => end((await import('./commands/mutants.ts')).mutantsCommand(options)))
-  addBench(program).action(async (options) => end((await import('./bench/command.ts')).benchCommand(options)))
-
-  program.commandsGroup('Run the bundled systems:')
-  addCluster(program)
-  addData(program)
-  addCompute(program)
-
-  program.commandsGroup('Learn:')
-  addLearn(program).action(async (lesson, options) =>
-    end((await import('./commands/learn/learn.ts')).learnCommand(lesson, options)),
-  )
-  addLab(program)
+/**
+ * How to declare each command, under the headings of the help. Implementations import their option types, so they are
+ * loaded here: the option files doing it would be a cycle.
+ */
+const COMMANDS: Readonly<Record<string, Readonly<Record<string, (program: Command) => Promise<void>>>>> = {
+  'Start here:': {
+    init: async (program) => {
+      const { addInit } = await import('./commands/init/init-options.ts')
+      addInit(program).action(async (folder, options) =>
+        end((await import('./commands/init/init.ts')).initCommand(folder, options)),
+      )
+    },
+    run: async (program) => {
+      const { addRun } = await import('./commands/run/run-options.ts')
+      addRun(program).action(async (scenarios, options) => {
+        // Keeping the compiled code of the modules saves about a tenth of a short command.
+        enableCompileCache()
+        if (options.exhaustive === true)
+          return end((await import('./commands/run/exhaustive.ts')).exhaustiveCommand(scenarios, options))
+        return end((await import('./commands/run/run.ts')).runCommand(scenarios, options))
+      })
+    },
+    replay: async (program) => {
+      const { addReplay } = await import('./commands/replay/replay-options.ts')
+      addReplay(program).action(async (token, options) =>
+        end((await import('./commands/replay/replay.ts')).replayCommand(token, options)),
+      )
+    },
+    test: async (program) => {
+      const { addTest } = await import('./commands/test/test-options.ts')
+      addTest(program).action(async (command, options) =>
+        end((await import('./commands/test/test.ts')).testCommand(command, options)),
+      )
+    },
+    demo: async (program) => {
+      const { addDemo } = await import('./commands/demo-options.ts')
+      const { addRun } = await import('./commands/run/run-options.ts')
+      const run = addRun(new Command())
+      addDemo(program).action(async (folder) =>
+        end((await import('./commands/demo.ts')).demoCommand(folder, run.opts())),
+      )
+    },
+  },
+  'Debug a simulated run:': {
+    report: async (program) => {
+      const { addReport } = await import('./commands/report/report-options.ts')
+      addReport(program).action(async (token, options) =>
+        end((await import('./commands/report/report.ts')).reportCommand(token, options)),
+      )
+    },
+    shrink: async (program) => {
+      const { addShrink } = await import('./commands/failures/shrink-options.ts')
+      addShrink(program).action(async (token, options) =>
+        end((await import('./commands/failures/shrink.ts')).shrinkCommand(token, options)),
+      )
+    },
+    explore: async (program) => {
+      const { addExplore } = await import('./commands/failures/explore-options.ts')
+      addExplore(program).action(async (token, options) =>
+        end((await import('./commands/failures/explore.ts')).exploreCommand(token, options)),
+      )
+    },
+    diff: async (program) => {
+      const { addDiff } = await import('./commands/failures/diff-options.ts')
+      addDiff(program).action(async (first, second, options) =>
+        end((await import('./commands/failures/diff.ts')).diffCommand(first, second, options)),
+      )
+    },
+  },
+  'Manage simulations:': {
+    list: async (program) => {
+      const { addList } = await import('./commands/list-options.ts')
+      addList(program).action(async (options) => end((await import('./commands/list.ts')).listCommand(options)))
+    },
+    corpus: async (program) => (await import('./commands/failures/corpus-options.ts')).addCorpus(program),
+    merge: async (program) => {
+      const { addMerge } = await import('./commands/run/merge-options.ts')
+      addMerge(program).action(async (files, options) =>
+        end((await import('./commands/run/merge.ts')).mergeCommand(files, options)),
+      )
+    },
+    fleet: async (program) => (await import('./commands/run/fleet-options.ts')).addFleet(program),
+  },
+  'Go further with a service:': {
+    record: async (program) => {
+      const { addRecord } = await import('./commands/record/record-options.ts')
+      addRecord(program).action(async (command, options) =>
+        end((await import('./commands/record/record.ts')).recordCommand(command, options)),
+      )
+    },
+    findings: async (program) => {
+      const { addFindings } = await import('./commands/findings/findings-options.ts')
+      addFindings(program).action(async (folder, options) =>
+        end((await import('./commands/findings/findings.ts')).findingsCommand(folder, options)),
+      )
+    },
+    accept: async (program) => {
+      const { addAccept } = await import('./commands/findings/findings-options.ts')
+      addAccept(program).action(async (folder, options) =>
+        end((await import('./commands/findings/accept.ts')).acceptCommand(folder, options)),
+      )
+    },
+  },
+  'Other kinds of testing:': {
+    check: async (program) => {
+      const { addCheck } = await import('./commands/check/check-options.ts')
+      addCheck(program).action(async (files, options) =>
+        end((await import('./commands/check/check.ts')).checkCommand(files, options)),
+      )
+    },
+    chaos: async (program) => {
+      const { addChaos } = await import('./commands/chaos/chaos-options.ts')
+      addChaos(program).action(async (scenario, options) =>
+        end((await import('./commands/chaos/chaos.ts')).chaosCommand(scenario, options)),
+      )
+    },
+    maelstrom: async (program) => {
+      const { addMaelstrom } = await import('./commands/maelstrom/maelstrom-options.ts')
+      const { addMaelstromTest } = await import('./commands/maelstrom/maelstrom-test-options.ts')
+      const maelstrom = addMaelstrom(program).action(async (workload, file, args, options) => {
+        const { maelstromCommand } = await import('./commands/maelstrom/maelstrom.ts')
+        return end(maelstromCommand(workload, { program: file, arguments: args }, options))
+      })
+      addMaelstromTest(maelstrom).action(async (args, options) =>
+        end((await import('./commands/maelstrom/maelstrom-test.ts')).maelstromTestCommand(args, options)),
+      )
+    },
+    mutants: async (program) => {
+      const { addMutants } = await import('./commands/mutants-options.ts')
+      addMutants(program).action(async (options) =>
+        end((await import('./commands/mutants.ts')).mutantsCommand(options)),
+      )
+    },
+    bench: async (program) => {
+      const { addBench } = await import('./bench/options.ts')
+      addBench(program).action(async (options) => end((await import('./bench/command.ts')).benchCommand(options)))
+    },
+  },
+  'Run the bundled systems:': {
+    setup: async (program) => (await import('./commands/cluster/cluster-options.ts')).addSetup(program),
+    up: async (program) => (await import('./commands/cluster/cluster-options.ts')).addUp(program),
+    node: async (program) => (await import('./commands/cluster/cluster-options.ts')).addNode(program),
+    client: async (program) => (await import('./commands/cluster/cluster-options.ts')).addClient(program),
+    data: async (program) => (await import('./commands/pipeline/pipeline-options.ts')).addData(program),
+    compute: async (program) => (await import('./commands/pipeline/pipeline-options.ts')).addCompute(program),
+  },
+  'Learn:': {
+    learn: async (program) => {
+      const { addLearn } = await import('./commands/learn/learn-options.ts')
+      addLearn(program).action(async (lesson, options) =>
+        end((await import('./commands/learn/learn.ts')).learnCommand(lesson, options)),
+      )
+    },
+    lab: async (program) => (await import('./commands/lab/lab-options.ts')).addLab(program),
+  },
 }
 
 function exitCodeFor(error: unknown): number {

@@ -29,7 +29,9 @@ const NOT_MERGED = [
 ]
 /** What a process may load on its own. Modules share a chunk only if the same entry points load them. */
 const ENTRY_POINTS =
-  /^(?:cli|api\/(?:simulator|nodejs)|nodejs\/host\/(?:calls|microtasks|stop-gate)|nodejs\/modules\/user-files|checks\/index|runner\/runtime\/index|(?:systems|commands)\/[\w-]+\/(?:system|node))\.js$/
+  /^(?:api\/(?:simulator|nodejs)|nodejs\/host\/(?:calls|microtasks|stop-gate)|nodejs\/modules\/user-files|checks\/index|runner\/runtime\/index|(?:systems|commands)\/[\w-]+\/(?:system|node))\.js$/
+/** The command line, which counts as one entry point with the files that declare its commands. */
+const COMMAND_LINE = /^(?:cli|bench\/options|commands\/(?:[\w-]+\/)?(?!tls-)[\w-]+-options)\.js$/
 /** Further entry points, which divide only the modules that `import 'petrel'` does not load. A pattern counts as one. */
 const SERVICE_ENTRY_POINTS = [
   /^runner\/testing\/index\.js$/,
@@ -72,7 +74,8 @@ async function mergeModules(dist) {
   const pathOf = (file) => relative(dist, resolve(dist, file)).replaceAll(sep, '/')
   const paths = readdirSync(dist, { recursive: true }).map(pathOf).sort()
   const pathsMatching = (pattern) => paths.filter((path) => pattern.test(path))
-  const rootClosures = pathsMatching(ENTRY_POINTS).map((entry) => loadedBy(entry))
+  const entryClosures = pathsMatching(ENTRY_POINTS).map((entry) => loadedBy(entry))
+  const rootClosures = [loadedBy(...pathsMatching(COMMAND_LINE)), ...entryClosures]
   const serviceClosures = SERVICE_ENTRY_POINTS.map((pattern) => loadedBy(...pathsMatching(pattern)))
   const allClosures = [...serviceClosures, ...rootClosures]
   const chunkOf = (file) => {

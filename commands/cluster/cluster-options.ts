@@ -94,15 +94,7 @@ function addDeploymentOptions(command: Command): void {
   for (const option of options) command.addOption(option)
 }
 
-/** The commands that run a system as real processes. */
-export function addCluster(program: Command): void {
-  addSetup(program)
-  addUp(program)
-  addNode(program)
-  addClient(program)
-}
-
-function addSetup(program: Command): void {
+export function addSetup(program: Command): void {
   const setup = program
     .command('setup')
     .description('Create the configuration and data directories of a cluster')
@@ -161,7 +153,7 @@ function addSetup(program: Command): void {
   setup.action((system, options) => end(implementationOf(system).setup(options)))
 }
 
-function addUp(program: Command): void {
+export function addUp(program: Command): void {
   const up = program
     .command('up')
     .description('Start a local cluster and run it until interrupted')
@@ -203,7 +195,7 @@ function addUp(program: Command): void {
   up.action((system, options) => serve(() => implementationOf(system).up(options)))
 }
 
-function addNode(program: Command): void {
+export function addNode(program: Command): void {
   program
     .command('node')
     .description('Run a single server in the foreground')
@@ -284,7 +276,7 @@ async function serve(command: () => Promise<number>): Promise<void> {
   await end(restartingAfterIoError(command()))
 }
 
-function addClient(program: Command): void {
+export function addClient(program: Command): void {
   const client = program
     .command('client')
     .description('Send a request to a running cluster')

@@ -10,11 +10,11 @@ function commandsBelow(command: Command): readonly Command[] {
   return command.commands.flatMap((child) => [child, ...commandsBelow(child)])
 }
 
-const COMMANDS = new Map(commandsBelow(createProgram()).map((command) => [pathOf(command), command]))
+const COMMANDS = new Map(commandsBelow(await createProgram()).map((command) => [pathOf(command), command]))
 
 /** Parses a command line with the real checks, but runs no command. */
-function tryLine(line: string) {
-  const program = createProgram()
+async function tryLine(line: string) {
+  const program = await createProgram()
   let started: Command | undefined
   for (const command of commandsBelow(program)) command.action(() => void (started = command))
   let stderr = ''
@@ -90,17 +90,20 @@ describe.each(Object.entries(OPTION_RULES).filter(([, { requests }]) => requests
   const lines = (EXAMPLES[path] ?? []).map((words) => `${path} ${words}`)
   const { options } = COMMANDS.get(path)!
 
-  test('has an example of each request', () => {
-    const reached = lines.map((line) => requestOf(path, tryLine(line).started!)?.name)
+  test('has an example of each request', async () => {
+    const attempts = await Array.fromAsync(lines, tryLine)
+    const reached = attempts.map(({ started }) => requestOf(path, started!)?.name)
     expect(reached.sort()).toEqual(rules.requests!.map(({ name }) => name).sort())
   })
 
-  test.each(lines)('%s takes or refuses each option, as declared', (line) => {
-    const request = requestOf(path, tryLine(line).started!)!
+  test.each(lines)('%s takes or refuses each option, as declared', async (line) => {
+    const request = requestOf(path, (await tryLine(line)).started!)!
     for (const option of options) {
       const flag = option.long!
       const needed = options.find(({ long }) => long === rules.needs?.[flag] && request.takes.includes(flag))
-      const { outcome, message, started } = tryLine([line, ...[option, needed ?? []].flat().map(wordsOf)].join(' '))
+      const { outcome, message, started } = await tryLine(
+        [line, ...[option, needed ?? []].flat().map(wordsOf)].join(' '),
+      )
       // Such an option selects another request, as --exhaustive does.
       if (started !== undefined && requestOf(path, started) !== request) continue
       const expected = request.takes.includes(flag) ? 'taken' : 'refused'
@@ -127,8 +130,8 @@ test.each([
   ['run --exhaustive --strategy uniform', '--strategy does not apply'],
   ['run --watch --html page.html', '--html does not apply'],
   ['replay failure.token --bug R14', '--bug does not apply'],
-])('%s is refused', (line, message) => {
-  expect(tryLine(line)).toMatchObject({ outcome: 'refused', message: expect.stringContaining(message) })
+])('%s is refused', async (line, message) => {
+  expect(await tryLine(line)).toMatchObject({ outcome: 'refused', message: expect.stringContaining(message) })
 })
 
 test.each([
@@ -145,9 +148,9 @@ test.each([
   ['maelstrom echo server.js --watch --runs 2', '--runs'],
   ['maelstrom test --bin server.js -w lin-kv --consistency-models serializable', '--consistency-models'],
   ['maelstrom test --bin server.js --nemesis-interval 2', '--nemesis-interval'],
-])('%s still runs, with a warning', (line, flag) => {
+])('%s still runs, with a warning', async (line, flag) => {
   const message = expect.stringMatching(`^petrel: ${flag} has no effect [^\n]*\n$`)
-  expect(tryLine(line)).toMatchObject({ outcome: 'warned', message })
+  expect(await tryLine(line)).toMatchObject({ outcome: 'warned', message })
 })
 
 test.each([
@@ -157,6 +160,6 @@ test.each([
   'bench --only linearizable-etcd --histories folder',
   'maelstrom broadcast server.js --topology line',
   'maelstrom test --bin server.js -w kafka --key-count 2 --nemesis partition --nemesis-interval 2',
-])('%s runs without a warning', (line) => {
-  expect(tryLine(line)).toMatchObject({ outcome: 'taken' })
+])('%s runs without a warning', async (line) => {
+  expect(await tryLine(line)).toMatchObject({ outcome: 'taken' })
 })

@@ -9,10 +9,9 @@ const page = readFileSync(join(ROOT, 'docs/reference/command-line.md'), 'utf8')
 /** The first cell of every table row. */
 const entries = page.split('\n').flatMap((line) => (line.startsWith('| ') ? [line.split(' | ')[0]!.slice(2)] : []))
 
-test('the command-line reference has a row for every command', () => {
-  const commands = builtCommandLine()
-    .createProgram()
-    .commands.map((command) => command.name())
+test('the command-line reference has a row for every command', async () => {
+  const program = await builtCommandLine().createProgram()
+  const commands = program.commands.map((command) => command.name())
   expect(commands).toContain('run')
   expect(commands.filter((name) => !entries.some((entry) => entry.includes(`\`petrel ${name}\``)))).toEqual([])
 })

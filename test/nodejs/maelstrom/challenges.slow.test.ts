@@ -19,7 +19,7 @@ function reduced({ name, options }: Challenge): string {
 
 /** Parses the command line and runs its first seed here, which saves starting a worker. */
 async function run(challenge: Challenge, solution: string): Promise<RunResult> {
-  const program = builtCommandLine().createProgram()
+  const program = await builtCommandLine().createProgram()
   const command = program.commands.find((one) => one.name() === 'maelstrom')!.commands[0]!.action(() => {})
   const [file, ...args] = solution.split(' ')
   const bin = join(import.meta.dirname, 'solutions', file!)
