@@ -104,6 +104,9 @@ export class ModuleFinder {
     const onHost = tryResolveModule(from, target, isImport)
     if (onHost !== undefined && (isInPackage(onHost) || !PATH.test(specifier))) return onHost
     const seenOnHost = onHost && place.seen(onHost)
+    // The usual import names its file exactly, so no other candidate comes before that file.
+    const isExact = onHost !== undefined && onHost.endsWith(sep + specifier.slice(specifier.lastIndexOf('/') + 1))
+    if (isExact && written(seenOnHost!) === undefined) return onHost
     for (const candidate of this.candidatesOnDisk(place.seen(from), specifier)) {
       const bytes = written(candidate)
       if (bytes) return place.real(candidate)

@@ -30,21 +30,29 @@ const SOFT_HYPHEN = '\u00ad'
 /** Longer words are truncated. Users do not type them, and they would waste memory. */
 export const LONGEST_WORD = 64
 
+/** A number of call arguments that every engine supports. */
+const CHUNK_LENGTH = 8192
+const CODE_UNITS = 65_536
 const BLANK = 32
 const MARK = 0
 /** Maps each UTF-16 code unit to its plain letter, to BLANK (a separator) or to MARK (ignored). */
 const READ_AS: Uint16Array = readAs()
-/** A number of call arguments that every engine supports. */
-const CHUNK_LENGTH = 8192
 
+/** Matches whole ranges, because a test of each code unit would delay the start of a node. */
 function readAs(): Uint16Array {
-  const letter = new RegExp(`[${LETTERS}]`)
-  const mark = new RegExp(`[${MARKS}]`)
-  return Uint16Array.from({ length: 65_536 }, (_, code) => {
-    const character = String.fromCharCode(code)
-    if (mark.test(character)) return MARK
-    return letter.test(character) ? (PLAIN_LETTERS.get(character) ?? character).charCodeAt(0) : BLANK
-  })
+  const table = new Uint16Array(CODE_UNITS)
+  for (let code = 0; code < CODE_UNITS; code++) table[code] = code
+  let everyUnit = ''
+  for (let start = 0; start < CODE_UNITS; start += CHUNK_LENGTH)
+    everyUnit += String.fromCharCode.apply(null, table.subarray(start, start + CHUNK_LENGTH) as unknown as number[])
+  const fill = (characterClass: string, value: number): void => {
+    for (const range of everyUnit.matchAll(new RegExp(`[${characterClass}]+`, 'g')))
+      table.fill(value, range.index, range.index + range[0].length)
+  }
+  for (const [letter, plain] of PLAIN_LETTERS) table[letter.charCodeAt(0)] = plain.charCodeAt(0)
+  fill(`^${LETTERS}`, BLANK)
+  fill(MARKS, MARK)
+  return table
 }
 
 /** The words of a text in their order, without accents and in lower case. */

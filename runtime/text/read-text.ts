@@ -9,7 +9,8 @@ export const MOST_CONFIGURATION_BYTES = 1024 * 1024
 /** The maximum nesting depth of JSON. */
 export const MOST_NESTING = 1_000
 
-const CHUNK_BYTES = 1024 * 1024
+/** Most files are far smaller, and large buffers make V8 collect garbage sooner. */
+const CHUNK_BYTES = 16 * 1024
 
 /** Reads a whole file or pipe as text. Throws a UsageError if it exceeds the limit or is not UTF-8. */
 export function readText(path: string, mostBytes = MOST_FILE_BYTES): string {
