@@ -59,6 +59,18 @@ export function summariseWorld(world: World, scenario: Scenario, plan: RunPlan, 
   }
 }
 
+/** Copies the parts of a result that would change if its world went on. */
+export function detachedFromWorld(result: RunResult): RunResult {
+  return {
+    ...result,
+    contents: result.contents?.slice(),
+    checkpoints: result.checkpoints.slice(),
+    refusals: result.refusals?.slice(),
+    faultsOfMoments: result.faultsOfMoments.slice(),
+    history: result.history.map((operation) => ({ ...operation })),
+  }
+}
+
 /** Omits nodes that are spawned later or exist in other runs, since sending to those is not a mistake. */
 function listUnknownNodes({ unknownNodes }: World, scenario: Scenario, plan: RunPlan): RunResult['unknownNodes'] {
   if (unknownNodes.size === 0) return undefined
