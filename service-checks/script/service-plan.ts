@@ -39,7 +39,8 @@ const MAX_REPLICAS = 50
 const HOST_NAME = /^[a-z](?:[\w.-]*[a-z\d])?$/i
 
 const checkedBySpec: Check = () => undefined
-const PROGRAM_OPTIONS: Record<keyof NodeProgramOptions, Check> = {
+/** The options that a service takes. The others are for Petrel's own deployed scenarios. */
+const PROGRAM_OPTIONS: Record<Exclude<keyof NodeProgramOptions, 'isContainer' | 'finalExitCodes'>, Check> = {
   env: checkedBySpec,
   envFile: checkedBySpec,
   arguments: checkedBySpec,

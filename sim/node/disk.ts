@@ -12,8 +12,6 @@ export type DiskUse = 'read' | 'grow' | 'change'
 export interface DiskHost {
   /** Throws a {@link DiskError} where the disk is full or broken. */
   gate(use: DiskUse, path: string): void
-  /** Runs a system call of a program, which a broken disk fails as a whole or not at all. */
-  asOneCall<Result>(path: string, call: () => Result): Result
   /** `wrote` and `synced` append the operation to the current handler's output. */
   wrote(write: Write): void
   synced(): void
@@ -48,6 +46,8 @@ export class SimulatedDisk implements Disk {
   seeded: Map<string, File> | undefined
   /** How often its host has lost power. */
   powerLosses = 0
+  /** True during {@link asOneCall}. */
+  isInCall = false
   private seededInImage: Map<string, File> | undefined
   private readonly files = new Map<string, File>()
   /** Writes that are not durable yet, in order. */
@@ -130,8 +130,16 @@ export class SimulatedDisk implements Disk {
     return [...this.files].find(([, other]) => other === file)?.[0] ?? path
   }
 
+  /** Runs a system call of a program, which a broken disk fails as a whole or not at all. */
   asOneCall<Result>(path: string, call: () => Result): Result {
-    return this.host.asOneCall(path, call)
+    const wasInCall = this.isInCall
+    this.host.gate('read', path)
+    this.isInCall = true
+    try {
+      return call()
+    } finally {
+      this.isInCall = wasInCall
+    }
   }
 
   /** Creates an empty file, or a hard link to an existing one. */

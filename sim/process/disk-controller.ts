@@ -14,7 +14,6 @@ interface ControllerHost {
 export class DiskController implements DiskHost {
   private readonly host: ControllerHost
   private readonly owner: SimulatedNode
-  private isInCall = false
 
   constructor(host: ControllerHost, node: SimulatedNode) {
     this.host = host
@@ -33,20 +32,9 @@ export class DiskController implements DiskHost {
       this.host.count('disk-full')
       throw new DiskError('ENOSPC', path)
     }
-    if (this.isInCall || !diskCallFails(node)) return
+    if (node.disk.isInCall || !diskCallFails(node)) return
     this.host.count('disk-error')
     throw new DiskError('EIO', path)
-  }
-
-  asOneCall<Result>(path: string, call: () => Result): Result {
-    const wasInCall = this.isInCall
-    this.gate('read', path)
-    this.isInCall = true
-    try {
-      return call()
-    } finally {
-      this.isInCall = wasInCall
-    }
   }
 
   wrote(write: Write): void {

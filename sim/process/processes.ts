@@ -42,9 +42,8 @@ export interface ProcessHost extends ResumeHost {
   readonly director: Director | undefined
   eventsNow: number
   readonly options: { readonly superviseMs?: readonly [Millis, Millis]; readonly scheduling?: Scheduling | undefined }
-  readonly faultDriver: RestartLoopHost['faultDriver']
+  readonly faultDriver: ResumeHost['faultDriver'] & RestartLoopHost['faultDriver']
   readonly handlers: { readonly handling: SimulatedNode | undefined }
-  readonly hash: { readonly events: number }
   record(
     kind: number,
     node: SimulatedNode,

@@ -13,7 +13,8 @@ export interface RestartLoopHost {
 
 /** A process that stays up this long ends a series of exits. */
 const STEADY_AFTER_US = 10_000_000
-const FIRST_BACKOFF_MS: Millis = 200
+/** The least wait after each exit of a series. */
+const BACKOFFS_MS: readonly Millis[] = [0, 200, 400, 800, 1600, 3200]
 const MAX_BACKOFF_MS: Millis = 5000
 const LOOP_EXITS = 5
 /** A program may exit until another node is ready, so a series that ends sooner than this is no loop. */
@@ -58,7 +59,7 @@ export class RestartLoops {
     series.unexcusedAtUs = wasSteady || this.isDisturbed() ? [] : [...series.unexcusedAtUs, nowUs]
     const isLoop = series.unexcusedAtUs.length >= LOOP_EXITS && nowUs - series.unexcusedAtUs[0]! >= LOOP_US
     if (isLoop) this.report(node, reason, series)
-    return series.exits === 1 ? 0 : Math.min(MAX_BACKOFF_MS, FIRST_BACKOFF_MS * 2 ** (series.exits - 2))
+    return BACKOFFS_MS[series.exits - 1] ?? MAX_BACKOFF_MS
   }
 
   /** Whether a fault is active, or keeps a node down. */

@@ -1,4 +1,4 @@
-/** The simulation has no TLS, so a server must tell from the request whether the client has asked for it. */
+/** A server without a certificate gets no TLS handshake, so it must tell from the request whether the client has asked for it. */
 
 const HTTPS_PORT = 443
 

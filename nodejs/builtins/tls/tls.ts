@@ -2,7 +2,7 @@ import real from 'node:tls'
 import { refusal } from '../../host/errors.ts'
 import type { Sandbox } from '../../host/sandbox.ts'
 import { simulated } from '../refused.ts'
-import { type NetClasses, netClassesOf } from '../sockets/net.ts'
+import { connectBy, type NetClasses, netClassesOf } from '../sockets/net.ts'
 import type { Network } from '../sockets/network.ts'
 import { normalizeArguments } from '../sockets/ports.ts'
 import { SimulatedSocket } from '../sockets/socket.ts'
@@ -27,7 +27,18 @@ export function tlsOf(network: Network, sandbox: Sandbox): object {
   return simulated('tls', real, own, SHARED)
 }
 
-export function connectSecurely(TLSSocket: TlsSocketClass, items: readonly unknown[]): SimulatedSocket {
+/** Opens the connections of `fetch`, which do not pass through the modules that a program can patch. */
+export function connectorOf(
+  network: Network,
+  sandbox: Sandbox,
+): (options: object, isSecure: boolean) => SimulatedSocket {
+  return (options, isSecure) =>
+    isSecure
+      ? connectSecurely(tlsClassesOf(network, sandbox).TLSSocket, [options])
+      : connectBy(netClassesOf(network, sandbox).Socket, [options])
+}
+
+function connectSecurely(TLSSocket: TlsSocketClass, items: readonly unknown[]): SimulatedSocket {
   const [target, connected] = normalizeArguments<TlsOptions>(items)
   const options: TlsOptions = { ...target, ...items.slice(1).find((item) => typeof item === 'object') }
   if (options.socket && !(options.socket instanceof SimulatedSocket))
@@ -39,7 +50,7 @@ export function connectSecurely(TLSSocket: TlsSocketClass, items: readonly unkno
   return socket.connect(options)
 }
 
-export function tlsClassesOf(network: Network, sandbox: Sandbox): ReturnType<typeof tlsClasses> {
+function tlsClassesOf(network: Network, sandbox: Sandbox): ReturnType<typeof tlsClasses> {
   return sandbox.classesOf(tlsClasses, { net: netClassesOf(network, sandbox), network })
 }
 
