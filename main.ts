@@ -37,7 +37,8 @@ export async function main(argv: readonly string[]): Promise<number> {
 export async function createProgram(firstWord = ''): Promise<Command> {
   const program = new Command('petrel')
     .description(FIRST_STEPS)
-    .version(petrelVersion(), '-v, --version', 'Print the version number')
+    .option('-v, --version', 'Print the version number')
+    .on('option:version', printVersion)
     .helpOption('-h, --help', 'Show help')
     .helpCommand('help [command]', 'Show help for a command')
     .configureHelp({ subcommandTerm: (command) => command.name() })
@@ -54,6 +55,13 @@ export async function createProgram(firstWord = ''): Promise<Command> {
   }
   // Declared again so that only the top-level help command is in this group: subcommands share the first one.
   return program.commandsGroup('Learn:').helpCommand('help [command]', 'Show help for a command')
+}
+
+/** The version is read only on request, since an I/O error before a command begins would not get its exit code. */
+function printVersion(): never {
+  const version = petrelVersion()
+  process.stdout.write(`${version}\n`)
+  throw new CommanderError(ExitCode.pass, 'commander.version', version)
 }
 
 /**

@@ -86,6 +86,7 @@ class DeployedRun {
     this.deployment = deployment
     this.site = new Site({
       ...deployment.options,
+      env: { ...deployment.options?.env, PETREL_STACK: '1' },
       isContainer: choose('container', [false, false, true]),
       disk: { strictDirectorySync: choose('strict directory sync', [false, true]) },
     })

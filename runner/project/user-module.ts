@@ -5,6 +5,7 @@ import { UsageError } from '../../sim/validation/usage-error.ts'
 import { describeLoadFailure } from './load-failure.ts'
 import { userFiles } from '../../nodejs/modules/user-files.ts'
 import { pathExists } from '../../runtime/disk/io-error.ts'
+import { petrelExportsFor } from './petrel-exports.ts'
 
 export interface UserModule {
   /** Its default export. */
@@ -32,10 +33,8 @@ export async function importUserModule(
   // The user must get this very copy of Petrel: a second one would have error classes of its own.
   const virtualModules = {
     petrel,
-    'petrel/checks': await import('../../checks/index.ts'),
-    get 'petrel/systems'(): unknown {
-      return createRequire(import.meta.url)('../../systems/systems.js')
-    },
+    'petrel/checks': await petrelExportsFor(sources, 'petrel/checks'),
+    'petrel/systems': await petrelExportsFor(sources, 'petrel/systems'),
     get 'petrel/testing'(): unknown {
       // `files` lacks packages and computed imports.
       return testing ?? createRequire(import.meta.url)('../testing/index.js')

@@ -1,4 +1,5 @@
 /** How the simulated commands find a user's system, and the fakes of its outside services. */
+import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
@@ -9,10 +10,13 @@ import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { loadUserModule } from '../../project/load-user-code.ts'
 import type { Deployment } from '../site/driver.ts'
 import { seenPath } from '../site/programs.ts'
+import { type EntryName, needsOnlyFirstPart } from '../../project/petrel-exports.ts'
 
 export interface SystemSource {
   /** The module that exports the system, if there is one without tests. */
   readonly systemFile: string | undefined
+  /** The entry points of Petrel of which that module needs only a part, with the files of those parts. */
+  readonly parts?: Readonly<Record<string, string>>
   /** The configuration that lists the scenario, with its client and its planted bugs. */
   readonly configPath: string | undefined
 }
@@ -24,6 +28,12 @@ export interface Launch {
 
 const REDIRECT = fileURLToPath(new URL('./redirect-outside.js', import.meta.url))
 const LOADER = fileURLToPath(new URL('./simulated-jiti.js', import.meta.url))
+const FIRST_PARTS = new Map<EntryName, URL>([
+  ['petrel', new URL('../../../api/system.js', import.meta.url)],
+  ['petrel/systems', new URL('../../../api/replicated.js', import.meta.url)],
+])
+/** Any package but these may import other names of Petrel. */
+const IMPORT_OF_PACKAGE = /\b(?:from|import|require)[\s(]*['"](?!\.|node:|zod\b|petrel\b)/
 const SECRET = 'a-secret-of-the-simulation'
 
 export async function findSource(
@@ -33,13 +43,29 @@ export async function findSource(
   const file = definition?.definedIn
   // Loading a test file would define its tests again.
   if (file === undefined || file === definedIn) return { systemFile: undefined, configPath }
-  const { namespace } = await loadUserModule(file)
+  const { namespace, files } = await loadUserModule(file)
   const isExported = Object.values(namespace).some((value) => isSystem(value) && value.name === definition!.name)
-  return { systemFile: isExported ? file : undefined, configPath }
+  return isExported
+    ? { systemFile: file, parts: await findParts(files), configPath }
+    : { systemFile: undefined, configPath }
+}
+
+/** A real node loads these parts through `jiti`, and the rest only if a package asks for it. */
+async function findParts(files: readonly string[]): Promise<Readonly<Record<string, string>>> {
+  const sources = files.map((file) => readFileSync(file, 'utf8'))
+  if (sources.some((source) => IMPORT_OF_PACKAGE.test(source))) return {}
+  const parts: Record<string, string> = {}
+  for (const [entry, url] of FIRST_PARTS)
+    if (await needsOnlyFirstPart(sources, entry)) parts[entry] = fileURLToPath(url)
+  return parts
 }
 
 /** @param needsScenario whether the commands use the scenario's client or one of its planted bugs */
-export function launchOf(name: string, { systemFile, configPath }: SystemSource, needsScenario: boolean): Launch {
+export function launchOf(
+  name: string,
+  { systemFile, parts, configPath }: SystemSource,
+  needsScenario: boolean,
+): Launch {
   const file = needsScenario ? configPath : (systemFile ?? configPath)
   if (file === undefined) {
     const remedy = needsScenario
@@ -48,7 +74,10 @@ export function launchOf(name: string, { systemFile, configPath }: SystemSource,
     throw new UsageError('bad-scenario', `The petrel command cannot load ${name}, so it cannot be deployed. ${remedy}.`)
   }
   const cwd = new Place(join(dirname(file), 'package.json')).root
-  return { commonWords: ['--config', seenPath(file, cwd)], options: { cwd, modules: { jiti: LOADER } } }
+  return {
+    commonWords: ['--config', seenPath(file, cwd)],
+    options: { cwd, modules: { jiti: LOADER, ...(file === systemFile && parts) } },
+  }
 }
 
 /** Gives the nodes a value for each secret, and sends their calls to the fakes. */

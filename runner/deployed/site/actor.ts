@@ -25,6 +25,8 @@ export interface CommandResult {
 export const REQUEST_TIMEOUT_MS = 15_000
 /** How long anything may take once the faults have ended. */
 export const PATIENCE_MS = 90_000
+/** An I/O error, and a full disk. */
+const DISK_STATUSES: readonly number[] = [500, 507]
 const POLL_MS = 20
 const FIRST_RETRY_MS = 250
 const MAX_RETRY_MS = 8000
@@ -65,6 +67,8 @@ export class Actor {
     const got = `${request.method} ${request.path.slice(0, 60)} at ${host} got ${describeReply(reply)}`
     if (!statuses.includes(reply.status))
       this.report(STATUSES_HOLD, `status ${reply.status}`, `${got}, a status that the manual does not give for it`)
+    else if (DISK_STATUSES.includes(reply.status) && !this.site.hasHadDiskFault(host))
+      this.report(STATUSES_HOLD, `status ${reply.status}`, `${got}, although its disk has not failed`)
     else if (reply.status === 503 && reply.headers['retry-after'] === undefined)
       this.report(STATUSES_HOLD, 'no Retry-After', `${got}, without Retry-After`)
     return reply
@@ -125,7 +129,7 @@ export function printedDocument<Document>({ lines }: CommandResult): Document | 
 export function failureOfReply(reply: Reply): Result {
   const reason = describeReply(reply)
   if (reply.status === undefined) return { outcome: reply.mayHaveArrived ? 'info' : 'fail', reason }
-  return { outcome: reply.status < 500 || reply.status === 503 ? 'fail' : 'info', reason }
+  return { outcome: reply.status < 500 || reply.status === 503 || reply.status === 507 ? 'fail' : 'info', reason }
 }
 
 /** The same for `petrel client`. Undefined for the codes 0 and 1, which are answers. */

@@ -15,6 +15,8 @@ export interface Exit {
   readonly code: number
   /** The last message of the process. */
   readonly message: string
+  /** Whether it has called its failure a bug in Petrel. */
+  readonly isUnexpected: boolean
   readonly hasHadSigterm: boolean
   /** Whether a fault has made calls to its disk fail. */
   readonly hasHadDiskFault: boolean
@@ -26,12 +28,19 @@ const COMMAND_CODES: readonly number[] = [ExitCode.pass, ExitCode.violated, Exit
 const SIGNAL_CODES: readonly number[] = [ExitCode.interrupted, 143]
 
 /** Judges the exit of a node whose configuration is valid, and whose disk has kept all that was synced. */
-export function judgeNodeExit({ code, message, hasHadSigterm, hasHadDiskFault }: Exit): Breach | undefined {
+export function judgeNodeExit({
+  code,
+  message,
+  isUnexpected,
+  hasHadSigterm,
+  hasHadDiskFault,
+}: Exit): Breach | undefined {
   const shape = `exit code ${code}`
   if (FINAL_CODES.includes(code)) {
     const summary = `it exited with ${code}, after which no supervisor starts it again: ${message}`
     return { property: SERVES_AGAIN, shape, summary }
   }
+  if (isUnexpected) return { property: EXIT_CODES_HOLD, shape: 'a bug', summary: `it has reported a bug: ${message}` }
   const isGraceful = code === ExitCode.pass || (hasHadSigterm && SIGNAL_CODES.includes(code))
   if (isGraceful || (code === ExitCode.internal && hasHadDiskFault)) return undefined
   const circumstance =

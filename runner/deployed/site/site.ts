@@ -160,12 +160,17 @@ export class Site {
     const exit: Exit = {
       code,
       message: lastMessageIn(this.outputOf(node.id)),
+      isUnexpected: this.outputOf(node.id).some((line) => line.startsWith('This is a bug in Petrel')),
       hasHadSigterm: node.deploy !== undefined,
-      hasHadDiskFault: this.listFaultsOn(node.id).some(({ kind }) => kind === 'disk-error' || kind === 'disk-full'),
+      hasHadDiskFault: this.hasHadDiskFault(node.id),
     }
     if (job === undefined || job.excuses?.(exit) === true) return
     const breach = job.kind === 'node' ? judgeNodeExit(exit) : judgeCommandExit(exit)
     if (breach !== undefined) this.report(node.id, breach)
+  }
+
+  hasHadDiskFault(id: NodeId): boolean {
+    return this.listFaultsOn(id).some(({ kind }) => kind === 'disk-error' || kind === 'disk-full')
   }
 
   /** The faults that have begun on a host so far. */

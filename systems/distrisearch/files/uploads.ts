@@ -11,6 +11,7 @@ import { type FileStore, MOST_FILE_BYTES, type Stored, type WriteOptions, WrongC
 import { NotStored } from './not-stored.ts'
 import { whileClientWaits } from './patience.ts'
 import { parseJson, sha256OfFile, unlessMissing } from './reading.ts'
+import { isIoError } from '../../../runtime/disk/io-error.ts'
 
 /** The node name under which uploaded files are stored, whichever node received them. */
 export const UPLOADS = 'uploads'
@@ -139,7 +140,10 @@ export class Uploads {
   }
 
   async forget(id: string): Promise<void> {
-    await rm(join(this.folder, id), { recursive: true, force: true })
+    await rm(join(this.folder, id), { recursive: true, force: true }).catch((error: unknown) => {
+      // The upload's own result must stand. What remains expires like an abandoned upload.
+      if (!isIoError(error)) throw error
+    })
   }
 
   private async finish(id: string, upload: Upload, options?: UploadOptions): Promise<Progress> {

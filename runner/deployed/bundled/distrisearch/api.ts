@@ -10,7 +10,7 @@ import type { StoreRequest, Values } from '../stored-values.ts'
 export const PART_STORED = 'a part of an upload was stored'
 /** The `via` of a resumable upload has this after the host. */
 export const IN_PARTS = ' in parts'
-const STATUSES = [200, 201, 204, 404, 503, 504]
+const STATUSES = [200, 201, 404, 409, 500, 503, 504, 507]
 const FILE_BYTES = 12_000
 const PART_BYTES = 3000
 const PART_GAP_MS = 150
