@@ -60,7 +60,7 @@ export async function starting<Result>(options: HostOptions, step: Promise<Resul
     return await step
   } catch (error) {
     if (error instanceof DataDirectoryInUse) throw new UnavailableError(error.message)
-    const places = error instanceof ListenError ? [error.address] : options.listen!
+    const places = error instanceof ListenError ? [error.address] : (options.listen ?? [])
     throw addressTaken(error, `${options.self} can't listen at ${places.map(formatAddress).join(', ')}`)
   }
 }

@@ -39,6 +39,8 @@ export async function changeMembers(actor: Actor, cluster: Cluster, task: Member
     return void (await insistOnCommand(actor, `${task.node} has led`, cluster.words('client', ['transfer', task.node])))
   const old: NodeId | undefined = task.kind === 'replace' ? task.node : undefined
   if (old !== undefined) {
+    // A new cluster tolerates a loss only once all its nodes have joined.
+    await cluster.awaitReady(actor)
     cluster.members.delete(old)
     site.release(old)
   }
