@@ -45,6 +45,12 @@ function findJob(view: ClusterView, isWrong: (job: Job, charges: number) => bool
   return undefined
 }
 
+/** It reads only the provider, so a sweep with `--deployed` checks it too. */
+function findDoubleCharge(view: ClusterView): string | undefined {
+  const [id, count] = [...provider.stateIn(view, 'provider').charges].find(([, charges]) => charges > 1) ?? []
+  return id && `${id} has ${count} charges`
+}
+
 function isStale({ state, result, token }: Job): boolean {
   return state !== 'leased' && result.startsWith('lease ') && !result.startsWith(`lease ${token}:`)
 }
@@ -74,7 +80,7 @@ export const jobQueueScenario = defineScenario({
   },
   properties: [
     linearizable(existence),
-    always('no job is charged twice', (view) => findJob(view, (_job, charges) => charges > 1)),
+    always('no job is charged twice', findDoubleCharge),
     always('a done job is charged', (view) => findJob(view, ({ state }, charges) => state === 'done' && charges === 0)),
     always('only the holder of a lease reports', (view) => findJob(view, isStale)),
     eventually('every job ends', (view) => findJob(view, ({ state }) => state === 'waiting' || state === 'leased'), {

@@ -27,12 +27,10 @@ export function systemDriver(scenario: Scenario, options: SystemOptions): Driver
   const isReplicated = roles[0]?.replication !== undefined
   // The nodes of a world identify its run.
   const onlookers = new WeakMap<ClusterView['nodes'], Onlooker>()
-  const hasFakes = definition?.outside !== undefined
   return {
     defaults: hasRoutes ? defaults : { ...defaults, operations: Math.min(defaults.operations, MAX_COMMAND_OPERATIONS) },
     faults,
-    properties: (settings) =>
-      visibleProperties(scenario.properties(settings), hasFakes, ({ nodes }) => onlookers.get(nodes)!),
+    properties: (settings) => visibleProperties(scenario.properties(settings), ({ nodes }) => onlookers.get(nodes)!),
     workload: (client, count, random, settings, choose) => {
       const operations = scenario.workload(client, count, random, settings, choose)
       if (client > 0 || !isReplicated) return operations

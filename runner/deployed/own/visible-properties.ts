@@ -33,7 +33,6 @@ type Judge = <Result>(view: ClusterView, ifLeftOut: Result, check: (outside: Clu
 /** `onlookerOf` gives the onlooker of the run that a view shows. */
 export function visibleProperties(
   properties: readonly Property[],
-  hasFakes: boolean,
   onlookerOf: (view: ClusterView) => Onlooker,
 ): readonly Property[] {
   return properties.flatMap((property): Property | readonly Property[] => {
@@ -41,7 +40,7 @@ export function visibleProperties(
     if (property.kind === 'history') return visibleHistory(property, judge)
     if (property.kind === 'eventually') return visibleLiveness(property, judge)
     // A `sometimes` measures the reach of the machines' sweep, which has far more runs.
-    return property.kind === 'always' ? visibleInvariant(property, judge, hasFakes) : []
+    return property.kind === 'always' ? visibleInvariant(property, judge) : []
   })
 }
 
@@ -74,17 +73,10 @@ function visibleLiveness(property: EventuallyProperty, judge: Judge): Eventually
   }
 }
 
-/** An invariant is checked after the events of the fakes, since nothing else that it may read can change. */
-function visibleInvariant(
-  { name, memory, gate, check }: AlwaysProperty,
-  judge: Judge,
-  hasFakes: boolean,
-): AlwaysProperty {
-  const checkOutside = (seen: ClusterView, own: unknown, { id, role }: NodeView): string | undefined => {
+function visibleInvariant({ name, memory, gate, check }: AlwaysProperty, judge: Judge): AlwaysProperty {
+  const checkOutside = (seen: ClusterView, own: unknown, { id }: NodeView): string | undefined =>
     // A gate is a look at the state of the nodes.
-    if (gate !== undefined || !hasFakes) refuse()
-    return role === OUTSIDE_ROLE ? check(seen, own, seen.node(id)!) : undefined
-  }
+    gate === undefined ? check(seen, own, seen.node(id)!) : refuse()
   return always(
     name,
     (view, own, changed) => judge(view, undefined, (seen) => checkOutside(seen, own, changed)),
@@ -92,7 +84,7 @@ function visibleInvariant(
   )
 }
 
-/** A view whose list of nodes cannot be read, since that is the way to the servers. */
+/** The list of nodes cannot be read, since it has hosts and actors that the property does not expect. */
 function outsideView(view: ClusterView, { fakes }: Onlooker): ClusterView {
   return {
     nowMs: view.nowMs,
@@ -101,7 +93,13 @@ function outsideView(view: ClusterView, { fakes }: Onlooker): ClusterView {
     },
     node: (id) => {
       const { role, up, incarnation } = view.node(id) ?? refuse()
-      return role === OUTSIDE_ROLE ? { id, role, up, incarnation, state: fakes.get(id) } : refuse()
+      return {
+        ...{ id, role, up, incarnation },
+        get state(): unknown {
+          return role === OUTSIDE_ROLE ? fakes.get(id) : refuse()
+        },
+        readBytes: refuse,
+      }
     },
   }
 }

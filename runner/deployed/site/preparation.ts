@@ -1,4 +1,5 @@
 /** Runs the commands that precede a run, such as `petrel setup`, in a world without faults. */
+import type { AnyMachine } from '../../../sim/machine/machine.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import { World } from '../../../sim/world.ts'
 import { type Files, readFiles } from './files.ts'
@@ -31,14 +32,12 @@ export function prepareFiles({ commands, texts = {} }: Preparation, options: Opt
 }
 
 function runCommand(words: readonly string[], options: ProgramOptions): Files {
-  let exitCode: number | undefined
-  const machine = () =>
-    petrelProgram(words, options, ({ process }) => process.on('exit', (code: number) => (exitCode = code)))
+  const machine = (): AnyMachine => petrelProgram(words, options)
   const world = new World({ seed: 1, protocol: {}, nodes: [{ id: HOST, role: 'desk', machine }] })
   world.run(MAX_COMMAND_MS)
   world.kernels.dispose()
   const node = world.node(HOST)
-  if (exitCode === 0)
+  if (node.exitCode === 0)
     return new Map(readFiles(node, options.files)).set(LAST_OUTPUT, Buffer.from(node.output.join('\n')))
   const reason = world.findings[0]?.summary ?? lastMessageIn(node.output)
   throw new UsageError('bad-system', `petrel ${words.slice(0, 2).join(' ')} has failed in simulation: ${reason}`)

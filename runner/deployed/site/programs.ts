@@ -16,11 +16,11 @@ export interface ProgramOptions extends Omit<NodeProgramOptions, 'files' | 'argu
 export function petrelProgram(
   words: readonly string[],
   { files, ...options }: ProgramOptions,
-  prepare: (program: Program) => void,
+  prepare?: (program: Program) => void,
 ): AnyMachine {
   const spec = specOf(COMMAND, { ...options, arguments: words }, new Error('called'))
   return machineOf({ ...spec, files }, (load, program) => {
-    prepare(program)
+    prepare?.(program)
     return load()
   })
 }

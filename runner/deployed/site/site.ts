@@ -25,8 +25,6 @@ interface Host {
   job?: Job | undefined
   /** Where the output of its latest process begins. */
   firstLine: number
-  /** Undefined while that process runs, and if it was killed. */
-  exitCode?: number | undefined
 }
 
 /** This lets a fault begin before a process makes its first call. */
@@ -78,7 +76,7 @@ export class Site {
 
   start(id: NodeId, job: Job): void {
     const node = this.world.node(id)
-    Object.assign(this.hostOf(id), { job, firstLine: node.output.length, exitCode: undefined })
+    Object.assign(this.hostOf(id), { job, firstLine: node.output.length })
     node.ended = false
     if (job.kind === 'command') this.announce(id, DEPLOYED_MOMENTS.command)
     this.world.processes.startIn(node, LAUNCH_MS, { cause: node.incarnation, disk: 'kept', upgrade: false })
@@ -110,8 +108,9 @@ export class Site {
     return ended && !up
   }
 
+  /** Undefined if the process was killed, or was told to stop. */
   exitCodeOf(id: NodeId): number | undefined {
-    return this.hostOf(id).exitCode
+    return this.world.node(id).exitCode
   }
 
   /** What the latest process of a host has printed. */
@@ -138,9 +137,7 @@ export class Site {
   }
 
   private started(node: SimulatedNode, job: Job, program: Program): void {
-    const host = this.hostOf(node.id)
-    host.firstLine = node.output.length
-    host.exitCode = undefined
+    this.hostOf(node.id).firstLine = node.output.length
     // However a command ends, it is not started again.
     node.ended = job.kind === 'command'
     if (job.input !== undefined) {
@@ -154,9 +151,7 @@ export class Site {
   }
 
   private exited(node: SimulatedNode, code: number): void {
-    const host = this.hostOf(node.id)
-    const { job } = host
-    host.exitCode = code
+    const { job } = this.hostOf(node.id)
     const exit: Exit = {
       code,
       message: lastMessageIn(this.outputOf(node.id)),

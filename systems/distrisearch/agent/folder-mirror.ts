@@ -42,7 +42,8 @@ const RETRY_MS = { first: 1_000, longest: 60_000 } as const
 const COMPARE_MS = { first: 5_000, longest: 300_000 } as const
 
 interface Failure {
-  readonly problem: WatchProblem
+  /** Undefined for the old name of a moved file, whose problem is listed under the new one. */
+  readonly problem?: WatchProblem
   /** What the watcher must look at again. Empty if another attempt would fail too. */
   readonly files: readonly WatchedFile[]
 }
@@ -195,10 +196,13 @@ export class FolderMirror {
       const { code, message } = error as NodeJS.ErrnoException
       const isTooLarge = error instanceof NotStored && error.status === 413
       const problem = { path, message: isTooLarge ? `Skipped: ${message}.` : `Skipped for now: ${message}.` }
-      const files = [before ?? blankFile(source), ...(change.kind === 'deleted' ? [] : [change.file])]
+      const stored = before ?? blankFile(source)
+      const files = [...(source === path ? [stored] : []), ...(change.kind === 'deleted' ? [] : [change.file])]
       this.failures.set(path, { problem, files: isTooLarge ? [] : files })
+      // The old name of a moved file must go, whatever happens at the new one meanwhile.
+      if (source !== path) this.failures.set(source, { files: [stored] })
       // A file that is gone is no problem. The watcher reports its deletion.
-      if (code !== 'ENOENT' && earlier?.problem.message !== problem.message) this.reportProblem(problem)
+      if (code !== 'ENOENT' && earlier?.problem?.message !== problem.message) this.reportProblem(problem)
     }
   }
 
@@ -240,7 +244,7 @@ export class FolderMirror {
   }
 
   private reportOf(watcher: FolderWatcher): FolderReport {
-    const failures = Array.from(this.failures.values(), ({ problem }) => problem)
+    const failures = [...this.failures.values()].flatMap(({ problem }) => problem ?? [])
     const problems = [...watcher.currentProblems(), ...failures]
     return { url: this.options.url, hostFolder: this.watched.folder, problems }
   }
