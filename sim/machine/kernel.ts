@@ -56,7 +56,7 @@ export interface Kernel {
   hasCertificate(): boolean
   /** The same for the node at the other end of a connection. */
   peerHasCertificate(socket: number): boolean
-  /** Makes the trace hash depend on bytes that the program sends. */
+  /** Makes the trace hash depend on bytes that the program sends, except in a script test. */
   addToTraceHash(bytes: Uint8Array): void
   /** How many written bytes the other end has not read yet. */
   unreadBytes(socket: number): number

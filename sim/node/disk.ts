@@ -6,7 +6,7 @@ import { DiskError, type Disk } from '../machine/machine.ts'
 import { holds, names, settledBy, type FileSync, type Write } from './write.ts'
 
 /** Classifies a disk operation. Only `grow` needs free space. */
-export type DiskUse = 'read' | 'grow' | 'change'
+export type DiskUse = 'look up' | 'read' | 'grow' | 'change'
 
 /** The callbacks from a disk to its node. */
 export interface DiskHost {
@@ -46,8 +46,6 @@ export class SimulatedDisk implements Disk {
   seeded: Map<string, File> | undefined
   /** How often its host has lost power. */
   powerLosses = 0
-  /** True during {@link asOneCall}. */
-  isInCall = false
   private seededInImage: Map<string, File> | undefined
   private readonly files = new Map<string, File>()
   /** Writes that are not durable yet, in order. */
@@ -89,12 +87,6 @@ export class SimulatedDisk implements Disk {
     return [...this.files.keys()]
   }
 
-  /** Whether any name begins with the prefix. Unlike `list`, it cannot fail. */
-  hasPathsIn(prefix: string): boolean {
-    for (const path of this.files.keys()) if (path.startsWith(prefix)) return true
-    return false
-  }
-
   /** An in-memory lookup, which disk faults do not affect. */
   fileAt(path: string): File | undefined {
     return this.files.get(path)
@@ -130,16 +122,9 @@ export class SimulatedDisk implements Disk {
     return [...this.files].find(([, other]) => other === file)?.[0] ?? path
   }
 
-  /** Runs a system call of a program, which a broken disk fails as a whole or not at all. */
-  asOneCall<Result>(path: string, call: () => Result): Result {
-    const wasInCall = this.isInCall
-    this.host.gate('read', path)
-    this.isInCall = true
-    try {
-      return call()
-    } finally {
-      this.isInCall = wasInCall
-    }
+  /** An operation of a program that changes nothing, and that a broken disk fails. */
+  access(use: 'look up' | 'read', path: string): void {
+    this.host.gate(use, path)
   }
 
   /** Creates an empty file, or a hard link to an existing one. */

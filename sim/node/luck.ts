@@ -1,5 +1,6 @@
 import type { Millis } from '../machine/machine.ts'
 import { draw, mix, mixText, UNIT, within } from '../random/mix.ts'
+import type { DiskUse } from './disk.ts'
 import type { SimulatedNode } from './node.ts'
 
 const BUGGIFY_SITE_ACTIVE = 0.25
@@ -23,13 +24,13 @@ export function syncFails(node: SimulatedNode, count: number): boolean {
   return isExposedToError(node) && draw(mix(node.luck, count), 5) * UNIT < node.diskErrorRate
 }
 
-/** Whether the next operation on a node's disk fails. */
-export function diskCallFails(node: SimulatedNode): boolean {
-  const count = node.diskCount++
-  return isExposedToError(node) && draw(mix(node.luck, count), 13) * UNIT < node.diskErrorRate
+/** Whether the next operation on a node's disk fails. Saved tokens depend on the numbers of those that are not lookups. */
+export function diskUseFails(node: SimulatedNode, use: DiskUse): boolean {
+  const [count, stream] = use === 'look up' ? [node.lookupCount++, 14] : [node.diskCount++, 13]
+  return isExposedToError(node) && draw(mix(node.luck, count), stream) * UNIT < node.diskErrorRate
 }
 
-/** Counts a call towards `onlyCall`. */
+/** Counts an operation towards `onlyCall`. */
 function isExposedToError({ diskErrorRate, diskErrorAim }: SimulatedNode): boolean {
   if (diskErrorRate === 0) return false
   return diskErrorAim === undefined || diskErrorAim.earlierCalls-- === 0

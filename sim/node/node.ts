@@ -137,6 +137,7 @@ export class SimulatedNode implements Endpoint {
   /** This and the following counters key the randomness of syncs, disk operations and `buggify`. */
   syncCount = 0
   diskCount = 0
+  lookupCount = 0
   buggifyCount = 0
 
   /** Syncs that its program has requested and that have not begun, by request. */

@@ -1,11 +1,12 @@
 import { DiskError } from '../machine/machine.ts'
 import type { DiskHost, DiskUse } from '../node/disk.ts'
-import { diskCallFails } from '../node/luck.ts'
+import { diskUseFails } from '../node/luck.ts'
 import { OutputKind, type SimulatedNode } from '../node/node.ts'
 import type { Write } from '../node/write.ts'
 
 interface ControllerHost {
   readonly handlers: { readonly handling: SimulatedNode | undefined }
+  readonly director: object | undefined
   emit(node: SimulatedNode, kind: number, body?: unknown): void
   count(effect: string): void
 }
@@ -32,7 +33,9 @@ export class DiskController implements DiskHost {
       this.host.count('disk-full')
       throw new DiskError('ENOSPC', path)
     }
-    if (node.disk.isInCall || !diskCallFails(node)) return
+    // The regression token of a script test must keep failing the same operations.
+    if (operation === 'look up' && this.host.director !== undefined) return
+    if (!diskUseFails(node, operation)) return
     this.host.count('disk-error')
     throw new DiskError('EIO', path)
   }

@@ -202,7 +202,8 @@ export class ProcessKernel implements Kernel {
   }
 
   addToTraceHash(bytes: Uint8Array): void {
-    this.host.hash.addBytes(bytes)
+    // The body of a script test shares its packages with earlier runs, and those may keep a pool of random bytes.
+    if (this.host.director === undefined) this.host.hash.addBytes(bytes)
   }
 
   unreadBytes(socket: number): number {

@@ -147,6 +147,7 @@ export class Processes {
     node.unsyncedSinceUs = this.host.nowUs
     node.syncCount = 0
     node.diskCount = 0
+    node.lookupCount = 0
     node.buggifyCount = 0
     node.protocol = node.upgraded ? node.spec.upgradedProtocol : node.spec.protocol
     node.context = new NodeContext(this.host, node)

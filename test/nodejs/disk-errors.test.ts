@@ -15,7 +15,7 @@ const EACH_CALL = `
   const calls = {
     open: ['given', 'r'], read: [fs.openSync('given', 'r'), Buffer.alloc(1), 0, 1, 0], readFile: ['given'],
     stat: ['given'], access: ['given'], readdir: ['folder'], readlink: ['link'], link: ['given', 'second'],
-    rename: ['own', 'own'], mkdir: ['new'], fsync: [own], write: [own, 'text'], unlink: ['missing'],
+    rename: ['folder/inner', 'folder/moved'], mkdir: ['new'], fsync: [own], write: [own, 'text'], unlink: ['own'],
   }
   await new Promise((resolve) => setTimeout(resolve, 200))
   for (const [name, items] of Object.entries(calls)) {
@@ -40,9 +40,9 @@ test('a full disk fails only the calls that need space', async () => {
 
 test.each([
   [1, 'open'],
-  [2, 'write'],
-  [3, 'fsync'],
-  [4, 'rename'],
+  [4, 'write'],
+  [5, 'fsync'],
+  [6, 'rename'],
 ])('onlyCall: %i fails a single %s', async (onlyCall, syscall) => {
   const n1 = `
     import fs from 'node:fs'

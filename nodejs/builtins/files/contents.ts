@@ -83,17 +83,15 @@ export function onContents(files: FileSystem, descriptors: Descriptors, calls: R
       const call = <Result>(action: () => Result): Result => asCall('copyfile', action, source, target)
       const entry = yield* files.systemCall('copyfile', () => files.find(source), source, target)
       const bytes = call(() => Buffer.from(files.contentOf(entry)))
-      const open = call(() =>
-        files.exposedToErrors(target, () => {
-          if ((mode & constants.COPYFILE_FICLONE_FORCE) !== 0) throw new Failure('ENOTSUP')
-          if (!isExclusive && entry.file !== undefined && entry.file === files.disk.fileAt(files.resolve(target)))
-            return undefined
-          const descriptor = descriptors.open(target, flagBits(isExclusive ? 'wx' : 'w', ''), 0)
-          const copy = descriptors.file(descriptor)
-          descriptors.close(descriptor)
-          return copy
-        }),
-      )
+      const open = call(() => {
+        if ((mode & constants.COPYFILE_FICLONE_FORCE) !== 0) throw new Failure('ENOTSUP')
+        if (!isExclusive && entry.file !== undefined && entry.file === files.disk.fileAt(files.resolve(target)))
+          return undefined
+        const descriptor = descriptors.open(target, flagBits(isExclusive ? 'wx' : 'w', ''), 0)
+        const copy = descriptors.file(descriptor)
+        descriptors.close(descriptor)
+        return copy
+      })
       if (open === undefined) return
       files.change(open.file, { mode: entry.file?.attributes?.mode ?? 0o644 })
       yield { syscall: 'write', keepsThread: true }

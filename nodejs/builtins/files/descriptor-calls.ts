@@ -39,7 +39,8 @@ export function onDescriptors(files: FileSystem, descriptors: Descriptors) {
     return asCall(syscall, () => {
       const open = descriptors.file(descriptor)
       // Linux frees a descriptor whatever happens, and a local disk reports no error there.
-      return syscall === 'close' ? action(open) : files.exposedToErrors(open.path, () => action(open))
+      if (syscall !== 'close') files.exposeToErrors(syscall, open.path)
+      return action(open)
     })
   }
   function* sync(descriptor: number, syscall: string): Work<void> {

@@ -24,6 +24,19 @@ export interface Entry {
 
 const FOLDERS = new Set(['/', HOME, '/root', '/tmp'])
 const DEVICES = new Set(['/dev/null', '/dev/stdin', '/dev/stdout', '/dev/stderr'])
+/** The calls that fail with their own operation on the disk. */
+const USES_DISK = new Set([
+  'read',
+  'write',
+  'ftruncate',
+  'link',
+  'symlink',
+  'rename',
+  'unlink',
+  'rmdir',
+  'scandir',
+  'opendir',
+])
 const MAX_LINKS_FOLLOWED = 40
 const MAX_NAME_BYTES = 255
 const NOTHING = new Uint8Array(0)
@@ -56,12 +69,16 @@ export class FileSystem {
   /** Runs `action` as one step of a thread pool job, and gives a failure the form of Node's errors. */
   *systemCall<Result>(syscall: string, action: () => Result, path: string, dest?: string): Work<Result> {
     yield { syscall }
-    return asCall(syscall, () => this.exposedToErrors(dest ?? path, action), path, dest)
+    const call = (): Result => {
+      this.exposeToErrors(syscall, dest ?? path)
+      return action()
+    }
+    return asCall(syscall, call, path, dest)
   }
 
-  /** Runs `action` as one call, which a `disk-error` fault can fail unless the path is on no disk. */
-  exposedToErrors<Result>(path: string, action: () => Result): Result {
-    return isInProc(path) || DEVICES.has(path) ? action() : this.disk.asOneCall(path, action)
+  /** Lets a `disk-error` fault fail a call that may neither read nor change the disk, such as `stat`. */
+  exposeToErrors(syscall: string, path: string): void {
+    if (!USES_DISK.has(syscall) && !isInProc(path) && !DEVICES.has(path)) this.disk.access('look up', path)
   }
 
   // ── Lookups ──────────────────────────────────────────────────────────────────────────────────────────────────
@@ -123,8 +140,8 @@ export class FileSystem {
   kindOf(path: string): Kind | undefined {
     const file = this.disk.fileAt(path)
     if (file !== undefined) return file.attributes?.target === undefined ? 'file' : 'link'
-    const initialKind = this.initialKind(path)
-    if (initialKind !== undefined) return initialKind
+    if (isInProc(path)) return this.initialKind(path)
+    if (this.initialKind(path) === 'file') return 'file'
     if (DEVICES.has(path)) return 'device'
     if (this.isFolder(path)) return 'folder'
     if (this.kindOf(posix.dirname(path)) === 'file') throw new Failure('ENOTDIR')
@@ -139,7 +156,7 @@ export class FileSystem {
 
   isFolder(path: string): boolean {
     const below = `${path}/`
-    if (FOLDERS.has(path) || this.isOnDisk(below) || this.disk.hasPathsIn(below)) return true
+    if (FOLDERS.has(path) || this.isOnDisk(below) || this.disk.list(below).length > 0) return true
     return this.initialKind(path) === 'folder'
   }
 
@@ -147,7 +164,9 @@ export class FileSystem {
   contentOf({ kind, path, file, given }: Entry): Uint8Array {
     if (kind === 'folder') throw new Failure('EISDIR')
     if (path === '/dev/stdin') return Buffer.concat(this.program.input)
-    return kind === 'device' ? NOTHING : (file?.view() ?? given!)
+    if (kind === 'device') return NOTHING
+    if (!isInProc(path)) this.disk.access('read', path)
+    return file?.view() ?? given!
   }
 
   /** The names in a folder, sorted. */
@@ -164,7 +183,7 @@ export class FileSystem {
       ...(path !== HOME || listsProject ? this.project.namesIn(path) : []),
     ]
     const unchanged = initial.filter((name) => this.initialKind(below + name) !== undefined)
-    return [...new Set([...namesOf([...this.disk.paths, ...FOLDERS]), ...unchanged])]
+    return [...new Set([...namesOf([...this.disk.list(below), ...FOLDERS]), ...unchanged])]
       .filter((name) => name !== '')
       .sort()
   }
