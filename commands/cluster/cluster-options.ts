@@ -337,8 +337,8 @@ export function addClient(program: Command): void {
     )
     .action((system, words, options, command) => {
       const hasName = command.getOptionValueSource('name') === 'cli'
-      const client = (): Promise<number> => implementationOf(system).client(words, options, hasName)
-      return options.http === undefined ? end(client()) : serve(client)
+      const run = (): Promise<number> => implementationOf(system).client(words, options, hasName)
+      return options.http === undefined ? end(run()) : serve(run)
     })
   for (const option of decidingOptions(`${PIPELINES}: `)) client.addOption(option)
   for (const { pipeline, flag } of FLAGS) client.addOption(flagOption(flag, `${pipeline}: `))

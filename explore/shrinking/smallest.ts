@@ -25,6 +25,8 @@ const COST_OF_A_PROGRAM = 1_500
  * the page's scripts, which costs far more than events do. This is about 70 replays of a form, at up to a CPU second each.
  */
 export const MAX_STARTS_WITH_SERVED_PAGE = 300
+/** The same for a deployed program. This is about 50 replays. */
+const MAX_DEPLOYED_STARTS = 600
 
 /** The smallest failing plan so far, and the budget spent on finding it. */
 export class Smallest {
@@ -74,7 +76,7 @@ export class Smallest {
     return (this.result.programStarts ?? 0) > 0
   }
 
-  get hasServedPage(): boolean {
+  private get hasServedPage(): boolean {
     return this.scenario.asyncNodes?.hasServedPage === true
   }
 
@@ -84,7 +86,17 @@ export class Smallest {
 
   /** Whether no further replay may start, not even in a step that has a budget of its own. */
   get isOver(): boolean {
-    return (this.hasServedPage && this.starts >= MAX_STARTS_WITH_SERVED_PAGE) || this.isStopped()
+    return this.starts >= this.maxStarts || this.isStopped()
+  }
+
+  /** Whether a replay takes a second or more. */
+  get isCostly(): boolean {
+    return this.maxStarts < Infinity
+  }
+
+  private get maxStarts(): number {
+    if (this.scenario.deployed !== undefined) return MAX_DEPLOYED_STARTS
+    return this.hasServedPage ? MAX_STARTS_WITH_SERVED_PAGE : Infinity
   }
 
   /** Runs a plan without adopting it. Only the limit of `isOver` counts this. */

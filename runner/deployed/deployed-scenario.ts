@@ -13,7 +13,7 @@ import type {
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import type { World } from '../../sim/world.ts'
-import { deployedName } from './name.ts'
+import { deployedName } from '../project/deployed-name.ts'
 import { Actor, PATIENCE_MS } from './site/actor.ts'
 import type { ActorPlan, Deployment, Driver } from './site/driver.ts'
 import { prepareFiles } from './site/preparation.ts'
@@ -31,7 +31,13 @@ const IMPLIED_BY: Partial<Record<FaultKind, FaultKind>> = { deploy: 'kill', 'dns
 export function scenarioOfDriver(original: Scenario, driver: Driver): Scenario {
   const { name, system = name, bugs, controls, known, definedIn, sourceFiles, prepare } = original
   return {
-    ...{ system, bugs, controls, known, definedIn, sourceFiles, prepare },
+    system,
+    bugs,
+    controls,
+    known,
+    definedIn,
+    sourceFiles,
+    prepare,
     name: deployedName(name),
     about: `The deployed program of ${name}, on simulated Node.js`,
     defaults: driver.defaults,

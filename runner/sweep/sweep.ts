@@ -60,7 +60,7 @@ const FIRST_VERIFIED_TASK_RUNS = 8
 const MAX_RUNS_PER_TASK = 256
 /** The grace period after the time limit. Runs that take longer are abandoned. */
 const TO_END_MS = 5000
-/** Starting a worker takes about as long as this many runs. */
+/** Starting a worker takes about as long as this many runs, unless they are of the deployed program. */
 const MIN_RUNS_PER_WORKER = 8
 
 /**
@@ -68,9 +68,9 @@ const MIN_RUNS_PER_WORKER = 8
  * workers or the task size. With a time limit, the number of runs depends on real time.
  */
 export async function sweep(job: SweepJob): Promise<readonly SweepPass[]> {
-  const runner = job.openRunner(
-    Math.ceil((job.scenario.search?.isFinite === true ? Infinity : job.range.runs) / MIN_RUNS_PER_WORKER),
-  )
+  const { search, deployed } = job.scenario
+  const runs = search?.isFinite === true ? Infinity : job.range.runs
+  const runner = job.openRunner(deployed === undefined ? Math.ceil(runs / MIN_RUNS_PER_WORKER) : runs)
   try {
     return await runPasses(job, runner)
   } finally {

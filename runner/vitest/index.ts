@@ -5,6 +5,7 @@ import { checkScenario } from '../../explore/scenario/checked-scenario.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { checkPeerVersion } from '../../runtime/installation/optional-peers.ts'
 import { scenarioCode } from './code.ts'
+import { deployedInTest } from './deployed.ts'
 import {
   callSite,
   describeDoubt,
@@ -81,7 +82,15 @@ export const simulationTest: DefineTest & { readonly only: DefineTest; readonly 
 export async function simulate(scenario: Scenario, options: SimulationOptions = {}): Promise<SweepSummary> {
   checkOptions(options)
   const site = callSite(simulate)
-  return run(accepting(scenario, options, site), { ...options, analyse: true }, await scenarioCode(scenario, site.file))
+  const swept = await sweptScenario(scenario, options, site)
+  return run(swept, { ...options, analyse: true }, await scenarioCode(scenario, site.file))
+}
+
+/** A deployed program accepts the failures of its scenario, and has entries of its own in the baseline. */
+async function sweptScenario(given: Scenario, options: SimulationTestOptions, site: CallSite): Promise<Scenario> {
+  const scenario = accepting(given, options, site)
+  if (options.deployed !== true) return scenario
+  return accepting(await deployedInTest(scenario, fileOf(site)), { ...options, known: [] }, site)
 }
 
 /** A test that wants a failure does not read the baseline. */
@@ -99,9 +108,10 @@ function testDefiner(define: typeof test | typeof test.only | typeof test.skip):
     checkTestOptions(options)
     checkScenario(scenario)
     const hasPrograms = programsOf(scenario, 1, scenario.defaults).length > 0
+    const runsWhat = options.deployed === true ? 'deployed' : hasPrograms ? 'programs' : 'machines'
     const shrunkFailures = Math.min(MAX_SHRUNK, maxFailuresOf(options))
     const longTasks = shrunkFailures + (scenario.asyncNodes?.explorer === undefined ? 0 : EXPLORING_TASKS)
-    const timeout = options.timeoutMs ?? timeoutMsFor(seedRange(searchOptions(options)), hasPrograms, longTasks)
+    const timeout = options.timeoutMs ?? timeoutMsFor(seedRange(searchOptions(options)), runsWhat, longTasks)
     // Before vitest 3.2, the context has no abort signal.
     define(name, { timeout }, (context: { readonly signal?: AbortSignal }) =>
       judge(name, scenario, options, site, context.signal),
@@ -117,7 +127,7 @@ async function judge(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const code = await scenarioCode(given, site.file)
-  const scenario = accepting(given, options, site)
+  const scenario = await sweptScenario(given, options, site)
   if (await replayIfRequested(scenario, code, site, options.expectFail === true)) return
   const outcome = await sweepInTest(scenario, searchOptions(options), code, signal)
   const { summary } = outcome

@@ -26,6 +26,8 @@ export interface SimulationOptions {
   readonly settings?: Partial<Omit<Settings, 'bug'>>
   /** The id of the planted bug to enable. */
   readonly bug?: string
+  /** Runs the system's real setup, nodes and clients on simulated Node.js, as `petrel run --deployed` does. */
+  readonly deployed?: boolean
   /** Restricts fault injection to these kinds. */
   readonly nemesis?: readonly FaultKind[]
   /**
@@ -71,10 +73,14 @@ export const DEFAULT_RUNS = 100
 const MAX_RUNS = 10_000_000
 /** A run takes from a few to a few hundred milliseconds. Shrinking takes thousands of mostly short runs. */
 export const TIMEOUT_MS = 60_000
-/** Each run of programs and async nodes loads their modules, and some runs last for virtual minutes. */
-const TIMEOUT_MS_PER_PROGRAM_RUN = 5000
-/** Allows for both passes. */
-const TIMEOUT_MS_PER_RUN = 400
+const TIMEOUTS = {
+  /** Allows for both passes. */
+  machines: { perRunMs: 400, perShrinkMs: TIMEOUT_MS },
+  /** Each run of programs and async nodes loads their modules, and some runs last for virtual minutes. */
+  programs: { perRunMs: 5000, perShrinkMs: TIMEOUT_MS },
+  /** Each run starts about ten processes. */
+  deployed: { perRunMs: 30_000, perShrinkMs: 15 * TIMEOUT_MS },
+} as const
 
 export const someRuns: Check = (value) => (value === 'all' ? undefined : wholeFrom(1)(value))
 
@@ -86,6 +92,7 @@ const simulationFields: Fields = {
   seed: wholeFrom(0),
   settings: someSettings,
   bug: aText,
+  deployed: aFlag,
   known: someKnown,
   maxFailures: (value) => (value === Infinity ? undefined : wholeFrom(1)(value)),
   nemesis: listOf(aKindOfFault),
@@ -138,10 +145,14 @@ export function maxFailuresOf({ maxFailures = 1 }: Pick<SimulationOptions, 'maxF
 }
 
 /** The test timeout for this number of runs. */
-export function timeoutMsFor({ runs }: SeedRange, hasPrograms = false, shrunkFailures = 1): number {
-  const perRunMs = hasPrograms ? TIMEOUT_MS_PER_PROGRAM_RUN : TIMEOUT_MS_PER_RUN
+export function timeoutMsFor(
+  { runs }: SeedRange,
+  runsWhat: keyof typeof TIMEOUTS = 'machines',
+  shrunkFailures = 1,
+): number {
+  const { perRunMs, perShrinkMs } = TIMEOUTS[runsWhat]
   // A longer delay overflows Node's timers and fires at once.
-  return Math.min(shrunkFailures * TIMEOUT_MS + runs * perRunMs, 0x7fffffff)
+  return Math.min(shrunkFailures * perShrinkMs + runs * perRunMs, 0x7fffffff)
 }
 
 /** A change to the scenario or to Petrel can move the first failing seed without making the bug harder to find. */

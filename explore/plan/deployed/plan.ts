@@ -12,7 +12,7 @@ import type { PlanRequest } from '../drawn-plan.ts'
 import { drawEdgeFault, drawScaled, failOneCall } from './edge-faults.ts'
 import { DEPLOYED_MOMENTS, lengthFactorOf } from './moments.ts'
 
-const EPISODES = [2, 3, 4, 5] as const
+const EPISODES = [2, 3, 3, 4, 5] as const
 /** A start makes dozens of syncs, so the slowest disks of other sweeps would leave no time for work. */
 const SYNC_MS = [
   [0.2, 2],
@@ -21,11 +21,14 @@ const SYNC_MS = [
 ] as const
 const SHORT_OUTAGE_MS = [10, 2000] as const
 const CHANCE_OF_STRIKING_RESTART = 0.4
+const CHANCE_OF_STOP_IN_REQUEST = 0.5
 const CHANCE_OF_BLACKOUT = 0.15
 /** The work of a start, up to the first tasks in the background, is done in this time. */
 const START_MS = 1500
 /** About how many file operations a start makes, for a small command and for the largest node. */
 const CALLS_OF_A_START = [60, 150, 400] as const
+/** A write has its answer in about this time. */
+const REQUEST_MS = 40
 const MAX_AIMED_WRITE = 400
 const OUTAGE_KINDS: readonly FaultKind[] = ['kill', 'power-loss', 'deploy', 'pause', 'partition', 'one-way-partition']
 const RESTART_KINDS: readonly FaultKind[] = ['disk-error', 'disk-full', 'power-loss', 'crash-in-output', 'deploy']
@@ -48,6 +51,7 @@ export function planDeployedRun({ scenario, seed, settings, choice }: PlanReques
   const entries = [
     ...Array.from({ length: random.pick(EPISODES) }, () => edges.drawEpisode()).flat(),
     ...edges.drawFailedStart(),
+    ...(random.chance(CHANCE_OF_STOP_IN_REQUEST) ? edges.drawStopInRequest() : []),
     ...(lengthFactor > 1 ? edges.drawLongOutage() : []),
     ...(random.chance(CHANCE_OF_BLACKOUT) ? edges.drawBlackout() : []),
   ]
@@ -86,7 +90,7 @@ class Edges {
     this.hosts = nodes.map(({ id }) => id)
     this.spared = whole.nodes.map(({ id }) => id).filter((id) => !this.hosts.includes(id))
     this.servers = nodes.filter(({ role }) => role !== DESK_ROLE && role !== SPARE_ROLE).map(({ id }) => id)
-    const request = { note: DEPLOYED_MOMENTS.request, count: requests, withinMs: 60 }
+    const request = { note: DEPLOYED_MOMENTS.request, count: Math.ceil(requests / 2), withinMs: REQUEST_MS }
     this.moments = [
       ...(requests > 0 ? [request, request] : []),
       { note: DEPLOYED_MOMENTS.start, count: this.servers.length + 2, withinMs: START_MS },
@@ -108,6 +112,16 @@ class Edges {
     if (random.chance(0.5)) return [first, ...this.failStart({ ...aim, atMs: toMicros(aim.atMs + downMs) })]
     const atMs = toMicros(aim.atMs + downMs + drawScaled(random, 1, START_MS))
     return [first, ...this.strike(this.only(RESTART_KINDS), { ...aim, atMs }, drawScaled(random, ...SHORT_OUTAGE_MS))]
+  }
+
+  /** Stops the process that is working on a request. Its last answers are the ones that most often lie. */
+  drawStopInRequest(): readonly Unnumbered[] {
+    const { random, spared: spares } = this
+    const request = this.moments.find(({ note }) => note === DEPLOYED_MOMENTS.request)
+    if (request === undefined) return []
+    const when = { note: request.note, occurrence: random.integer(1, request.count), spares }
+    const aim = { node: NOTED, atMs: toMicros(REQUEST_MS * random.float()), when }
+    return this.strike(this.only(['deploy']), aim, drawScaled(random, ...SHORT_OUTAGE_MS))
   }
 
   /** Fails one file operation of a node's first start, or of a command. */

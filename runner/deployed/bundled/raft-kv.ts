@@ -1,5 +1,6 @@
 /** `raft-kv` is deployed like any system with routes. Its command line is a further client. */
-import type { HttpRequest } from '../../../nodes/system/http/messages.ts'
+import type { PlainData } from '../../../sim/machine/machine.ts'
+import { type HttpRequest, isHttpRequest } from '../../../nodes/system/http/messages.ts'
 import { raftKvHttp } from '../../../scenarios/raft-kv-http.ts'
 import { planTask, tasksOf } from '../cluster/tasks.ts'
 import { systemDriver } from '../own/system-driver.ts'
@@ -21,7 +22,11 @@ export const raftKvDriver: Driver = {
   ...overHttp,
   defaults: { nodes: 3, clients: 3, operations: 60, durationMs: 8000 },
   workload: (client, count, random, settings, choose) => {
-    const operations = overHttp.workload(client, count, random, settings, choose)
+    const planned = overHttp.workload(client, count, random, settings, choose)
+    const operations = planned.map(({ atMs, input }, index) => ({
+      atMs,
+      input: withOwnValue(input, `${client}.${index}`),
+    }))
     if (client > 0 || random.chance(0.5)) return operations
     const key = random.pick(KEYS)
     const typed = random.pick<Typed>([
@@ -42,7 +47,8 @@ export const raftKvDriver: Driver = {
       }
     }
     return {
-      ...{ preparation, audit },
+      preparation,
+      audit,
       hosts: [...hosts, { id: DESK, role: DESK_ROLE }],
       actors: [...actors, { id: TYPIST, role: 'client', run: type }],
       begin: (site, files) => {
@@ -51,6 +57,14 @@ export const raftKvDriver: Driver = {
       },
     }
   },
+}
+
+/** There are few runs, so a write that was refused must not be able to hide behind another of the same value. */
+function withOwnValue(input: PlainData, mark: string): PlainData {
+  if (!isHttpRequest(input) || input.body === undefined) return input
+  const write = JSON.parse(input.body) as { readonly value: string; readonly expected?: unknown }
+  // A compare-and-set keeps the few values that let it match.
+  return 'expected' in write ? input : { ...input, body: JSON.stringify({ value: write.value + mark }) }
 }
 
 /** The history has a command as the request with the same meaning. */

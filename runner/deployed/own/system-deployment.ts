@@ -38,7 +38,7 @@ interface RunOptions extends SystemOptions {
 
 const PARAMETERS_FILE = '/root/parameters.json'
 const RESTORED_GATEWAY = 'restored-gateway'
-const NOT_NODES: readonly string[] = ['client', GATEWAY_ROLE, OUTSIDE_ROLE]
+const NOT_NODES: ReadonlySet<string> = new Set(['client', GATEWAY_ROLE, OUTSIDE_ROLE])
 
 export class SystemDeployment implements Deployment {
   readonly options: Launch['options']
@@ -78,7 +78,7 @@ export class SystemDeployment implements Deployment {
       ? launchOf(name, run.source, bug !== undefined || !run.hasRoutes)
       : { commonWords: [], options: {} }
     const { commonWords, options } = definition ? withFakes(plain, definition, this.parameters) : plain
-    const servers = nodes.filter(({ role }) => !NOT_NODES.includes(role))
+    const servers = nodes.filter(({ role }) => !NOT_NODES.has(role))
     const first = servers.filter(({ role }) => role === scenario.faults.quorumRole)
     this.cluster = new Cluster({
       system: definition?.name ?? name,

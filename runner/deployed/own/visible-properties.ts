@@ -94,7 +94,10 @@ function outsideView(view: ClusterView, { fakes }: Onlooker): ClusterView {
     node: (id) => {
       const { role, up, incarnation } = view.node(id) ?? refuse()
       return {
-        ...{ id, role, up, incarnation },
+        id,
+        role,
+        up,
+        incarnation,
         get state(): unknown {
           return role === OUTSIDE_ROLE ? fakes.get(id) : refuse()
         },

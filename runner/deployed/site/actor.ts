@@ -26,7 +26,7 @@ export const REQUEST_TIMEOUT_MS = 15_000
 /** How long anything may take once the faults have ended. */
 export const PATIENCE_MS = 90_000
 /** An I/O error, and a full disk. */
-const DISK_STATUSES: readonly number[] = [500, 507]
+const DISK_STATUSES: ReadonlySet<number> = new Set([500, 507])
 const POLL_MS = 20
 const FIRST_RETRY_MS = 250
 const MAX_RETRY_MS = 8000
@@ -60,14 +60,16 @@ export class Actor {
   }
 
   async request(endpoint: Endpoint, request: HttpRequest, timeoutMs: Millis = REQUEST_TIMEOUT_MS): Promise<Reply> {
-    this.site.announce(endpoint.host, DEPLOYED_MOMENTS.request)
-    const reply = await exchange(this.program, endpoint, request, timeoutMs)
+    const onSent = (): void => {
+      if (request.method !== 'GET') this.site.announce(endpoint.host, DEPLOYED_MOMENTS.request)
+    }
+    const reply = await exchange(this.program, endpoint, request, { timeoutMs, onSent })
     const { statuses, host } = endpoint
     if (reply.status === undefined || statuses === undefined) return reply
     const got = `${request.method} ${request.path.slice(0, 60)} at ${host} got ${describeReply(reply)}`
     if (!statuses.includes(reply.status))
       this.report(STATUSES_HOLD, `status ${reply.status}`, `${got}, a status that the manual does not give for it`)
-    else if (DISK_STATUSES.includes(reply.status) && !this.site.hasHadDiskFault(host))
+    else if (DISK_STATUSES.has(reply.status) && !this.site.hasHadDiskFault(host))
       this.report(STATUSES_HOLD, `status ${reply.status}`, `${got}, although its disk has not failed`)
     else if (reply.status === 503 && reply.headers['retry-after'] === undefined)
       this.report(STATUSES_HOLD, 'no Retry-After', `${got}, without Retry-After`)

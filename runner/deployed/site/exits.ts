@@ -24,8 +24,13 @@ export interface Exit {
 
 /** No supervisor restarts a node after these. */
 export const FINAL_CODES: readonly number[] = [ExitCode.usage, ExitCode.unavailable]
-const COMMAND_CODES: readonly number[] = [ExitCode.pass, ExitCode.violated, ExitCode.unknown, ExitCode.unavailable]
-const SIGNAL_CODES: readonly number[] = [ExitCode.interrupted, 143]
+const COMMAND_CODES: ReadonlySet<number> = new Set([
+  ExitCode.pass,
+  ExitCode.violated,
+  ExitCode.unknown,
+  ExitCode.unavailable,
+])
+const SIGNAL_CODES: ReadonlySet<number> = new Set([ExitCode.interrupted, 143])
 
 /** Judges the exit of a node whose configuration is valid, and whose disk has kept all that was synced. */
 export function judgeNodeExit({
@@ -41,7 +46,7 @@ export function judgeNodeExit({
     return { property: SERVES_AGAIN, shape, summary }
   }
   if (isUnexpected) return { property: EXIT_CODES_HOLD, shape: 'a bug', summary: `it has reported a bug: ${message}` }
-  const isGraceful = code === ExitCode.pass || (hasHadSigterm && SIGNAL_CODES.includes(code))
+  const isGraceful = code === ExitCode.pass || (hasHadSigterm && SIGNAL_CODES.has(code))
   if (isGraceful || (code === ExitCode.internal && hasHadDiskFault)) return undefined
   const circumstance =
     code === ExitCode.internal ? 'although its disk has not failed' : 'which means nothing for a node'
@@ -50,7 +55,7 @@ export function judgeNodeExit({
 
 /** Judges the exit of a valid request. The caller judges whether its result is right. */
 export function judgeCommandExit({ code, message, hasHadSigterm }: Exit): Breach | undefined {
-  if (COMMAND_CODES.includes(code) || (hasHadSigterm && SIGNAL_CODES.includes(code))) return undefined
+  if (COMMAND_CODES.has(code) || (hasHadSigterm && SIGNAL_CODES.has(code))) return undefined
   const summary = `a valid command exited with ${code}: ${message}`
   return { property: EXIT_CODES_HOLD, shape: `a command's exit code ${code}`, summary }
 }

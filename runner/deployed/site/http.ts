@@ -37,7 +37,7 @@ export function exchange(
   program: Program,
   endpoint: Endpoint,
   request: HttpRequest,
-  timeoutMs: Millis,
+  { timeoutMs, onSent }: { readonly timeoutMs: Millis; readonly onSent: () => void },
 ): Promise<Reply> {
   const { host, port, tls } = endpoint
   const { method, path, body } = request
@@ -50,7 +50,7 @@ export function exchange(
     const head = { status: response.statusCode!, headers: { ...response.headers } as HttpHeaders }
     buffer(response).then((bytes) => resolve({ ...head, body: bytes.toString() }), giveUp)
   })
-  outgoing.on('error', giveUp).end(body)
+  outgoing.on('error', giveUp).end(body, onSent)
   const cancel = program.wake(() => outgoing.destroy(new Error('no answer in time')), timeoutMs)
   return promise.finally(cancel)
 }

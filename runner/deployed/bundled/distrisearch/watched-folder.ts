@@ -84,8 +84,8 @@ export async function auditFolder(actor: Actor, api: SearchApi, host: NodeId): P
       if (reply.status !== 200) return describeReply(reply)
       const { hits, isWhole } = documentOf<Found>(reply)
       const found = hits.map(({ node, path, snippet }) => `${node}/${path} (${snippet})`)
-      const [surplus] = found.filter((file) => !wanted.includes(file))
-      const [missing] = wanted.filter((file) => !found.includes(file))
+      const surplus = found.find((file) => !wanted.includes(file))
+      const missing = wanted.find((file) => !found.includes(file))
       if (surplus !== undefined) return `it finds ${surplus}, which the folder does not have`
       if (missing !== undefined) return `it does not find ${missing}`
       return isWhole ? undefined : 'the result is incomplete'
