@@ -123,7 +123,7 @@ class DeployedRun {
       hasSettled: () => this.unfinished.size === 0,
       listGaps: () => [],
       explain: (violation) => this.explain(violation),
-      annotate: (trace) => trace,
+      annotate: (trace) => ({ ...trace, isDeployed: true }),
     }
   }
 

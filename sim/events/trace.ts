@@ -133,6 +133,8 @@ export interface Trace {
   /** The same run without its faults, if it was made and passed. */
   readonly baseline?: Trace | undefined
   readonly asyncNodes?: AsyncNodesTrace | undefined
+  /** Whether its programs are the `petrel` command. */
+  readonly isDeployed?: boolean | undefined
 }
 
 /** The file in which an async node keeps `node.storage`. */

@@ -1,3 +1,4 @@
+import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { readChecked } from '../cluster/configuration.ts'
@@ -14,7 +15,7 @@ import { plainJson } from '../../runner/terminal/plain-json.ts'
 import { shellCommand } from '../../runner/terminal/shell-command.ts'
 import { unknownName } from '../../runner/terminal/suggest.ts'
 import { hostMachine, type HostOptions } from '../../runtime/host/host-machine.ts'
-import type { HistoryRecorder, Millis, PlainData } from '../../sim/machine/machine.ts'
+import type { Address, HistoryRecorder, Millis, PlainData } from '../../sim/machine/machine.ts'
 import { starting } from '../cluster/run-node.ts'
 import { describeSilent, runWithDeadline } from '../cluster/deadline.ts'
 import { AwaitedPeers } from './awaited-peers.ts'
@@ -25,6 +26,7 @@ import { isInsecure, tlsFor } from '../cluster/tls.ts'
 import { configuredHere, peersIn } from '../fixed/server-file.ts'
 import { realTopology, SEED } from './real-topology.ts'
 import { pathExists } from '../../runtime/disk/io-error.ts'
+import { isLoopback } from '../../runtime/net/addresses/loopback.ts'
 
 /** Only for clients that never give up by themselves. */
 const DEFAULT_TIMEOUT_MS: Millis = 30_000
@@ -107,6 +109,7 @@ async function perform(cluster: Cluster, input: PlainData, options: ClientOption
   const operation = { id: 0, client, atMs: 0, input }
   const { promise: finished, resolve: finish } = Promise.withResolvers<Result>()
   const peers = new AwaitedPeers()
+  const insecure = options.insecure === true || isInsecure(layout)
   const host: HostOptions = {
     self,
     // This runs once the data directory is locked, so two commands cannot take the same id.
@@ -121,8 +124,8 @@ async function perform(cluster: Cluster, input: PlainData, options: ClientOption
     peers: addresses,
     ...tlsFor(layout),
     clientOf: knownClusterOf(layout),
-    insecure: options.insecure === true || isInsecure(layout),
-    listen: [addresses[self] ?? { host: '127.0.0.1', port: 0 }],
+    insecure,
+    listen: [addresses[self] ?? freeAddressToReach(addresses, insecure)],
     dataDirectory,
     ...(firstDisk && { firstDisk }),
     history: {
@@ -141,6 +144,13 @@ async function perform(cluster: Cluster, input: PlainData, options: ClientOption
   await node.stop()
   if (result.outcome !== 'unknown' || peers.contacted.size > 0) return result
   return { outcome: 'failed', reason: `${result.reason}, and ${self} had sent nothing` }
+}
+
+/** Without TLS, datagrams leave from the address that the client listens at, and none leaves the host from loopback. */
+function freeAddressToReach(servers: Addresses, insecure: boolean): Address {
+  const remote = Object.values(servers).filter((address) => !isLoopback(address))
+  if (!insecure || remote.length === 0) return { host: '127.0.0.1', port: 0 }
+  return { host: remote.some(({ host }) => isIPv6(host)) ? '::' : '0.0.0.0', port: 0 }
 }
 
 /** Returns how many operations this client has sent before. Servers may take a repeated id for a retry. */

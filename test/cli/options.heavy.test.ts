@@ -35,7 +35,7 @@ const SYSTEMS = [...STORES, ...PIPELINES]
 
 /** Arguments that select each request of the table. */
 const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
-  run: ['--exhaustive --deviations 1', '--exhaustive', '--watch', 'raft-kv'],
+  run: ['--exhaustive --deviations 1', '--exhaustive', '--watch', '--deployed', 'raft-kv'],
   replay: ['. --branch end', '.', 'raft-kv', 'failure.token'],
   chaos: ['distrisearch --https', 'raft-kv'],
   record: ['--from api.har', 'npm test'],
@@ -128,6 +128,7 @@ test.each([
   ['client distrisearch checkpoint folder every=1h --timeout 2s', '--timeout does not apply'],
   ['node dht-kv --directory ring', '--directory does not apply'],
   ['run --exhaustive --strategy uniform', '--strategy does not apply'],
+  ['run --deployed --wire', '--wire does not apply'],
   ['run --watch --html page.html', '--html does not apply'],
   ['replay failure.token --bug R14', '--bug does not apply'],
 ])('%s is refused', async (line, message) => {

@@ -105,24 +105,27 @@ async function upload(actor: Actor, words: readonly string[], expected: Files): 
   await actor.insist(SERVES_AGAIN, 'an upload gets its results', async () => {
     const result = await actor.command(desk, words)
     const files = filesUnder(actor.site.filesOf(desk), RESULTS)
-    const sessions = new Set([...files.keys()].flatMap((path) => FINISHED_SESSION.exec(path) ?? []))
-    for (const session of sessions) {
-      const [wrong] =
-        [...expected].find(
-          ([path, bytes]) => !path.endsWith('/') && !isSame(files.get(path.replace(EXPECTED, session)), bytes),
-        ) ?? []
-      if (wrong !== undefined)
-        actor.report(
-          RESULTS_ARE_RIGHT,
-          'wrong file',
-          `${wrong.replace(EXPECTED, session)} on ${desk} is missing or differs`,
-        )
-    }
+    const wrong = findWrongResult(files, expected)
+    if (wrong !== undefined) actor.report(RESULTS_ARE_RIGHT, 'wrong file', `${wrong} on ${desk} is missing or differs`)
     if (result.exitCode !== 0) return describeCommand(result)
-    if (sessions.size === 0)
+    if (listSessions(files).length === 0)
       actor.report(RESULTS_ARE_RIGHT, 'no results', `the client on ${desk} exited with 0, but there are no results`)
     return undefined
   })
+}
+
+function listSessions(results: Files): readonly string[] {
+  return [...new Set([...results.keys()].flatMap((path) => FINISHED_SESSION.exec(path) ?? []))]
+}
+
+/** The first file that a finished session lacks, or has with other content than `petrel compute` has written. */
+export function findWrongResult(results: Files, expected: Files): string | undefined {
+  for (const session of listSessions(results))
+    for (const [expectedPath, bytes] of expected) {
+      const path = expectedPath.replace(EXPECTED, session)
+      if (!path.endsWith('/') && !isSame(results.get(path), bytes)) return path
+    }
+  return undefined
 }
 
 function isSame(found: Uint8Array | undefined, expected: Uint8Array): boolean {

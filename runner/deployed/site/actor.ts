@@ -6,8 +6,7 @@ import type { Millis, NodeId, PlainData } from '../../../sim/machine/machine.ts'
 import { describeReply, type Endpoint, exchange, type Reply } from './http.ts'
 import { lastMessageIn } from './programs.ts'
 import type { Job, Site } from './site.ts'
-
-export const STATUSES_HOLD = 'each status has its documented meaning'
+import { judgeStatus } from './statuses.ts'
 
 /** How an operation has ended. `fail` promises that it had no effect. */
 export type Result =
@@ -25,8 +24,6 @@ export interface CommandResult {
 export const REQUEST_TIMEOUT_MS = 15_000
 /** How long anything may take once the faults have ended. */
 export const PATIENCE_MS = 90_000
-/** An I/O error, and a full disk. */
-const DISK_STATUSES: ReadonlySet<number> = new Set([500, 507])
 const POLL_MS = 20
 const FIRST_RETRY_MS = 250
 const MAX_RETRY_MS = 8000
@@ -66,13 +63,12 @@ export class Actor {
     const reply = await exchange(this.program, endpoint, request, { timeoutMs, onSent })
     const { statuses, host } = endpoint
     if (reply.status === undefined || statuses === undefined) return reply
-    const got = `${request.method} ${request.path.slice(0, 60)} at ${host} got ${describeReply(reply)}`
-    if (!statuses.includes(reply.status))
-      this.report(STATUSES_HOLD, `status ${reply.status}`, `${got}, a status that the manual does not give for it`)
-    else if (DISK_STATUSES.has(reply.status) && !this.site.hasHadDiskFault(host))
-      this.report(STATUSES_HOLD, `status ${reply.status}`, `${got}, although its disk has not failed`)
-    else if (reply.status === 503 && reply.headers['retry-after'] === undefined)
-      this.report(STATUSES_HOLD, 'no Retry-After', `${got}, without Retry-After`)
+    const breach = judgeStatus(reply, {
+      exchange: `${request.method} ${request.path.slice(0, 60)} at ${host} got ${describeReply(reply)}`,
+      documented: statuses,
+      hasHadDiskFault: this.site.hasHadDiskFault(host),
+    })
+    if (breach !== undefined) this.site.report(this.program.ctx.self, breach)
     return reply
   }
 

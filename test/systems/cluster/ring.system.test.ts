@@ -107,6 +107,8 @@ describe('petrel up dht-kv', { timeout: 120_000 }, () => {
     process.kill(processesIn(up.text()).get('n2')!, 'SIGKILL')
     await up.says(/^n2 +was killed/m)
     expect(await client('replace', 'n2')).toEqual([0, expect.objectContaining({ server: 'n5' })])
+    // An operator repeats a command whose outcome is unknown, which must not add n6.
+    expect(await client('replace', 'n2')).toEqual([0, expect.objectContaining({ server: 'n5' })])
     const keys = Array.from({ length: sized(20, 100) }, (_, place) => `key ${place}`)
     const post = (path: string, body: object) =>
       fetchOnce(`http://127.0.0.1:${base! + 2}${path}`, { method: 'POST', body: JSON.stringify(body) })

@@ -70,25 +70,30 @@ interface Found {
 }
 
 /** A power loss can undo an edit, so the folder itself says what the cluster must hold. */
-export async function auditFolder(actor: Actor, api: SearchApi, host: NodeId): Promise<void> {
-  const folder = [...filesUnder(actor.site.filesOf(WATCHER), FOLDER)]
-  const texts = folder.map(([path, bytes]) => [path.slice(FOLDER.length + 1), Buffer.from(bytes).toString()] as const)
-  const wanted = texts
-    .filter(([, text]) => text.startsWith(`${WORD} `))
-    .map(([name, text]) => `${WATCHER}/${name} (${text})`)
-  await actor.insist(
+export function auditFolder(actor: Actor, api: SearchApi, host: NodeId): Promise<void> {
+  const folder = filesUnder(actor.site.filesOf(WATCHER), FOLDER)
+  return actor.insist(
     'the cluster holds what the watched folder holds',
     `a search at ${host} finds just its files`,
     async () => {
       const reply = await api.request(actor, host, { method: 'GET', path: `/api/search?q=${WORD}` })
-      if (reply.status !== 200) return describeReply(reply)
-      const { hits, isWhole } = documentOf<Found>(reply)
-      const found = hits.map(({ node, path, snippet }) => `${node}/${path} (${snippet})`)
-      const surplus = found.find((file) => !wanted.includes(file))
-      const missing = wanted.find((file) => !found.includes(file))
-      if (surplus !== undefined) return `it finds ${surplus}, which the folder does not have`
-      if (missing !== undefined) return `it does not find ${missing}`
-      return isWhole ? undefined : 'the result is incomplete'
+      return reply.status === 200 ? describeDifference(documentOf<Found>(reply), folder) : describeReply(reply)
     },
   )
+}
+
+/** Undefined if a search has found exactly the files of the folder. */
+export function describeDifference({ hits, isWhole }: Found, folder: Files): string | undefined {
+  const texts = [...folder].map(
+    ([path, bytes]) => [path.slice(FOLDER.length + 1), Buffer.from(bytes).toString()] as const,
+  )
+  const wanted = texts
+    .filter(([, text]) => text.startsWith(`${WORD} `))
+    .map(([name, text]) => `${WATCHER}/${name} (${text})`)
+  const found = hits.map(({ node, path, snippet }) => `${node}/${path} (${snippet})`)
+  const surplus = found.find((file) => !wanted.includes(file))
+  const missing = wanted.find((file) => !found.includes(file))
+  if (surplus !== undefined) return `it finds ${surplus}, which the folder does not have`
+  if (missing !== undefined) return `it does not find ${missing}`
+  return isWhole ? undefined : 'the result is incomplete'
 }

@@ -1,0 +1,24 @@
+import { describe, expect, test } from 'vitest'
+import { jobQueueScenario } from '../../../examples/job-queue/scenario.ts'
+import type { Scenario } from '../../../explore/scenario/scenario.ts'
+import { shippedScenarios } from '../../../runner/project/shipped-scenarios.ts'
+import { simulate, simulationTest } from '../../../runner/vitest/index.ts'
+import { SYSTEM_NAMES } from '../../../systems/index.ts'
+import { echo } from '../vitest/echo.ts'
+
+const load = (name: string) => shippedScenarios.find((scenario) => scenario.name === name)!.load()
+const systems = [...(await Promise.all(SYSTEM_NAMES.map(load))), jobQueueScenario as unknown as Scenario]
+
+// `.ci/extended deployed` makes the long sweeps.
+describe('the deployed program passes ten runs', () => {
+  for (const scenario of systems)
+    simulationTest(scenario.name, scenario, { deployed: true, runs: 10, timeoutMs: 1_800_000 })
+})
+
+test('a scenario that is no system is refused', async () => {
+  await expect(simulate(await load('raft-kv-http'), { deployed: true })).rejects.toThrow('--deployed needs a system')
+})
+
+test('a scenario that the petrel command cannot load is refused', async () => {
+  await expect(simulate(echo(), { deployed: true })).rejects.toThrow('List the scenario in petrel.config.ts')
+})
