@@ -1,16 +1,17 @@
 import { readdirSync, renameSync, rmdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { quoted } from '../../../reports/text/quoted.ts'
-import { syncWayToNow } from '../../../runtime/disk/durable.ts'
+import { syncWayToNow, writeDurably } from '../../../runtime/disk/durable.ts'
 import { entriesOf, protectFolder } from '../../../runtime/disk/protect-folder.ts'
 import { labelFileOf, readLabel } from '../../../runtime/host/data/cluster-files.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
 import type { Layout } from '../layout.ts'
 import { type DeployedSystem, hasBackupFiles } from '../system/system.ts'
-import { writeJson } from './write-json.ts'
+import { jsonText } from './write-json.ts'
 import { pathExists } from '../../../runtime/disk/io-error.ts'
 
-export type SetUpKind = 'setup' | 'restore'
+const KINDS = ['restore', 'setup'] as const
+export type SetUpKind = (typeof KINDS)[number]
 
 /** The folder in which the initial disks are built. */
 export function stagingOf({ directory }: Layout): string {
@@ -41,11 +42,13 @@ export function setUpAtomically(
   try {
     discard(layout)
     protectFolder(layout.configuration)
-    writeJson(parametersFile, parameters)
+    // An atomic replacement could leave its temporary file, which would pass for a configuration.
+    writeDurably(parametersFile, jsonText(parameters))
     write({ ...layout, parametersFile })
     renameSync(parametersFile, layout.parametersFile)
     syncWayToNow(layout.parametersFile)
   } catch (error) {
+    if (pathExists(layout.parametersFile)) renameSync(layout.parametersFile, parametersFile)
     if (pathExists(layout.configuration)) discard(layout)
     if (!hadDirectory && pathExists(layout.directory) && !hasFiles(layout.directory)) rmdirSync(layout.directory)
     throw error
@@ -72,7 +75,7 @@ export function refuseUnfinishedRestore(layout: Layout, system: DeployedSystem):
 function unfinishedKind(layout: Layout): SetUpKind | 'unrecorded' | undefined {
   if (!pathExists(layout.configuration) || pathExists(layout.parametersFile)) return undefined
   if (hasOtherData(layout)) return undefined
-  const pending = (['restore', 'setup'] as const).find((kind) => pathExists(pendingFileOf(layout, kind)))
+  const pending = KINDS.find((kind) => pathExists(pendingFileOf(layout, kind)))
   // A failed setup or restore of release 0.3.0 left the cluster id and the staged disks.
   const hasOnlyId = entriesOf(layout.configuration).every((name) => name === 'cluster.id')
   return pending ?? (hasOnlyId && pathExists(stagingOf(layout)) && !hasFiles(layout.data) ? 'unrecorded' : undefined)
@@ -89,11 +92,18 @@ function pendingFileOf({ parametersFile }: Layout, kind: SetUpKind): string {
   return `${parametersFile}.${kind}`
 }
 
-/** Empties the folders instead of removing them, if they are mount points or links. The configuration goes last. */
+/**
+ * Empties the folders instead of removing them, if they are mount points or links. The pending parameters go last,
+ * because they mark whatever an interruption leaves as the remains of a setup.
+ */
 function discard(layout: Layout): void {
   rmSync(stagingOf(layout), { recursive: true, force: true })
+  const marks = KINDS.map((kind) => pendingFileOf(layout, kind))
   for (const folder of [layout.data, layout.configuration].filter((one) => pathExists(one))) {
-    for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true })
+    const paths = readdirSync(folder).map((name) => join(folder, name))
+    for (const path of paths.filter((one) => !marks.includes(one))) rmSync(path, { recursive: true, force: true })
+    if (paths.length > 0) syncWayToNow(paths[0]!)
+    for (const path of paths.filter((one) => marks.includes(one))) rmSync(path)
     try {
       rmdirSync(folder)
     } catch {

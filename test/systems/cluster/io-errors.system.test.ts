@@ -43,3 +43,26 @@ test.each(['n1/founders.json', 'n1/cluster.id', 'n1/disk', 'n1/lock', 'params.js
     expect(node.text()).not.toMatch(/damaged|bug in Petrel/)
   },
 )
+
+test.each([
+  ['raft-kv', 'params.json', ['up', 'raft-kv']],
+  ['raft-kv', 'c1.json', ['client', 'raft-kv', '--http', '0']],
+  ['coffee-shop', 'coffee-shop.json', ['node', 'coffee-shop', 'worker-1']],
+])('in %s, an I/O error on %s gives %j the exit code that is retried', async (system, path, words) => {
+  const folder = temporaryFolder()
+  expect(await petrelInProcess(folder, ['setup', system, '--directory', folder])).toMatchObject({ status: 0 })
+  const errors = failing(path)
+  errors.begin()
+  const command = running([...words, '--directory', folder], undefined, errors.environment)
+  expect(await command.closed).toBe(70)
+  expect(command.text()).toContain('could not use its disk, and can be started again')
+})
+
+test('a setup that is killed as it begins can be repeated', async () => {
+  const folder = temporaryFolder()
+  const setup = ['setup', 'raft-kv', '--directory', folder]
+  const preload = `--require ${join(import.meta.dirname, 'support', 'killed-at-rename.cjs')}`
+  await running(setup, undefined, { NODE_OPTIONS: preload }).closed
+  expect(existsSync(join(folder, 'configuration/params.json'))).toBe(false)
+  expect(await petrelInProcess(folder, setup)).toMatchObject({ status: 0 })
+})
