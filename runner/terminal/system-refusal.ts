@@ -1,3 +1,5 @@
+import { isIoError } from '../../runtime/disk/io-error.ts'
+
 /** Errors caused by the environment rather than by a bug, and what to do about each. */
 const ADVICE: ReadonlyMap<string, string> = new Map([
   ['ENOSPC', 'Free some disk space.'],
@@ -17,6 +19,8 @@ const ADVICE: ReadonlyMap<string, string> = new Map([
 /** Returns the message for an error caused by the environment, or undefined for any other error. */
 export function systemRefusal(error: unknown): string | undefined {
   const { code, syscall, message } = error as NodeJS.ErrnoException
-  if (code === undefined || syscall === undefined || !ADVICE.has(code)) return undefined
+  // The disk of a hosted machine reports a failed call without its name.
+  const isOfSystemCall = syscall !== undefined || isIoError(error)
+  if (code === undefined || !isOfSystemCall || !ADVICE.has(code)) return undefined
   return `A system call failed: ${message}. ${ADVICE.get(code)}`
 }

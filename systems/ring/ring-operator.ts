@@ -290,12 +290,11 @@ export class RingOperator {
 
   private async removeFromRing({ uri, nodeId }: Named): Promise<void> {
     const { force = false } = this.options
-    const isLeaving = await this.requestLeave(uri)
+    let isLeaving = await this.requestLeave(uri)
     const other = (await this.fetchMembers(uri)).find((one) => one.uri !== uri && !one.isSuspected)
-    const wait = isLeaving ? 'the node is still handing over its data' : 'the other nodes have not removed it yet'
-    let reason = wait
+    let reason = 'the other nodes have not removed it yet'
     await this.until(
-      () => `${reason}. Repeat the command`,
+      () => `${isLeaving ? 'the node is still handing over its data' : reason}. Repeat the command`,
       async () => {
         const isOut = (await this.fetchMembersAndLeavers(uri)).every((one) => one.nodeId !== nodeId)
         // A leaving node exits on its own once all the others know that it has left.
@@ -304,6 +303,8 @@ export class RingOperator {
         // This is rejected until the node is suspected.
         const reply = await ask(this.fetch, other?.uri ?? uri, '/events', { type: 'REMOVE', nodeId, force })
         if (reply?.status === 409) throw new NotDone(`${reasonIn(reply)}, with --force`)
+        // A node that was only restarting is never suspected.
+        if (reply?.status === 400) isLeaving = await this.requestLeave(uri)
         if (reply !== undefined && reply.status !== 200) reason = reasonIn(reply)
         else this.mayHaveChanged = true
         return false

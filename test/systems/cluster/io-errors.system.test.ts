@@ -1,21 +1,11 @@
-import { existsSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
+import { failing } from './support/failing.ts'
 import { running, setUpFolder } from './support/running.ts'
-
-function failing(path: string) {
-  const switchFile = join(temporaryFolder(), 'failing')
-  const preload = `--require ${join(import.meta.dirname, 'support', 'failing-file.cjs')}`
-  return {
-    environment: { NODE_OPTIONS: preload, FAILING_PATH: path, FAILING_SWITCH: switchFile },
-    begin: () => writeFileSync(switchFile, ''),
-    end: () => rmSync(switchFile),
-    hasFailed: () => existsSync(`${switchFile}.log`),
-  }
-}
 
 test('a server whose lock could not be read serves again without an operator', async () => {
   const folder = await setUpFolder(1)

@@ -19,6 +19,7 @@ import { temporaryFolder } from '../../support/temp-folder.ts'
 import { processesIn, running, type Running } from '../cluster/support/running.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
 import { EXTENDED } from '../../support/extended.ts'
+import { failing } from '../cluster/support/failing.ts'
 
 const CLIENT = ['client', 'coffee-shop', '--data', 'sales', '--results', 'answers', '--top', '2']
 
@@ -86,6 +87,14 @@ test.runIf(EXTENDED)('a client starts a new session when a row changes but the f
   utimesSync(path, atime, mtime)
   expect([statSync(path).size, readFileSync(path, 'utf8') === text]).toEqual([size, false])
   expect(await rerunClient()).toMatch(/\(batch 0 of stores has changed\)\. Starting a new session\.$/m)
+})
+
+test("an I/O error in the client's journal is no bug in Petrel", async () => {
+  const errors = failing('client/disk/upload')
+  errors.begin()
+  const client = running(CLIENT, folder, errors.environment)
+  expect(await client.closed).toBe(69)
+  expect(client.text()).toContain('Check the disk.')
 })
 
 test('Ctrl-C ends the session and removes its output', async () => {

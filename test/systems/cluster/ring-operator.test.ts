@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest'
+import { layoutOf } from '../../../systems/cluster/layout.ts'
+import { dhtKvSystem } from '../../../systems/dht-kv/system.ts'
+import { RingOperator } from '../../../systems/ring/ring-operator.ts'
+import { temporaryFolder } from '../../support/temp-folder.ts'
+
+const [STAYING, RESTARTING] = ['http://a:1', 'http://b:1']
+
+test('a removal asks a node to leave that was restarting when the command began', async () => {
+  let phase: 'down' | 'up' | 'left' = 'down'
+  const ring = async (given: unknown, { method }: { method?: string } = {}) => {
+    const { origin, pathname } = new URL(String(given))
+    if (origin === RESTARTING && phase !== 'up') throw new TypeError('fetch failed')
+    const uris = phase === 'left' ? [STAYING] : [STAYING, RESTARTING]
+    const members = uris.map((uri) => ({ type: 'ADD', uri, nodeId: uri, name: uri, isSelf: uri === origin }))
+    if (method !== 'POST') return Response.json(pathname === '/ring' ? { members } : members)
+    phase = pathname === '/shutdown' ? 'left' : 'up'
+    return phase === 'left' ? Response.json({}) : Response.json({ error: 'it is alive' }, { status: 400 })
+  }
+  const place = { layout: layoutOf(temporaryFolder()), contact: STAYING, isOfDirectory: false }
+  const operator = new RingOperator({
+    ...place,
+    system: dhtKvSystem,
+    fetch: ring,
+    patienceMs: 20_000,
+    say: () => {},
+  } as never)
+  expect(await operator.remove(RESTARTING)).toMatchObject({ outcome: 'yes' })
+})
