@@ -19,3 +19,7 @@ export interface Deployed {
 export const DESK_ROLE = 'desk'
 /** The role of a host that stays off until the operator needs it. */
 export const SPARE_ROLE = 'spare'
+
+export const OPERATOR = 'operator'
+/** A planned operation whose input has this field is a task of the actor that it names. No user's operation has it. */
+export const ACTOR_FIELD = '@actor'

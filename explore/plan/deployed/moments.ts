@@ -6,6 +6,7 @@ import type { ScenarioInput } from '../../scenario/scenario.ts'
 export const DEPLOYED_MOMENTS = {
   start: 'a node started',
   command: 'a command started',
+  success: 'a command succeeded',
   /** Any request but a GET. */
   request: 'a request was sent',
 } as const

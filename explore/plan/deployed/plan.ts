@@ -6,7 +6,7 @@ import { independentStream } from '../../../sim/random/random.ts'
 import { type PlanSubject, toMicros, type Unnumbered } from '../../faults/draft.ts'
 import { allowedKinds, applyFaultModel, withoutSpared } from '../../faults/fault-menu.ts'
 import type { RunPlan } from '../../result.ts'
-import { type DeployedMoment, DESK_ROLE, SPARE_ROLE } from '../../scenario/deployed.ts'
+import { ACTOR_FIELD, type DeployedMoment, DESK_ROLE, OPERATOR, SPARE_ROLE } from '../../scenario/deployed.ts'
 import { chooserOf, planOperations, subjectOf } from '../../scenario/topology.ts'
 import type { PlanRequest } from '../drawn-plan.ts'
 import { drawEdgeFault, drawScaled, failOneCall } from './edge-faults.ts'
@@ -23,6 +23,12 @@ const SHORT_OUTAGE_MS = [10, 2000] as const
 const CHANCE_OF_STRIKING_RESTART = 0.4
 const CHANCE_OF_STOP_IN_REQUEST = 0.5
 const CHANCE_OF_BLACKOUT = 0.15
+const CHANCE_OF_LOSS_AFTER_SUCCESS = 0.3
+const CHANCE_OF_OUTAGE_AT_TASK = 0.4
+/** A backup and its restore take about this many commands. */
+const STRUCK_SUCCESSES = 3
+/** Before a task, this is long enough for the other servers to go on without the one that is cut off. */
+const OUTAGE_AROUND_TASK_MS = [500, 2500] as const
 /** The work of a start, up to the first tasks in the background, is done in this time. */
 const START_MS = 1500
 /** About how many file operations a start makes, for a small command and for the largest node. */
@@ -48,12 +54,15 @@ export function planDeployedRun({ scenario, seed, settings, choice }: PlanReques
   const whole = { ...subjectOf(scenario, seed, settings), calmAtMs, nemesis: choice.nemesis }
   const requests = operations.filter(({ atMs }) => atMs < calmAtMs).length
   const edges = new Edges(whole, random, requests, scenario.deployed!.moments)
+  const tasks = operations.filter(({ input }) => Object(input)[ACTOR_FIELD] === OPERATOR)
   const entries = [
     ...Array.from({ length: random.pick(EPISODES) }, () => edges.drawEpisode()).flat(),
     ...edges.drawFailedStart(),
     ...(random.chance(CHANCE_OF_STOP_IN_REQUEST) ? edges.drawStopInRequest() : []),
     ...(lengthFactor > 1 ? edges.drawLongOutage() : []),
     ...(random.chance(CHANCE_OF_BLACKOUT) ? edges.drawBlackout() : []),
+    ...(random.chance(CHANCE_OF_LOSS_AFTER_SUCCESS) ? edges.drawLossesAfterSuccess() : []),
+    ...tasks.flatMap(({ atMs }) => (random.chance(CHANCE_OF_OUTAGE_AT_TASK) ? edges.drawOutageAround(atMs) : [])),
   ]
   const faults = applyFaultModel(entries, withoutSpared(whole)).map((entry, index) => ({ ...entry, id: index + 1 }))
   const network = choice.nemesis?.length === 0 ? { ...scenario.network, loss: 0, duplication: 0 } : scenario.network
@@ -159,6 +168,24 @@ class Edges {
     return this.hosts.flatMap((node) =>
       this.strike(this.only(['power-loss']), { ...aim, node }, drawScaled(random, 50, 500)),
     )
+  }
+
+  /** What a command has reported as done must be durable. */
+  drawLossesAfterSuccess(): readonly Unnumbered[] {
+    return Array.from({ length: STRUCK_SUCCESSES }, (_, index) => {
+      const when = { note: DEPLOYED_MOMENTS.success, occurrence: index + 1, spares: this.spared }
+      return this.strike(this.only(['power-loss']), { node: NOTED, atMs: 1, when }, 1)
+    }).flat()
+  }
+
+  /** Cuts a server off from the others. The operator still reaches it, and must not trust what it knows. */
+  drawOutageAround(taskAtMs: Millis): readonly Unnumbered[] {
+    const { random, servers } = this
+    if (servers.length < 2 || !this.kinds.includes('partition')) return []
+    const node = random.pick(servers)
+    const atMs = Math.max(0, taskAtMs - random.integer(...OUTAGE_AROUND_TASK_MS))
+    const untilMs = taskAtMs + random.integer(...OUTAGE_AROUND_TASK_MS)
+    return [{ kind: 'partition', atMs, forMs: untilMs - atMs, groups: [[node], servers.filter((id) => id !== node)] }]
   }
 
   private drawAim(): Aim {

@@ -1,6 +1,7 @@
 /** The deployed `dht-kv`, through its HTTP API and its command line. */
+import { OPERATOR } from '../../../explore/scenario/deployed.ts'
 import type { ScenarioInput } from '../../../explore/scenario/scenario.ts'
-import { Cluster, NODE_PORT, OPERATOR, RESTORED } from '../cluster/cluster.ts'
+import { Cluster, NODE_PORT, RESTORED } from '../cluster/cluster.ts'
 import { backUpAndRestore, changeMembers, insistOnCommand, RESTORED_DIRECTORY } from '../cluster/operator.ts'
 import { type ClusterTask, drawClusterTasks, drawTaskTimeMs, listChanges, planTask, tasksOf } from '../cluster/tasks.ts'
 import { deskOf } from '../own/command-workload.ts'

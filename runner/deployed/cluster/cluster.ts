@@ -9,7 +9,6 @@ import { describeReply } from '../site/http.ts'
 import type { Site } from '../site/site.ts'
 
 export const NODE_PORT = 7101
-export const OPERATOR = 'operator'
 /** The host on which the cluster was set up. */
 export const ADMIN = 'admin'
 /** The host of a cluster that is restored from a backup. */

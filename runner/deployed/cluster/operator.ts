@@ -10,6 +10,8 @@ export const TASKS_FINISH = "a repeated command finishes the operator's task"
 export const RESTORED_DIRECTORY = '/srv/restored'
 /** How long it takes a person to copy a new node's files to its host. */
 const COPY_MS = 500
+/** How long it takes a person to notice that a node is lost. */
+const NOTICE_MS = 3000
 
 /** How a system's backup is made, and how its data is read again. */
 export interface BackupSteps {
@@ -47,11 +49,18 @@ export async function changeMembers(actor: Actor, cluster: Cluster, task: Member
   if (task.kind === 'replace' && task.isLost) {
     actor.program.ctx.note(`has lost ${old} with its disk`)
     site.retire(task.node)
+    if (task.mistakenFor !== undefined) await removeByMistake(actor, cluster, task.mistakenFor)
   }
   const request = old === undefined ? ['add', spare] : ['replace', old]
   const words = cluster.words('client', [...request, '--address', `${spare}:${NODE_PORT}`])
   await Promise.all([insistOnCommand(actor, `${spare} has joined`, words), startSpare(actor, cluster)])
   if (old !== undefined) site.retire(old)
+}
+
+/** The command must refuse. Otherwise no majority is left, and the replacement that follows cannot finish. */
+async function removeByMistake(actor: Actor, cluster: Cluster, node: NodeId): Promise<void> {
+  await actor.program.sleep(NOTICE_MS)
+  await actor.command(ADMIN, cluster.words('client', ['remove', node]))
 }
 
 /** The command writes the new node's files, and then waits for that node. */

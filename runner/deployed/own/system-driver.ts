@@ -1,10 +1,10 @@
 /** Deploys the system of a scenario, with that scenario's workload, fakes and properties. */
+import { OPERATOR } from '../../../explore/scenario/deployed.ts'
 import type { ClusterView } from '../../../checks/property.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { rolesOf } from '../../../nodes/system/system-node.ts'
 import { UsageError } from '../../../sim/validation/usage-error.ts'
-import { OPERATOR } from '../cluster/cluster.ts'
-import { drawClusterTasks, drawTaskTimeMs, listChanges, planTask } from '../cluster/tasks.ts'
+import { drawClusterTasks, drawTaskTimeMs, listChanges, listMistakes, planTask } from '../cluster/tasks.ts'
 import type { Driver } from '../site/driver.ts'
 import { SystemDeployment, type SystemOptions } from './system-deployment.ts'
 import { type Onlooker, visibleProperties } from './visible-properties.ts'
@@ -38,6 +38,7 @@ export function systemDriver(scenario: Scenario, options: SystemOptions): Driver
       const mayLoseOne = settings.nodes >= 3 && faults.lostForGood !== 0
       const changes = [
         ...listChanges(random, servers, mayLoseOne),
+        ...(mayLoseOne ? listMistakes(random, servers) : []),
         { kind: 'transfer', node: random.pick(servers) } as const,
       ]
       const tasks = drawClusterTasks(random, changes)

@@ -78,7 +78,13 @@ export class Actor {
     this.program.ctx.note(`runs petrel ${words.join(' ')} on ${host}`)
     site.start(host, { kind: 'command', words, ...more })
     await this.waitFor(() => site.hasEnded(host))
-    return { exitCode: site.exitCodeOf(host), lines: site.outputOf(host) }
+    const result = { exitCode: site.exitCodeOf(host), lines: site.outputOf(host) }
+    if (result.exitCode === 0) {
+      // A power loss can strike before anyone has used what the command has written.
+      site.announce(host, DEPLOYED_MOMENTS.success)
+      await this.program.sleep(POLL_MS)
+    }
+    return result
   }
 
   /** Adds an operation that no plan has to the history. Returns its id. */

@@ -1,7 +1,8 @@
 /** The deployed DistriSearch: uploads, downloads, a watched folder, an account and checkpoints. */
+import { OPERATOR } from '../../../../explore/scenario/deployed.ts'
 import type { ScenarioInput } from '../../../../explore/scenario/scenario.ts'
 import type { NodeId } from '../../../../sim/machine/machine.ts'
-import { Cluster, OPERATOR, RESTORED } from '../../cluster/cluster.ts'
+import { Cluster, RESTORED } from '../../cluster/cluster.ts'
 import { backUpAndRestore, changeMembers, RESTORED_DIRECTORY } from '../../cluster/operator.ts'
 import {
   type ClusterTask,

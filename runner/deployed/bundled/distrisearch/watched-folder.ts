@@ -17,6 +17,11 @@ export const EDITS = 8
 const WORD = 'storm'
 const NAMES = ['a.txt', 'b.txt', 'c.txt', 'd.txt', 'e.txt', 'old/f.txt', 'old/g.txt', 'new/f.txt']
 const FIRST_NAMES = ['a.txt', 'b.txt', 'c.txt', 'old/f.txt', 'old/g.txt']
+const MOVES = [
+  { name: 'old', to: 'new' },
+  { name: 'a.txt', to: 'e.txt' },
+  { name: 'b.txt', to: 'moved.txt' },
+]
 
 export type Edit =
   | { readonly kind: 'write'; readonly name: string; readonly text: string }
@@ -32,17 +37,13 @@ export function planEdits(random: Random, durationMs: Millis): readonly Planned[
     const name = random.pick(NAMES)
     const write: Edit = { kind: 'write', name, text: `${WORD} edit${index}` }
     const remove: Edit = { kind: 'remove', name }
-    const edit = random.pick<Edit>([
-      write,
-      write,
-      write,
-      remove,
-      remove,
-      remove,
-      { kind: 'move', name: 'old', to: 'new' },
-    ])
-    return planTask(EDITOR, durationMs * 0.9 * random.float(), edit)
-  })
+    const edit = random.pick<Edit>([write, write, write, remove, remove, { kind: 'move', ...random.pick(MOVES) }])
+    const atMs = durationMs * 0.9 * random.float()
+    const planned = planTask(EDITOR, atMs, edit)
+    if (edit.kind !== 'move' || random.chance(0.5)) return [planned]
+    const back: Edit = { kind: 'move', name: edit.to, to: edit.name }
+    return [planned, planTask(EDITOR, atMs + (durationMs - atMs) * random.float(), back)]
+  }).flat()
 }
 
 /** Takes the edits from the list as it makes them, so that it continues after a power loss. */
