@@ -1,7 +1,7 @@
 /** An account that the operator makes and may revoke, and the check of what its login can do in the end. */
 import type { NodeId } from '../../../../sim/machine/machine.ts'
 import { ADMIN, type Cluster } from '../../cluster/cluster.ts'
-import { TASKS_FINISH } from '../../cluster/operator.ts'
+import { insistOnCommand, TASKS_FINISH } from '../../cluster/operator.ts'
 import { type Actor, describeCommand } from '../../site/actor.ts'
 import { describeReply, documentOf, type Reply } from '../../site/http.ts'
 import type { SearchApi } from './api.ts'
@@ -10,33 +10,31 @@ export type AccountTask = { readonly kind: 'account'; readonly ending: 'none' | 
 
 const NAME = 'ada'
 const PASSWORD = 'a long and simulated password'
+/** It has the account that is then removed. */
+const CHECKPOINT = '/srv/checkpoint-with-account'
 const ACCESS_HOLDS = 'only a valid login has access'
 
 export class Account {
   private readonly cluster: Cluster
   private token: string | undefined
   private isRevoked = false
+  private hasCheckpoint = false
 
   constructor(cluster: Cluster) {
     this.cluster = cluster
   }
 
   async run(actor: Actor, api: SearchApi, { ending }: AccountTask): Promise<void> {
-    await this.insistOnCommand(actor, 'add-user', /already/)
+    await this.changeAccount(actor, 'add-user', /already/)
     await actor.insist(ACCESS_HOLDS, `${NAME} can log in`, async () => {
-      const body = JSON.stringify({ name: NAME, password: PASSWORD })
-      const reply = await actor.request(api.endpointOf(this.pickHost(actor)), {
-        method: 'POST',
-        path: '/api/auth/login',
-        body,
-      })
+      const reply = await this.logIn(actor, api)
       if (reply.status === 401)
         actor.report(ACCESS_HOLDS, 'lost account', `the login of a new account got ${describeReply(reply)}`)
       if (reply.status !== 200) return describeReply(reply)
       this.token = documentOf<{ token: string }>(reply).token
       return undefined
     })
-    if (ending === 'remove-user') await this.insistOnCommand(actor, ending, /no such|no account/i)
+    if (ending === 'remove-user') await this.remove(actor)
     else if (ending === 'logout')
       await actor.insist(TASKS_FINISH, `${NAME} has logged out`, async () => {
         const reply = await this.request(actor, api, this.pickHost(actor), 'POST', '/api/auth/logout')
@@ -58,8 +56,32 @@ export class Account {
     })
   }
 
+  /** This changes the files, so it comes after all other checks. */
+  async auditRollback(actor: Actor, api: SearchApi): Promise<void> {
+    if (!this.hasCheckpoint) return
+    const restore = this.cluster.words('client', ['restore', CHECKPOINT, 'overwrite=true'])
+    await insistOnCommand(actor, 'the files are rolled back', restore)
+    await actor.insist(ACCESS_HOLDS, `${NAME} is refused`, async () => {
+      const reply = await this.logIn(actor, api)
+      if (reply.status === 200)
+        actor.report(ACCESS_HOLDS, 'restored account', 'a rollback of files has brought a removed account back')
+      return reply.status === 401 ? undefined : describeReply(reply)
+    })
+  }
+
+  private async remove(actor: Actor): Promise<void> {
+    await insistOnCommand(actor, 'a checkpoint is made', this.cluster.words('client', ['checkpoint', CHECKPOINT]))
+    this.hasCheckpoint = true
+    await this.changeAccount(actor, 'remove-user', /no such|no account/i)
+  }
+
+  private logIn(actor: Actor, api: SearchApi): Promise<Reply> {
+    const body = JSON.stringify({ name: NAME, password: PASSWORD })
+    return actor.request(api.endpointOf(this.pickHost(actor)), { method: 'POST', path: '/api/auth/login', body })
+  }
+
   /** @param ifDone the message with which the command refuses to repeat what an unfinished attempt has done */
-  private async insistOnCommand(actor: Actor, request: string, ifDone: RegExp): Promise<void> {
+  private async changeAccount(actor: Actor, request: string, ifDone: RegExp): Promise<void> {
     let attempts = 0
     await actor.insist(TASKS_FINISH, `${request} has succeeded`, async () => {
       const words = this.cluster.words('client', [request, NAME])

@@ -111,6 +111,7 @@ function deploy(input: ScenarioInput): Deployment {
         await auditFolder(actor, api, host)
         await account.audit(actor, api, host)
       }
+      await account.auditRollback(actor, api)
     },
   }
 }
