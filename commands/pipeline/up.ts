@@ -18,7 +18,7 @@ import { isFree } from '../../systems/cluster/setup/plan-addresses.ts'
 import { UnavailableError } from '../../runner/terminal/unavailable-error.ts'
 import { formatAddress } from '../../runtime/net/addresses/address-text.ts'
 import type { HostedMachine } from '../../runtime/host/host-machine.ts'
-import { addressTaken } from '../../systems/cluster/run-node.ts'
+import { addressTaken, exitCodeAfter } from '../../systems/cluster/run-node.ts'
 import { refuseContainers } from '../../systems/compose/published.ts'
 import { describePipelineUse } from '../../systems/compose/next-steps.ts'
 
@@ -91,6 +91,7 @@ async function keepUp(
   })
   const peers = new Map(nodes.map((node) => [supervisorOf(deployment, node), new ClusterPeer(cluster, nodes)]))
   const supervisors = []
+  let failureCode: number | void
   try {
     for (const [id, peer] of peers)
       supervisors.push(
@@ -101,7 +102,7 @@ async function keepUp(
     print(describePipelineUse(layout, system))
     cluster.start()
     const failures = supervisors.flatMap((supervisor) => (supervisor === undefined ? [] : [failureOf(supervisor)]))
-    await Promise.race([aborted(signal), nothingLeft, ...failures])
+    failureCode = await Promise.race([aborted(signal), nothingLeft, ...failures])
   } finally {
     isEnding = true
     // Stop in order, so that no monitor restarts a node during shutdown.
@@ -109,14 +110,14 @@ async function keepUp(
     await cluster.close()
     endWithoutReaders()
   }
+  if (failureCode !== undefined) return failureCode
   print(signal.aborted ? 'All nodes have ended.' : 'No node is left.')
   return signal.aborted ? ExitCode.pass : ExitCode.unavailable
 }
 
-/** Rejects when a supervisor ends. Without it, the monitors would go on asking for restarts that never happen. */
-async function failureOf(supervisor: HostedMachine): Promise<never> {
-  const { reason } = await supervisor.ended
-  throw new UnavailableError(`${supervisor.self} stopped: ${reason}.`)
+/** Gives the exit code when a supervisor ends. Without it, the monitors would go on asking for restarts that never happen. */
+async function failureOf(supervisor: HostedMachine): Promise<number> {
+  return exitCodeAfter(supervisor.self, await supervisor.ended)
 }
 
 /** Formats notes for the user. A RabbitMQ connection error is printed once, although every node reports it. */

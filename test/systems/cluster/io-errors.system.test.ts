@@ -6,6 +6,7 @@ import { until } from '../../runtime/host/support/hosted.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
 import { failing } from './support/failing.ts'
 import { running, setUpFolder } from './support/running.ts'
+import { reservePorts } from '../../support/ports.ts'
 
 test('a server whose lock could not be read serves again without an operator', async () => {
   const folder = await setUpFolder(1)
@@ -55,4 +56,14 @@ test('a setup that is killed as it begins can be repeated', async () => {
   await running(setup, undefined, { NODE_OPTIONS: preload }).closed
   expect(existsSync(join(folder, 'configuration/params.json'))).toBe(false)
   expect(await petrelInProcess(folder, setup)).toMatchObject({ status: 0 })
+})
+
+test('a pipeline whose supervisor meets an I/O error ends with the exit code that is retried', async () => {
+  const [port] = await reservePorts(1)
+  const errors = failing('supervisor/lock')
+  const sizes = ['--workers', '1', '--monitors', '1', '--base-port', `${port}`]
+  const up = running(['up', 'coffee-shop', ...sizes], temporaryFolder(), errors.environment)
+  await up.says(/Next, in another terminal/)
+  errors.begin()
+  expect(await up.closed).toBe(70)
 })
