@@ -210,6 +210,8 @@ export function dgramOf(network: Network): object {
         Reflect.set(state.handle, owner, this)
         Reflect.deleteProperty(unused, owner)
       }
+      // It lives until the real event loop turns, and must not keep the program alive through a function of its own.
+      Reflect.deleteProperty(unused, 'lookup')
       unused.close()
     }
   }

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { sized } from '../../support/extended.ts'
 import { running } from '../../systems/cluster/support/running.ts'
+import { execFileSync } from '../../support/child-process.ts'
 
 const LONG = { timeout: 1_800_000 }
 
@@ -35,4 +36,11 @@ test('petrel client reaches a system without routes from another host, with and 
     '1',
   )
   expect(sweep).toEqual({ exit: 0, output: expect.stringContaining('24 ok, 0 failed, 0 unknown') })
+})
+
+test('runs that follow each other without a pause, as in shrinking, do not keep their programs alive', LONG, () => {
+  const script = join(import.meta.dirname, 'count-worlds.mjs')
+  const config = join(import.meta.dirname, '../../../examples/job-queue/petrel.config.ts')
+  const alive = execFileSync(process.execPath, [script, config], { encoding: 'utf8', timeout: LONG.timeout })
+  expect(JSON.parse(alive)).toBeLessThanOrEqual(2)
 })
