@@ -61,7 +61,7 @@ function listUnreached(passes: readonly Pass[]): readonly Doubt[] {
   return [{ problem, remedy: 'Run more seeds, make the condition more likely, or remove the property.' }]
 }
 
-function listUnusedKinds(
+export function listUnusedKinds(
   scenario: Scenario,
   nemesis: readonly FaultKind[] | undefined,
   passes: readonly Pass[],
@@ -70,7 +70,9 @@ function listUnusedKinds(
   if (passes[0]!.runs < MIN_CONCLUSIVE_RUNS || scenario.scripted === true) return []
   const { kinds = [], without = [] } =
     scenario.asyncNodes === undefined ? scenario.faults : (scenario.asyncNodes.givenFaults ?? {})
-  const listed = nemesis ?? kinds.filter((kind) => !without.includes(kind))
+  // Petrel chooses the kinds of a deployed sweep, so they are no list of the user's.
+  const own = scenario.deployed === undefined ? kinds.filter((kind) => !without.includes(kind)) : []
+  const listed = nemesis ?? own
   const effective = listKindsOfEffects(passes.flatMap(({ faults }) => Object.keys(faults)))
   const unused = listed.filter((kind) => !effective.includes(kind))
   if (unused.length === 0) return []

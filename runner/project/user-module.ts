@@ -4,7 +4,7 @@ import { resolve } from 'node:path'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { describeLoadFailure } from './load-failure.ts'
 import { userFiles } from '../../nodejs/modules/user-files.ts'
-import { pathExists } from '../../runtime/disk/io-error.ts'
+import { isIoError, pathExists } from '../../runtime/disk/io-error.ts'
 import { petrelExportsFor } from './petrel-exports.ts'
 
 export interface UserModule {
@@ -44,6 +44,7 @@ export async function importUserModule(
     const loaded = await createJiti(path, { virtualModules }).import<{ readonly default?: unknown }>(path)
     return { exported: loaded.default, namespace: loaded, files }
   } catch (error) {
+    if (isIoError(error)) throw error
     throw new UsageError('user-code', describeLoadFailure(path, files, error), { cause: error })
   }
 }

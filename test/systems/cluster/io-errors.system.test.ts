@@ -67,3 +67,13 @@ test('a pipeline whose supervisor meets an I/O error ends with the exit code tha
   errors.begin()
   expect(await up.closed).toBe(70)
 })
+
+test("an I/O error on a user's module gives a node the exit code that is retried", async () => {
+  const project = join(import.meta.dirname, '../../../examples/replicated-counter')
+  const folder = temporaryFolder()
+  expect(await running(['setup', 'replicated-counter', '--directory', folder], project).closed).toBe(0)
+  const errors = failing('petrel.config.ts')
+  errors.begin()
+  const node = running(['node', 'replicated-counter', 'n1', '--directory', folder], project, errors.environment)
+  expect(await node.closed).toBe(70)
+})
