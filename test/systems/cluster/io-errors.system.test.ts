@@ -68,12 +68,10 @@ test('a pipeline whose supervisor meets an I/O error ends with the exit code tha
   expect(await up.closed).toBe(70)
 })
 
-test("an I/O error on a user's module gives a node the exit code that is retried", async () => {
-  const project = join(import.meta.dirname, '../../../examples/replicated-counter')
-  const folder = temporaryFolder()
-  expect(await running(['setup', 'replicated-counter', '--directory', folder], project).closed).toBe(0)
-  const errors = failing('petrel.config.ts')
+test("an I/O error while a user's module loads gives a node the exit code that is retried", async () => {
+  const read = "(await import('node:fs')).statSync('settings.json')"
+  const project = temporaryFolder({ 'petrel.config.ts': `${read}\nexport default {}\n`, 'settings.json': '{}' })
+  const errors = failing('settings.json')
   errors.begin()
-  const node = running(['node', 'replicated-counter', 'n1', '--directory', folder], project, errors.environment)
-  expect(await node.closed).toBe(70)
+  expect(await running(['node', 'shop', 'n1'], project, errors.environment).closed).toBe(70)
 })
