@@ -183,6 +183,8 @@ const PERMISSIONS: Readonly<Record<string, Permission>> = {
     packages: ['acorn', 'bullmq', 'chalk', 'fast-check', 'fflate', 'ignore', 'ioredis', 'jiti', 'vitest', 'zod'],
     node: true,
   },
+  // It loads a user's module inside a simulated node.
+  'runner/deployed/own/simulated-jiti.ts': { project: [], packages: ['(put together at run time)'] },
   runtime: {
     // A recording stores the hash of the code that made it.
     project: [...REAL_WORLD, 'sim/process/own-folders.ts', 'nodejs/modules/user-files.ts'],

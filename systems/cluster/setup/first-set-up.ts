@@ -98,12 +98,12 @@ function pendingFileOf({ parametersFile }: Layout, kind: SetUpKind): string {
  */
 function discard(layout: Layout): void {
   rmSync(stagingOf(layout), { recursive: true, force: true })
-  const marks = KINDS.map((kind) => pendingFileOf(layout, kind))
+  const marks = new Set(KINDS.map((kind) => pendingFileOf(layout, kind)))
   for (const folder of [layout.data, layout.configuration].filter((one) => pathExists(one))) {
     const paths = readdirSync(folder).map((name) => join(folder, name))
-    for (const path of paths.filter((one) => !marks.includes(one))) rmSync(path, { recursive: true, force: true })
+    for (const path of paths.filter((one) => !marks.has(one))) rmSync(path, { recursive: true, force: true })
     if (paths.length > 0) syncWayToNow(paths[0]!)
-    for (const path of paths.filter((one) => marks.includes(one))) rmSync(path)
+    for (const path of paths.filter((one) => marks.has(one))) rmSync(path)
     try {
       rmdirSync(folder)
     } catch {
