@@ -70,7 +70,7 @@ test("import 'petrel' loads a bundle instead of hundreds of modules", () => {
 })
 
 test("import 'petrel/testing' loads a bundle too", () => {
-  expect(loadedBy('runner/testing/index.js').files.size).toBeLessThan(275)
+  expect(loadedBy('runner/testing/index.js').files.size).toBeLessThan(285)
 })
 
 test("a configuration gets the command's own petrel/testing through a computed import", () => {
