@@ -32,6 +32,8 @@ export type Handler = (machine: AnyMachine, context: unknown) => unknown
 export class Handlers {
   /** The node whose handler runs now. */
   handling: SimulatedNode | undefined
+  /** The node whose handler has returned, and whose output is being executed. The observer hears of it afterwards. */
+  finishing: SimulatedNode | undefined
   /** The peer whose message or connection status is being handled, and that input. Properties read them. */
   peer: SimulatedNode | undefined
   input: Tagged | 'up' | 'down' | undefined
@@ -121,10 +123,12 @@ export class Handlers {
   private finish(node: SimulatedNode, threw: boolean, thrown: unknown): void {
     const { host } = this
     this.handling = undefined
+    this.finishing = node
     if (threw) {
       host.outputs.keepDiskOnly(node)
       host.processes.stopAfter(node, thrown)
     } else host.outputs.carryOut(node)
+    this.finishing = undefined
     if (host.hash.contents !== undefined) this.hashState(node)
     if (host.observe !== undefined) host.observe(node)
     this.peer = undefined

@@ -43,7 +43,7 @@ export interface ProcessHost extends ResumeHost {
   eventsNow: number
   readonly options: { readonly superviseMs?: readonly [Millis, Millis]; readonly scheduling?: Scheduling | undefined }
   readonly faultDriver: ResumeHost['faultDriver'] & RestartLoopHost['faultDriver']
-  readonly handlers: { readonly handling: SimulatedNode | undefined }
+  readonly handlers: { readonly handling: SimulatedNode | undefined; readonly finishing: SimulatedNode | undefined }
   record(
     kind: number,
     node: SimulatedNode,
@@ -305,7 +305,7 @@ export class Processes {
     this.goDown(node, 'killed')
     this.supervise(node, reason)
     // The exit may have waited for a sync, in which case no handler is running to notify the observer.
-    if (exitCode !== undefined) this.host.observe?.(node)
+    if (exitCode !== undefined && this.host.handlers.finishing !== node) this.host.observe?.(node)
   }
 
   /** Schedules the restart of a node that has stopped. */
