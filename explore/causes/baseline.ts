@@ -14,6 +14,8 @@ export function withBaseline(scenario: Scenario, plan: RunPlan, result: RunResul
   const { trace, verdict } = result
   if (verdict !== 'violated' || plan.faults.length === 0 || trace?.events.some(isOfProgram) !== true) return result
   if (trace.baseline !== undefined) return result
+  // Without its faults, a deployed cluster elects other leaders at other times, so nearly every step would differ.
+  if (scenario.deployed !== undefined) return result
   // The report of async nodes compares replicas with each other instead.
   if (scenario.asyncNodes !== undefined) return result
   // Until it is shrunk, a script test draws faults that its plan does not list.

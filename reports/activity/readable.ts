@@ -4,7 +4,7 @@ import { type Step, stepText } from './step.ts'
 import { stepsOf } from './steps.ts'
 import { binaryPreview, hexDump } from './binary.ts'
 import { type Change, changesOf } from './changes.ts'
-import { withRoutineOfPetrel } from './deployed.ts'
+import { weighDeployedSteps } from './deployed.ts'
 
 const MAX_LINE_LENGTH = 400
 const MAX_DETAIL_LENGTH = 8000
@@ -100,7 +100,7 @@ function redactedAsyncNodes(
 
 function redactedSteps(trace: Trace, secrets: Secrets): readonly Step[] {
   const all = stepsOf(trace, secrets)
-  const raw = trace.isDeployed === true ? withRoutineOfPetrel(all) : all
+  const raw = trace.isDeployed === true ? weighDeployedSteps(all) : all
   for (const value of trace.asyncNodes?.storedSecrets ?? []) secrets.learnStored(value)
   // A first pass finds the credentials, which may appear without a name before they appear with one.
   for (const event of trace.events) secrets.redactData(event.body)

@@ -102,6 +102,7 @@ export function rankedRows(steps: readonly Step[], violation: Violation | undefi
   )
   promote(live)
   demoteSurplusFiles(live)
+  for (const row of rows) if (row.isKey === true) row.rank = -1
   for (const group of groups) {
     const rank = Math.min(...group.map((row) => row.rank))
     for (const row of group) row.rank = rank

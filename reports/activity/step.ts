@@ -108,6 +108,8 @@ export interface Step extends Position {
   readonly isInFlight?: boolean | undefined
   /** True for handshakes and keep-alives, which are hidden at first. */
   readonly isRoutine?: boolean | undefined
+  /** True if it must be shown, however many other steps have a problem. */
+  readonly isKey?: boolean | undefined
   /** Steps with the same group, such as a request and its response, are shown together. */
   readonly group?: string | undefined
   readonly operation?: number | undefined
