@@ -1,4 +1,5 @@
 import { UsageError } from '../../sim/validation/usage-error.ts'
+import { exitingOnSignals } from '../../runner/terminal/interruption.ts'
 import { warn } from '../../runner/terminal/output.ts'
 import type { Layout } from '../../systems/cluster/layout.ts'
 import { DataDirectoryInUse, type DataLock, lockDataDirectory } from '../../runtime/host/data/data-lock.ts'
@@ -9,7 +10,8 @@ import { endWithoutDirectory } from '../lost-directory.ts'
  */
 export async function lockUp(layout: Layout, use: string): Promise<DataLock> {
   try {
-    return await lockDataDirectory(layout.up, { onWait: warn, onLost: endWithoutDirectory })
+    // After a power loss this takes seconds, and there is nothing to stop yet.
+    return await exitingOnSignals(() => lockDataDirectory(layout.up, { onWait: warn, onLost: endWithoutDirectory }))
   } catch (error) {
     if (!(error instanceof DataDirectoryInUse)) throw error
     throw new UsageError(

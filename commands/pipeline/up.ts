@@ -1,6 +1,6 @@
 import type { PlainData } from '../../sim/machine/machine.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
-import { aborted, listenForInterruption } from '../../runner/terminal/interruption.ts'
+import { aborted, exitingOnSignals, listenForInterruption } from '../../runner/terminal/interruption.ts'
 import { endWithoutReaders, print } from '../../runner/terminal/output.ts'
 import { ClusterPeer } from '../../systems/cluster/cluster-peer.ts'
 import { defaultDirectory, type Layout, layoutOf } from '../../systems/cluster/layout.ts'
@@ -95,7 +95,7 @@ async function keepUp(
   try {
     for (const [id, peer] of peers)
       supervisors.push(
-        await hostSupervisor(layout, deployment, id, peer).catch((error: unknown) => {
+        await exitingOnSignals(() => hostSupervisor(layout, deployment, id, peer)).catch((error: unknown) => {
           throw addressTaken(error, `Cannot start ${id}`)
         }),
       )

@@ -296,6 +296,8 @@ export class RingOperator {
     await this.until(
       () => `${isLeaving ? 'the node is still handing over its data' : reason}. Repeat the command`,
       async () => {
+        // A node that is restarted just after it has left joins again.
+        if (isLeaving) await this.requestLeave(uri)
         const isOut = (await this.fetchMembersAndLeavers(uri)).every((one) => one.nodeId !== nodeId)
         // A leaving node exits on its own once all the others know that it has left.
         if (isOut) return !isLeaving || (await ask(this.fetch, uri, '/ring')) === undefined

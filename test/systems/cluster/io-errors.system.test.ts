@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { until } from '../../runtime/host/support/hosted.ts'
-import { temporaryFolder } from '../../support/temp-folder.ts'
+import { temporaryFolder, writeFiles } from '../../support/temp-folder.ts'
 import { failing } from './support/failing.ts'
 import { running, setUpFolder } from './support/running.ts'
 import { reservePorts } from '../../support/ports.ts'
@@ -74,4 +74,15 @@ test("an I/O error while a user's module loads gives a node the exit code that i
   const errors = failing('settings.json')
   errors.begin()
   expect(await running(['node', 'shop', 'n1'], project, errors.environment).closed).toBe(70)
+})
+
+test.each(['raft-kv', 'coffee-shop'])('SIGTERM ends petrel up %s while it waits for a stale lock', async (system) => {
+  const folder = temporaryFolder()
+  const [port] = await reservePorts(1)
+  await petrelInProcess(folder, ['setup', system, '--directory', folder, '--base-port', `${port}`])
+  writeFiles(folder, { 'up/lock': '' })
+  const up = running(['up', system, '--directory', folder])
+  await up.says(/waiting to see whether that process is alive/)
+  up.signal('SIGTERM')
+  expect(await up.closed).toBe(143)
 })
