@@ -93,6 +93,7 @@ async function keepUp(
   const supervisors = []
   let failureCode: number | void
   try {
+    // A supervisor may wait seconds for a stale lock. No node runs yet, so a signal can simply end the process.
     for (const [id, peer] of peers)
       supervisors.push(
         await exitingOnSignals(() => hostSupervisor(layout, deployment, id, peer)).catch((error: unknown) => {
