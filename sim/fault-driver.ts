@@ -81,13 +81,22 @@ export class FaultDriver {
     return this.plan.some((fault) => fault.kind === 'spawn' && spawn?.(fault.index)?.id === id)
   }
 
+  /** Call before the nodes are created, so that their first handlers already see a small disk. */
+  scheduleCapacities(): void {
+    this.scheduleEach(this.plan.filter(({ kind }) => kind === 'small-disk'))
+  }
+
   schedule(): void {
+    this.scheduleEach(this.plan.filter(({ kind }) => kind !== 'small-disk'))
+    if (this.calmAtMs < Infinity) this.host.queue.pushCalm(Math.round(this.calmAtMs * 1000))
+  }
+
+  private scheduleEach(faults: readonly Fault[]): void {
     const { queue } = this.host
-    for (const fault of this.plan) {
+    for (const fault of faults) {
       if ('message' in fault || fault.kind === 'choice' || (fault.when?.occurrence ?? fault.aim) !== undefined) continue
       queue.pushFault(Math.round(fault.atMs * 1000), fault)
     }
-    if (this.calmAtMs < Infinity) queue.pushCalm(Math.round(this.calmAtMs * 1000))
   }
 
   /**

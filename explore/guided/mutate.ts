@@ -1,4 +1,4 @@
-import type { Fault } from '../../sim/faults/faults.ts'
+import { type Fault, harmsForGood } from '../../sim/faults/faults.ts'
 import type { NodeId, Random } from '../../sim/machine/machine.ts'
 import { draw, seedKey } from '../../sim/random/mix.ts'
 import { independentStream } from '../../sim/random/random.ts'
@@ -55,7 +55,7 @@ const DISK_DAMAGE_KINDS: ReadonlySet<string> = new Set(['bit-rot', 'lost-sync', 
 function brokenNodes(faults: readonly Fault[]): ReadonlySet<NodeId> {
   return new Set(
     faults.flatMap((fault) =>
-      'node' in fault && (fault.forGood === true || DISK_DAMAGE_KINDS.has(fault.kind) || 'disk' in fault)
+      'node' in fault && (harmsForGood(fault) || DISK_DAMAGE_KINDS.has(fault.kind) || 'disk' in fault)
         ? [fault.node]
         : [],
     ),

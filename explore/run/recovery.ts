@@ -1,3 +1,4 @@
+import { harmsForGood } from '../../sim/faults/faults.ts'
 import type { History } from '../../checks/history.ts'
 import { inWords } from '../../checks/plain.ts'
 import type { Violation } from '../../checks/verdict.ts'
@@ -52,6 +53,6 @@ export function seconds(atMs: number): string {
 
 export function describeEndOfFaults({ faults, calmAtMs }: RunPlan): string {
   if (faults.length === 0) return `The recovery phase began at ${seconds(calmAtMs)}.`
-  if (!faults.some(({ forGood }) => forGood === true)) return `The fault phase ended at ${seconds(calmAtMs)}.`
+  if (!faults.some(harmsForGood)) return `The fault phase ended at ${seconds(calmAtMs)}.`
   return `The fault phase ended at ${seconds(calmAtMs)}, but some faults are permanent (to rule those out, set "lostForGood: 0" in the fault model).`
 }

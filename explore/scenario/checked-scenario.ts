@@ -49,6 +49,15 @@ const rates = fits(
   (value) => Array.isArray(value) && value.length === 2 && value[0] > 0 && value[0] <= 1 && value[1] >= 1,
 )
 
+const isSize = (value: unknown): boolean => aCount(value) === undefined
+const isSizeRange = (value: unknown): boolean =>
+  Array.isArray(value) && value.length === 2 && value.every(isSize) && value[0] <= value[1]
+const sizesByRole = fits(
+  'an object with a number of bytes or a range [min, max] for each role, such as { server: 65536 }',
+  (value) =>
+    aRecord(value) === undefined && Object.values(value as object).every((size) => isSize(size) || isSizeRange(size)),
+)
+
 /** The mapped type makes the compiler report a field that has no validator. */
 const faultModelFields: { readonly [Field in keyof FaultMenu]-?: Check } = {
   kinds: listOf(aKindOfFault),
@@ -70,6 +79,7 @@ const faultModelFields: { readonly [Field in keyof FaultMenu]-?: Check } = {
   partialCutsForGood: aFlag,
   oldDiskRoles: names,
   emptyDiskRoles: names,
+  diskBytes: sizesByRole,
   moments: names,
   leads: aText,
   maxDown: (value) => (typeof value === 'string' ? oneOf(['minority'])(value) : aCount(value)),
@@ -227,9 +237,11 @@ function checkRoles(scenario: Scenario, owner: string): void {
       oldDiskRoles: listOf(aRole),
       emptyDiskRoles: listOf(aRole),
       roles: allOf(aRole),
+      diskBytes: listOf(aRole),
     },
   })
-  const named = { quorumRole, sparedRoles, oldDiskRoles, emptyDiskRoles, roles }
+  const diskBytes = Object.keys(scenario.faults.diskBytes ?? {})
+  const named = { quorumRole, sparedRoles, oldDiskRoles, emptyDiskRoles, roles, diskBytes }
   mustPass(faultModel, named, 'bad-scenario', `the faults of ${owner}`)
 }
 

@@ -17,7 +17,7 @@ export function* simplerFaults(fault: Fault): Generator<Fault> {
     }
   if (fault.kind === 'power-loss') yield { ...fault, kind: 'kill' }
   if (fault.kind === 'partition') yield* fewerMembers(fault)
-  if ('forMs' in fault && fault.forMs > 20 && fault.forMs < Infinity) {
+  if ('forMs' in fault && fault.forMs > 20 && fault.forMs < Infinity && fault.kind !== 'small-disk') {
     for (const part of [0.1, 0.25, 0.5, 0.75]) yield { ...fault, forMs: Math.ceil(fault.forMs * part) } as Fault
   }
   if ('restartAfterMs' in fault && fault.restartAfterMs !== undefined && !Number.isInteger(fault.restartAfterMs)) {

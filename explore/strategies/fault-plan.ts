@@ -9,6 +9,7 @@ import { withDatabaseFaults } from '../faults/draw-database-faults.ts'
 import { drawFailedSync } from '../faults/draw-failed-sync.ts'
 import { drawFragmentLoss } from '../faults/draw-fragment-loss.ts'
 import { drawProgramFaults } from '../faults/draw-program-faults.ts'
+import { drawSmallDisks } from '../faults/draw-small-disks.ts'
 import { strategyOf } from './index.ts'
 import type { StrategyName } from './names.ts'
 import type { Strategy } from './strategy.ts'
@@ -41,7 +42,8 @@ export function drawFaults(seed: number, all: PlanSubject, strategy: StrategyNam
   ]
   // The other strategies aim their faults, which further crashes would disturb.
   const failedSync = strategy === 'default' ? drawFailedSync(seed, subject, others) : []
-  const drawn = [...withDatabaseFaults(entries, seed, subject), ...failedSync, ...drawFragmentLoss(seed, subject)]
+  const lasting = [...drawFragmentLoss(seed, subject), ...drawSmallDisks(seed, subject)]
+  const drawn = [...withDatabaseFaults(entries, seed, subject), ...failedSync, ...lasting]
   const faults = drawn.map(numbered)
   return { faults: faults.sort((a, b) => a.atMs - b.atMs), anyOrder }
 }

@@ -57,13 +57,15 @@ export function scenarioOfDriver(original: Scenario, driver: Driver): Scenario {
   } as Scenario
 }
 
-function faultModelOf({ kinds, without = [], bounds, roles, sparedRoles, maxDown, quorumRole }: FaultMenu): FaultMenu {
+function faultModelOf(menu: FaultMenu): FaultMenu {
+  const { kinds, without = [], bounds, roles, sparedRoles, maxDown, quorumRole } = menu
   const allows = (kind: FaultKind): boolean => (kinds?.includes(kind) ?? true) && !without.includes(kind)
   const isAllowed = (kind: FaultKind): boolean => {
     const general = IMPLIED_BY[kind]
     return general === undefined ? allows(kind) : allows(general) && !without.includes(kind)
   }
-  const limits = { bounds, roles, sparedRoles, maxDown, quorumRole }
+  const diskBytes = without.includes('small-disk') ? undefined : menu.diskBytes
+  const limits = { bounds, roles, sparedRoles, maxDown, quorumRole, diskBytes }
   return { ...(limits as FaultMenu), kinds: DEPLOYED_FAULT_KINDS.filter(isAllowed), lostForGood: 0, cutsForGood: false }
 }
 

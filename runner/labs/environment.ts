@@ -99,6 +99,7 @@ export function restrictedContext(ctx: LabContext): LabContext {
     list: (prefix) => ctx.disk.list(prefix),
     sync: () => ctx.disk.sync(),
     durableLength: (path) => ctx.disk.durableLength(path),
+    freeBytes: () => ctx.disk.freeBytes(),
   }
   return {
     self: ctx.self,

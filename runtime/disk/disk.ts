@@ -1,6 +1,7 @@
 import { DiskError, type Disk } from '../../sim/machine/machine.ts'
 import { DiskFolder } from './disk-folder.ts'
 import { pathsAfter, readThrough, withOwnBytes, type DiskOperation } from './disk-queue.ts'
+import { FreeSpace } from './free-space.ts'
 import { HeldFolder } from './held-folder.ts'
 import type { DiskFaults } from './disk-faults.ts'
 import { type FileNameRules, nameUnder } from './file-places.ts'
@@ -34,6 +35,7 @@ export interface FileDiskOptions {
 export class FileDisk implements Disk {
   private readonly files: Pick<DiskFolder, keyof DiskFolder>
   private readonly options: FileDiskOptions
+  private readonly space: FreeSpace
   /** Output waiting for a sync or for its handler to return, in program order. */
   private queue: Queued[] = []
   /** File lengths after the queued operations. Undefined means that the file will not exist. */
@@ -47,6 +49,7 @@ export class FileDisk implements Disk {
     const files = new DiskFolder(folder)
     this.files = options.faults?.holdsBack === true ? new HeldFolder(files) : files
     this.options = options
+    this.space = new FreeSpace(folder, () => this.waitingOperations())
   }
 
   read(name: string): Uint8Array | undefined {
@@ -104,6 +107,10 @@ export class FileDisk implements Disk {
 
   durableLength(path: string): number {
     return this.files.durableLengthOf(this.pathOf(path))
+  }
+
+  freeBytes(): number {
+    return this.space.bytes()
   }
 
   /** Queues an action, such as sending a message, in program order with the disk operations. */
@@ -189,6 +196,7 @@ export class FileDisk implements Disk {
   }
 
   private emitWrite(operation: DiskOperation): void {
+    this.space.requested(operation)
     if (!this.waits) {
       this.perform(operation)
       return
@@ -201,6 +209,7 @@ export class FileDisk implements Disk {
   private perform(operation: DiskOperation): void {
     this.options.mustHold?.()
     this.files.perform(operation)
+    this.space.performed(operation)
   }
 
   private expect(operation: DiskOperation): void {

@@ -159,6 +159,8 @@ export type DiskFault =
       readonly restartAfterMs?: Millis
     } & Lasting)
   | ({ readonly kind: 'disk-full'; readonly node: NodeId; readonly restartAfterMs?: Millis } & Lasting)
+  /** The node's files can hold `capacityBytes` in all. A write beyond that fails with ENOSPC until space is freed. */
+  | ({ readonly kind: 'small-disk'; readonly node: NodeId; readonly capacityBytes: number } & Lasting)
   /** Flips one bit of durable data, outside the last synced write of a file. */
   | { readonly kind: 'bit-rot'; readonly node: NodeId; readonly atMs: Millis }
   /** Syncs report success without making data durable. */
@@ -269,6 +271,11 @@ export type Fault = (
 
 export type FaultKind = Fault['kind']
 
+/** Whether a fault does lasting harm. A small disk lasts too, but it only limits its node. */
+export function harmsForGood(fault: Fault): boolean {
+  return fault.forGood === true && fault.kind !== 'small-disk'
+}
+
 /** A fault to inject immediately. Its id and time are assigned automatically. */
 export type FaultNow = Fault extends infer Each ? (Each extends Fault ? Omit<Each, 'id' | 'atMs'> : never) : never
 
@@ -310,6 +317,7 @@ export const FAULT_KINDS = [
   ...CONNECTION_FAULT_KINDS,
   'fragment-loss',
   'members',
+  'small-disk',
 ] as const satisfies readonly FaultKind[]
 
 /** The fault effects that a sweep counts, by category. Variants of a kind are counted separately. */

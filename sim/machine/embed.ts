@@ -224,5 +224,6 @@ export function partDisk(disk: Disk, prefix: string): Disk {
     list: (more = '') => disk.list(prefix + more).map((path) => path.slice(prefix.length)),
     sync: () => disk.sync(),
     durableLength: (path) => disk.durableLength(prefix + path),
+    freeBytes: () => disk.freeBytes(),
   }
 }

@@ -115,6 +115,11 @@ export interface Disk {
    * that begins no write before the earlier syncs have completed, as in simulation.
    */
   durableLength(path: string): number
+  /**
+   * How many more bytes the node can write, after all its earlier writes. It is cheap and never throws. In simulation
+   * it is `Infinity` unless the disk has a capacity. A write can still fail, because others may take the space first.
+   */
+  freeBytes(): number
 }
 
 export type DiskErrorCode = 'ENOSPC' | 'EIO' | 'ENOENT'

@@ -46,6 +46,8 @@ export class SimulatedDisk implements Disk {
   seeded: Map<string, File> | undefined
   /** How often its host has lost power. */
   powerLosses = 0
+  /** Set by a `small-disk` fault. */
+  capacityBytes = Infinity
   private seededInImage: Map<string, File> | undefined
   private readonly files = new Map<string, File>()
   /** Writes that are not durable yet, in order. */
@@ -139,6 +141,7 @@ export class SimulatedDisk implements Disk {
     this.host.gate('grow', path)
     const file = existing ?? new File()
     const offset = file.length
+    this.requireSpace(path, bytes.length)
     this.emit({
       kind: 'append',
       path,
@@ -155,6 +158,7 @@ export class SimulatedDisk implements Disk {
     this.host.gate('grow', path)
     const file = existing ?? new File()
     const lengthBefore = file.length
+    this.requireSpace(path, offset + bytes.length - lengthBefore)
     const before = file.bytes.slice(offset, Math.min(lengthBefore, offset + bytes.length))
     this.emit({ kind: 'write', path, file, created: existing === undefined, offset, bytes, before, lengthBefore })
   }
@@ -179,6 +183,17 @@ export class SimulatedDisk implements Disk {
 
   durableLength(): number {
     return Infinity
+  }
+
+  freeBytes(): number {
+    return this.capacityBytes === Infinity ? Infinity : Math.max(0, this.capacityBytes - this.usedBytes)
+  }
+
+  /** The total length of the files. Names and directories take no space. */
+  get usedBytes(): number {
+    let bytes = 0
+    for (const file of new Set(this.files.values())) bytes += file.length
+    return bytes
   }
 
   sync(): void {
@@ -366,6 +381,10 @@ export class SimulatedDisk implements Disk {
 
   misdirectNextWrite(): void {
     this.misdirectNext = true
+  }
+
+  private requireSpace(path: string, moreBytes: number): void {
+    if (moreBytes > this.freeBytes()) throw new DiskError('ENOSPC', path)
   }
 
   private existing(path: string): File {

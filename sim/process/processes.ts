@@ -174,7 +174,9 @@ export class Processes {
     const { nodes } = this.host
     const { host, profile } = node.machine!.mount!
     const others = nodes.filter((other) => host !== undefined && other !== node && other.machine?.mount?.host === host)
+    const { capacityBytes } = node.disk
     if (others[0] !== undefined) (node.context as NodeContext).disk = node.disk = others[0].disk
+    node.disk.capacityBytes = Math.min(node.disk.capacityBytes, capacityBytes)
     node.disk.profile = { ...node.disk.profile, ...profile }
     node.awaitsPower = false
     for (const other of others) if (other.awaitsPower) this.startIn(other, 0, { cause, disk: 'kept', upgrade: false })

@@ -141,6 +141,7 @@ function applyWholeLog(self: NodeId, folder: string, stateMachine: StateMachine)
     remove: ignore,
     sync: ignore,
     durableLength: () => Infinity,
+    freeBytes: () => Infinity,
   }
   const exit = (reason: string): never => {
     throw new NotDone(`the data of ${self} cannot be read: ${reason}`)

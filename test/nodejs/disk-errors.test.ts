@@ -38,6 +38,20 @@ test('a full disk fails only the calls that need space', async () => {
   expect(failed).toEqual(['link', 'link', 'mkdir', 'mkdir', 'write', 'write'])
 })
 
+test('statfs and ENOSPC follow the capacity of a small disk', async () => {
+  const source = `
+    import fs from 'node:fs'
+    const free = () => fs.statfsSync('.').bavail * fs.statfsSync('.').bsize
+    const before = free()
+    fs.writeFileSync('a', Buffer.alloc(before - 10))
+    console.log(before <= 5000, free())
+    await fs.promises.writeFile('b', Buffer.alloc(11)).catch(({ code }) => console.log(code))
+    fs.unlinkSync('a')
+    console.log(free() === before)`
+  const faults: Fault[] = [{ ...during, atMs: 0, kind: 'small-disk', capacityBytes: 5000 }]
+  expect(output(await run({ n1: source }, { faults }))).toEqual(['true 10', 'ENOSPC', 'true'])
+})
+
 test.each([
   [1, 'open'],
   [4, 'write'],

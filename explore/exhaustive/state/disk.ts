@@ -117,6 +117,10 @@ export class DiskDraft implements Disk {
     return Infinity
   }
 
+  freeBytes(): number {
+    return Infinity
+  }
+
   sync(): void {
     this.host.synced()
   }

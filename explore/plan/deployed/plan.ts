@@ -4,6 +4,7 @@ import { diskWriteBy } from '../../../sim/faults/moments.ts'
 import type { Millis, NodeId, Random } from '../../../sim/machine/machine.ts'
 import { independentStream } from '../../../sim/random/random.ts'
 import { type PlanSubject, toMicros, type Unnumbered } from '../../faults/draft.ts'
+import { drawSmallDisks } from '../../faults/draw-small-disks.ts'
 import { allowedKinds, applyFaultModel, withoutSpared } from '../../faults/fault-menu.ts'
 import type { RunPlan } from '../../result.ts'
 import { ACTOR_FIELD, type DeployedMoment, DESK_ROLE, OPERATOR, SPARE_ROLE } from '../../scenario/deployed.ts'
@@ -63,6 +64,7 @@ export function planDeployedRun({ scenario, seed, settings, choice }: PlanReques
     ...(random.chance(CHANCE_OF_BLACKOUT) ? edges.drawBlackout() : []),
     ...(random.chance(CHANCE_OF_LOSS_AFTER_SUCCESS) ? edges.drawLossesAfterSuccess() : []),
     ...tasks.flatMap(({ atMs }) => (random.chance(CHANCE_OF_OUTAGE_AT_TASK) ? edges.drawOutageAround(atMs) : [])),
+    ...drawSmallDisks(seed, withoutSpared(whole)),
   ]
   const faults = applyFaultModel(entries, withoutSpared(whole)).map((entry, index) => ({ ...entry, id: index + 1 }))
   const network = choice.nemesis?.length === 0 ? { ...scenario.network, loss: 0, duplication: 0 } : scenario.network

@@ -38,7 +38,7 @@ export function onNames(files: FileSystem) {
   return {
     stat: stat('stat'),
     lstat: stat('lstat'),
-    statfs: (path: PathLike, options?: StatsOptions) => on(path, 'statfs', () => fileSystemStats(options)),
+    statfs: (path: PathLike, options?: StatsOptions) => on(path, 'statfs', () => fileSystemStats(files.disk, options)),
     access: (path: PathLike, wanted?: number): Work<void> => {
       const mode = checkedInteger(wanted ?? constants.F_OK, 'mode', 0, 7)
       return on(path, 'access', ({ kind, file }) => {

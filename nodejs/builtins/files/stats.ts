@@ -50,14 +50,19 @@ export function missingStats(options: StatsOptions): Stats {
   return likeReal({}, options.bigint === true)
 }
 
-/** What `statfs` reports for every disk: 64 GiB of ext4, half of it free. */
-export function fileSystemStats(options?: StatsOptions): object {
+/** What `statfs` reports: 64 GiB of ext4, half of it free, unless the disk has a capacity. */
+export function fileSystemStats(disk: SimulatedDisk, options?: StatsOptions): object {
+  // A capacity is counted in bytes, so blocks of one byte report it exactly.
+  const { bsize, blocks, bfree } =
+    disk.capacityBytes === Infinity
+      ? { bsize: 4096, blocks: 1 << 24, bfree: 1 << 23 }
+      : { bsize: 1, blocks: disk.capacityBytes, bfree: disk.freeBytes() }
   const fields = {
     type: 0xef53,
-    bsize: 4096,
-    blocks: 1 << 24,
-    bfree: 1 << 23,
-    bavail: 1 << 23,
+    bsize,
+    blocks,
+    bfree,
+    bavail: bfree,
     files: 1 << 22,
     ffree: 1 << 21,
   }

@@ -74,6 +74,7 @@ export type Answer =
   | { readonly question: 'read'; readonly path: string; readonly answer: Uint8Array | undefined }
   | { readonly question: 'list'; readonly prefix: string; readonly answer: readonly string[] }
   | { readonly question: 'durable length'; readonly answer: number }
+  | { readonly question: 'free bytes'; readonly answer: number }
   | { readonly question: 'outbox length'; readonly answer: number }
   | { readonly question: 'begun'; readonly answer: boolean }
 

@@ -54,6 +54,12 @@ export class TappedDisk implements Disk {
     return answer
   }
 
+  freeBytes(): number {
+    const answer = this.disk.freeBytes()
+    this.tap.answered({ question: 'free bytes', answer })
+    return answer
+  }
+
   private emit(output: Output, act: () => void): void {
     this.tap.said(output)
     this.ask(act)

@@ -13,6 +13,7 @@ export interface DiskJudge {
   done(operation: DiskOperation | { readonly kind: 'sync' }): void
   found(kind: 'read' | 'listed', digest: number, what: string): void
   durableLength(): number
+  freeBytes(): number
 }
 
 /**
@@ -77,6 +78,10 @@ export class ReplayDisk implements Disk {
 
   durableLength(_path: string): number {
     return this.judge.durableLength()
+  }
+
+  freeBytes(): number {
+    return this.judge.freeBytes()
   }
 
   /** Returns a copy of all files. */

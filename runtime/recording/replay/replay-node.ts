@@ -92,6 +92,7 @@ export class ReplayNode implements ReplayContextHost {
       done: (operation) => void this.effects.push(operation),
       found: (kind, digest, what) => this.script.found(kind, digest, what),
       durableLength: () => this.script.answer('durable length'),
+      freeBytes: () => this.script.answer('free bytes'),
     })
     this.context = new ReplayContext(this)
   }

@@ -2,7 +2,7 @@ import { decodePlain } from '../../../sim/encoding/encoding.ts'
 import type { TimerName } from '../../../sim/machine/machine.ts'
 import { ByteReader } from './bytes.ts'
 import { OUTPUT_KINDS } from './digest.ts'
-import { ANSWER_KINDS, FIRST_ANSWER, INPUT_KINDS, RETURNED, THREW } from './event-writer.ts'
+import { ANSWER_KINDS, FIRST_ANSWER, INPUT_KINDS, RETURNED, THREW, UNLIMITED_BYTES } from './event-writer.ts'
 import {
   hasHandler,
   MILLISECONDS_VERSION,
@@ -96,6 +96,10 @@ function answerOf(question: (typeof ANSWER_KINDS)[number] | undefined, reader: B
     case 'outbox length':
     case 'begun':
       return { kind: question, answer: reader.varint() }
+    case 'free bytes': {
+      const bytes = reader.varint()
+      return { kind: question, answer: bytes === UNLIMITED_BYTES ? Infinity : bytes }
+    }
     case undefined:
       throw new RangeError('the recording has a call result of an unknown kind')
   }

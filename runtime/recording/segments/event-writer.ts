@@ -7,7 +7,9 @@ import { HEADER_BYTES, seal } from './blocks.ts'
 import { hasHandler, RecordKind } from './layout.ts'
 
 export const INPUT_KINDS = ['start', 'message', 'timer', 'peer', 'synced', 'stop', 'refused'] as const
-export const ANSWER_KINDS = ['disk', 'read', 'list', 'durable length', 'outbox length', 'begun'] as const
+export const ANSWER_KINDS = ['disk', 'read', 'list', 'durable length', 'outbox length', 'begun', 'free bytes'] as const
+/** Stands for `Infinity`, which a varint cannot hold. */
+export const UNLIMITED_BYTES = Number.MAX_SAFE_INTEGER
 /** Codes below this are outputs. Codes from here on are results that the handler received. */
 export const FIRST_ANSWER = 64
 
@@ -108,6 +110,10 @@ export class EventWriter {
         break
       case 'list':
         out.tagged(code, digestOfPaths(answer.answer))
+        break
+      case 'free bytes':
+        out.byte(code)
+        out.varint(Math.min(answer.answer, UNLIMITED_BYTES))
         break
       default:
         out.byte(code)

@@ -12,7 +12,7 @@ import type { RefusedInput, TimerLook } from '../../host/incarnation/input-tap.t
  * effect, and digests of its outputs.
  */
 export const MAGIC = 'PTREC'
-export const FORMAT_VERSION = 6
+export const FORMAT_VERSION = 7
 /** Up to this version, the events' wall clock is in whole milliseconds, and not in microseconds. */
 export const MILLISECONDS_VERSION = 4
 /** The oldest version that can be read. */
@@ -75,7 +75,7 @@ export type RecordedStep =
   | { readonly kind: 'said'; readonly what: string; readonly digest: number; readonly delayUs: number | undefined }
   | { readonly kind: 'failed'; readonly path: string; readonly code: string }
   | { readonly kind: 'read' | 'listed'; readonly digest: number }
-  | { readonly kind: 'durable length' | 'outbox length' | 'begun'; readonly answer: number }
+  | { readonly kind: 'durable length' | 'outbox length' | 'begun' | 'free bytes'; readonly answer: number }
 
 export interface RecordedEvent {
   readonly number: number

@@ -2,6 +2,8 @@ import { DiskError, type Disk } from '../../../sim/machine/machine.ts'
 
 /** An in-memory disk that logs its operations in `done`. */
 export class MemoryDisk implements Disk {
+  /** Only `freeBytes` follows it. */
+  capacityBytes = Infinity
   readonly files = new Map<string, Uint8Array>()
   readonly done: string[] = []
 
@@ -46,6 +48,10 @@ export class MemoryDisk implements Disk {
 
   durableLength(): number {
     return Infinity
+  }
+
+  freeBytes(): number {
+    return this.files.values().reduce((left, bytes) => Math.max(0, left - bytes.length), this.capacityBytes)
   }
 
   sync(): void {

@@ -59,6 +59,7 @@ const DESCRIPTIONS: {
   spawn: [{ atMs: 0, index: 2 }, 'new node number 2'],
   'slow-sync': [{ ...lasting, node: 'n3', byMs: 20 }, 'syncs of n3 take 20 ms longer for 300 ms'],
   'disk-error': [{ ...lasting, node: 'n3', probability: 0.1 }, '10 % of the disk operations of n3 fail for 300 ms'],
+  'small-disk': [{ ...lasting, node: 'n1', capacityBytes: 4_096 }, 'the disk of n1 holds only 4096 bytes for 300 ms'],
   'disk-full': [
     { ...lasting, node: 'n3', restartAfterMs: 90 },
     'the disk of n3 is full (restart after 90 ms if it crashes) for 300 ms',

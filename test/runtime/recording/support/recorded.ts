@@ -47,6 +47,8 @@ export function walker(
       const shared = { count: (ctx.disk.read('log') ?? []).length }
       const state = { heard: [], twice: { inner: shared, same: shared }, sum: ctx.random.named('sum').integer(0, 99) }
       ctx.disk.list()
+      // A replay gives the same note only if it gets the recorded answer.
+      ctx.note('free', ctx.disk.freeBytes())
       ctx.setTimer('tick', [1, 3])
       return state
     },
