@@ -1,4 +1,4 @@
-import type { IncomingMessage } from 'node:http'
+import type { IncomingMessage, ServerResponse } from 'node:http'
 import {
   type Body,
   NOT_JSON,
@@ -7,27 +7,33 @@ import {
   tooLarge,
   UNWANTED_BODY,
 } from '../../nodes/system/http/body.ts'
+import type { Allowance } from './admission.ts'
 import type { HttpRoute } from './routes.ts'
 
 /** It keeps a byte order mark, so that the text is what a simulated client would send. */
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
-/** The total size of all request bodies being received, and its limit. */
-export interface BodyBytes {
-  held: number
-  readonly most: number
-}
+/** A server may allow hours for a request, and a dead client must not hold its allowance for that long. */
+const MAX_SILENCE_MS = 30_000
+const MAX_DRAIN_MS = 60_000
 
-/** Reads and validates a request body within the size limits. Never rejects. */
+const STALLED: Body = refuseBody(408, 'the request was not received in time')
+const ENDED_EARLY: Body = refuseBody(400, 'the request ended early')
+const OVERLOADED: Body = refuseBody(503, 'too much request data is in flight; try again')
+
+/** Reads and validates a request body. One with a stated length is admitted or refused unread. Never rejects. */
 export async function bodyOf(
-  request: IncomingMessage,
+  response: ServerResponse,
   route: Pick<HttpRoute, 'body' | 'mostBytesBesideTexts'>,
   mostBytes: number,
-  all: BodyBytes,
+  allowance: Allowance,
 ): Promise<Body> {
+  const request = response.req
   const announced = Number(request.headers['content-length'] ?? 0)
   if (announced > mostBytes) return tooLarge(mostBytes)
-  const content = await contentOf(request, mostBytes, all)
+  if (!allowance.growTo(announced)) return OVERLOADED
+  inviteBody(response)
+  const content = await contentOf(request, mostBytes, allowance)
   if (!Buffer.isBuffer(content)) return content
   if (route.body === undefined) return content.length === 0 ? { ok: true, body: undefined } : UNWANTED_BODY
   if (route.body === 'bytes') return { ok: true, body: new Uint8Array(content) }
@@ -45,43 +51,50 @@ export function textOf(bytes: Uint8Array): string | undefined {
   }
 }
 
+/** A client that has sent `Expect: 100-continue` waits for this, so it never uploads a body that is refused. */
+export function inviteBody(response: ServerResponse): void {
+  const { headers, httpVersion } = response.req
+  if (headers.expect !== undefined && httpVersion === '1.1') response.writeContinue()
+}
+
 /** Collects the body, or returns an error as soon as a limit is exceeded, leaving the rest unread. */
-function contentOf(request: IncomingMessage, mostBytes: number, all: BodyBytes): Promise<Buffer | Body> {
+function contentOf(request: IncomingMessage, mostBytes: number, allowance: Allowance): Promise<Buffer | Body> {
+  // The client may have hung up while it was being authenticated, and no event would follow.
+  if (request.destroyed) return Promise.resolve(ENDED_EARLY)
   return new Promise((resolve) => {
     const chunks: Buffer[] = []
     let bytes = 0
+    const silence = setTimeout(() => settle(STALLED), MAX_SILENCE_MS).unref()
     const settle = (result: Buffer | Body): void => {
       request.off('data', take)
-      all.held -= bytes
-      bytes = 0
+      clearTimeout(silence)
+      chunks.length = 0
       resolve(result)
     }
     const take = (chunk: Buffer): void => {
+      silence.refresh()
       bytes += chunk.length
-      all.held += chunk.length
       if (bytes > mostBytes) settle(tooLarge(mostBytes))
-      else if (all.held > all.most) settle(refuseBody(503, 'too much request data is in flight; try again'))
+      else if (!allowance.growTo(bytes)) settle(OVERLOADED)
       else chunks.push(chunk)
     }
     request.on('data', take)
     request.once('end', () => settle(Buffer.concat(chunks)))
-    request.once('close', () => settle(refuseBody(400, 'the request ended early')))
+    request.once('close', () => settle(ENDED_EARLY))
     request.on('error', () => undefined)
   })
 }
 
-/** How much of a rejected request is drained. Most clients read no response until they have finished sending. */
-const MAX_DRAIN_BYTES = 256 * 1024 * 1024
-
-/** Drains and discards the rest of a request, up to a limit. */
+/** Discards the rest of a refused request, because most clients read no response until they have finished sending. */
 export function passOver(request: IncomingMessage): Promise<void> {
   return new Promise((resolve) => {
-    let bytes = 0
-    request.on('data', (chunk: Buffer) => {
-      bytes += chunk.length
-      if (bytes > MAX_DRAIN_BYTES) resolve()
-    })
-    request.once('end', resolve)
-    request.once('close', resolve)
+    const late = setTimeout(resolve, MAX_DRAIN_MS).unref()
+    const finish = (): void => {
+      clearTimeout(late)
+      resolve()
+    }
+    request.once('end', finish)
+    request.once('close', finish)
+    request.resume()
   })
 }

@@ -6,10 +6,11 @@ import { ANYBODY, type Caller } from './policy.ts'
 import { CLUSTER_HEADER } from '../net/known-cluster.ts'
 import type { PeerService, ServiceHost } from '../host/services.ts'
 import { listenError } from '../net/addresses/listen-error.ts'
-import { bodyOf, passOver, type BodyBytes } from './body.ts'
+import { Admission, type Allowance } from './admission.ts'
+import { bodyOf, inviteBody, passOver } from './body.ts'
 import { onHangUp } from './hang-up.ts'
 import { closeWithError } from '../net/close-with-error.ts'
-import type { AnyRoute, HttpAnswer, HttpExchange, HttpQuestion, ServedRoute } from './routes.ts'
+import type { AnyRoute, HttpAnswer, HttpExchange, HttpQuestion, HttpRoute, ServedRoute } from './routes.ts'
 import { DEFAULT_MAX_BODY_BYTES } from '../../nodes/system/http/body.ts'
 import { Router, splitTarget } from '../../nodes/system/http/router.ts'
 import type { HttpPage } from '../../nodes/system/http/routes-part.ts'
@@ -21,7 +22,10 @@ import { RETRY_AFTER_SECONDS } from '../../nodes/system/http/messages.ts'
 
 export interface HttpLimits {
   readonly bodyBytes: number
-  /** The maximum total size of all request bodies being received. */
+  /**
+   * The maximum total size of the bodies of all requests that are being received or answered. Further requests get status
+   * 503. Bodies above 16 KiB may use three quarters of it. By default, it is at least twice the largest legal body.
+   */
   readonly allBodiesBytes: number
   readonly headerBytes: number
   /** The maximum number of concurrent requests. Further requests get status 503. */
@@ -36,7 +40,7 @@ export interface HttpLimits {
 
 export const defaultHttpLimits: HttpLimits = {
   bodyBytes: DEFAULT_MAX_BODY_BYTES,
-  allBodiesBytes: 256 * 1024 * 1024,
+  allBodiesBytes: 16 * 1024 * 1024,
   headerBytes: 16 * 1024,
   inFlight: 1_024,
   connections: 1_024,
@@ -71,6 +75,7 @@ export interface HttpEdgeOptions {
 interface Waiting {
   readonly response: ServerResponse
   readonly timeout: NodeJS.Timeout
+  readonly allowance: Allowance
 }
 
 /**
@@ -92,7 +97,7 @@ export class HttpEdge implements PeerService {
   /** Starts at a random id, so that replies to an earlier incarnation do not match new requests. */
   private nextId = Math.floor(Math.random() * 2 ** 40) * 1_024
   private listening: Address | undefined
-  private readonly bodies: BodyBytes
+  private readonly admission: Admission
   private connections = 0
   private host: ServiceHost | undefined
   private isDraining = false
@@ -111,7 +116,7 @@ export class HttpEdge implements PeerService {
     this.options = options
     this.names = listen === undefined ? names : [listen.host, ...names]
     this.limits = { ...defaultHttpLimits, ...options.limits }
-    this.bodies = { held: 0, most: this.limits.allBodiesBytes }
+    this.admission = new Admission(options.limits?.allBodiesBytes ?? defaultAllBodiesBytes(options.routes, this.limits))
     this.router = new Router(options.routes)
     const { headerBytes, requestMs, headersMs = requestMs, connections } = this.limits
     this.server = createServer(
@@ -128,6 +133,7 @@ export class HttpEdge implements PeerService {
     this.server.maxHeadersCount = 0
     // A client may half-close after sending its request and still expect the response.
     Object.assign(this.server, { httpAllowHalfOpen: true })
+    this.server.on('checkContinue', (request, response) => void this.onRequest(request, response))
     this.server.on('clientError', onClientError)
   }
 
@@ -241,23 +247,38 @@ export class HttpEdge implements PeerService {
     const caller = admit === undefined ? ANYBODY : await admit(request, route, response)
     if ('status' in caller) return caller
     if ('serve' in route && route.body === undefined) {
+      inviteBody(response)
       return serve(route, { request, response, caller, parameters, query, body: undefined })
     }
-    const body = await bodyOf(request, route, route.mostBodyBytes ?? this.limits.bodyBytes, this.bodies)
-    if (!body.ok) return body.answer
-    if ('serve' in route) return serve(route, { request, response, caller, parameters, query, body: body.body })
-    if (this.deliver === undefined) return unavailable('the node is starting')
-    const id = this.nextId++
-    const question: HttpQuestion = { id, parameters, query, body: body.body, request }
-    const message = route.ask(question)
-    if (!('type' in message)) return message
-    if (this.isDraining) return unavailable('the node is shutting down')
-    this.handOver(id, message, response)
-    return undefined
+    const allowance = this.admission.open()
+    const body = await bodyOf(response, route, route.mostBodyBytes ?? this.limits.bodyBytes, allowance)
+    if (body.ok && 'ask' in route) {
+      const question: HttpQuestion = { id: this.nextId++, parameters, query, body: body.body, request }
+      return this.askMachine(route, question, response, allowance)
+    }
+    const answer = body.ok
+      ? await serve(route as ServedRoute, { request, response, caller, parameters, query, body: body.body })
+      : body.answer
+    allowance.release()
+    return answer
+  }
+
+  /** The allowance lasts until the machine has answered, because the machine holds the body until then. */
+  private askMachine(
+    route: HttpRoute,
+    question: HttpQuestion,
+    response: ServerResponse,
+    allowance: Allowance,
+  ): undefined {
+    const { id } = question
+    const asked = this.deliver === undefined ? unavailable('the node is starting') : route.ask(question)
+    this.wait(id, response, allowance)
+    if (!('type' in asked)) this.settle(id, asked)
+    else if (this.isDraining) this.settle(id, unavailable('the node is shutting down'))
+    else this.handOver(id, asked, response)
   }
 
   private handOver(id: number, message: Tagged, response: ServerResponse): void {
-    this.wait(id, response)
     this.refusal = undefined
     if (!this.deliver!(message)) this.settle(id, unavailable('the node is shutting down'))
     else if (this.refusal !== undefined) this.settle(id, problem(400, this.refusal))
@@ -269,13 +290,14 @@ export class HttpEdge implements PeerService {
     if (message !== undefined) this.deliver?.(message)
   }
 
-  private wait(id: number, response: ServerResponse): void {
+  private wait(id: number, response: ServerResponse, allowance: Allowance): void {
     const timeout = setTimeout(() => {
       this.settle(id, problem(504, 'the request timed out'))
       this.withdraw(id)
     }, this.limits.answerMs)
-    this.waiting.set(id, { response, timeout })
-    response.on('close', () => this.forget(id))
+    this.waiting.set(id, { response, timeout, allowance })
+    // Otherwise clients that hang up and try again could pile up large bodies in the machine.
+    if (!allowance.isLarge()) response.on('close', () => this.forget(id))
   }
 
   private settle(id: number, answer: HttpAnswer): void {
@@ -286,10 +308,16 @@ export class HttpEdge implements PeerService {
   }
 
   private forget(id: number): void {
-    clearTimeout(this.waiting.get(id)?.timeout)
+    const waiting = this.waiting.get(id)
+    clearTimeout(waiting?.timeout)
+    waiting?.allowance.release()
     this.waiting.delete(id)
     if (this.waiting.size === 0) this.onDrained?.()
   }
+}
+
+function defaultAllBodiesBytes(routes: readonly AnyRoute[], { allBodiesBytes, bodyBytes }: HttpLimits): number {
+  return Math.max(allBodiesBytes, ...routes.map(({ mostBodyBytes = bodyBytes }) => 2 * mostBodyBytes))
 }
 
 /** Runs a custom route. If it fails mid-response, the connection is aborted so that the client sees the truncation. */

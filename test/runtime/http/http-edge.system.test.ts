@@ -194,7 +194,56 @@ describe('an HTTP edge', () => {
     expect(await chunked(`${url}/keys/a`, 20, 100)).toBe(503)
     expect(await chunked(`${url}/keys/a`, 9, 100)).toBe(200)
   })
+
+  test('refuses large bodies unread while the machine holds others, and still admits small ones', async () => {
+    const held: (() => void)[] = []
+    const hold = (): Promise<HttpAnswer> => new Promise((resolve) => held.push(() => resolve({ status: 200 })))
+    const routes = [...options.routes, { method: 'PUT', path: '/held', body: 'bytes', serve: hold } as const]
+    const url = await edge({ allBodiesBytes: 400_000 }, routes)
+    const put = async (path: string, bytes: number): Promise<number> =>
+      (await fetch(url + path, { method: 'PUT', body: 'x'.repeat(bytes) })).status
+    const first = [put('/held', 150_000), put('/held', 150_000)]
+    await until(() => held.length === 2)
+    expect(await responseToHeaders(url, 20_000)).toMatch(/^HTTP\/1.1 503 [^]*retry-after/)
+    expect(await put('/keys/a', 10_000)).toBe(200)
+    for (const release of held) release()
+    expect(await Promise.all(first)).toEqual([200, 200])
+    expect(await responseToHeaders(url, 20_000)).toMatch(/^HTTP\/1.1 100 /)
+    expect(await put('/keys/a', 250_000)).toBe(200)
+  })
+
+  test('counts a large body until the machine has answered, even if its client has hung up', async () => {
+    let asked = 0
+    const ask: HttpRoute['ask'] = ({ id }) => ({ type: 'get', id, key: asked++ === 0 ? 'nothing' : 'other' })
+    const url = await edge({ allBodiesBytes: 100_000 }, [{ method: 'PUT', path: '/keys/a', body: 'bytes', ask }])
+    const sending = request(`${url}/keys/a`, { method: 'PUT' }).on('error', () => undefined)
+    sending.end('x'.repeat(70_000))
+    await until(() => asked === 1)
+    sending.socket!.resetAndDestroy()
+    expect((await fetch(`${url}/keys/a`, { method: 'PUT', body: 'x' })).status).toBe(404)
+    expect(await responseToHeaders(url, 70_000)).toMatch(/^HTTP\/1.1 503 /)
+  })
+
+  test('responds 413 after an upload of 300 MiB', async () => {
+    const piece = Buffer.alloc(1024 * 1024)
+    const socket = connect(Number(new URL(await edge()).port), '127.0.0.1')
+    socket.write(`PUT /keys/a HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-length: ${300 * piece.length}\r\n\r\n`)
+    for (let sent = 0; sent < 300; sent++) if (!socket.write(piece)) await once(socket, 'drain')
+    expect(String((await once(socket, 'data'))[0])).toMatch(/^HTTP\/1.1 413 /)
+    socket.destroy()
+  })
 })
+
+/** Announces a body without sending it, and returns the first response. */
+async function responseToHeaders(url: string, bodyBytes: number): Promise<string> {
+  const socket = connect(Number(new URL(url).port), '127.0.0.1')
+  socket.write(
+    `PUT /keys/a HTTP/1.1\r\nhost: 127.0.0.1\r\nexpect: 100-continue\r\ncontent-length: ${bodyBytes}\r\n\r\n`,
+  )
+  const [answer] = await once(socket, 'data')
+  socket.destroy()
+  return String(answer)
+}
 
 describe('one port for streams and HTTP', () => {
   test('distinguishes the protocols by the first byte, even with large payloads', async () => {
