@@ -75,6 +75,8 @@ export type {
   Topology,
 } from '../explore/scenario/scenario.ts'
 export { casRegister, check, dictionary, kv, linearizable } from '../checks/index.ts'
+export type { BoundedOptions, BoundedProperty } from '../checks/bounded.ts'
+export { bounded } from '../explore/scenario/bounded.ts'
 export { afterwards, always, behind, eventually, inHistory, ofPart, sometimes } from '../checks/index.ts'
 export type {
   AlwaysProperty,

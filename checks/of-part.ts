@@ -30,6 +30,8 @@ export function ofPart<Any extends Property>(stateOf: PartState, properties: rea
           ...property,
           check: (view: ClusterView, history: never, memory: unknown) => property.check(inside(view), history, memory),
         }
+      case 'bounded':
+        return property
       case 'history':
         return { ...property, check: (history: never, view: ClusterView) => property.check(history, inside(view)) }
     }

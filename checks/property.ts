@@ -1,3 +1,4 @@
+import type { BoundedProperty } from './bounded.ts'
 import type { History } from './history.ts'
 import type { Repair, Verdict, Violation } from './verdict.ts'
 import type { FollowUp } from './follow-up.ts'
@@ -156,7 +157,7 @@ export interface HistoryProperty {
   readonly check: (history: History, view: ClusterView) => Verdict
 }
 
-export type Property = AlwaysProperty | EventuallyProperty | SometimesProperty | HistoryProperty
+export type Property = AlwaysProperty | EventuallyProperty | SometimesProperty | HistoryProperty | BoundedProperty
 
 /** Creates an invariant. `check` runs after every event and returns an error message, or undefined if it holds. */
 export function always<Memory = undefined>(

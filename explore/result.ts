@@ -227,7 +227,7 @@ export interface Failure {
   readonly seed: number
   readonly run: number
   /** The strategy under which the seed fails, if that is the strategy of a later pass and not the default one. */
-  readonly strategy?: 'messages' | 'aftermath' | 'failovers' | undefined
+  readonly strategy?: 'messages' | 'aftermath' | 'failovers' | 'long' | undefined
   /** The first failing seed, if it differs from `seed`. */
   readonly firstSeed?: number | undefined
   readonly violation: Violation

@@ -16,7 +16,7 @@ import { reportRun } from './run-reports.ts'
 import { outcomeOf } from './run-scenario.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import type { SweepPass } from '../../runner/sweep/sweep.ts'
-import { endsSweep, LATER_PASSES, stopsPass } from '../../explore/sweep/later-passes.ts'
+import { endsSweep, LATER_PASSES, nemesisOf, stopsPass } from '../../explore/sweep/later-passes.ts'
 
 export type MergeOptions = Pick<
   RunOptions,
@@ -100,7 +100,7 @@ function mergeFirstPass(scenario: Scenario, files: readonly ShardFile[], index: 
 
 /** Shards run in parallel, so the slowest determines the elapsed time. */
 function mergePass(scenario: Scenario, request: SweepRequest, ofShards: readonly ShardPass[]): SweepPass {
-  const merge = new SweepMerge(scenario, request.settings, request.nemesis)
+  const merge = new SweepMerge(scenario, request.settings, nemesisOf(request))
   for (const { part } of ofShards) {
     merge.add(part)
     // A single process would also have stopped here.

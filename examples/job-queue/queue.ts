@@ -4,6 +4,8 @@ import { z } from 'zod'
 
 export const jobId = z.string().min(1).max(128)
 export const MAX_TEXT_LENGTH = 8192
+/** How long the queue remembers a job that has ended. */
+const KEEP_MS = 3_600_000
 
 const text = z.string().max(MAX_TEXT_LENGTH)
 const durationMs = z.number().min(0).max(86_400_000)
@@ -46,6 +48,8 @@ interface Data {
   readonly jobs: Map<string, Job>
   /** When each waiting job may start, and when each lease expires. The earliest comes first. */
   due: { readonly job: string; readonly atMs: number }[]
+  /** When each done or dead job has ended. The earliest comes first. */
+  ended: { readonly job: string; readonly atMs: number }[]
 }
 
 interface Applying {
@@ -56,13 +60,14 @@ interface Applying {
 export const queue = replicated({
   command,
   answer,
-  empty: (): Data => ({ jobs: new Map(), due: [] }),
+  empty: (): Data => ({ jobs: new Map(), due: [], ended: [] }),
   readOnly: ({ action }) => action === 'status',
   apply,
 })
 
 function apply(data: Data, asked: Command, applying: Applying): Answer {
   const { nowMs, bug } = applying
+  if (asked.action !== 'status' && bug !== 'never-forgets') forgetOldJobs(data, nowMs)
   if (asked.action === 'claim') return claim(data, asked.leaseMs, applying)
   const id = 'lease' in asked ? asked.lease.job : asked.job
   const job = data.jobs.get(id)
@@ -77,6 +82,7 @@ function apply(data: Data, asked: Command, applying: Applying): Answer {
   if (!('lease' in asked)) {
     if (asked.action === 'status') return { status: job.state, attempts: job.attempts, result: job.result }
     if (job.state !== 'dead') return { status: 'fenced' }
+    data.ended = data.ended.filter((ended) => ended.job !== id)
     save(data, id, { ...job, state: 'waiting', attempts: 0 }, nowMs)
     return { status: 'ok' }
   }
@@ -85,8 +91,8 @@ function apply(data: Data, asked: Command, applying: Applying): Answer {
   if (job.state !== 'leased' || !isHolder) return { status: 'fenced' }
   const retryAtMs = nowMs + job.backoffMs * 2 ** (job.attempts - 1)
   if (asked.action === 'extend') save(data, id, job, nowMs + asked.leaseMs)
-  else if (asked.action === 'complete') save(data, id, { ...job, state: 'done', result: asked.result })
-  else if (job.attempts >= job.maxAttempts) save(data, id, { ...job, state: 'dead', result: asked.result })
+  else if (asked.action === 'complete') end(data, id, { ...job, state: 'done', result: asked.result }, nowMs)
+  else if (job.attempts >= job.maxAttempts) end(data, id, { ...job, state: 'dead', result: asked.result }, nowMs)
   else save(data, id, { ...job, state: 'waiting', result: asked.result }, retryAtMs)
   return { status: 'ok' }
 }
@@ -96,7 +102,7 @@ function claim(data: Data, leaseMs: number, { nowMs, bug }: Applying): Answer {
     const job = data.jobs.get(next.job)!
     if (job.attempts >= job.maxAttempts) {
       const dead: Job = { ...job, state: 'dead', result: 'the lease expired' }
-      save(data, next.job, bug === 'stuck-last-attempt' ? job : dead)
+      end(data, next.job, bug === 'stuck-last-attempt' ? job : dead, nowMs)
       continue
     }
     // A snapshot that is being written still refers to the old job, so the job must be replaced.
@@ -106,6 +112,15 @@ function claim(data: Data, leaseMs: number, { nowMs, bug }: Applying): Answer {
     return { status: 'claimed', lease: { job: next.job, token: leased.token }, payload: job.payload }
   }
   return { status: 'empty' }
+}
+
+function forgetOldJobs({ jobs, ended }: Data, nowMs: number): void {
+  while (ended.length > 0 && ended[0]!.atMs + KEEP_MS <= nowMs) jobs.delete(ended.shift()!.job)
+}
+
+function end(data: Data, id: string, job: Job, nowMs: number): void {
+  save(data, id, job)
+  data.ended.push({ job: id, atMs: nowMs })
 }
 
 /** A job without `dueAtMs` has ended. */

@@ -1,5 +1,5 @@
 /** The test. It describes no node: only the workload, the fake provider, shorter times and the properties. */
-import { always, defineScenario, eventually, fakeOutside, json, linearizable, route, sometimes } from 'petrel'
+import { always, bounded, defineScenario, eventually, fakeOutside, json, linearizable, route, sometimes } from 'petrel'
 import type { ClusterView, HttpRequest, HttpResponse, Model, PlantedBug } from 'petrel'
 import { z } from 'zod'
 import { type Job, queue } from './queue.ts'
@@ -69,9 +69,11 @@ export const jobQueueScenario = defineScenario({
     leaseMs: 400 * timeoutFactor,
     pollMs: 200 * timeoutFactor,
     callMs: 500 * timeoutFactor,
+    heartbeatMs: 75 * timeoutFactor,
   }),
-  operation: (random): HttpRequest => {
-    const path = `/jobs/job${random.integer(1, 30)}`
+  operation: (random, index, { isLong }): HttpRequest => {
+    // Over days, new jobs keep coming.
+    const path = `/jobs/job${random.integer(1, 30) + (isLong ? index : 0)}`
     if (random.chance(0.2)) return { method: 'GET', path }
     if (random.chance(0.1)) return { method: 'POST', path: `${path}/redrive` }
     const payload = random.chance(0.15) ? 'poison' : 'ten euros'
@@ -86,6 +88,7 @@ export const jobQueueScenario = defineScenario({
     eventually('every job ends', (view) => findJob(view, ({ state }) => state === 'waiting' || state === 'leased'), {
       atEnd: true,
     }),
+    bounded(),
     sometimes('a job is dead', (view) => findJob(view, ({ state }) => state === 'dead') !== undefined),
   ],
   bugs: [
@@ -95,5 +98,6 @@ export const jobQueueScenario = defineScenario({
     bug('stuck-last-attempt', 'A job whose last lease expires stays leased.', 'every job ends'),
     bug('mutate-in-place', 'A claim changes a job that a snapshot still refers to.', 'replicas agree'),
     bug('long-id', 'The routes accept a longer id than a lease may have.', 'sockets carry every message'),
+    bug('never-forgets', 'The queue keeps every job that has ended.', 'bounded'),
   ],
 })

@@ -11,6 +11,7 @@ const parameters = z.strictObject({
   leaseMs: positive,
   pollMs: positive,
   callMs: positive,
+  heartbeatMs: positive,
 })
 
 const STATUSES: Partial<Record<Answer['status'], number>> = { created: 201, unknown: 404, fenced: 409 }
@@ -18,7 +19,14 @@ const STATUSES: Partial<Record<Answer['status'], number>> = { created: 201, unkn
 export const jobQueue = defineSystem({
   name: 'job-queue',
   parameters,
-  defaultParameters: { providerUrl: 'http://127.0.0.1:4010', slots: 16, leaseMs: 10_000, pollMs: 1000, callMs: 5000 },
+  defaultParameters: {
+    providerUrl: 'http://127.0.0.1:4010',
+    slots: 16,
+    leaseMs: 10_000,
+    pollMs: 1000,
+    callMs: 5000,
+    heartbeatMs: 75,
+  },
   protocol: protocol<Wake>({ wake: { transport: 'datagram', schema: z.strictObject({ type: z.literal('wake') }) } }),
   outside: {
     provider: ({ providerUrl, callMs }) => ({
@@ -30,6 +38,10 @@ export const jobQueue = defineSystem({
   roles: {
     queue: queue.role({
       count: 3,
+      options: ({ heartbeatMs }: z.output<typeof parameters>) => ({
+        heartbeatMs,
+        electionTimeoutMs: [5 * heartbeatMs, 10 * heartbeatMs],
+      }),
       routes: ({ bug }) => {
         const ofJob = { params: z.object({ job: bug === 'long-id' ? z.string() : jobId }) }
         return [

@@ -23,7 +23,8 @@ export const NO_NODES: ClusterView = { nowMs: 0, nodes: [], node: () => undefine
 /** The names of the properties that a run with these operations could violate. */
 export function listBreakable(properties: readonly Property[], history: History, view: ClusterView): readonly string[] {
   const canFail = (property: Property): boolean =>
-    property.kind === 'always' || (property.kind !== 'sometimes' && isBreakable(property, history, view))
+    property.kind === 'always' ||
+    ((property.kind === 'history' || property.kind === 'eventually') && isBreakable(property, history, view))
   return properties.filter(canFail).map(({ name }) => name)
 }
 

@@ -131,7 +131,8 @@ function resultOf(
   seen: ReadonlySet<string>,
   stop: SearchStop | 'effort' | undefined,
 ): ExhaustiveResult {
-  const properties = new Map(searches.flatMap(listProperties).map((property) => [property.name, property]))
+  const listed = searches.flatMap(listProperties).filter(({ kind }) => kind !== 'bounded')
+  const properties = new Map(listed.map((property) => [property.name, property]))
   const isUnbreakable = (name: string): boolean => searches.every(({ breakable }) => !breakable.has(name))
   const unbreakable = [...properties.values()].filter(({ kind, name }) => kind !== 'sometimes' && isUnbreakable(name))
   const goals = [...properties.values()].filter(({ kind }) => kind === 'sometimes')

@@ -1,4 +1,5 @@
 import { mixText } from '../../sim/random/mix.ts'
+import { needsLongRuns } from '../plan/long-plan.ts'
 import { settingsWithBug, systemOf } from '../scenario/planted.ts'
 import type { StrategyName } from '../strategies/names.ts'
 import type { Control, PlantedBug, Scenario, Settings } from '../scenario/scenario.ts'
@@ -32,6 +33,13 @@ const EFFORT: { readonly [rarity in PlantedBug['rarity']]: { readonly searches: 
   'very rare': { searches: 3, runs: 200_000 },
 }
 const EFFORT_FOR_CONTROLS = EFFORT.common
+/** A default sweep has three long runs. */
+const EFFORT_FOR_GROWTH = { searches: 3, runs: 3 }
+
+function effortFor(bug: PlantedBug | undefined): typeof EFFORT_FOR_CONTROLS {
+  if (bug === undefined) return EFFORT_FOR_CONTROLS
+  return needsLongRuns(bug) ? EFFORT_FOR_GROWTH : EFFORT[bug.rarity]
+}
 
 /** The unmodified code serves as a control for every scenario that has planted bugs. */
 const CORRECT: Control = { id: 'correct', about: 'nothing is changed' }
@@ -42,7 +50,7 @@ export function mutantsOf(
   effort: { readonly searches?: number | undefined; readonly budgetRuns?: number | undefined },
 ): readonly Mutant[] {
   const mutantOf = (scenario: Scenario, id: string, bug?: PlantedBug): Mutant => {
-    const usual = bug === undefined ? EFFORT_FOR_CONTROLS : EFFORT[bug.rarity]
+    const usual = effortFor(bug)
     return {
       scenario,
       system: systemOf(scenario),

@@ -25,12 +25,13 @@ import { aimAtSteps } from './step-plan.ts'
 import { subjectOf } from '../scenario/topology.ts'
 import { BROWSER_ROLE } from '../../sim/faults/tab-faults.ts'
 import type { RunPlan } from '../result.ts'
+import { findBounded, planLongRun } from './long-plan.ts'
 import { planDeployedRun } from './deployed/plan.ts'
 
 /** `tabs` are async nodes without a server, which leaves the general strategies nothing to disturb. */
 export type ScenarioKind = 'script' | 'machines' | 'programs' | 'async nodes' | 'tabs' | 'explored page' | 'deployed'
 
-/** The planners of each strategy that applies. The first one that returns a plan decides, and the last always does. */
+/** The planners of each strategy that applies. The first one that returns a plan decides, and the last does if the scenario fits. */
 type Planners = { readonly [Name in StrategyName]?: readonly Planner[] }
 
 /** Each aimed move of a program needs a run of the fault phase to find its step, so there are few. */
@@ -119,6 +120,7 @@ const PLANNERS: Readonly<Record<ScenarioKind, Planners>> = {
     messages: [atMessageTypes, planDrawnRun],
     aftermath: [afterRareEvent(planDrawnRun)],
     failovers: [atFailovers, planDrawnRun],
+    long: [planLongRun],
   },
   programs: {
     ...forGeneralStrategies(planDrawnRun),
@@ -160,6 +162,8 @@ export function plannersOf(kind: ScenarioKind, strategy: StrategyName): readonly
 /** Says why a strategy does not apply to a scenario. Undefined if it does. */
 export function describeUnfitStrategy(scenario: Scenario, strategy: StrategyName): string | undefined {
   const kind = kindOf(scenario, 1, scenario.defaults)
+  if (strategy === 'long' && findBounded(scenario, scenario.defaults) === undefined)
+    return `The strategy "long" does not apply to ${scenario.name}, which lacks the property bounded().`
   if (strategy in PLANNERS[kind]) return undefined
   const names = STRATEGY_NAMES.filter((name) => name in PLANNERS[kind]).join(', ')
   return `The strategy "${strategy}" does not apply to ${scenario.name}, which ${KIND_NAMES[kind]}. Use one of: ${names}.`

@@ -95,10 +95,11 @@ const aClient: Check = (value) =>
 const aVariant = record({ required: { id: aText }, open: true })
 const PROPERTIES: ReadonlySet<unknown> = new Set(['always', 'eventually', 'sometimes', 'history'])
 const aProperty = fits(
-  'a property created by always(…), eventually(…), sometimes(…), afterwards(…) or linearizable(model)',
+  'a property created by always(…), eventually(…), sometimes(…), afterwards(…), bounded() or linearizable(model)',
   (value) => {
     if (typeof value !== 'object' || value === null) return false
     const { kind, name, check } = value as Readonly<Record<string, unknown>>
+    if (kind === 'bounded') return true
     return PROPERTIES.has(kind) && typeof name === 'string' && typeof check === 'function'
   },
 )

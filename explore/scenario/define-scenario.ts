@@ -40,8 +40,8 @@ export interface ServerSetup {
   readonly bug: string | undefined
   readonly choose: ScenarioInput['choose']
   /**
-   * Multiply timeouts and intervals by this factor. It is 1 in simulation and larger on real hosts, where processes can
-   * stall.
+   * Multiply timeouts and intervals by this factor. It is larger than 1 on real hosts, where processes can stall, and in
+   * the long runs of `bounded`.
    */
   readonly timeoutFactor: number
 }
@@ -178,7 +178,8 @@ function scenarioOfSystem(definition: SystemScenarioDefinition): Scenario {
     properties: (settings) => [...(typeof properties === 'function' ? properties(settings) : properties), ...ofRoles],
     operation: (random, index, settings) => {
       const input = operation(random, index, settings)
-      return oddRequests ? sometimesOdd(input, random) : input
+      // Odd ids would keep adding to the live data of a long run.
+      return oddRequests && settings.isLong !== true ? sometimesOdd(input, random) : input
     },
   }
   const scenario = scenarioOf(common, (input) => {

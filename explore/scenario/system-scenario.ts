@@ -15,7 +15,7 @@ import { makeOdd } from '../../nodes/system/testing/odd-requests.ts'
 import type { AnyMachine, Millis, NodeId, PlainData, Random } from '../../sim/machine/machine.ts'
 import { schemaWords } from '../../sim/validation/schema-words.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
-import type { NodeSpec, ScenarioInput, Topology } from './scenario.ts'
+import type { NodeSpec, ScenarioInput, Settings, Topology } from './scenario.ts'
 import type { Erased } from '../../nodes/system/erased.ts'
 import { Router } from '../../nodes/system/http/router.ts'
 import type { Route } from '../../nodes/system/http/route.ts'
@@ -34,7 +34,9 @@ export interface SimulatedSystem<Parameters = Erased> {
   /** Overrides the system's default parameters, in the form of `params.json`. */
   readonly parameters?:
     | Readonly<Record<string, unknown>>
-    | ((setup: Required<Pick<ScenarioInput, 'choose' | 'timeoutFactor'>>) => Readonly<Record<string, unknown>>)
+    | ((
+        setup: Required<Pick<ScenarioInput, 'choose' | 'timeoutFactor'> & Pick<Settings, 'isLong'>>,
+      ) => Readonly<Record<string, unknown>>)
   /** A `fakeOutside` for each outside service of the system, by its name. */
   readonly services?: Readonly<Record<NodeId, { readonly machine: (name: string, timeoutMs?: Millis) => AnyMachine }>>
 }
@@ -46,15 +48,16 @@ export interface SystemTopology extends Topology {
 
 const PRODUCTION: Pick<ScenarioInput, 'choose'> = { choose: (_name, options) => options[0]! }
 
-type Choices = Pick<ScenarioInput, 'choose' | 'timeoutFactor'>
+type Choices = Pick<ScenarioInput, 'choose' | 'timeoutFactor'> & Partial<Pick<ScenarioInput, 'settings'>>
 
 /** The parameters of a run, in the form of `params.json`. */
 export function writtenParametersOf(
   { parameters = {} }: SimulatedSystem,
   system: System,
-  { choose, timeoutFactor = 1 }: Choices,
+  { choose, timeoutFactor = 1, settings }: Choices,
 ): Readonly<Record<string, unknown>> {
-  const given = typeof parameters === 'function' ? parameters({ choose, timeoutFactor }) : parameters
+  const isLong = settings?.isLong === true
+  const given = typeof parameters === 'function' ? parameters({ choose, timeoutFactor, isLong }) : parameters
   return { ...system.defaultParameters, ...given }
 }
 
@@ -97,6 +100,8 @@ export function describeSystem(simulated: SimulatedSystem): {
 export function systemTopology(simulated: SimulatedSystem, input: ScenarioInput): SystemTopology {
   const { system, upgradedSystem } = simulated
   const parameters = parametersOf(simulated, system, input)
+  // Roles vary their settings so that a short run reaches rare paths. Over days, those would only be slow.
+  const { choose } = input.settings.isLong === true ? PRODUCTION : input
   const ids = listNodes(system, parameters, input.settings.nodes)
   const plan: NodePlan = { ...planOfNodes(ids), parameters, bug: input.settings.bug }
   const upgraded = upgradedSystem && { ...plan, parameters: parametersOf(simulated, upgradedSystem, input) }
@@ -106,17 +111,17 @@ export function systemTopology(simulated: SimulatedSystem, input: ScenarioInput)
   // A gateway is nobody's peer, as in production.
   const peers = [...Object.values(ids).flat(), ...fakes.map(({ id }) => id)]
   const specOf = (role: string, id: NodeId): NodeSpec => {
-    const node = new SystemNode(system, { ...plan, role }, id, input.choose)
+    const node = new SystemNode(system, { ...plan, role }, id, choose)
     const disk = node.role.firstDisk?.(id)
     const versions = upgraded && {
       protocol,
       upgradedProtocol: upgradedProtocol!,
-      upgraded: () => new SystemNode(upgradedSystem, { ...upgraded, role }, id, input.choose).machine(),
+      upgraded: () => new SystemNode(upgradedSystem, { ...upgraded, role }, id, choose).machine(),
     }
     return { id, role, peers, machine: () => node.machine(), ...(disk && { disk }), ...versions }
   }
   const members = Object.entries(ids).flatMap(([role, own]) => own.map((id) => specOf(role, id)))
-  const gateways = gatewaysOf(system, plan, input)
+  const gateways = gatewaysOf(system, plan, choose)
   return {
     protocol: { ...upgradedProtocol, ...protocol },
     decodesMessages: true,
@@ -131,7 +136,7 @@ function findHttpServers(system: System, parameters: unknown, ids: NodesByRole):
   return ids[name]!
 }
 
-function gatewaysOf(system: System, plan: NodePlan, { choose }: ScenarioInput): readonly NodeSpec[] {
+function gatewaysOf(system: System, plan: NodePlan, choose: ScenarioInput['choose']): readonly NodeSpec[] {
   const [role] = Object.entries(rolesOf(system, plan.parameters)).find(([, { hasGateway }]) => hasGateway) ?? []
   if (role === undefined) return []
   return GATEWAYS.map((id) => ({

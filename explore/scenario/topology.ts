@@ -41,7 +41,7 @@ export function topologyOf(
   seed: number,
   settings: Settings,
   operations: readonly PlannedOperation[],
-  timeoutFactor = 1,
+  timeoutFactor = settings.timeoutFactor ?? 1,
 ): Topology {
   const topology = scenario.topology({ settings, operations, choose: chooserOf(seed), timeoutFactor })
   return atOnce(topology, `topology of ${scenario.name}`, 'scenarios')

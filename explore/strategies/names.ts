@@ -15,12 +15,13 @@ export const STRATEGY_NAMES = [
   'messages',
   'aftermath',
   'failovers',
+  'long',
 ] as const
 
 export type StrategyName = (typeof STRATEGY_NAMES)[number]
 
-/** The strategies of a sweep's later passes, in order. They plan from what they observe in simulated runs. */
-export const LATER_STRATEGIES = ['messages', 'aftermath', 'failovers'] as const
+/** The strategies of a sweep's later passes, in order. They need the simulator. */
+export const LATER_STRATEGIES = ['messages', 'aftermath', 'failovers', 'long'] as const
 
 export type LaterStrategy = (typeof LATER_STRATEGIES)[number]
 

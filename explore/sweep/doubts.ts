@@ -4,6 +4,7 @@ import type { Doubt } from '../../checks/remarks.ts'
 import { listKindsOfEffects } from '../../sim/faults/effects.ts'
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { listDoubtsOfBounded } from './unchecked-growth.ts'
 import { describeMissingNotes, MIN_CONCLUSIVE_RUNS } from './fault-evidence.ts'
 import { describeError, exitDetails, type Observed, ofKind } from './observations.ts'
 import type { SweepSummary } from '../result.ts'
@@ -44,7 +45,10 @@ export function listDoubtsOfSweep(
   passes: readonly Pass[],
 ): readonly Doubt[] {
   const needsEvidence = scenario.evidence !== 0
-  const unused = needsEvidence ? listUnusedKinds(scenario, nemesis, passes) : []
+  const unused = [
+    ...listDoubtsOfBounded(scenario),
+    ...(needsEvidence ? listUnusedKinds(scenario, nemesis, passes) : []),
+  ]
   // The scenario's conditions and notes may well need the faults that `nemesis` leaves out.
   if (nemesis !== undefined) return unused
   return [...listUnreached(passes), ...unused, ...(needsEvidence ? listMissingNotes(passes) : [])]

@@ -8,6 +8,7 @@ import type { LaterStrategy, StrategyName } from '../strategies/names.ts'
 import type { SweepPart, SweepRequest, SweepTotals } from './sweep.ts'
 import { STEP_FAULT_KINDS } from '../faults/step-faults.ts'
 import { hasFailovers } from '../plan/failover-plan.ts'
+import { findBounded } from '../plan/long-plan.ts'
 import { addCounts } from './known.ts'
 import { addFailure } from './raw-failures.ts'
 import { mergeSteps } from './step-coverage.ts'
@@ -31,6 +32,8 @@ export const LATER_PASSES: readonly LaterPass[] = [
   { strategy: 'aftermath', title: 'third pass', needs: ['pause', 'partition'], share: 0.25 },
   // This share adds less than a fifth to the time of the other three passes.
   { strategy: 'failovers', title: 'fourth pass', needs: ['loss'], share: 0.3 },
+  // A long run costs about 25 usual ones, so a default sweep's three add a few percent. They need no fault.
+  { strategy: 'long', title: 'long runs', needs: [], share: 0.003 },
 ]
 
 /**
@@ -57,6 +60,11 @@ export function countFirstRoundRuns(scenario: Scenario, { bail, verify, settings
   return alternates ? FIRST_ROUND_RUNS : Infinity
 }
 
+/** The kinds of fault that a sweep is limited to, and by which its evidence is judged. Long runs have none. */
+export function nemesisOf({ strategy, nemesis }: SweepRequest): SweepRequest['nemesis'] {
+  return strategy === 'long' ? [] : nemesis
+}
+
 export function countPassRuns({ share }: LaterPass, sweepRuns: number): number {
   return Math.ceil(share * sweepRuns)
 }
@@ -79,10 +87,14 @@ export function stopsPass({ failures, diverged }: SweepPart, { bail = false, ver
 export function chooseLaterPasses(scenario: Scenario, request: SweepRequest, first: SweepTotals): readonly LaterPass[] {
   const { settings } = request
   if (scenario.scripted === true) return []
-  if (endsSweep(first, request) || first.messages === 0) return []
+  if (endsSweep(first, request)) return []
   // Harsher faults show nothing more about a system that never answers.
   if (first.verdict === 'unknown' && settings.operations > 0 && first.operations.ok === 0) return []
-  const strategies = LATER_STRATEGIES_OF[kindOf(scenario, 1, settings)](scenario, request)
+  const kind = kindOf(scenario, 1, settings)
+  const strategies = first.messages === 0 ? [] : [...LATER_STRATEGIES_OF[kind](scenario, request)]
+  // Verification hashes a node's whole state after each event, which a long run cannot afford.
+  if (kind === 'machines' && request.verify !== true && findBounded(scenario, settings) !== undefined)
+    strategies.push('long')
   return LATER_PASSES.filter(({ strategy }) => strategies.includes(strategy))
 }
 

@@ -53,6 +53,8 @@ class KindReducer {
     const { scenario, request, failure } = this
     // A seed does not give the plan of a recipe, and each run that does not end takes seconds.
     if (failure.recipes !== undefined || failure.violation.isEndless === true) return faultKinds
+    // A long run has no planned faults.
+    if (strategy === 'long') return []
     let plan = planRun(scenario, seed, request.settings, { ...request, strategy: strategy ?? request.strategy })
     let needed = faultKinds
     for (const kind of faultKinds) {

@@ -4,6 +4,7 @@ import type { RunResult } from '../result.ts'
 import { EPOCH_RUNS, Knowledge, type Shown } from '../guided/knowledge.ts'
 import { recipeOf } from '../guided/recipe.ts'
 import type { Scenario } from '../scenario/scenario.ts'
+import { needsLongRuns } from '../plan/long-plan.ts'
 import { modeOf, type SweepRequest } from './sweep.ts'
 
 /** A sequence of runs in which earlier results may guide later plans. The first seed determines it. */
@@ -18,6 +19,9 @@ export interface Search {
  * caller must replay it up to that point.
  */
 export function openSearch(scenario: Scenario, request: SweepRequest, firstSeed: number, passed = 0): Search {
+  // No other strategy checks `bounded`.
+  if (needsLongRuns(scenario.bugs?.find(({ id }) => id === request.settings.bug)))
+    return new SeedSearch(scenario, { ...request, strategy: 'long' }, firstSeed, passed)
   return request.strategy === 'guided'
     ? new GuidedSearch(scenario, request, firstSeed)
     : new SeedSearch(scenario, request, firstSeed, passed)

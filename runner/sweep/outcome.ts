@@ -3,11 +3,12 @@ import type { DivergedSeed, SweepSummary } from '../../explore/result.ts'
 import { hasVanished } from '../../explore/run/corpus.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import type { LaterStrategy } from '../../explore/strategies/names.ts'
-import { addLaterPass, passTotalsOf } from '../../explore/sweep/later-passes.ts'
+import { addLaterPass, nemesisOf, passTotalsOf } from '../../explore/sweep/later-passes.ts'
 import type { SweepPart, SweepRequest, SweepTotals } from '../../explore/sweep/sweep.ts'
 import { VANISHED } from '../../reports/divergence.ts'
 import { describeFailures, type FailureJob, type TracedFailure } from './failures.ts'
 import type { SweepPass } from './sweep.ts'
+import { remarkOnBounded } from '../../explore/sweep/unchecked-growth.ts'
 import { conclude } from '../../checks/remarks.ts'
 import { listDoubtsOfSweep, listNeverSeen, listUnknownNodes } from '../../explore/sweep/doubts.ts'
 
@@ -37,7 +38,8 @@ export async function concludeSweep(job: ConclusionJob, passes: readonly SweepPa
   let totals = first!.totals
   for (const pass of later) totals = addLaterPass(totals, pass.strategy as LaterStrategy, pass.totals)
   const allTotals = totalsByPass.map((pass) => pass.totals)
-  const concluded = job.signal.aborted ? asInterrupted(totals) : withDoubts(job, totals, allTotals)
+  const hasLongRuns = totalsByPass.some((pass) => pass.strategy === 'long' && pass.totals.runs > 0)
+  const concluded = job.signal.aborted ? asInterrupted(totals) : withDoubts(job, totals, allTotals, hasLongRuns)
   const { diverged: differing, doubts: _doubts, missingNotes: _missingNotes, ...rest } = concluded
   // Shrinking relies on runs that repeat.
   const shrink = job.shrink && differing.length === 0
@@ -54,12 +56,18 @@ export async function concludeSweep(job: ConclusionJob, passes: readonly SweepPa
   return { scenario, request, passes, part: passes[0]!.merge.part(), summary, failures }
 }
 
-function withDoubts(job: ConclusionJob, totals: SweepTotals, passes: readonly SweepTotals[]): SweepTotals {
+function withDoubts(
+  job: ConclusionJob,
+  totals: SweepTotals,
+  passes: readonly SweepTotals[],
+  hasLongRuns: boolean,
+): SweepTotals {
   if (totals.verdict !== 'ok') return totals
-  const ofSweep = job.isPartial === true ? [] : listDoubtsOfSweep(job.scenario, job.request.nemesis, passes)
+  const ofSweep = job.isPartial === true ? [] : listDoubtsOfSweep(job.scenario, nemesisOf(job.request), passes)
   const firstOfRuns = passes.flatMap(({ doubts }) => doubts).slice(0, 1)
   const doubts = [...firstOfRuns, ...listUnknownNodes(job.scenario, passes), ...ofSweep]
-  return { ...totals, ...conclude(doubts, totals.warnings ?? []) }
+  const unchecked = hasLongRuns || job.isPartial === true ? [] : remarkOnBounded(job.scenario, job.request.settings)
+  return { ...totals, ...conclude(doubts, [...(totals.warnings ?? []), ...unchecked]) }
 }
 
 function asInterrupted(totals: SweepTotals): SweepTotals {

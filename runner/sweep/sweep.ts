@@ -11,6 +11,7 @@ import {
   chooseLaterPasses,
   countFirstRoundRuns,
   countPassRuns,
+  nemesisOf,
   endsSweep,
   type LaterPass,
   stopsPass,
@@ -161,7 +162,7 @@ class SweepDriver {
     this.runner = runner
     this.pass = pass
     this.fingerprints = fingerprints
-    this.merge = new SweepMerge(scenario, request.settings, request.nemesis)
+    this.merge = new SweepMerge(scenario, request.settings, nemesisOf(request))
     this.nextSeed = range.firstSeed
     this.mergedSeed = range.firstSeed
     this.endSeed = Math.min(range.firstSeed + range.runs, Number.MAX_SAFE_INTEGER + 1)
@@ -344,6 +345,8 @@ class SweepDriver {
 
   /** Every pass checks that its first seed repeats, because a failure of other code could not be replayed. */
   private async checkedPart(input: Tasks['sweep']): Promise<SweepPart> {
+    // The check hashes a node's whole state after each event, which a long run cannot afford.
+    if (this.job.request.strategy === 'long') return await this.part(input)
     const diverged = await this.repeat(this.job.request, { seed: input.firstSeed })
     const part = await this.part(input)
     if (diverged === undefined) return part

@@ -17,7 +17,9 @@ describe('the job queue', { timeout: 900_000 }, () => {
 
   test.each(jobQueueScenario.bugs!)('fails "$violates" with $id', async ({ id, violates }) => {
     const output = expect.stringContaining(`VIOLATED ${violates}`)
-    expect(await sweep('--bug', id, '--bail')).toEqual({ exit: 1, output })
+    // A default sweep makes its long runs last.
+    const strategy = violates === 'bounded' ? ['--strategy', 'long', '--runs', '1'] : []
+    expect(await sweep('--bug', id, '--bail', ...strategy)).toEqual({ exit: 1, output })
   })
 
   test('has no cast, and at most 300 lines outside its scenario', () => {

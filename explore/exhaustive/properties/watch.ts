@@ -113,6 +113,7 @@ export class Watch {
       case 'history':
         return this.histories.judged.has(property)
       case 'eventually':
+      case 'bounded':
         return false
     }
   }

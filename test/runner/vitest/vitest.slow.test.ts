@@ -47,9 +47,13 @@ describe('simulate', () => {
     expect(replayed.violations[0]!.property).toBe('no server was restarted')
   })
 
-  test.each(STRATEGY_NAMES)('takes the strategy %s, as the command does', async (strategy) => {
-    expect(await simulate(echo(), { runs: 2, strategy })).toMatchObject({ passes: [{ strategy, runs: 2 }] })
-  })
+  // The strategy `long` needs the property `bounded`, with which it is tested.
+  test.each(STRATEGY_NAMES.filter((name) => name !== 'long'))(
+    'takes the strategy %s, as the command does',
+    async (strategy) => {
+      expect(await simulate(echo(), { runs: 2, strategy })).toMatchObject({ passes: [{ strategy, runs: 2 }] })
+    },
+  )
 
   test('honours PETREL_SEED and PETREL_RUNS', async () => {
     vi.stubEnv('PETREL_SEED', '5')
