@@ -1,10 +1,5 @@
-import {
-  compareNode,
-  compareEntries,
-  merkleDigest,
-  type MerkleEntry,
-  type MerklePart,
-} from '../../nodes/merkle/merkle.ts'
+import { compareNode, compareEntries, merkleDigest, type MerklePart } from '../../nodes/merkle/merkle.ts'
+import { EVERYWHERE, type MerkleEntry, treeOf } from '../../nodes/merkle/tree.ts'
 import { drawPosition, ownersAt, type Ring, ringOf } from '../../nodes/ring/ring.ts'
 import { sha1OfText } from '../../nodes/ring/sha1.ts'
 import type { Figure, Plotted } from '../../reports/documents/json.ts'
@@ -115,15 +110,16 @@ export function dhtMerkle(): readonly Figure[] {
 export const ENTRY_BYTES = 60
 
 function compareAll(one: readonly MerkleEntry[], other: readonly MerkleEntry[]): { bytes: number; found: number } {
+  const sides = [one, other].map((entries) => ({ tree: treeOf(entries), spans: [EVERYWHERE] }))
   const found = new Set<string>()
   let [bytes, turn] = [ENTRY_BYTES, 1]
-  let sentParts: readonly MerklePart[] = [{ prefix: '', digest: merkleDigest(one, '') }]
+  let sentParts: readonly MerklePart[] = [{ prefix: '', digest: merkleDigest(sides[0]!, '') }]
   while (sentParts.length > 0) {
-    const entries = [one, other][turn]!
+    const section = sides[turn]!
     const answers: MerklePart[] = []
     for (const part of sentParts) {
-      if ('digest' in part) answers.push(...compareNode(entries, part))
-      else for (const place of compareEntries(entries, part.prefix, part.entries).wanted) found.add(place)
+      if ('digest' in part) answers.push(...compareNode(section, part))
+      else for (const place of compareEntries(section, part.prefix, part.entries).wanted) found.add(place)
     }
     for (const part of answers) bytes += 'digest' in part ? ENTRY_BYTES : ENTRY_BYTES * (1 + part.entries.length)
     sentParts = answers

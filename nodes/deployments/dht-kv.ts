@@ -41,9 +41,13 @@ export const DHT_KV_PROTOCOL: Protocol = dhtProtocol('stream', 'stream')
 
 /** The size limit for all concurrent values of a key together, as a multiple of MAX_BYTES. */
 const SIBLINGS_FACTOR = 8
+/** Small requests wait behind the large ones on each stream and disk, so more would only add to their latency. */
+const MAX_PENDING_BYTES = 16 * 1024 * 1024
+/** A pending value is in memory several times. */
+const PENDING_HEAP_SHARE = 1 / 32
 
 export function dhtKvOptions(input: RingNodeInput<DhtParameters>): DhtOptions {
-  const { seeds, tokens, parameters, insistsOn = 'all' } = input
+  const { seeds, tokens, parameters, insistsOn = 'all', heapBytes = Infinity } = input
   return {
     ...defaultDhtOptions,
     seeds,
@@ -58,6 +62,8 @@ export function dhtKvOptions(input: RingNodeInput<DhtParameters>): DhtOptions {
     requestTimeoutMs: parameters.REQUEST_TIMEOUT,
     maxBytes: parameters.MAX_BYTES,
     maxItemBytes: SIBLINGS_FACTOR * parameters.MAX_BYTES,
+    heapBytes,
+    maxPendingBytes: Math.min(MAX_PENDING_BYTES, PENDING_HEAP_SHARE * heapBytes),
     collectAfterMs: parameters.COLLECT_AFTER,
     maxCollectedKeys: parameters.MAX_COLLECTED_KEYS,
   }

@@ -49,7 +49,7 @@ export const SEARCH_PROTOCOL: Protocol = distriSearchProtocol('stream', 'stream'
 /** Values are large, so resending them early would only add load to a busy node. */
 const STORE_RETRY_MS = 1_000
 const SEARCH_RETRY_MS = 250
-/** Repair and maintenance both scan all of a node's data, which may be tens of thousands of files. */
+/** A repair also scrubs a file, and files change less often than the keys of a dictionary. */
 const REPAIR_EVERY_MS = 15_000
 const CHORES_EVERY_MS = 1_000
 
@@ -79,6 +79,7 @@ export function searchNodeOptions(input: SearchNodeInput): SearchNodeConfigurati
       repairEveryMs: REPAIR_EVERY_MS,
       choresEveryMs: CHORES_EVERY_MS,
       collectAfterMs: parameters.COLLECT_AFTER,
+      heapBytes: input.heapBytes ?? Infinity,
     },
     control: {
       ...CONTROL_DEFAULTS,

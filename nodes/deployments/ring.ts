@@ -15,6 +15,8 @@ export interface RingNodeInput<Parameters> {
   readonly tokens: number
   readonly parameters: Parameters
   readonly insistsOn?: 'all' | 'replicas' | 'nothing'
+  /** The heap limit of the node's process. A simulated node has none. */
+  readonly heapBytes?: number | undefined
 }
 
 /** A node starts out knowing only its seeds and voters. Its machine introduces the others, by their names. */

@@ -1,6 +1,7 @@
 /** The readiness and the gauges of a `dht-kv` node. */
 import type { NodeId } from '../../sim/machine/machine.ts'
 import type { DhtParameters } from '../deployments/dht-kv.ts'
+import { countStrays } from '../dht/state/strays.ts'
 import type { DhtState } from '../dht/state/state.ts'
 import { isSuspected } from '../failure-detection/heartbeats.ts'
 import type { Gauge } from '../system/system.ts'
@@ -29,6 +30,10 @@ export const gauges: Readonly<Record<string, Gauge<DhtParameters>>> = {
   petrel_dht_reachable_members: { help: 'Members that respond, including this node', read: countReachable },
   petrel_dht_handover_keys: {
     help: 'Keys that this node has yet to hand over',
-    read: ({ strays }: DhtState) => strays.size,
+    read: countStrays,
+  },
+  petrel_dht_full: {
+    help: '1 while the node is at its quota and refuses growth',
+    read: ({ isFull }: DhtState) => Number(isFull),
   },
 }

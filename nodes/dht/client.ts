@@ -234,8 +234,8 @@ function onReply(client: DhtClientConfiguration, state: ClientState, ctx: Ctx, r
     ctx.history.ok(id, { values })
   } else if (input.action === 'probe') ctx.history.ok(id, { status })
   else if (status === 200) ctx.history.ok(id, { attempts })
-  else if (status === 413 && attempts > 0) {
-    // The key had no room for this attempt, but an earlier one may have been stored.
+  else if ((status === 413 || status === 507) && attempts > 0) {
+    // The key or its node had no room for this attempt, but an earlier one may have been stored.
     ctx.history.info(id, body.error)
   } else ctx.history.fail(id, body.error)
   finish(client, state, ctx)

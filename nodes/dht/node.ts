@@ -4,7 +4,13 @@ import { ownersAt, ringOf } from '../ring/ring.ts'
 import { administer } from './membership/admin.ts'
 import { quorumsAtStart } from './membership/agreement.ts'
 import { answerTo } from './state/answer.ts'
-import { findStrays } from './state/contents.ts'
+import { dropTombstone } from './state/contents.ts'
+import { indexRecovered } from './state/set-item.ts'
+import { findStrays } from './state/strays.ts'
+import { abandonCompaction, compact, continueCompaction } from './state/compaction.ts'
+import { emptyIndex } from './state/item-index.ts'
+import { isAtQuota } from './state/quota.ts'
+import { shortenClocks } from './replicas/shorten.ts'
 import { collect } from './replicas/collect.ts'
 import { defaultDhtOptions, type Dht, type DhtOptions, type DhtSetup, type Rules } from './state/dht.ts'
 import { noticePeer } from './membership/doubt.ts'
@@ -18,7 +24,7 @@ import { beginJoin, beginLeave, buryGhosts, enroll, continueLeaving, mayDepart }
 import { ghostsOf, introduceOthers, selfMember, setStanding } from './membership/membership.ts'
 import type { ClientRequest, DhtMessage } from './messages/messages.ts'
 import { beginAnew, onOperationTimer } from './requests/operations.ts'
-import { compact, createJournal, recordStart, recover, type Recovered } from './state/persistence.ts'
+import { createJournal, recordStart, recover, type Recovered } from './state/persistence.ts'
 import { knowsEveryWrite, onClockFound } from './requests/prepare-write.ts'
 import { removalRefusal } from './requests/removal.ts'
 import { beginRead, onFound } from './requests/read.ts'
@@ -53,6 +59,8 @@ const correctRules: Rules = {
   leave: beginLeave,
   mayDepart,
   mayDrop,
+  dropTombstone,
+  heapBytesBesides: () => 0,
   reconcile: sendRoots,
   ghostsOf,
   fileName: (generation, number) => `${generation}-${number}`,
@@ -129,12 +137,16 @@ function start(setup: DhtSetup, ctx: DhtContext): DhtState {
   }
   for (const [position, clock] of recovered?.dropped ?? [])
     rememberCollected(state.collected, position, clock, setup.options.maxCollectedKeys)
+  indexRecovered(dht)
+  const itemBytes = state.index.usage.journalBytes
+  state.compacted = { length: Math.min(state.journal.length, itemBytes), itemBytes }
+  abandonCompaction(dht)
   putInForce(dht)
   recordStart(state, ctx.disk, recovered?.undone ?? [])
   introduceOthers(dht)
   setStanding(dht)
   compareWithDisk(dht)
-  findStrays(state)
+  findStrays(dht)
   armTimers(dht)
   if (recovered !== undefined) ctx.note('recovered', { standing: state.standing, items: state.items.size })
   const isOut = state.standing === 'idle' || (state.standing === 'removed' && state.items.size === 0)
@@ -158,7 +170,8 @@ function newState({ options, rules }: DhtSetup, ctx: DhtContext, recovered: Reco
     actor: rules.actor(identity, ctx),
     collectedCount: 0,
     journal: recovered?.journal ?? createJournal(ctx.disk, identity),
-    compactedLength: 0,
+    compacted: { length: 0, itemBytes: 0 },
+    compaction: null,
     history: historyOf(recovered?.events ?? [], rules.eventOrder, rules.ringOf),
     standing: 'idle',
     asksToJoin: false,
@@ -166,10 +179,13 @@ function newState({ options, rules }: DhtSetup, ctx: DhtContext, recovered: Reco
     synced: recovered?.synced ?? '',
     sync: null,
     items: recovered?.items ?? new Map(),
+    index: emptyIndex(),
+    isFull: false,
     files: noValueFiles(),
     commits: { isUnderWay: false, waiting: [], group: null },
     changed: options.tellsOfItems ? new Set(recovered?.items.keys()) : null,
     strays: new Map(),
+    straysAfter: '',
     records: new Map(),
     heartbeats: newHeartbeats(),
     severed: new Set(),
@@ -180,8 +196,11 @@ function newState({ options, rules }: DhtSetup, ctx: DhtContext, recovered: Reco
     operations: new Map(),
     forwards: new Map(),
     handovers: new Map(),
+    repairsWith: null,
     takers: new Map(),
     deletions: new Map(),
+    longClocks: new Map(),
+    evictedMs: -Infinity,
     collected: new Map(),
     tally: emptyTally(),
   }
@@ -215,9 +234,14 @@ function onTimer(dht: Dht, timer: DhtTimer): void {
       repeatSync(dht)
       handOver(dht)
       collect(dht)
+      shortenClocks(dht)
       continueLeaving(dht)
-      compact(dht, dht.options.compactAfterBytes)
+      compact(dht)
       removeUnused(dht)
+      noticeFullness(dht)
+      break
+    case 'handover':
+      handOver(dht)
       break
     case 'repair':
       ctx.setTimer('repair', [dht.options.repairEveryMs * 0.9, dht.options.repairEveryMs * 1.1])
@@ -225,6 +249,13 @@ function onTimer(dht: Dht, timer: DhtTimer): void {
       repairWithAnother(dht)
       break
   }
+}
+
+function noticeFullness(dht: Dht): void {
+  const { state, ctx } = dht
+  if (state.isFull === isAtQuota(dht)) return
+  state.isFull = !state.isFull
+  ctx.note(state.isFull ? 'is full' : 'has room again')
 }
 
 function onMessage(dht: Dht, from: NodeId, message: DhtMessage): void {
@@ -266,6 +297,9 @@ function onMessage(dht: Dht, from: NodeId, message: DhtMessage): void {
       break
     case 'Committed':
       onCommitted(dht, (change) => applyChange(dht, change))
+      break
+    case 'Compacted':
+      continueCompaction(dht)
       break
     case 'HandedOver':
       onHandedOver(dht, message)

@@ -22,7 +22,8 @@ import { onRegistryAnswer, onRoster, recoverRoster, tendRoster } from './roster/
 import { beginSearch, onLookedUp, onLostPeer, onSearchTimer, onSeen, isCoveredByAnswers } from './search/gather.ts'
 import { coverOf } from './search/choose-members.ts'
 import { onLook } from './search/look.ts'
-import { indexChanges } from './state/indexing.ts'
+import { emptyCatalog } from './state/catalog.ts'
+import { indexBytesOf, indexChanges } from './state/indexing.ts'
 import type { SearchNode, SearchOptions, SearchRules, SearchSetup } from './state/search-node.ts'
 import type { SearchContext, SearchNodeMessage, SearchNodeState, SearchNodeTimer } from './state/state.ts'
 import { onMarked, onUsage, tendUploads } from './storing/unfinished.ts'
@@ -102,9 +103,10 @@ export function searchNode(
     ownWrites,
     tellsOfItems: true,
   }
-  const whole = compose({ storage: dhtNode(storage, storageOverrides), control: controlNode(control) })
+  const storageRules = { heapBytesBesides: indexBytesOf, ...storageOverrides }
+  const whole = compose({ storage: dhtNode(storage, storageRules), control: controlNode(control) })
   const rules = { ...correctRules, ...overrides }
-  const own = setupOf(storage, storageOverrides)
+  const own = setupOf(storage, storageRules)
   const setup: SearchSetup = { whole, storage: own, options: withDefaults(configuration, own.options.retryMs), rules }
   // `state` and `ctx` rarely change, so cache the object instead of allocating one per event.
   let last: SearchNode | undefined
@@ -185,6 +187,7 @@ function start(setup: SearchSetup, ctx: SearchContext): SearchNodeState {
   const state: SearchNodeState = {
     ...whole.start(ctx),
     files: new Map(),
+    catalog: emptyCatalog(),
     isCatchingUp: false,
     catchUp: { isDone: false, view: '', sources: new Map(), hasQuorum: true, inContactMs: ctx.now },
     arrivals: new Map(),

@@ -1,12 +1,26 @@
-import { sha1OfText } from '../ring/sha1.ts'
-
 /**
- * Merkle trees over entries with a hexadecimal position and a digest. A node covers all positions with its prefix and
- * has one child per next digit. Two similar replicas find their differences by comparing only a few nodes (A Digital
- * Signature Based on a Conventional Encryption Function, Merkle, CRYPTO '87; Dynamo, section 4.7). A node hashes the
- * concatenation of its children, because with a sum or XOR two differences could cancel out.
+ * How two similar replicas find their differences by comparing only a few nodes of their trees (A Digital Signature
+ * Based on a Conventional Encryption Function, Merkle, CRYPTO '87; Dynamo, section 4.7). A node covers all positions
+ * with its prefix, and has one child for each next digit.
  */
-export type MerkleEntry = readonly [place: string, digest: string]
+import {
+  digestAt,
+  DIGITS,
+  entriesIn,
+  type MerkleEntry,
+  type MerkleTree,
+  overlapOf,
+  type Span,
+  spanOfPrefix,
+  type Sum,
+  sumOf,
+} from './tree.ts'
+
+/** The part of a tree that two replicas compare. Its spans are in order. */
+export interface Section {
+  readonly tree: MerkleTree
+  readonly spans: readonly Span[]
+}
 
 /** A tree node's digest or, for a leaf, its entries. */
 export type MerklePart =
@@ -15,14 +29,10 @@ export type MerklePart =
 
 /** A node with at most this many entries is a leaf. */
 const LEAF_ENTRIES = 4
-const DIGITS = '0123456789abcdef'
-/** Digests are truncated to this many hex digits. They detect differences and provide no security. */
-const DIGEST_DIGITS = 16
 
-/** Returns the digest of the node at `prefix`, or '' if it is empty. `entries` must be sorted by position. */
-export function merkleDigest(entries: readonly MerkleEntry[], prefix: string): string {
-  const [start, end] = rangeOf(entries, prefix)
-  return digestBetween(entries, start, end, prefix.length)
+/** Returns the digest of the node at `prefix`, or '' if it is empty. It detects differences and provides no security. */
+export function merkleDigest(section: Section, prefix: string): string {
+  return digestOf(sumUnder(section, prefix))
 }
 
 /**
@@ -30,64 +40,47 @@ export function merkleDigest(entries: readonly MerkleEntry[], prefix: string): s
  * otherwise the digests of all 16 children, including empty ones.
  */
 export function compareNode(
-  entries: readonly MerkleEntry[],
+  section: Section,
   { prefix, digest }: { readonly prefix: string; readonly digest: string },
 ): readonly MerklePart[] {
-  const [start, end] = rangeOf(entries, prefix)
-  if (digestBetween(entries, start, end, prefix.length) === digest) return []
-  if (end - start <= LEAF_ENTRIES) return [{ prefix, entries: entries.slice(start, end) }]
-  return [...DIGITS].map((digit) => ({ prefix: prefix + digit, digest: merkleDigest(entries, prefix + digit) }))
+  const sum = sumUnder(section, prefix)
+  if (digestOf(sum) === digest) return []
+  if (sum.count <= LEAF_ENTRIES) return [{ prefix, entries: [...entriesUnder(section, prefix)] }]
+  return Array.from(DIGITS, (digit) => ({ prefix: prefix + digit, digest: merkleDigest(section, prefix + digit) }))
 }
 
-/** Compares the entries under a prefix. Returns the positions to request (`wanted`) and to send (`given`). */
+/** Compares a peer's leaf. Returns the positions to request (`wanted`), and at most `maxGiven` to send. */
 export function compareEntries(
-  entries: readonly MerkleEntry[],
+  section: Section,
   prefix: string,
   theirs: readonly MerkleEntry[],
+  maxGiven = Infinity,
 ): { readonly wanted: readonly string[]; readonly given: readonly string[] } {
-  const [start, end] = rangeOf(entries, prefix)
-  const ours = new Map(entries.slice(start, end))
   const known = new Map(theirs)
-  return {
-    wanted: theirs.flatMap(([position, digest]) => (ours.get(position) === digest ? [] : [position])),
-    given: [...ours].flatMap(([position, digest]) => (known.get(position) === digest ? [] : [position])),
-  }
+  const wanted = theirs.filter(([position, digest]) => digestAt(section.tree, position) !== digest)
+  const given = entriesUnder(section, prefix)
+    .filter(([position, digest]) => known.get(position) !== digest)
+    .take(maxGiven)
+  return { wanted: wanted.map(([position]) => position), given: Array.from(given, ([position]) => position) }
 }
 
-function digestBetween(entries: readonly MerkleEntry[], start: number, end: number, depth: number): string {
-  if (start === end) return ''
-  if (end - start <= LEAF_ENTRIES)
-    return digestOf(entries.slice(start, end).map(([position, digest]) => position + digest))
-  const children: string[] = []
-  let from = start
-  while (from < end) {
-    const digit = entries[from]![0][depth]!
-    let to = from
-    while (to < end && entries[to]![0][depth] === digit) to++
-    children.push(digit + digestBetween(entries, from, to, depth + 1))
-    from = to
-  }
-  return digestOf(children)
+export function* entriesUnder(section: Section, prefix: string): Generator<MerkleEntry> {
+  for (const span of spansUnder(section, prefix)) yield* entriesIn(section.tree, span)
 }
 
-function digestOf(words: readonly string[]): string {
-  return sha1OfText(words.join(' ')).slice(0, DIGEST_DIGITS)
+function sumUnder(section: Section, prefix: string): Sum {
+  return sumOf(section.tree, spansUnder(section, prefix))
 }
 
-/** Returns the index range of the entries with this prefix. The end is exclusive. */
-function rangeOf(entries: readonly MerkleEntry[], prefix: string): readonly [start: number, end: number] {
-  const start = lowerBound(entries, prefix)
-  // 'g' sorts after every hex digit, and so after every position with this prefix.
-  return [start, lowerBound(entries, `${prefix}g`)]
+function spansUnder({ spans }: Section, prefix: string): readonly Span[] {
+  const whole = spanOfPrefix(prefix)
+  return spans.map((span) => overlapOf(span, whole))
 }
 
-function lowerBound(entries: readonly MerkleEntry[], position: string): number {
-  let low = 0
-  let high = entries.length
-  while (low < high) {
-    const middle = (low + high) >> 1
-    if (entries[middle]![0] < position) low = middle + 1
-    else high = middle
-  }
-  return low
+function digestOf({ count, high, low }: Sum): string {
+  return count === 0 ? '' : hexOf(high) + hexOf(low)
+}
+
+function hexOf(word: number): string {
+  return (word >>> 0).toString(16).padStart(8, '0')
 }

@@ -9,6 +9,8 @@ import type { Shown } from '../cluster/system/shown.ts'
 
 /** Far longer than a node's default REQUEST_TIMEOUT, whose error is more informative. */
 const RESPONSE_TIMEOUT_MS = 60_000
+/** The server errors after which a write is certain to have had no effect. */
+const WITHOUT_EFFECT: ReadonlySet<number> = new Set([503, 507])
 
 interface KeyRequest {
   readonly type: 'GET' | 'PUT' | 'DELETE'
@@ -47,7 +49,7 @@ async function send(fetchFrom: Fetch, urls: readonly string[], request: KeyReque
     const reason = reply === undefined ? `${url} did not answer` : reasonIn(reply)
     if (reply?.status === 404) return { outcome: 'no', text: reason, document: { reason } }
     const mayTakeEffect =
-      request.type !== 'GET' && (reply === undefined || (reply.status >= 500 && reply.status !== 503))
+      request.type !== 'GET' && (reply === undefined || (reply.status >= 500 && !WITHOUT_EFFECT.has(reply.status)))
     if (!mayTakeEffect) return notDone(reason)
     const text = reason.endsWith(MAY_TAKE_EFFECT) ? reason : `${reason}; ${MAY_TAKE_EFFECT}`
     return { outcome: 'unknown', text, document: { reason } }

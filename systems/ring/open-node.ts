@@ -18,6 +18,7 @@ import { checkBug } from '../cluster/bug-guard.ts'
 import { rememberedSeeds } from './find-ring.ts'
 import { namesIn } from '../../runtime/tls/node-certificates.ts'
 import { SystemNode } from '../../nodes/system/system-node.ts'
+import { heapLimitBytes } from '../pipeline/heap.ts'
 import { nodeCodeOf } from '../cluster/node-code.ts'
 
 export interface OpenNode {
@@ -49,6 +50,7 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, options: Ser
     seeds,
     tokens,
     parameters,
+    heapBytes: heapLimitBytes(),
     ...(insistsOn === undefined ? {} : { insistsOn }),
     ...(bug === undefined ? {} : { bug }),
     ...(voters === undefined ? {} : { voters }),

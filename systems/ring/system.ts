@@ -33,6 +33,8 @@ export interface OpenNodeConfiguration<Parameters> {
   /** The node's name in the cluster directory, for systems that show it. */
   readonly name?: NodeId | undefined
   readonly role?: NodeRole | undefined
+  /** The heap limit of the process, from which the node takes its quota. */
+  readonly heapBytes?: number | undefined
 }
 
 /** Per-node settings for the services that run beside the machine. */

@@ -4,6 +4,7 @@ import { literatureBugs } from './literature.ts'
 import { publishedHoles } from './published.ts'
 import { wastefulDesigns } from './wasteful.ts'
 import { type BugOption, findBug } from '../../planted-bug.ts'
+import { drop } from '../state/contents.ts'
 import { type DhtConfiguration, dhtNode } from '../node.ts'
 
 export type { DhtBug } from './bug.ts'
@@ -41,6 +42,15 @@ const localContexts: DhtBug = {
   rules: { knowsEveryWrite: () => true },
 }
 
+const growingContexts: DhtBug = {
+  id: 'growing-context',
+  about: 'A node becomes a new writer whenever it collects a tombstone, and no clock is ever shortened',
+  violates: 'bounded',
+  rarity: 'rare',
+  rules: { dropTombstone: drop },
+  options: { maxOldWriters: Infinity },
+}
+
 /** The planted DHT bugs, sorted by id. */
 export const dhtBugs: readonly DhtBug[] = [
   ...literatureBugs,
@@ -49,6 +59,7 @@ export const dhtBugs: readonly DhtBug[] = [
   forgottenMembers,
   repeatedWrites,
   localContexts,
+  growingContexts,
 ].sort((one, other) => (one.id < other.id ? -1 : 1))
 
 /** Resolves `bug` to the arguments of `dhtNode` and `setupOf`. */

@@ -1,3 +1,4 @@
+import { entriesUnder } from '../../merkle/merkle.ts'
 import type { Member } from '../messages/member.ts'
 import { give } from '../replicas/repair.ts'
 import { comparePositions, type Ring, type Token } from '../../ring/ring.ts'
@@ -26,7 +27,7 @@ export const wastefulDesigns: readonly DhtBug[] = [
           dht,
           uri,
           id,
-          [...arcs.values()].flat().map(([position]) => position),
+          [...arcs.values()].flatMap((section) => Array.from(entriesUnder(section, ''), ([position]) => position)),
         ),
     },
   },

@@ -1,10 +1,13 @@
 import { isSuspected } from '../../failure-detection/heartbeats.ts'
-import { comparePositions } from '../../ring/ring.ts'
+import { entriesIn } from '../../merkle/tree.ts'
+import type { Position } from '../../ring/ring.ts'
 import { isTombstone, valuesOf } from '../../versions/siblings.ts'
 import type { Dht } from '../state/dht.ts'
 import { isDoubtful } from './doubt.ts'
 import { push } from './gossip.ts'
 import { nameOf } from '../state/history.ts'
+import { isOwn } from '../state/contents.ts'
+import { DEGREES, spanAfter } from '../state/item-index.ts'
 import { fitting } from '../state/items.ts'
 import { shownValue } from '../state/kept-value.ts'
 import { readItem } from '../state/long-values.ts'
@@ -16,11 +19,10 @@ import { type AdminRequest, type Answer, type ShownEvent, type ShownItem, unavai
 import type { DhtState } from '../state/state.ts'
 
 const MAX_ITEMS = 1_000
+/** A page ends early once it has passed this many tombstones. */
+const MAX_TOMBSTONES = 20_000
 
 type ItemsRequest = Extract<AdminRequest, { type: 'ITEMS' }>
-
-/** The number of histogram buckets: one per degree of the ring. */
-const PARTS = 360
 
 /** Handles an administrative request. */
 export function administer(dht: Dht, request: Exclude<AdminRequest, { type: 'COPIES' }>): Answer {
@@ -126,10 +128,8 @@ function shownEvent({ history }: DhtState, { type, timestampMs, member }: Member
 function shownItems(dht: Dht, request: ItemsRequest): Answer {
   const { state, options } = dht
   const { after = '', limit = MAX_ITEMS, cut } = request
-  const positions = [...state.items]
-    .flatMap(([position, { siblings }]) => (position > after && !isTombstone(siblings) ? [position] : []))
-    .sort(comparePositions)
   const pageSize = Math.max(1, Math.min(limit, MAX_ITEMS))
+  const { positions, stoppedAt } = livePositions(state, after, pageSize + 1)
   const first = positions.slice(0, pageSize).map((position) => state.items.get(position)!)
   const present = cut === undefined ? fitting(first, options.maxBytesPerMessage) : first
   const items = present.map(({ key, siblings }, place): ShownItem => {
@@ -137,9 +137,26 @@ function shownItems(dht: Dht, request: ItemsRequest): Answer {
     // Read large values from disk only if they are requested in full.
     const shown = cut === undefined ? (readItem(dht, position) ?? siblings) : siblings
     const values = valuesOf(shown).map((value) => shownValue(value, cut))
-    return { position, key: shownValue(key, cut), values, isStray: state.strays.has(position) }
+    return { position, key: shownValue(key, cut), values, isStray: !isOwn(state, position, key) }
   })
-  return { status: 200, items, ...(positions.length > items.length ? { next: items.at(-1)!.position } : {}) }
+  const next = positions.length > items.length ? items.at(-1)!.position : stoppedAt
+  return { status: 200, items, ...(next === undefined ? {} : { next }) }
+}
+
+/** Finds up to `count` items that are no tombstones. `stoppedAt` is set if it has given up before the last item. */
+function livePositions(
+  { items, index }: DhtState,
+  after: Position,
+  count: number,
+): { readonly positions: readonly Position[]; readonly stoppedAt?: Position } {
+  const positions: Position[] = []
+  let tombstones = 0
+  for (const [position] of entriesIn(index.all, spanAfter(after))) {
+    if (!isTombstone(items.get(position)!.siblings)) positions.push(position)
+    else if (++tombstones === MAX_TOMBSTONES) return { positions, stoppedAt: position }
+    if (positions.length === count) break
+  }
+  return { positions }
 }
 
 function shownRing(dht: Dht): Answer {
@@ -153,14 +170,6 @@ function shownRing(dht: Dht): Answer {
     isSuspected: id !== self && isDoubtful(dht, { id, uri }),
     isSelf: id === self,
   }))
-  return { status: 200, members, held: heldByPart(state) }
-}
-
-/** Counts the items in each degree of the ring, excluding tombstones. */
-function heldByPart({ items }: DhtState): readonly number[] {
-  const held = Array.from({ length: PARTS }, () => 0)
-  for (const [position, { siblings }] of items) {
-    if (!isTombstone(siblings)) held[Math.floor((Number.parseInt(position.slice(0, 8), 16) / 0x100000000) * PARTS)]!++
-  }
-  return held
+  const held = Array.from({ length: DEGREES }, (_, degree) => state.index.liveByDegree.get(degree) ?? 0)
+  return { status: 200, members, held }
 }

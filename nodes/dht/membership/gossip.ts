@@ -24,11 +24,11 @@ export function gossip(dht: Dht): void {
 
 /** Bumps the version of this node's gossip record, which others treat as a heartbeat. */
 function beat(state: DhtState): void {
-  const { records, identity, generation, synced } = state
+  const { records, identity, generation, synced, isFull } = state
   const owner = identity.id
   const last = records.get(owner)
   const version = last?.generation === generation ? last.version + 1 : 1
-  records.set(owner, { owner, generation, version, content: { synced } })
+  records.set(owner, { owner, generation, version, content: isFull ? { synced, isFull } : { synced } })
 }
 
 /** Updates this node's gossip record, so that the next exchange carries the change. */

@@ -1,5 +1,6 @@
 import type { Dht } from '../state/dht.ts'
-import { findStrays } from '../state/contents.ts'
+import { findStrays } from '../state/strays.ts'
+import { restartRetention } from '../state/proposals.ts'
 import { historyOf, nameOf, newEvents, nextStamp } from '../state/history.ts'
 import type { Member } from '../messages/member.ts'
 import type { MembershipEvent, MembershipEventType } from '../messages/messages.ts'
@@ -61,10 +62,9 @@ function applyEvents(dht: Dht, events: readonly MembershipEvent[]): void {
   recordEvents(state, ctx.disk, events)
   makeDurable(dht)
   for (const { member } of events) introduce(ctx, member)
-  // Restarts the retention period of every tombstone, since the evicted member may have missed them.
-  if (events.some((event) => isEviction(state.history, event))) state.deletions.clear()
+  if (events.some((event) => isEviction(state.history, event))) restartRetention(dht)
   setStanding(dht)
-  findStrays(state)
+  findStrays(dht)
   state.sync = null
   // Handovers sent in the old view will be rejected, so do not wait for them.
   state.takers.clear()

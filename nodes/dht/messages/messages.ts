@@ -37,6 +37,8 @@ export type EventDigest = readonly (readonly [author: string, count: number])[]
 export interface PeerContent {
   /** The latest view (see `history.ts`) for which the member has fetched all its keys. */
   readonly synced: string
+  /** Set while the member is at its quota. */
+  readonly isFull?: true
 }
 
 export type PeerRecord = GossipRecord<PeerContent>
@@ -210,6 +212,22 @@ export interface Collectable extends Omit<Said, 'id'> {
   readonly digest: string
 }
 
+/** Proposes cutting entries from a key's clock or, with `isAgreed`, announces that all members have agreed to. */
+export interface Shorten extends Said {
+  readonly type: 'Shorten'
+  readonly by: string
+  readonly position: Position
+  readonly writers: Clock
+  readonly isAgreed: boolean
+}
+
+/** Agrees to a Shorten proposal: the sender has none of the versions that those entries have replaced. */
+export interface Shortenable extends Said {
+  readonly type: 'Shortenable'
+  readonly by: string
+  readonly position: Position
+}
+
 /** A request from a client or an administrator. */
 export interface ClientRequest {
   readonly type: 'Request'
@@ -243,10 +261,17 @@ export type PeerMessage =
   | Compare
   | Collect
   | Collectable
+  | Shorten
+  | Shortenable
 
 /** Sent to self after a sync: all earlier writes are now durable. */
 export interface Committed {
   readonly type: 'Committed'
 }
 
-export type DhtMessage = PeerMessage | ClientRequest | ClientAnswer | Committed
+/** Sent to self once a slice of the new journal is durable. */
+export interface Compacted {
+  readonly type: 'Compacted'
+}
+
+export type DhtMessage = PeerMessage | ClientRequest | ClientAnswer | Committed | Compacted

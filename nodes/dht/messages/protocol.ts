@@ -39,6 +39,13 @@ export function dhtProtocol(contents: Transport = 'stream', gossip: Transport = 
       identity: ({ position, isAgreed }) => mixText(isAgreed ? 7 : 8, position),
     },
     Collectable: { transport: contents, schema: schemas.Collectable, identity: ({ position }) => mixText(9, position) },
+    Shorten: {
+      transport: contents,
+      schema: schemas.Shorten,
+      identity: ({ id, isAgreed }) => mix(id, isAgreed ? 10 : 11),
+      sizeBytes: ({ writers }) => HEADER + VERSION * writers.size,
+    },
+    Shortenable: { transport: contents, schema: schemas.Shortenable, identity: requestIdentity },
     // Always a stream, because a duplicated request would write twice.
     Forward: {
       transport: 'stream',
@@ -100,6 +107,7 @@ export function dhtProtocol(contents: Transport = 'stream', gossip: Transport = 
     Request: { transport: 'stream', schema: schemas.Request, open: true, identity: ({ id }) => mix(id, 4) },
     Answer: { transport: 'stream', schema: schemas.Answer, identity: ({ id }) => mix(id, 5) },
     Committed: { transport: 'local', schema: schemas.Committed },
+    Compacted: { transport: 'local', schema: schemas.Compacted },
   })
 }
 

@@ -16,6 +16,8 @@ export type KeyRequest =
       readonly context?: Context
       /** Every write of this key has the same value, so it need not find the earlier ones. */
       readonly isImmutable?: true
+      /** The write is needed to delete something or to run the system, so it is accepted at the quota too. */
+      readonly mayUseReserve?: true
     }
   | { readonly type: 'DELETE'; readonly key: string; readonly context?: Context }
 
@@ -48,8 +50,8 @@ export interface LiveRead {
 
 export type DhtRequest = KeyRequest | LiveRead | AdminRequest
 
-/** HTTP status codes. A 404 is definite. A 503 had no effect, unless the answer has `mayTakeEffect`. */
-export type Status = 200 | 400 | 404 | 409 | 413 | 503
+/** HTTP status codes. A 404 is definite. A 507 had no effect. A 503 had no effect, unless the answer has `mayTakeEffect`. */
+export type Status = 200 | 400 | 404 | 409 | 413 | 503 | 507
 
 /** A membership event as returned by EVENTS, which lists them in logical-clock order. */
 export interface ShownEvent {
@@ -156,7 +158,7 @@ function bad(message: string): Answer {
   return { status: 400, message }
 }
 
-/** Limits on a context's writers and counters. No genuine context reaches them. */
+/** Limits on a context's writers and counters. A clock is shortened long before it has that many writers. */
 export const MAX_CONTEXT_ENTRIES = 1_000
 export const MAX_COUNT = 0x1_0000_0000_0000
 const MAX_ACTOR_LENGTH = 128

@@ -59,7 +59,7 @@ const record = z.strictObject({
   owner: nodeId,
   generation: count,
   version: count,
-  content: z.strictObject({ synced: view }),
+  content: z.strictObject({ synced: view, isFull: z.literal(true).optional() }),
 })
 
 const bytes = z.instanceof(Uint8Array)
@@ -80,7 +80,13 @@ const merklePart = z.union([
 const context = list(z.tuple([actor, counted]))
 const keyRequests = [
   message('GET', { key: z.string() }),
-  message('PUT', { key: z.string(), value, context: context.optional(), isImmutable: z.literal(true).optional() }),
+  message('PUT', {
+    key: z.string(),
+    value,
+    context: context.optional(),
+    isImmutable: z.literal(true).optional(),
+    mayUseReserve: z.literal(true).optional(),
+  }),
   message('DELETE', { key: z.string(), context: context.optional() }),
 ] as const
 /** The ADD request, exported for the HTTP API. */
@@ -106,7 +112,7 @@ const shownEvent = z.strictObject({
   tokens: z.array(z.strictObject({ value: position })),
 })
 const answer = z.strictObject({
-  status: z.union([z.literal(200), z.literal(400), z.literal(404), z.literal(409), z.literal(413), z.literal(503)]),
+  status: z.literal([200, 400, 404, 409, 413, 503, 507]),
   message: z.string().optional(),
   values: list(z.string()).optional(),
   bytes: list(bytes).optional(),
@@ -162,9 +168,12 @@ const schemas = {
   Compare: message('Compare', { ...header, by, parts: list(z.strictObject({ arc: position, part: merklePart })) }),
   Collect: message('Collect', { ...header, by, position, digest, isAgreed: z.boolean() }),
   Collectable: message('Collectable', { ...header, by, position, digest }),
+  Shorten: message('Shorten', { id, ...header, by, position, writers: clock, isAgreed: z.boolean() }),
+  Shortenable: message('Shortenable', { id, ...header, by, position }),
   Request: message('Request', { id, request }),
   Answer: message('Answer', { id, answer }),
   Committed: message('Committed', {}),
+  Compacted: message('Compacted', {}),
 }
 
 export const dhtSchemas = schemas as unknown as DhtSchemas

@@ -14,5 +14,5 @@ export function stateInView(node: NodeView, view: string): DhtState | undefined 
 
 /** Whether any of these versions is neither stored nor superseded on the node. */
 export function lacksAny(state: DhtState, position: Position, siblings: KeptSiblings): boolean {
-  return !includes(siblingsAt(state, position), siblings)
+  return !includes(siblingsAt(state, position), siblings, state.collected.get(position))
 }

@@ -4,7 +4,8 @@ import { ownersAt } from '../../ring/ring.ts'
 import type { DhtInput } from '../client.ts'
 import { positionOf } from '../state/items.ts'
 import type { KeptSiblings } from '../state/kept-value.ts'
-import { replicaCount } from '../state/contents.ts'
+import { isOwn } from '../state/contents.ts'
+import { replicaCount } from '../state/item-index.ts'
 import { countUnanswered } from '../../system/http/routes-part.ts'
 import { dhtState } from './dht-state.ts'
 import { digestOf, lacksSomething } from '../state/history.ts'
@@ -114,11 +115,11 @@ export const replicasEqual: EventuallyProperty = eventually('all replicas are eq
   for (const { id, state } of nodes) {
     const areAllPresent = othersOf(state).every((other) => byMember.has(other.id))
     for (const [position, { key, siblings }] of state.items) {
-      const isStray = state.strays.has(position)
+      const isStray = !isOwn(state, position, key)
       if (isStray && areAllPresent) return `${id} still has a copy of ${key}`
       for (const home of ownersAt(state.history.ring, position, replicaCount(state, key))) {
         const other = byMember.get(home)
-        if (other === undefined || knowsAll(other.state, position, siblings, isStray)) continue
+        if (other === undefined || knowsAll(other.state, position, siblings)) continue
         return `${other.id} does not know of ${key} what ${id} knows`
       }
     }
@@ -127,13 +128,13 @@ export const replicasEqual: EventuallyProperty = eventually('all replicas are eq
 })
 
 /**
- * Whether the node has the same versions or, compared with a stray copy, at least as many. A missing item equals a
- * tombstone, because nodes collect tombstones at different times. A copy that still has the value differs from both.
+ * Whether the node knows all that another copy does. Replicas are equal if each knows all of the others. A missing item
+ * equals a tombstone, because nodes collect tombstones at different times. A copy that still has the value differs from both.
  */
-function knowsAll(state: DhtState, position: string, siblings: KeptSiblings, isStray: boolean): boolean {
+function knowsAll(state: DhtState, position: string, siblings: KeptSiblings): boolean {
   const item = state.items.get(position)
   if (item === undefined) return siblings.versions.every(({ value }) => value === null)
-  return item.isLost !== true && includes(item.siblings, siblings) && (isStray || includes(siblings, item.siblings))
+  return item.isLost !== true && includes(item.siblings, siblings, state.collected.get(position))
 }
 
 /** The time allowed for the ring to settle after the faults end, and then for each request. */

@@ -37,6 +37,9 @@ const leftTheRing: SometimesProperty<Map<string, string>> = sometimes(
 /** Coverage properties for scenarios that store large values in files. */
 export const fileSightings: readonly SometimesProperty[] = [counted('a lost value was noticed', 'lostValues')]
 
+/** Coverage properties for scenarios whose clocks may keep few old writers. */
+export const clockSightings: readonly SometimesProperty[] = [counted('a clock was shortened', 'shortened')]
+
 export const dhtSightings: readonly SometimesProperty[] = [
   ...behind(tallyChanged, [
     counted('request forwarded', 'forwarded'),

@@ -13,8 +13,14 @@ export function hasReplaced(copy: KeptSiblings, version: Version): boolean {
   return (copy.clock.get(version.dot.actor) ?? 0) >= version.dot.count && !holds(copy, version)
 }
 
-/** Whether `copy` has seen every write and every replacement that `other` has. */
-export function includes(copy: KeptSiblings, other: KeptSiblings): boolean {
-  for (const [actor, count] of other.clock) if ((copy.clock.get(actor) ?? 0) < count) return false
+/**
+ * Whether `copy` has seen every write and every replacement that `other` has. `cut` has the entries that its node has cut
+ * from its clock.
+ */
+export function includes(copy: KeptSiblings, other: KeptSiblings, cut?: KeptSiblings['clock']): boolean {
+  for (const [actor, count] of other.clock) {
+    const seenCount = Math.max(copy.clock.get(actor) ?? 0, cut?.get(actor) ?? 0)
+    if (seenCount < count) return false
+  }
   return !copy.versions.some((version) => hasReplaced(other, version))
 }

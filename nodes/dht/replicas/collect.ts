@@ -1,15 +1,12 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
-import { ownersAt } from '../../ring/ring.ts'
-import { isTombstone } from '../../versions/siblings.ts'
-import { dropTombstone, siblingsAt } from '../state/contents.ts'
+import { ownersAt, type Position } from '../../ring/ring.ts'
+import { siblingsAt } from '../state/contents.ts'
 import type { Dht } from '../state/dht.ts'
 import type { Collect, Collectable } from '../messages/messages.ts'
-import { isEveryoneAt, isSettled } from '../membership/settle.ts'
-import type { DhtState } from '../state/state.ts'
+import type { Deletion, DhtState } from '../state/state.ts'
 import { rememberCollected } from '../state/collected.ts'
-
-/** The maximum number of tombstones processed per call. */
-const MAX_AT_ONCE = 50
+import { MAX_AT_ONCE } from '../state/proposals.ts'
+import { isOldEnough, mayForget, nextStep } from './retention.ts'
 
 /**
  * Collects tombstones. A tombstone stops a stale copy from resurrecting the value, so it can go only when no such copy
@@ -19,43 +16,33 @@ const MAX_AT_ONCE = 50
  */
 export function collect(dht: Dht): void {
   const { state, ctx } = dht
-  const { items, deletions, history, identity, standing } = state
-  noticeDeletions(dht)
-  if (standing !== 'member' || !isSettled(state) || !isEveryoneAt(state)) return
-  let looked = 0
-  for (const [position, { digest, sinceMs, agreed }] of deletions) {
-    if (ctx.now - sinceMs < dht.options.collectAfterMs) continue
-    if (ownersAt(history.ring, position, 1)[0] !== identity.id || ++looked > MAX_AT_ONCE) continue
-    agreed.add(identity.id)
-    const { view } = history
-    const isAgreed = [...history.members.keys()].every((id) => agreed.has(id))
-    for (const { id: to, uri } of history.members.values()) {
-      if (to === identity.id || (!isAgreed && agreed.has(to))) continue
-      ctx.send(uri, { type: 'Collect', view, to, by: identity.id, position, digest, isAgreed })
-    }
-    if (!isAgreed || items.get(position)?.digest !== digest) continue
-    forget(dht, position)
-  }
-}
-
-/** Updates `deletions` to match the stored tombstones, recording when each was first seen. */
-function noticeDeletions(dht: Dht): void {
-  const { ctx } = dht
-  const { items, deletions } = dht.state
-  for (const [position, { digest }] of deletions) {
-    if (items.get(position)?.digest !== digest) deletions.delete(position)
-  }
-  for (const [position, { digest, siblings }] of items) {
-    if (!deletions.has(position) && isTombstone(siblings)) {
-      deletions.set(position, { digest, sinceMs: ctx.now, agreed: new Set() })
+  const { items, deletions, history, identity } = state
+  if (deletions.size === 0) return
+  const isRingReady = mayForget(dht)
+  for (const [position, deletion] of deletions.entries().take(Math.min(deletions.size, MAX_AT_ONCE))) {
+    if (items.get(position)?.digest !== deletion.digest) deletions.delete(position)
+    else if (!isRingReady || !isOldEnough(dht, deletion.sinceMs)) return
+    else if (ownersAt(history.ring, position, 1)[0] === identity.id) propose(dht, position, deletion)
+    else {
+      // Makes way for this node's own tombstones. It may still become the owner of this one.
+      deletions.delete(position)
+      deletions.set(position, { digest: deletion.digest, sinceMs: ctx.now, agreed: new Set() })
     }
   }
 }
 
-function forget(dht: Dht, position: string): void {
+function propose(dht: Dht, position: Position, deletion: Deletion): void {
+  const { history, identity } = dht.state
+  const { isAgreed, receivers } = nextStep(dht, deletion)
+  const proposal = { view: history.view, by: identity.id, position, digest: deletion.digest, isAgreed }
+  for (const { id: to, uri } of receivers) dht.ctx.send(uri, { type: 'Collect', to, ...proposal })
+  if (isAgreed) forget(dht, position)
+}
+
+function forget(dht: Dht, position: Position): void {
   const { state } = dht
   rememberCollected(state.collected, position, siblingsAt(state, position).clock, dht.options.maxCollectedKeys)
-  dropTombstone(dht, position)
+  dht.rules.dropTombstone(dht, position)
   state.deletions.delete(position)
   state.tally.collected++
 }

@@ -1,7 +1,9 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
-import { compareEntries, compareNode, merkleDigest, type MerkleEntry } from '../../merkle/merkle.ts'
-import { comparePositions, ownersFrom, type Position, tokenAt } from '../../ring/ring.ts'
-import { replicaCount } from '../state/contents.ts'
+import { compareEntries, compareNode, merkleDigest, type Section } from '../../merkle/merkle.ts'
+import { DIGITS } from '../../merkle/tree.ts'
+import { ownersFrom, type Position } from '../../ring/ring.ts'
+import { mostReplicas, stretchesOf, treeWithReplicas } from '../state/item-index.ts'
+import { isFull } from '../state/quota.ts'
 import type { Dht, SharedArcs } from '../state/dht.ts'
 import { isDoubtful } from '../membership/doubt.ts'
 import { fitting } from '../state/items.ts'
@@ -9,6 +11,9 @@ import { readItem } from '../state/long-values.ts'
 import type { Member } from '../messages/member.ts'
 import type { Compare, Comparison, Item } from '../messages/messages.ts'
 import type { DhtState } from '../state/state.ts'
+
+/** One message of an exchange follows about this many differences. The next exchange finds the others. */
+const MAX_DIFFERENCES = 1_000
 
 /**
  * Starts anti-entropy with a random member, to repair missed writes that no read has repaired. Each arc of the ring
@@ -21,16 +26,18 @@ export function repairWithAnother(dht: Dht): void {
   const candidates = [...history.members.values()].filter(
     ({ id, uri }) => id !== identity.id && !isFetchingFrom(state, id) && !isDoubtful(dht, { id, uri }),
   )
+  const unfinished = candidates.find(({ id }) => id === state.repairsWith)
+  state.repairsWith = null
   if (candidates.length === 0) return
-  const other = ctx.random.named('repair').pick(candidates)
+  const other = unfinished ?? ctx.random.named('repair').pick(candidates)
   const arcs = arcsSharedWith(state, other.id)
   if (arcs.size > 0) dht.rules.reconcile(dht, other, arcs)
 }
 
 export function sendRoots({ state, ctx }: Dht, { id, uri }: Member, arcs: SharedArcs): void {
-  const parts = [...arcs].map(([arc, entries]): Comparison => ({
+  const parts = [...arcs].map(([arc, section]): Comparison => ({
     arc,
-    part: { prefix: '', digest: merkleDigest(entries, '') },
+    part: { prefix: '', digest: merkleDigest(section, '') },
   }))
   ctx.send(uri, { type: 'Compare', view: state.history.view, to: id, by: state.identity.id, parts })
 }
@@ -41,22 +48,16 @@ function isFetchingFrom({ sync }: DhtState, member: string): boolean {
 }
 
 function arcsSharedWith(state: DhtState, other: string): SharedArcs {
-  const { ring, wideKeys = [] } = state.history
-  const mostReplicas = Math.max(state.quorums.replicas, ...wideKeys.map(({ prefix }) => replicaCount(state, prefix)))
-  const arcs = new Map<Position, MerkleEntry[]>()
-  // For each arc, the number of replicas that a key needs for both nodes to be among them.
-  const neededReplicas = new Map<Position, number>()
-  for (const [place, { position }] of ring.entries()) {
-    const owners = ownersFrom(ring, place, mostReplicas)
+  const { ring } = state.history
+  const arcs = new Map<Position, Section>()
+  for (const { token, span } of stretchesOf(ring)) {
+    const owners = ownersFrom(ring, token, mostReplicas(state))
     if (!owners.includes(other) || !owners.includes(state.identity.id)) continue
-    arcs.set(position, [])
-    neededReplicas.set(position, 1 + Math.max(owners.indexOf(other), owners.indexOf(state.identity.id)))
+    // The number of replicas that a key needs for both nodes to be among them.
+    const needed = 1 + Math.max(owners.indexOf(other), owners.indexOf(state.identity.id))
+    const arc = ring[token]!.position
+    arcs.set(arc, { tree: treeWithReplicas(state, needed), spans: [...(arcs.get(arc)?.spans ?? []), span] })
   }
-  for (const [position, { key, digest }] of state.items) {
-    const arc = ring[tokenAt(ring, position)]!.position
-    if (replicaCount(state, key) >= (neededReplicas.get(arc) ?? Infinity)) arcs.get(arc)!.push([position, digest])
-  }
-  for (const entries of arcs.values()) entries.sort(([one], [another]) => comparePositions(one, another))
   return arcs
 }
 
@@ -68,13 +69,15 @@ export function onCompare(dht: Dht, from: NodeId, { by, parts }: Compare): void 
   const answer: Comparison[] = []
   const wanted: Position[] = []
   const given: Position[] = []
-  for (const { arc, part } of parts) {
-    const entries = arcs.get(arc)
-    if (entries === undefined) continue
+  const hasEnough = (): boolean => Math.max(answer.length, wanted.length, given.length) >= MAX_DIFFERENCES
+  for (const { arc, part } of fromAnywhere(dht, parts)) {
+    const section = arcs.get(arc)
+    if (hasEnough()) break
+    if (section === undefined) continue
     if ('digest' in part) {
-      for (const mine of compareNode(entries, part)) answer.push({ arc, part: mine })
+      for (const mine of compareNode(section, part)) answer.push({ arc, part: mine })
     } else {
-      const difference = compareEntries(entries, part.prefix, part.entries)
+      const difference = compareEntries(section, part.prefix, part.entries, MAX_DIFFERENCES)
       wanted.push(...difference.wanted)
       given.push(...difference.given)
     }
@@ -84,6 +87,21 @@ export function onCompare(dht: Dht, from: NodeId, { by, parts }: Compare): void 
   if (answer.length > 0) ctx.send(from, { type: 'Compare', ...header, parts: answer })
   if (wanted.length > 0) ctx.send(from, { type: 'Pull', ...header, positions: wanted })
   give(dht, from, by, given)
+  if (hasEnough()) continueSoon(dht, by)
+}
+
+/** The remaining differences need not wait for the usual time, unless one side has no room for them. */
+function continueSoon({ state, ctx, options }: Dht, member: string): void {
+  if (state.repairsWith !== null || state.isFull || isFull(state, member)) return
+  state.repairsWith = member
+  ctx.setTimer('repair', options.retryMs)
+}
+
+/** Begins a long list at a random place, so that differences which cannot be repaired do not hide the others. */
+function fromAnywhere({ ctx }: Dht, parts: readonly Comparison[]): readonly Comparison[] {
+  if (parts.length * DIGITS.length <= MAX_DIFFERENCES) return parts
+  const first = ctx.random.named('compare').integer(0, parts.length - 1)
+  return [...parts.slice(first), ...parts.slice(0, first)]
 }
 
 /** Sends one message's worth of these items to another replica. */

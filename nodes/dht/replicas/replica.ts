@@ -14,11 +14,14 @@ import type {
   Pull,
   Read,
   ReadClock,
+  Shorten,
+  Shortenable,
   Store,
 } from '../messages/messages.ts'
 import { waitsForSync, whenDurable } from '../requests/group-commit.ts'
 import { onCompare } from './repair.ts'
 import { readItem } from '../state/long-values.ts'
+import { onShorten, onShortenable } from './shorten.ts'
 import { onFetch, onPull } from './sync.ts'
 
 /**
@@ -28,7 +31,7 @@ import { onFetch, onPull } from './sync.ts'
 export function onContents(
   dht: Dht,
   from: NodeId,
-  message: Store | Read | ReadClock | Fetch | Pull | Handover | Compare | Collect | Collectable,
+  message: Store | Read | ReadClock | Fetch | Pull | Handover | Compare | Collect | Collectable | Shorten | Shortenable,
 ): void {
   const isChange = message.type === 'Store' || message.type === 'Handover'
   if (isChange && waitsForSync(dht, { kind: 'told', from, message })) return
@@ -68,6 +71,12 @@ export function onContents(
     case 'Collectable':
       onCollectable(state, message)
       break
+    case 'Shorten':
+      onShorten(dht, from, message)
+      break
+    case 'Shortenable':
+      onShortenable(state, message)
+      break
   }
 }
 
@@ -75,7 +84,9 @@ function onStore(dht: Dht, from: NodeId, { id, view, item, standInFor }: Store):
   const { state, ctx } = dht
   // A removed node accepts no writes, because no read would find them.
   if (state.standing !== 'member' && state.standing !== 'leaving') return
-  if (keep(dht, [item]) > 0 && standInFor !== null) {
+  const { news, areAll } = keep(dht, [item])
+  if (!areAll) return
+  if (news > 0 && standInFor !== null) {
     if (!isOwn(state, positionOf(item.key), item.key)) state.tally.standIns++
     ctx.note('stands in', { for: state.history.members.get(standInFor)?.name ?? standInFor })
   }

@@ -1,6 +1,8 @@
 import type { NodeId } from '../../../sim/machine/machine.ts'
-import { comparePositions, type Position } from '../../ring/ring.ts'
-import { keep, replicaCount } from '../state/contents.ts'
+import { entriesIn, overlapOf } from '../../merkle/tree.ts'
+import type { Position } from '../../ring/ring.ts'
+import { hasKept, keep } from '../state/contents.ts'
+import { mostReplicas, spanAfter, stretchesOf, treeWithReplicas } from '../state/item-index.ts'
 import type { Dht } from '../state/dht.ts'
 import { positionOf } from '../state/items.ts'
 import { othersOf } from '../membership/membership.ts'
@@ -72,16 +74,21 @@ function pull(dht: Dht, source: SyncSource, limit: number): void {
 export function onFetch(dht: Dht, from: NodeId, { view, by, after }: Fetch): void {
   const { state, ctx } = dht
   const { maxDigestsPerMessage } = dht.options
-  const theirs: ItemDigest[] = []
-  for (const [position, { key, digest, isLost }] of state.items) {
-    if (position <= after || isLost) continue
-    const owners = dht.rules.ownersToMoveTo(state.history.ring, position, replicaCount(state, key))
-    if (owners.includes(by)) theirs.push([position, digest])
-  }
-  theirs.sort(([one], [other]) => comparePositions(one, other))
+  const theirs = [...digestsFor(dht, by, after).take(maxDigestsPerMessage + 1)]
   const digests = theirs.slice(0, maxDigestsPerMessage)
   const isLast = digests.length === theirs.length
   ctx.send(from, { type: 'Offer', view, by: state.identity.id, after, digests, isLast })
+}
+
+function* digestsFor({ state, rules }: Dht, member: string, after: Position): Generator<ItemDigest> {
+  const { ring } = state.history
+  const rest = spanAfter(after)
+  for (const { span, last } of stretchesOf(ring)) {
+    const place = last > after ? rules.ownersToMoveTo(ring, last, mostReplicas(state)).indexOf(member) : -1
+    if (place < 0) continue
+    const entries = entriesIn(treeWithReplicas(state, place + 1), overlapOf(span, rest))
+    yield* entries.filter(([position]) => !state.index.lost.has(position))
+  }
 }
 
 export function onOffer(dht: Dht, offer: Offer): void {
@@ -114,13 +121,22 @@ export function onPull(dht: Dht, from: NodeId, { view, positions }: Pull): void 
 export function onPulled(dht: Dht, pulled: Pulled): void {
   const { state } = dht
   if (pulled.view !== state.history.view) return
-  state.tally.fetched += keep(dht, pulled.items)
+  state.tally.fetched += keep(dht, pulled.items).news
   makeDurable(dht)
   const source = sourceOf(state, pulled)
   if (source === undefined) return
   // Ignore a duplicate reply. The next request has already been sent.
-  if (!markReceived(source, [...pulled.items.map(({ key }) => positionOf(key)), ...pulled.missing])) return
+  if (!markReceived(source, settledBy(state, pulled))) return
   continueSync(dht, source)
+}
+
+/** Returns the positions that need not be pulled again after a reply. The node may have had no room for the others. */
+export function settledBy(state: DhtState, { items, missing }: Pulled): readonly Position[] {
+  const kept = items.flatMap((item) => {
+    const position = positionOf(item.key)
+    return hasKept(state, position, item) ? [position] : []
+  })
+  return [...kept, ...missing]
 }
 
 /** Removes positions from `wanted` and returns whether any were in it. */

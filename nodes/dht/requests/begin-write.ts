@@ -6,7 +6,9 @@ import { replace, siblingsAt } from '../state/contents.ts'
 import type { Dht } from '../state/dht.ts'
 import { bytesOf, positionOf } from '../state/items.ts'
 import { isAnyLost } from '../state/kept-value.ts'
+import { withoutOldWriters } from '../state/old-writers.ts'
 import type { Asker } from '../state/state.ts'
+import { quotaRefusal } from './admission.ts'
 import { waitsForSync, whenDurable } from './group-commit.ts'
 
 /**
@@ -17,15 +19,22 @@ export function beginWrite(dht: Dht, asker: Asker, request: PreparedWrite): void
   if (waitsForSync(dht, { kind: 'asked', asker, request })) return
   const { state, ctx } = dht
   const { key } = request
-  const known = siblingsAt(state, positionOf(key))
+  const position = positionOf(key)
+  const known = siblingsAt(state, position)
   const value = request.type === 'PUT' ? request.value : null
-  const siblings = write(known, new Map(request.context), state.actor, value, state.collectedCount)
+  const written = write(known, new Map(request.context), state.actor, value, state.collectedCount)
+  const siblings = withoutOldWriters(dht, position, written)
   if (siblings.versions.length > 1 && bytesOf({ key, siblings }) > dht.options.maxItemBytes) {
     answerTo(ctx, asker, tooManyValues)
     return
   }
   if (isAnyLost(siblings)) {
     answerTo(ctx, asker, unavailable('another value of this key is damaged here; try again'))
+    return
+  }
+  const refusal = quotaRefusal(dht, request, position, siblings)
+  if (refusal !== undefined) {
+    answerTo(ctx, asker, refusal)
     return
   }
   replace(dht, key, siblings)

@@ -5,7 +5,7 @@ import { othersOf } from '../membership/membership.ts'
 import type { Member } from '../messages/member.ts'
 import type { KeyRequest } from '../messages/requests.ts'
 import { wideQuorums } from '../messages/wide-keys.ts'
-import { replicaCount } from '../state/contents.ts'
+import { replicaCount } from '../state/item-index.ts'
 import type { Dht } from '../state/dht.ts'
 import { positionOf } from '../state/items.ts'
 

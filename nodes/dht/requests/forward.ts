@@ -6,6 +6,7 @@ import type { Member } from '../messages/member.ts'
 import type { Forwarded } from '../messages/messages.ts'
 import { type Answer, type KeyRequest, unavailable, unknownOutcome } from '../messages/requests.ts'
 import type { Asker, DhtContext, Forwarding } from '../state/state.ts'
+import { bytesMovedBy } from './admission.ts'
 
 /** The fraction of the request timeout after which a read also tries the next coordinator. */
 const FAILOVER_FRACTION = 0.2
@@ -14,7 +15,8 @@ const FAILOVER_FRACTION = 0.2
 export function forward(dht: Dht, asker: Asker, request: KeyRequest, coordinator: Member, hops: number): void {
   const { state } = dht
   const id = state.nextId++
-  const forwarding: Forwarding = { id, asker, request, hops: hops + 1, asked: [], to: coordinator.uri }
+  const bytes = bytesMovedBy(dht, request)
+  const forwarding: Forwarding = { id, asker, request, bytes, hops: hops + 1, asked: [], to: coordinator.uri }
   state.forwards.set(id, forwarding)
   state.tally.forwarded++
   forwardTo(dht, forwarding, coordinator)

@@ -1,4 +1,5 @@
 import type { Dht } from '../state/dht.ts'
+import { firstWaitMs } from '../state/patience.ts'
 import { homesOf } from './quorum.ts'
 import { findHere, giveUpReading, continueRead } from './read.ts'
 import { continuePreparation, giveUpPreparing } from './prepare-write.ts'
@@ -36,7 +37,7 @@ export function beginAnew(dht: Dht): void {
       continue
     }
     operation.view = history.view
-    operation.waitMs = dht.options.retryMs
+    operation.waitMs = operation.kind === 'prepare' ? dht.options.retryMs : firstWaitMs(dht, operation.bytes)
     operation.homes = homesOf(dht, operation.position, operation.key)
     if (operation.kind === 'write') {
       operation.kept.clear()

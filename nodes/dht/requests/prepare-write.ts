@@ -13,6 +13,7 @@ import type { Dht } from '../state/dht.ts'
 import { positionOf } from '../state/items.ts'
 import { armRetry, endOperation, isOverdue } from '../state/patience.ts'
 import type { Asker, Preparation } from '../state/state.ts'
+import { bytesMovedBy } from './admission.ts'
 import { beginWrite } from './begin-write.ts'
 import { candidatesFor } from './coordinators.ts'
 import { forward } from './forward.ts'
@@ -32,6 +33,7 @@ export function prepareWrite(dht: Dht, asker: Asker, request: WriteRequest): voi
     view: state.history.view,
     homes: homesOf(dht, position, key),
     beganMs: ctx.now,
+    bytes: bytesMovedBy(dht, request),
     waitMs: dht.options.retryMs,
     isAnswered: false,
     request,

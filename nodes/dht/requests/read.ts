@@ -9,7 +9,8 @@ import { readItem } from '../state/long-values.ts'
 import type { Member } from '../messages/member.ts'
 import type { Found } from '../messages/messages.ts'
 import { makeDurable } from '../state/persistence.ts'
-import { armRetry, isInDoubt, isOverdue, endOperation } from '../state/patience.ts'
+import { armRetry, firstWaitMs, isInDoubt, isOverdue, endOperation } from '../state/patience.ts'
+import { bytesMovedBy } from './admission.ts'
 import { everyHome, everyoneListed, homesOf, isRead, seesEverything } from './quorum.ts'
 import { awaitsAnyone, mayBeOvertaken, nextRound, silentTargets } from './replies.ts'
 import { overlap } from '../messages/quorums.ts'
@@ -21,6 +22,7 @@ import { withoutDeleted } from '../state/collected.ts'
 export function beginRead(dht: Dht, asker: Asker, key: string, type: 'GET' | 'GET LIVE' | 'COPIES' = 'GET'): void {
   const { state, ctx } = dht
   const position = positionOf(key)
+  const bytes = bytesMovedBy(dht, { type: 'GET', key })
   const operation: ReadOperation = {
     kind: 'read',
     showsCopies: type === 'COPIES',
@@ -32,7 +34,8 @@ export function beginRead(dht: Dht, asker: Asker, key: string, type: 'GET' | 'GE
     view: state.history.view,
     homes: homesOf(dht, position, key),
     beganMs: ctx.now,
-    waitMs: dht.options.retryMs,
+    bytes,
+    waitMs: firstWaitMs(dht, bytes),
     isAnswered: false,
     found: new Map(),
   }
@@ -195,7 +198,7 @@ function repair(dht: Dht, operation: ReadOperation): void {
     state.tally.readRepairs++
     if (to !== state.identity.id) {
       ctx.send(uri, { type: 'Store', id, view, to, item: { key, siblings: known }, standInFor: null })
-    } else if (isOwn(state, position, key) && keep(dht, [{ key, siblings: known }]) > 0) makeDurable(dht)
+    } else if (isOwn(state, position, key) && keep(dht, [{ key, siblings: known }]).news > 0) makeDurable(dht)
   }
 }
 

@@ -8,6 +8,7 @@ import { type KeyRequest, sizeRefusal, unavailable } from '../messages/requests.
 import { answerTo } from '../state/answer.ts'
 import type { Dht } from '../state/dht.ts'
 import type { Asker, Forwarding } from '../state/state.ts'
+import { overloadRefusal } from './admission.ts'
 import { coordinatorFor } from './coordinators.ts'
 import { armForward, endForward, forward, forwardTo, giveUpForward } from './forward.ts'
 import { prepareWrite } from './prepare-write.ts'
@@ -19,7 +20,7 @@ import { beginRead } from './read.ts'
  */
 export function onKeyRequest(dht: Dht, asker: Asker, request: KeyRequest, hops: number): void {
   const { state, ctx } = dht
-  const refusal = sizeRefusal(request, dht.options.maxBytes)
+  const refusal = sizeRefusal(request, dht.options.maxBytes) ?? overloadRefusal(dht, request)
   if (refusal !== undefined) {
     answerTo(ctx, asker, refusal)
     return

@@ -2,16 +2,17 @@ import { answerTo } from '../state/answer.ts'
 import { siblingsAt } from '../state/contents.ts'
 import type { Dht } from '../state/dht.ts'
 import { isDoubtful } from '../membership/doubt.ts'
-import { positionOf } from '../state/items.ts'
+import { bytesOf, positionOf } from '../state/items.ts'
 import type { Member } from '../messages/member.ts'
 import type { Item, Stored } from '../messages/messages.ts'
 import type { KeptSiblings } from '../state/kept-value.ts'
 import { readItem } from '../state/long-values.ts'
 import { readValues } from '../state/value-file.ts'
-import { armRetry, isInDoubt, endOperation } from '../state/patience.ts'
+import { armRetry, firstWaitMs, isInDoubt, endOperation } from '../state/patience.ts'
+import { SMALL_BYTES } from './admission.ts'
 import { everyHome, everyoneListed, homesOf, isWritten, mayBeFallback } from './quorum.ts'
 import { unknownOutcome } from '../messages/requests.ts'
-import type { Asker, DhtContext, WriteOperation } from '../state/state.ts'
+import type { Asker, WriteOperation } from '../state/state.ts'
 
 /**
  * Replicates a locally durable write and responds once it has a quorum.
@@ -21,6 +22,7 @@ import type { Asker, DhtContext, WriteOperation } from '../state/state.ts'
 export function coordinateWrite(dht: Dht, asker: Asker, key: string, inMemory: KeptSiblings): void {
   const { state, ctx } = dht
   const position = positionOf(key)
+  const bytes = bytesOf({ key, siblings: inMemory })
   const operation: WriteOperation = {
     kind: 'write',
     id: state.nextId++,
@@ -30,7 +32,8 @@ export function coordinateWrite(dht: Dht, asker: Asker, key: string, inMemory: K
     view: state.history.view,
     homes: homesOf(dht, position, key),
     beganMs: ctx.now,
-    waitMs: dht.options.retryMs,
+    bytes,
+    waitMs: firstWaitMs(dht, bytes),
     isAnswered: false,
     siblings: siblingsAt(state, position),
     kept: new Set([state.identity.id]),
@@ -55,20 +58,24 @@ export function continueWrite(dht: Dht, operation: WriteOperation, inMemory: Kep
   if (siblings !== undefined) {
     const item = { key: operation.key, siblings }
     for (const home of everyHome(homes)) {
-      if (!kept.has(home.id) && !state.history.gone.has(home.id)) store(ctx, operation, item, home, null)
+      if (!kept.has(home.id) && !state.history.gone.has(home.id)) store(dht, operation, item, home, null)
     }
     if (mayBeFallback(state.quorums)) storeOnFallbacks(dht, operation, item)
   }
   armRetry(ctx, operation)
 }
 
-function store(ctx: DhtContext, { id, view }: WriteOperation, item: Item, to: Member, standInFor: string | null): void {
+function store(dht: Dht, operation: WriteOperation, item: Item, to: Member, standInFor: string | null): void {
+  const { ctx } = dht
+  const { id, view, bytes, beganMs } = operation
+  // A stream loses nothing, so a large value must not queue up behind its own earlier copy, or for a silent member.
+  const mayPileUp = ctx.now > beganMs || isDoubtful(dht, to)
+  if (bytes > SMALL_BYTES && mayPileUp && ctx.outboxLength(to.uri) > 0) return
   ctx.send(to.uri, { type: 'Store', id, view, to: to.id, item, standInFor })
 }
 
 /** Sloppy quorum: stores the write on one fallback for each unresponsive replica (Dynamo, section 4.6). */
 function storeOnFallbacks(dht: Dht, operation: WriteOperation, item: Item): void {
-  const { ctx } = dht
   const { homes, kept } = operation
   const isAwaited = isInDoubt(dht, operation)
   const asked = new Set<string>()
@@ -78,7 +85,7 @@ function storeOnFallbacks(dht: Dht, operation: WriteOperation, item: Item): void
     for (const [place, fallback] of eligible.slice(0, missing.length).entries()) {
       if (kept.has(fallback.id) || asked.has(fallback.id)) continue
       asked.add(fallback.id)
-      store(ctx, operation, item, fallback, missing[place]!.id)
+      store(dht, operation, item, fallback, missing[place]!.id)
     }
   }
 }
@@ -98,7 +105,10 @@ function concludeWrite(dht: Dht, operation: WriteOperation): void {
     operation.isAnswered = true
     answerTo(ctx, operation.asker, { status: 200 })
   }
-  if (everyHome(homes).some(({ id }) => !kept.has(id))) return
+  // A large write does not hold up later ones for the sake of a suspected replica, which anti-entropy repairs.
+  const isSpared = (home: Member): boolean =>
+    operation.isAnswered && operation.bytes > SMALL_BYTES && isDoubtful(dht, home)
+  if (everyHome(homes).some((home) => !kept.has(home.id) && !isSpared(home))) return
   endOperation(dht, operation)
 }
 

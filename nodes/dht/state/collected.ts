@@ -3,7 +3,7 @@ import { type Clock, joinClocks, knows } from '../../versions/clock.ts'
 import type { Siblings } from '../../versions/siblings.ts'
 
 /**
- * The clocks of collected tombstones, oldest first. Members agree that none of them holds a deleted value, but they cannot
+ * The clocks of collected tombstones and the entries cut from long clocks, oldest first. Members agree that none of them holds a deleted value, but they cannot
  * see messages in flight. The clock tells such a late write from a new write to the same key, however late it is.
  */
 export type Collected = Map<Position, Clock>
@@ -20,7 +20,11 @@ export function rememberCollected(collected: Collected, position: Position, cloc
 }
 
 /** Removes values known to be deleted. The clock stays, so the result also deletes them from any copy it is merged with. */
-export function withoutDeleted(collected: Collected, position: Position, siblings: Siblings): Siblings {
+export function withoutDeleted<Kept>(
+  collected: Collected,
+  position: Position,
+  siblings: Siblings<Kept>,
+): Siblings<Kept> {
   const deleted = collected.get(position)
   if (deleted === undefined) return siblings
   const versions = siblings.versions.filter(({ dot, value }) => value === null || !knows(deleted, dot))

@@ -1,24 +1,22 @@
 import { ownersAt, type Position } from '../../ring/ring.ts'
-import { countOf } from '../../versions/clock.ts'
+import { knows } from '../../versions/clock.ts'
 import { isEqual, merge, NOTHING } from '../../versions/siblings.ts'
 import type { Item } from '../messages/messages.ts'
-import { wideQuorums } from '../messages/wide-keys.ts'
 import type { Dht } from './dht.ts'
+import { replicaCount } from './item-index.ts'
 import { itemOf, positionOf } from './items.ts'
 import type { KeptSiblings } from './kept-value.ts'
 import { recordDrop, recordItem } from './persistence.ts'
 import type { DhtState } from './state.ts'
 import { mended, putAway, releaseFiles } from './long-values.ts'
 import { withoutDeleted } from './collected.ts'
+import { spendCounts, withoutOldWriters } from './old-writers.ts'
+import { lackOfRoom } from './quota.ts'
+import { setItem } from './set-item.ts'
 
 /** Returns the local versions of a key. */
 export function siblingsAt(state: DhtState, position: Position): KeptSiblings {
   return state.items.get(position)?.siblings ?? NOTHING
-}
-
-/** Returns the number of a key's replicas in the current view. */
-export function replicaCount({ history, quorums }: DhtState, key: string): number {
-  return (wideQuorums(quorums, history.wideKeys, history.members.size, key) ?? quorums).replicas
 }
 
 /** Whether this node is one of the key's replicas in its current view. */
@@ -26,20 +24,41 @@ export function isOwn(state: DhtState, position: Position, key: string): boolean
   return ownersAt(state.history.ring, position, replicaCount(state, key)).includes(state.identity.id)
 }
 
-/** Merges received items and appends them to the journal without syncing. Returns how many changed. */
-export function keep(dht: Dht, items: readonly Item[]): number {
+/** What became of some received items. */
+export interface Kept {
+  /** How many changed this node's copies. */
+  readonly news: number
+  /** False if the node has had no room for one of them, and so must not acknowledge them. */
+  readonly areAll: boolean
+}
+
+/** Merges received items and appends them to the journal without syncing. */
+export function keep(dht: Dht, items: readonly Item[]): Kept {
   const { state } = dht
   let news = 0
+  let areAll = true
   for (const { key, siblings } of items) {
     const position = positionOf(key)
     const known = siblingsAt(state, position)
     const whole = state.items.get(position)?.isLost === true ? mended(known, siblings) : known
-    const merged = merge(whole, withoutDeleted(state.collected, position, siblings))
+    const received = withoutDeleted(state.collected, position, siblings)
+    const merged = withoutOldWriters(dht, position, merge(whole, received))
     if (whole === known && isEqual(merged, known)) continue
+    if (lackOfRoom(dht, position, { key, siblings: merged }, 'reserve') !== undefined) {
+      areAll = false
+      continue
+    }
     put(dht, position, key, merged)
     news++
   }
-  return news
+  return { news, areAll }
+}
+
+/** Whether this node has seen all versions of an item, which it may have had no room for. */
+export function hasKept(state: DhtState, position: Position, { siblings }: Item): boolean {
+  const { clock } = siblingsAt(state, position)
+  const forgotten = state.collected.get(position) ?? NOTHING.clock
+  return siblings.versions.every(({ dot }) => knows(clock, dot) || knows(forgotten, dot))
 }
 
 /** Overwrites the local versions of a key. */
@@ -51,7 +70,7 @@ function put(dht: Dht, position: Position, key: string, siblings: KeptSiblings):
   const { state, ctx } = dht
   const item = itemOf(key, putAway(dht, siblings))
   releaseFiles(state, state.items.get(position), item)
-  state.items.set(position, item)
+  setItem(dht, position, item)
   state.changed?.add(position)
   recordItem(state, ctx.disk, item)
   // Earlier handovers of this stray copy are now out of date.
@@ -70,24 +89,15 @@ export function drop(dht: Dht, position: Position): void {
 
 /** Removes a tombstone that all members have agreed on. The writer name stays, so the clocks of other keys do not grow. */
 export function dropTombstone(dht: Dht, position: Position): void {
-  const { state } = dht
-  const ownCount = countOf(siblingsAt(state, position).clock, state.actor)
-  state.collectedCount = Math.max(state.collectedCount, ownCount)
+  spendCounts(dht, siblingsAt(dht.state, position).clock)
   remove(dht, position)
 }
 
-function remove({ state, ctx }: Dht, position: Position): void {
+function remove(dht: Dht, position: Position): void {
+  const { state, ctx } = dht
   releaseFiles(state, state.items.get(position))
-  state.items.delete(position)
+  setItem(dht, position, undefined)
   state.strays.delete(position)
   state.changed?.add(position)
   recordDrop(state, ctx.disk, position)
-}
-
-/** Rebuilds the set of items that this node holds but does not replicate, and resets their handover progress. */
-export function findStrays(state: DhtState): void {
-  state.strays.clear()
-  for (const [position, { key }] of state.items) {
-    if (!isOwn(state, position, key)) state.strays.set(position, new Set())
-  }
 }

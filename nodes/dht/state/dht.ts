@@ -2,11 +2,11 @@ import type { Millis, NodeId } from '../../../sim/machine/machine.ts'
 import type { Position, Ring } from '../../ring/ring.ts'
 import type { EventOrder, RingFrom } from './history.ts'
 import type { Member } from '../messages/member.ts'
-import type { MerkleEntry } from '../../merkle/merkle.ts'
+import type { Section } from '../../merkle/merkle.ts'
 import type { Quorums } from '../messages/quorums.ts'
 import type { Intact } from './value-file.ts'
 import type { KeyRequest } from '../messages/requests.ts'
-import type { DhtContext, DhtState, Identity, Preparation, RingInForce } from './state.ts'
+import type { AnyItem, DhtContext, DhtState, Identity, Preparation, RingInForce } from './state.ts'
 
 export interface DhtOptions extends Quorums {
   /** The address that other nodes use. Default: the node's name. */
@@ -36,6 +36,8 @@ export interface DhtOptions extends Quorums {
   /** Limits on the digests and items in one migration or anti-entropy message. */
   readonly maxDigestsPerMessage: number
   readonly maxItemsPerMessage: number
+  /** How many stray copies one round of the handover looks at. */
+  readonly maxStraysAtOnce: number
   /** The maximum size of the items in one message. One item is always allowed. */
   readonly maxBytesPerMessage: number
   /** Larger values are stored in separate files instead of in memory. */
@@ -44,6 +46,14 @@ export interface DhtOptions extends Quorums {
   readonly maxItemBytes: number
   /** The journal is compacted once it has both doubled and grown by this much. */
   readonly compactAfterBytes: number
+  /** How much of the journal one event compacts. */
+  readonly compactSliceBytes: number
+  /** The limit of the process's heap. The quota is a share of it. */
+  readonly heapBytes: number
+  /** The total size of the large requests that a node works on at once. It refuses further ones. */
+  readonly maxPendingBytes: number
+  /** A clock with more writers than this, besides those of its versions, is shortened after `collectAfterMs`. */
+  readonly maxOldWriters: number
   /** The minimum lifetime of a tombstone. It should exceed the longest message delay or node outage. */
   readonly collectAfterMs: Millis
   /** The maximum number of collected tombstones whose clocks are kept in memory, to reject late writes. */
@@ -73,10 +83,15 @@ export const defaultDhtOptions: DhtOptions = {
   maxBytes: 8_388_608,
   maxDigestsPerMessage: 1_000,
   maxItemsPerMessage: 100,
+  maxStraysAtOnce: 200,
   maxBytesPerMessage: 4_194_304,
   largeValueBytes: Infinity,
   maxItemBytes: 33_554_432,
   compactAfterBytes: 1_048_576,
+  compactSliceBytes: 32_768,
+  heapBytes: Infinity,
+  maxPendingBytes: Infinity,
+  maxOldWriters: 12,
   collectAfterMs: 600_000,
   maxCollectedKeys: 50_000,
   tellsOfItems: false,
@@ -114,6 +129,10 @@ export interface Rules {
   readonly mayDepart: (dht: Dht) => boolean
   /** Whether a stray copy can be dropped. */
   readonly mayDrop: (dht: Dht, position: Position) => boolean
+  /** Removes a tombstone that all members have agreed on. */
+  readonly dropTombstone: (dht: Dht, position: Position) => void
+  /** The memory that an enclosing machine needs for an item, which counts towards the quota. */
+  readonly heapBytesBesides: (item: AnyItem) => number
   /** Sends the first message of an anti-entropy exchange. */
   readonly reconcile: (dht: Dht, other: Member, arcs: SharedArcs) => void
   /** Returns the ids of former members at this URL. */
@@ -127,7 +146,7 @@ export interface Rules {
 }
 
 /** The local entries of each arc that both nodes replicate, keyed by the arc's end token. Includes empty arcs. */
-export type SharedArcs = ReadonlyMap<Position, readonly MerkleEntry[]>
+export type SharedArcs = ReadonlyMap<Position, Section>
 
 /** A node's immutable configuration. */
 export interface DhtSetup {

@@ -3,7 +3,7 @@ import type { Position } from '../../ring/ring.ts'
 import { sha1OfText } from '../../ring/sha1.ts'
 import { textOf } from '../../versions/siblings.ts'
 import { isAnyLost, type KeptSiblings, lengthOf } from './kept-value.ts'
-import type { StoredItem } from './state.ts'
+import type { AnyItem, StoredItem } from './state.ts'
 
 /** The length of an item digest in hex digits. */
 const DIGEST_DIGITS = 16
@@ -22,11 +22,6 @@ export function itemOf(key: string, siblings: KeptSiblings): StoredItem {
 
 /** The approximate size of a version, excluding its value. */
 const VERSION_BYTES = 40
-
-interface AnyItem {
-  readonly key: string
-  readonly siblings: KeptSiblings
-}
 
 /** Estimates the wire size of an item. */
 export function bytesOf({ key, siblings }: AnyItem): number {

@@ -1,9 +1,12 @@
+import { entriesIn } from '../../merkle/tree.ts'
 import type { Position } from '../../ring/ring.ts'
 import { isSame, NOTHING, type Siblings, type Value } from '../../versions/siblings.ts'
 import type { Dht } from './dht.ts'
+import { spanAfter } from './item-index.ts'
 import { itemOf } from './items.ts'
-import { filesOf, isFiled, type KeptSiblings, type KeptValue, lengthOf } from './kept-value.ts'
+import { type FiledValue, filesOf, isFiled, type KeptSiblings, type KeptValue, lengthOf } from './kept-value.ts'
 import { makeDurable } from './persistence.ts'
+import { setItem } from './set-item.ts'
 import type { DhtState, StoredItem } from './state.ts'
 import { listValues, readValue, readValues, removeValue, writeValue } from './value-file.ts'
 
@@ -19,17 +22,27 @@ import { listValues, readValue, readValues, removeValue, writeValue } from './va
 
 /** The maximum number of files removed per call. */
 const MAX_REMOVED = 1_000
+/** The maximum number of items that one call passes in search of a file to scrub. */
+const MAX_PASSED = 1_000
 
 /** Moves values larger than `largeValueBytes` into files. */
-export function putAway({ state, ctx, options, rules }: Dht, siblings: KeptSiblings): KeptSiblings {
+export function putAway(dht: Dht, siblings: KeptSiblings): KeptSiblings {
+  const { state, ctx, rules } = dht
+  return withFiles(dht, siblings, (value) =>
+    writeValue(ctx.disk, rules.fileName(state.generation, state.files.next++), value),
+  )
+}
+
+/** Returns the shape that `putAway` would give the versions, without writing a file. */
+export function asKept(dht: Dht, siblings: KeptSiblings): KeptSiblings {
+  return withFiles(dht, siblings, (value) => ({ file: '', isText: false, length: lengthOf(value), checksum: 0 }))
+}
+
+function withFiles({ options }: Dht, siblings: KeptSiblings, fileOf: (value: Value) => FiledValue): KeptSiblings {
   const isLong = (value: KeptValue | null): value is Value =>
     value !== null && !isFiled(value) && lengthOf(value) > options.largeValueBytes
   if (options.largeValueBytes === Infinity || !siblings.versions.some(({ value }) => isLong(value))) return siblings
-  const { files, generation } = state
-  const versions = siblings.versions.map(({ dot, value }) => ({
-    dot,
-    value: isLong(value) ? writeValue(ctx.disk, rules.fileName(generation, files.next++), value) : value,
-  }))
+  const versions = siblings.versions.map(({ dot, value }) => ({ dot, value: isLong(value) ? fileOf(value) : value }))
   return { clock: siblings.clock, versions }
 }
 
@@ -52,12 +65,13 @@ export function readItem(dht: Dht, position: Position): Siblings | undefined {
   return read
 }
 
-function noticeLoss({ state, ctx, rules }: Dht, position: Position, { key, siblings }: StoredItem): void {
+function noticeLoss(dht: Dht, position: Position, { key, siblings }: StoredItem): void {
+  const { state, ctx, rules } = dht
   const versions = siblings.versions.map(({ dot, value }) => {
     const isLost = isFiled(value) && readValue(ctx.disk, value, rules.isIntact) === undefined
     return { dot, value: isLost ? ({ ...value, isLost } as const) : value }
   })
-  state.items.set(position, itemOf(key, { clock: siblings.clock, versions }))
+  setItem(dht, position, itemOf(key, { clock: siblings.clock, versions }))
   state.tally.lostValues++
   ctx.note('has lost a value', { key })
 }
@@ -93,20 +107,30 @@ export function compareWithDisk(dht: Dht): void {
 /** Scrubs one item's files per call, so that corruption is found while other replicas are still intact. */
 export function checkNextFile(dht: Dht): void {
   const { state, options } = dht
-  const { files, items } = state
   if (options.largeValueBytes === Infinity) return
-  if (files.toCheck.length === 0) {
-    files.toCheck = [...items].flatMap(([position, { siblings }]) => (filesOf(siblings).length > 0 ? [position] : []))
-  }
-  const position = files.toCheck.pop()
+  // The first try may reach the end of a pass.
+  const position = nextWithFiles(state) ?? nextWithFiles(state)
   if (position === undefined) return
-  const item = items.get(position)
-  if (item?.isLost === true) findAgain(dht, position, item)
+  const item = state.items.get(position)!
+  if (item.isLost) findAgain(dht, position, item)
   else readItem(dht, position)
 }
 
+/** Advances the scrub. After the last item, it begins again. */
+function nextWithFiles({ files, items, index }: DhtState): Position | undefined {
+  let passed = 0
+  for (const [position] of entriesIn(index.all, spanAfter(files.checked))) {
+    files.checked = position
+    if (filesOf(items.get(position)!.siblings).length > 0) return position
+    if (++passed === MAX_PASSED) return undefined
+  }
+  files.checked = ''
+  return undefined
+}
+
 /** Rereads lost files. The error may be transient, and a write's coordinator may have the only copy. */
-function findAgain({ state, ctx, rules }: Dht, position: Position, { key, siblings }: StoredItem): void {
+function findAgain(dht: Dht, position: Position, { key, siblings }: StoredItem): void {
+  const { state, ctx, rules } = dht
   const versions = siblings.versions.map((version) => {
     if (!isFiled(version.value)) return version
     const { isLost, ...value } = version.value
@@ -114,7 +138,7 @@ function findAgain({ state, ctx, rules }: Dht, position: Position, { key, siblin
     return isFound ? { dot: version.dot, value } : version
   })
   if (versions.every((version, place) => version === siblings.versions[place])) return
-  state.items.set(position, itemOf(key, { clock: siblings.clock, versions }))
+  setItem(dht, position, itemOf(key, { clock: siblings.clock, versions }))
   state.changed?.add(position)
   ctx.note('has found a value again', { key })
 }

@@ -41,6 +41,14 @@ export function isOverdue(ctx: DhtContext, { beganMs }: AnyOperation): boolean {
   return ctx.now - beganMs >= RECONNECT_MS
 }
 
+/** A transfer gets another `retryMs` for each so many bytes, so that a slow replica is not sent its value again. */
+const BYTES_PER_WAIT = 262_144
+
+/** The time before the first retry of a read or a write that moves this many bytes. */
+export function firstWaitMs({ options }: Dht, bytes: number): Millis {
+  return options.retryMs * (1 + Math.floor(bytes / BYTES_PER_WAIT))
+}
+
 /** Schedules an operation's next retry with exponential backoff, no later than its deadline. */
 export function armRetry(ctx: DhtContext, operation: AnyOperation): void {
   const { id, asker, waitMs } = operation

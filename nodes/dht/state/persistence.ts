@@ -2,7 +2,6 @@ import type { Disk, PlainData } from '../../../sim/machine/machine.ts'
 import { DecodeError } from '../../../sim/encoding/encoding.ts'
 import { ringOf } from '../../ring/ring.ts'
 import type { Position } from '../../ring/ring.ts'
-import { prepareFile, publishFile } from '../../storage/atomic-file.ts'
 import {
   appendRecord,
   type Journal,
@@ -34,6 +33,7 @@ import { isTombstone } from '../../versions/siblings.ts'
  *     ['item', key, siblings]          replaces the key's versions
  *     ['filed item', key, siblings]    the same, with values in files (see `long-values.ts`)
  *     ['drop', position, clock]        removes a key; compaction adds the clock of a collected tombstone
+ *     ['old writers', position, clock] the members have agreed to forget these entries of a key's clock
  *     ['in force', view, member, …]    adds a ring to `inForce`
  *     ['settled', view, member, …]     makes this the only ring in force
  *     ['wide keys', view, keys, …]     precedes a view's events and rings; 0.9 wrote 'wide', with one set of keys
@@ -72,6 +72,10 @@ export function recordDrop({ journal }: DhtState, disk: Disk, position: Position
   appendRecord(journal, disk, ['drop', position])
 }
 
+export function recordOldWriters({ journal }: DhtState, disk: Disk, position: Position, writers: Clock): void {
+  appendRecord(journal, disk, ['old writers', position, writers])
+}
+
 export function recordRing({ journal }: DhtState, disk: Disk, how: 'in force' | 'settled', ring: RingInForce): void {
   appendRecord(journal, disk, [how, ring.view, ...(ring.members as readonly unknown[] as PlainData[])])
 }
@@ -100,7 +104,7 @@ export interface Recovered {
   readonly items: Map<Position, StoredItem>
   /** Keys with a record that was skipped because its file never became durable. */
   readonly undone: ReadonlySet<Position>
-  /** The clocks of dropped tombstones, oldest first. */
+  /** The clocks of dropped tombstones and the entries cut from long clocks, oldest first. */
   readonly dropped: readonly (readonly [Position, Clock])[]
   readonly inForce: readonly RingInForce[]
   readonly synced: string
@@ -193,8 +197,9 @@ function replay(
       case 'item':
       case 'filed item': {
         const item = itemOf(fields[0] as string, fields[1] as unknown as KeptSiblings)
-        if (offsets[place]! < durableLength || hasFiles(item.siblings)) items.set(positionOf(item.key), item)
-        else undone.add(positionOf(item.key))
+        const position = positionOf(item.key)
+        if (offsets[place]! < durableLength || hasFiles(item.siblings)) items.set(position, item)
+        else undone.add(position)
         break
       }
       case 'drop': {
@@ -205,6 +210,9 @@ function replay(
         items.delete(position)
         break
       }
+      case 'old writers':
+        dropped.push([fields[0] as Position, fields[1] as unknown as Clock])
+        break
       case 'wide':
       case 'wide keys':
         wideKeysByView.set(fields[0] as string, fields.slice(1) as unknown as WideKeys[])
@@ -232,31 +240,28 @@ export function ringInForce(view: string, members: readonly Member[], ringFrom: 
   return { view, members, ring: ringFrom(members) }
 }
 
-/** Rewrites the journal from the current state once it has both doubled and grown by `afterBytes`. */
-export function compact({ state, ctx }: Dht, afterBytes: number): void {
-  const { journal, compactedLength } = state
-  if (journal.length < 2 * compactedLength || journal.length < compactedLength + afterBytes) return
-  const image = journalImage(recordsOf(state))
-  prepareFile(ctx.disk, JOURNAL_PATH, image)
-  ctx.disk.sync()
-  publishFile(ctx.disk, JOURNAL_PATH)
-  ctx.disk.sync()
-  journal.length = image.length
-  journal.syncedLength = image.length
-  state.compactedLength = image.length
+/** The records with which a compacted journal begins. */
+export function firstRecords({ identity, quorums, hasAgreed, generation }: DhtState): PlainData[] {
+  return [nodeRecord(identity, hasAgreed ? quorums : undefined), ['start', generation]]
 }
 
-function recordsOf(state: DhtState): PlainData[] {
-  const { identity, quorums, hasAgreed, generation, history, items, inForce, synced } = state
-  const records: PlainData[][] = [nodeRecord(identity, hasAgreed ? quorums : undefined), ['start', generation]]
-  records.push(...wideRecords([history, ...inForce]))
-  records.push(['events', ...(history.events as readonly unknown[] as PlainData[])])
-  // Write these before the items, because a deleted key may have been written again.
-  for (const [position, clock] of state.collected) records.push(['drop', position, clock as unknown as PlainData])
-  for (const item of items.values()) records.push(itemRecord(item))
-  for (const { view, members } of inForce) {
-    records.push(['in force', view, ...(members as readonly unknown[] as PlainData[])])
-  }
-  records.push(['synced', synced])
-  return records
+/** The records that replace all earlier ones about a key. */
+export function recordsAt({ items, collected }: DhtState, position: Position): PlainData[] {
+  const item = items.get(position)
+  const clock = collected.get(position) as PlainData
+  // The clock comes first, because a deleted key may have been written again.
+  if (clock !== undefined) return [['drop', position, clock], ...(item === undefined ? [] : [itemRecord(item)])]
+  return [item === undefined ? ['drop', position] : itemRecord(item)]
+}
+
+/** The records with which a compacted journal ends. They repeat the identity, which may have changed since it began. */
+export function lastRecords(state: DhtState): PlainData[] {
+  const { identity, quorums, hasAgreed, history, inForce, synced } = state
+  return [
+    nodeRecord(identity, hasAgreed ? quorums : undefined),
+    ...wideRecords([history, ...inForce]),
+    ['events', ...(history.events as readonly unknown[] as PlainData[])],
+    ...inForce.map(({ view, members }) => ['in force', view, ...(members as readonly unknown[] as PlainData[])]),
+    ['synced', synced],
+  ]
 }

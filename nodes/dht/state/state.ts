@@ -1,6 +1,7 @@
 import type { Context, Millis, NodeId } from '../../../sim/machine/machine.ts'
 import type { Heartbeats } from '../../failure-detection/heartbeats.ts'
 import type { GossipRecords } from '../../gossip/records.ts'
+import type { MerkleTree, Span } from '../../merkle/tree.ts'
 import type { Position, Ring } from '../../ring/ring.ts'
 import type { Journal } from '../../storage/journal.ts'
 import type { Clock } from '../../versions/clock.ts'
@@ -16,9 +17,14 @@ import type { Collected } from './collected.ts'
 
 /**
  * `gossip`: start a gossip round. `chores`: run migration, handover and cleanup. `repair`: start anti-entropy.
- * `operation` and `forward`: retry a pending request.
+ * `handover`: hand over the next stray copies. `operation` and `forward`: retry a pending request.
  */
-export type DhtTimer = 'gossip' | 'chores' | 'repair' | { readonly type: 'operation' | 'forward'; readonly id: number }
+export type DhtTimer =
+  | 'gossip'
+  | 'chores'
+  | 'repair'
+  | 'handover'
+  | { readonly type: 'operation' | 'forward'; readonly id: number }
 
 export type DhtContext = Context<DhtMessage, DhtTimer>
 
@@ -42,12 +48,56 @@ export interface RingInForce {
   readonly wideKeys?: readonly WideKeys[]
 }
 
-export interface StoredItem {
+export interface AnyItem {
   readonly key: string
   readonly siblings: KeptSiblings
+}
+
+export interface StoredItem extends AnyItem {
   readonly digest: string
   /** Whether a value's file is missing or corrupt and awaits repair. */
   readonly isLost: boolean
+}
+
+/** See `item-index.ts`. */
+export interface ItemIndex {
+  /** The digest of every item, in the order of the ring. */
+  readonly all: MerkleTree
+  /** The wide keys that have at least so many replicas, with the lowest number first. */
+  wide: readonly { readonly replicas: number; readonly tree: MerkleTree }[]
+  /** The parts of the ring in which this node is no replica of an ordinary key. */
+  foreign: readonly Span[]
+  /** The number of items that are not tombstones, for each degree of the ring that has any. */
+  readonly liveByDegree: Map<number, number>
+  /** The items with a file that is missing or corrupt. */
+  readonly lost: Set<Position>
+  readonly usage: Usage
+}
+
+/** The room that items take. Each estimate is at least the true size. */
+export interface Usage {
+  heapBytes: number
+  /** In a journal that has just been compacted. */
+  journalBytes: number
+  fileBytes: number
+}
+
+/** A rewrite of the journal that is under way. */
+export interface Compaction {
+  /** The bytes of the new journal so far. */
+  length: number
+  /** The items up to this position have been copied. Null once all have. */
+  after: Position | null
+  /** The positions that have changed since they were copied, or that have only a clock to copy. */
+  readonly pending: Set<Position>
+  /** The length of the old journal at the last slice. */
+  seenLength: number
+}
+
+/** How large the journal was after it was last compacted, and how large its items were then. */
+export interface Compacted {
+  readonly length: number
+  readonly itemBytes: number
 }
 
 /** The client or forwarding node that is waiting for a response, and the request's local deadline. */
@@ -78,6 +128,8 @@ interface Operation {
   view: string
   homes: Homes
   readonly beganMs: Millis
+  /** The approximate size of its key and values. */
+  readonly bytes: number
   /** The delay before the next retry. */
   waitMs: Millis
   isAnswered: boolean
@@ -117,6 +169,8 @@ export interface Forwarding {
   readonly id: number
   readonly asker: Asker
   readonly request: KeyRequest
+  /** The approximate size of its key and value. */
+  readonly bytes: number
   /** How many nodes have passed it on, this one included. */
   readonly hops: number
   /** The ids of the coordinators tried so far. `to` is the address of the last one. */
@@ -171,8 +225,8 @@ export interface DhtState {
   /** The highest count of this writer in a collected tombstone. Later writes count on from it, so no dot is reused. */
   collectedCount: number
   readonly journal: Journal
-  /** How long the journal was when it was last rewritten, in bytes. */
-  compactedLength: number
+  compacted: Compacted
+  compaction: Compaction | null
   history: History
   standing: Standing
   /** Whether a joining node is waiting for the membership history. */
@@ -183,12 +237,20 @@ export interface DhtState {
   synced: string
   sync: Sync | null
   readonly items: Map<Position, StoredItem>
+  readonly index: ItemIndex
+  /** Whether the node is at its quota, as it tells the others. */
+  isFull: boolean
   readonly files: ValueFiles
   readonly commits: GroupCommit
   /** The items added, changed or removed since the enclosing machine last cleared the set. Null if not tracked. */
   readonly changed: Set<Position> | null
-  /** Stray copies: items held here that belong elsewhere, with the replicas that have acknowledged their handover. */
+  /**
+   * Stray copies are items held here that belong elsewhere. These are the ones that have been found in this view, with
+   * the replicas that have acknowledged their handover.
+   */
   readonly strays: Map<Position, Set<string>>
+  /** The handover is working on the stray copies just after this position. */
+  straysAfter: Position
   readonly records: GossipRecords<PeerContent>
   readonly heartbeats: Heartbeats
   /** The addresses of members whose connection is down. */
@@ -202,10 +264,16 @@ export interface DhtState {
   readonly forwards: Map<number, Forwarding>
   /** Pending handovers by id, with the receiver and the digests of the items sent. */
   readonly handovers: Map<number, { readonly to: string; readonly digests: ReadonlyMap<Position, string> }>
+  /** The member with which anti-entropy has found more differences than it could repair at once. */
+  repairsWith: string | null
   /** The handover backoff for each member in this view. */
   readonly takers: Map<string, Patience>
-  /** Tombstones, with the time each was first seen and the members that have agreed to collect it. */
+  /** Tombstones, oldest first. An entry is out of date if its item has another digest by now. */
   readonly deletions: Map<Position, Deletion>
+  /** The keys whose clocks have too many old writers, oldest first. */
+  readonly longClocks: Map<Position, LongClock>
+  /** When this node last learned that a member was removed as dead. */
+  evictedMs: Millis
   readonly collected: Collected
   /** Counters for statistics and coverage properties. */
   readonly tally: Tally
@@ -217,8 +285,8 @@ export interface ValueFiles {
   next: number
   /** Unreferenced files waiting to be removed. */
   readonly unused: string[]
-  /** The items still to be scrubbed in this pass. */
-  toCheck: Position[]
+  /** The items up to this position have been scrubbed in this pass. */
+  checked: Position
   /** Set by the enclosing machine to postpone removal while it still reads unreferenced files. */
   arePinned: boolean
 }
@@ -243,13 +311,23 @@ export interface GroupCommit {
 }
 
 export function noValueFiles(): ValueFiles {
-  return { next: 0, unused: [], toCheck: [], arePinned: false }
+  return { next: 0, unused: [], checked: '', arePinned: false }
 }
 
-export interface Deletion {
-  readonly digest: string
+/** Something that the ring may forget, with the time when it was first seen and the members that have agreed. */
+export interface Proposal {
   readonly sinceMs: Millis
   readonly agreed: Set<string>
+}
+
+export interface Deletion extends Proposal {
+  readonly digest: string
+}
+
+export interface LongClock extends Proposal {
+  readonly id: number
+  /** The entries that had no version at `sinceMs`. */
+  readonly writers: Clock
 }
 
 export interface Tally {
@@ -262,6 +340,7 @@ export interface Tally {
   readRepairs: number
   repaired: number
   collected: number
+  shortened: number
   lostValues: number
   siblingsShown: number
   jointQuorums: number
@@ -278,6 +357,7 @@ export function emptyTally(): Tally {
     readRepairs: 0,
     repaired: 0,
     collected: 0,
+    shortened: 0,
     lostValues: 0,
     siblingsShown: 0,
     jointQuorums: 0,

@@ -49,6 +49,8 @@ export type TraceContext = Readonly<Record<string, string>>
 export type FileRequest =
   /** Stores a chunk. Chunks are stored before their file, so a visible file always has its content. */
   | { readonly type: 'STORE PIECE'; readonly upload: string; readonly hash: string; readonly bytes: Uint8Array }
+  /** Starts deleting the chunks of an upload whose file will never be stored. */
+  | { readonly type: 'DROP PIECES'; readonly upload: string; readonly hashes: readonly string[] }
   | { readonly type: 'FETCH PIECE'; readonly upload: string; readonly hash: string }
   /** Stores a new version. Without a revision, it gets the latest revision plus one. */
   | {
@@ -146,7 +148,7 @@ export interface FoundFile extends FileName {
 
 export interface FileAnswer {
   /** An HTTP status. 409 means that another write is in the way or the upload has expired, and 503 can be retried. */
-  readonly status: 200 | 400 | 404 | 409 | 413 | 503
+  readonly status: 200 | 400 | 404 | 409 | 413 | 503 | 507
   /** The error message, if the status is not 200. */
   readonly message?: string
   /** Set on a failure if the request may still take effect. Otherwise it definitely had none. */

@@ -4,6 +4,7 @@ import { claimSchema } from '../files/claim.ts'
 import {
   fileName,
   hashSchema,
+  MOST_PIECES,
   revisionSchema,
   uploadSchema,
   versionFields,
@@ -59,6 +60,11 @@ const checkpointReadings = [
 ] as const
 const request = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('STORE PIECE'), ...piece, bytes }),
+  z.strictObject({
+    type: z.literal('DROP PIECES'),
+    upload: piece.upload,
+    hashes: z.array(piece.hash).max(MOST_PIECES),
+  }),
   z.strictObject({ type: z.literal('FETCH PIECE'), ...piece }),
   z.strictObject({
     type: z.literal('STORE FILE'),
@@ -122,7 +128,7 @@ const statistics = z.strictObject({
 })
 const hits = z.array(found).max(MOST_HITS)
 const answer = z.strictObject({
-  status: z.union([200, 400, 404, 409, 413, 503].map((status) => z.literal(status))),
+  status: z.union([200, 400, 404, 409, 413, 503, 507].map((status) => z.literal(status))),
   message: text.optional(),
   mayTakeEffect: z.boolean().optional(),
   file: versionSchema.optional(),

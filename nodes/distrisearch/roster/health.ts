@@ -1,5 +1,6 @@
-import { replicaCount } from '../../dht/state/contents.ts'
-import { ownersAt } from '../../ring/ring.ts'
+import { replicaCount, stretchesOf } from '../../dht/state/item-index.ts'
+import { sumOf } from '../../merkle/tree.ts'
+import { ownersFrom } from '../../ring/ring.ts'
 import { FILE_KEY_PREFIX } from '../files/version.ts'
 import type { NodeHealth } from '../messages/requests.ts'
 import { isIndexed } from '../state/indexing.ts'
@@ -26,16 +27,16 @@ function problemOf(node: SearchNode): string | null {
 
 /** Counts under-replicated files. Each is counted only by its first live replica. */
 function filesLackingCopies(node: SearchNode): number {
-  const { files, storage } = node.state
+  const { catalog, storage } = node.state
   const { history, identity } = storage
   const replicas = replicaCount(storage, FILE_KEY_PREFIX)
   const members = Array.from(history.members.values())
   const up = new Set(members.filter(({ uri }) => statusOf(node, uri) !== 'DOWN').map(({ id }) => id))
   if (up.size === members.length && members.length >= replicas) return 0
   let lacking = 0
-  for (const position of files.keys()) {
-    const keepers = ownersAt(history.ring, position, replicas).filter((owner) => up.has(owner))
-    if (keepers.length < replicas && keepers[0] === identity.id) lacking++
+  for (const { token, span } of stretchesOf(history.ring)) {
+    const keepers = ownersFrom(history.ring, token, replicas).filter((owner) => up.has(owner))
+    if (keepers.length < replicas && keepers[0] === identity.id) lacking += sumOf(catalog.tree, [span]).count
   }
   return lacking
 }

@@ -15,10 +15,8 @@ export function ownName({ state, ctx, options }: SearchNode): string {
 }
 
 export function ownHolding(node: SearchNode): Holding {
-  const { files } = node.state
-  let bytes = 0
-  for (const { sizeBytes } of files.values()) bytes += sizeBytes
-  return { name: ownName(node), isWorker: node.options.isWorker, files: files.size, bytes }
+  const { files, catalog } = node.state
+  return { name: ownName(node), isWorker: node.options.isWorker, files: files.size, bytes: catalog.bytes }
 }
 
 /** Records a member's storage use on the coordinator, for the next roster. */

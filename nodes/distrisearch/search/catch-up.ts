@@ -6,7 +6,7 @@ import type { CatchUpSource, SearchNodeState } from '../state/state.ts'
 import { isEveryoneAt, isSettled } from '../../dht/membership/settle.ts'
 import type { Position } from '../../ring/ring.ts'
 import { isOwn } from '../../dht/state/contents.ts'
-import { positionOf } from '../../dht/state/items.ts'
+import { settledBy } from '../../dht/replicas/sync.ts'
 import { isDoubtful } from '../../dht/membership/doubt.ts'
 import { isSuspected } from '../../failure-detection/heartbeats.ts'
 import { FILE_KEY_PREFIX } from '../files/version.ts'
@@ -94,8 +94,7 @@ export function onCatchUpAnswer(node: SearchNode, message: Offer | Pulled): void
     for (const [position, digest] of message.digests) wanted.set(position, digest)
     source.next = message.isLast ? null : message.digests.at(-1)![0]
   } else {
-    for (const position of [...message.items.map(({ key }) => positionOf(key)), ...message.missing])
-      wanted.delete(position)
+    for (const position of settledBy(storage, message)) wanted.delete(position)
     if (wanted.size === before) return
   }
   for (const [position, digest] of wanted) if (storage.items.get(position)?.digest === digest) wanted.delete(position)

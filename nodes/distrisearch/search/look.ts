@@ -7,6 +7,7 @@ import type { Arc, Counted, Seen, SubRequest } from '../messages/messages.ts'
 import { fileId } from '../files/file-id.ts'
 import { isInAny } from '../files/folders.ts'
 import type { FoundFile, Search } from '../messages/requests.ts'
+import { recordsAfter } from '../state/catalog.ts'
 import { isIndexed, described } from '../state/indexing.ts'
 import type { SearchNode } from '../state/search-node.ts'
 import type { IndexedVersion } from '../state/state.ts'
@@ -94,11 +95,8 @@ function listed(
   isIncluded: (id: string) => boolean,
 ): readonly FoundFile[] {
   const { keyPrefix, afterKey } = list!
-  const items = [...state.storage.items].filter(
-    ([id, { key }]) => key.startsWith(keyPrefix) && key > afterKey && isIncluded(id),
-  )
   const found: FoundFile[] = []
-  for (const [id] of items.sort(([, one], [, other]) => (one.key < other.key ? -1 : 1))) {
+  for (const id of recordsAfter(state.catalog, keyPrefix, afterKey).filter(isIncluded)) {
     const version = state.files.has(id) ? undefined : latestOf(valuesOf(readItem(dht, id) ?? NOTHING))
     const file = version === undefined ? state.files.get(id) : described(id, version)
     if (file !== undefined && found.push(unranked(file)) === limit) break
@@ -108,7 +106,8 @@ function listed(
 
 /** The upload cleanup deletes chunks that have no file, so a corrupt file record must make the result incomplete. */
 function hasLostFile({ state }: SearchNode): boolean {
-  return Array.from(state.storage.items.values()).some(({ key, isLost }) => isLost && isFileKey(key))
+  const { index, items } = state.storage
+  return index.lost.values().some((position) => isFileKey(items.get(position)!.key))
 }
 
 /** Updates a hit to the file's latest version. Returns undefined if that version no longer matches. */
@@ -172,8 +171,9 @@ function ofUploads(
   uploads: readonly string[],
   isIncluded: (id: string) => boolean = () => true,
 ): readonly FoundFile[] {
-  const found = [...files.values()].filter(({ id, upload }) => uploads.includes(upload) && isIncluded(id))
-  return found.map(unranked)
+  const wanted = new Set(uploads)
+  const found = files.values().filter(({ id, upload }) => wanted.has(upload) && isIncluded(id))
+  return Array.from(found, unranked)
 }
 
 function unranked(file: IndexedVersion): FoundFile {

@@ -22,6 +22,7 @@ import type {
 } from '../messages/requests.ts'
 import type { Arrivals } from '../../phi-accrual/phi-accrual.ts'
 import type { Statistics } from '../../full-text/statistics.ts'
+import type { MerkleTree } from '../../merkle/tree.ts'
 
 /** The machines that a node is composed of. */
 export type SearchParts = {
@@ -210,6 +211,7 @@ export interface SearchNodeState extends ComposedState<SearchParts> {
   readonly downSinceMs?: Map<string, Millis>
   /** The indexed local files, by key position. */
   readonly files: Map<Position, IndexedVersion>
+  readonly catalog: Catalog
   /** Whether an indexing backlog is waiting for the `index` timer. */
   isCatchingUp: boolean
   nextId: number
@@ -229,6 +231,17 @@ export interface SearchNodeState extends ComposedState<SearchParts> {
   usage: { readonly id: number; readonly uploads: readonly string[] } | null
   /** Counters for coverage properties. */
   readonly tally: SearchTally
+}
+
+/** See `catalog.ts`. */
+export interface Catalog {
+  /** The total size of the indexed files. */
+  bytes: number
+  /** The positions of the indexed files. */
+  readonly tree: MerkleTree
+  /** All records in the order of their keys, including those of deleted files and of the system. */
+  readonly records: (readonly [key: string, position: Position])[]
+  readonly keys: Map<Position, string>
 }
 
 export interface Upload {

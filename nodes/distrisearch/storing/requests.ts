@@ -1,6 +1,6 @@
 import type { Answer, KeyRequest } from '../../dht/messages/requests.ts'
 import { merkleDigest } from '../../merkle/merkle.ts'
-import { comparePositions } from '../../ring/ring.ts'
+import { EVERYWHERE } from '../../merkle/tree.ts'
 import { claimsIn, encodeClaim, openClaimsAfter } from '../files/claim.ts'
 import { abandonedKey, pieceKey } from '../files/piece.ts'
 import {
@@ -32,6 +32,13 @@ export function beginRequest(
     case 'STORE PIECE':
       storePiece(node, asker, request)
       break
+    case 'DROP PIECES':
+      forget(
+        node,
+        request.hashes.map((hash) => pieceKey(request.upload, hash)),
+      )
+      respond(node, asker, { status: 200 })
+      break
     case 'FETCH PIECE': {
       // Chunks never change, so any copy is the right one.
       const key = pieceKey(request.upload, request.hash)
@@ -47,7 +54,13 @@ export function beginRequest(
     }
     case 'STORE CLAIM': {
       // An empty context keeps the versions and the other claims.
-      const write: KeyRequest = { type: 'PUT', key: fileKey(request), value: encodeClaim(request.claim), context: [] }
+      const write: KeyRequest = {
+        type: 'PUT',
+        key: fileKey(request),
+        value: encodeClaim(request.claim),
+        context: [],
+        mayUseReserve: true,
+      }
       askStorage(node, { kind: 'write', asker, replaced: [] }, write)
       break
     }
@@ -176,7 +189,10 @@ function storeFile(
   const replaced = versionsIn(values).filter(({ upload }) => upload !== version.upload)
   // A repeated write must not remove a later claim, which its writer has yet to see.
   const covered = isClaimedByOther ? [] : context
-  const request: KeyRequest = { type: 'PUT', key: fileKey(file), value: encodeVersion(version), context: covered }
+  const write = { type: 'PUT', key: fileKey(file), value: encodeVersion(version), context: covered } as const
+  // Users must be able to log in and to delete files when the ring is full.
+  const isVital = version.content === null || isOfSystem(version)
+  const request: KeyRequest = isVital ? { ...write, mayUseReserve: true } : write
   askStorage(node, { kind: 'write', asker, file: version, replaced }, request)
 }
 
@@ -203,6 +219,7 @@ export function onWritten(
   )
 }
 
+/** Deletes keys one after another. */
 export function forget(node: SearchNode, [key, ...keys]: readonly string[]): void {
   if (key !== undefined) askStorage(node, { kind: 'forget', keys }, { type: 'DELETE', key })
 }
@@ -218,11 +235,7 @@ export function onCopies(node: SearchNode, asker: Requester, { status, message, 
 }
 
 function merkleRoot({ state }: SearchNode): string {
-  const entries = Array.from(state.storage.items, ([position, { digest }]) => [position, digest] as const)
-  return merkleDigest(
-    entries.sort(([one], [other]) => comparePositions(one, other)),
-    '',
-  )
+  return merkleDigest({ tree: state.storage.index.all, spans: [EVERYWHERE] }, '')
 }
 
 function showFile(node: SearchNode, asker: Requester, file: FileVersion | undefined): void {

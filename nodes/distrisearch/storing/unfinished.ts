@@ -26,7 +26,7 @@ const MAX_AT_ONCE = 100
 const CHECKS_PER_PERIOD = 4
 
 export function tendUploads(node: SearchNode): void {
-  const { state, ctx, options, dht } = node
+  const { state, ctx, options } = node
   ctx.setTimer('uploads', options.forgetUploadsAfterMs / CHECKS_PER_PERIOD)
   const { storage, uploads } = state
   if (storage.standing !== 'member' || !isSettled(storage)) return
@@ -39,12 +39,19 @@ export function tendUploads(node: SearchNode): void {
       uploads.set(upload, { pieces, sinceMs: ctx.now, markedMs: null })
     }
   }
-  const due = [...uploads].filter(([, { sinceMs, markedMs }]) =>
-    markedMs === null
-      ? ctx.now - sinceMs >= options.forgetUploadsAfterMs
-      : ctx.now - markedMs >= dht.options.collectAfterMs,
-  )
-  const asked = due.slice(0, MAX_AT_ONCE).map(([upload]) => upload)
+  askForUsage(node)
+}
+
+function askForUsage(node: SearchNode): void {
+  const { state, ctx, options, dht } = node
+  const due = state.uploads
+    .entries()
+    .filter(([, { sinceMs, markedMs }]) =>
+      markedMs === null
+        ? ctx.now - sinceMs >= options.forgetUploadsAfterMs
+        : ctx.now - markedMs >= dht.options.collectAfterMs,
+    )
+  const asked = Array.from(due.take(MAX_AT_ONCE), ([upload]) => upload)
   state.usage = { id: state.nextId++, uploads: asked }
   if (asked.length === 0) return
   const search = { type: 'SEARCH', words: '', uploads: asked, limit: MOST_HITS, isThorough: true } as const
@@ -72,7 +79,7 @@ export function onUsage(node: SearchNode, id: number, { status, hits = [], isWho
   const { usage, uploads } = state
   if (usage?.id !== id || status !== 200 || isWhole !== true || hits.length >= MOST_HITS) return
   const used = new Set(hits.map(({ upload }) => upload))
-  const held = piecesOfUploads(node)
+  let held: ReadonlyMap<string, readonly string[]> | undefined
   for (const upload of usage.uploads) {
     const known = uploads.get(upload)
     if (known === undefined) continue
@@ -81,14 +88,21 @@ export function onUsage(node: SearchNode, id: number, { status, hits = [], isWho
       if (known.markedMs !== null)
         askStorage(node, { kind: 'forget', keys: [] }, { type: 'DELETE', key: abandonedKey(upload) })
     } else if (known.markedMs === null) {
-      askStorage(node, { kind: 'mark', upload }, { type: 'PUT', key: abandonedKey(upload), value: '' })
+      askStorage(
+        node,
+        { kind: 'mark', upload },
+        { type: 'PUT', key: abandonedKey(upload), value: '', mayUseReserve: true },
+      )
     } else if (ctx.now - known.markedMs >= dht.options.collectAfterMs) {
       // The age is checked again here, because the upload may have been marked after the query began.
       state.tally.abandoned++
       ctx.note('removes an upload without a file', { upload })
+      held ??= piecesOfUploads(node)
       forget(node, held.get(upload) ?? [])
     }
   }
+  // Almost all uploads have their file, and an abandoned one must not wait behind them for days.
+  if (used.size > 0 && usage.uploads.length === MAX_AT_ONCE) askForUsage(node)
 }
 
 /** Starts the grace period once a quorum has stored the mark. */

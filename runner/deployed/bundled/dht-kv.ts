@@ -15,7 +15,7 @@ import { readsAreCurrent, type StoreRequest, type Values } from './stored-values
 
 const KEYS = ['petrel', 'tern', 'skua', 'auk']
 const TYPES = { get: 'GET', set: 'PUT', delete: 'DELETE' } as const
-const STATUSES = [200, 404, 503, 504]
+const STATUSES = [200, 404, 503, 504, 507]
 const COMMAND_SHARE = 0.02
 
 export const dhtKvDriver: Driver = {

@@ -92,7 +92,9 @@ async function findWriters(desk: Pick<Desk, 'ask'>, name: FileName, deadline: Pa
 }
 
 async function storeClaim(desk: Pick<Desk, 'ask'>, name: FileName, claim: Claim, deadline: Patience): Promise<void> {
-  const { status } = await insist(desk, { type: 'STORE CLAIM', ...name, claim }, deadline)
+  const answer = await insist(desk, { type: 'STORE CLAIM', ...name, claim }, deadline)
+  const { status } = answer
+  if (status === 507) throw new NotStored(answer)
   // The storage's own message would warn of an effect, but a claim changes nothing that a client can see.
   if (status !== 200) throw new NotStored({ status, message: 'too few replicas answer' })
 }

@@ -16,7 +16,7 @@ import type { Desk } from './desk.ts'
 import { Lane } from './lane.ts'
 import { KeyedQueue } from './keyed-queue.ts'
 import { type NewVersion, writeClaimed } from './claimed-write.ts'
-import { NotStored, unknownOutcome, versionNotStored } from './not-stored.ts'
+import { isNoRoom, NotStored, unknownOutcome, versionNotStored } from './not-stored.ts'
 import { insist, type Patience } from './patience.ts'
 import { findFile, spellingsOf } from './lookup.ts'
 import { newUploadId, yieldingUploadId, extractionOf } from './upload-id.ts'
@@ -96,7 +96,12 @@ export class FileStore {
       const pieces = await this.storeChunks(upload, source, deadline)
       if (sha256 !== undefined && pieces.hash !== sha256) throw new WrongContent()
       const content: FileContent = { ...pieces, type: typeOf(name.path), modifiedMs, text }
-      return this.commit({ ...name, upload, content }, lastRevision, deadline, options)
+      return this.commit({ ...name, upload, content }, lastRevision, deadline, options).catch(
+        async (error: unknown) => {
+          if (isNoRoom(error)) await this.desk.ask({ type: 'DROP PIECES', upload, hashes: pieces.pieces })
+          throw error
+        },
+      )
     })
     return { file, problem: problemMessage(extraction) }
   }
@@ -235,8 +240,12 @@ export class FileStore {
         if (bytes.length < PIECE_BYTES) break
       }
       await Promise.all(storing)
-    } finally {
+    } catch (error) {
       await Promise.allSettled(storing)
+      // A file that does not fit must not keep the ring full until its chunks expire.
+      if (isNoRoom(error)) await this.desk.ask({ type: 'DROP PIECES', upload, hashes: pieces })
+      throw error
+    } finally {
       await file.close()
     }
     return { hash: whole.digest('hex'), pieceBytes: PIECE_BYTES, pieces, sizeBytes }

@@ -19,6 +19,11 @@ export class NotStored extends Error {
   }
 }
 
+/** Whether a write was refused, without any effect, because a node is at its quota. */
+export function isNoRoom(error: unknown): boolean {
+  return error instanceof NotStored && error.status === 507
+}
+
 export function unknownOutcome(reason = 'no answer'): NotStored {
   const warning = 'the write may still take effect'
   return new NotStored({

@@ -4,9 +4,18 @@ import {
   compareEntries,
   compareNode,
   merkleDigest,
-  type MerkleEntry,
   type MerklePart,
+  type Section,
 } from '../../../nodes/merkle/merkle.ts'
+import {
+  digestAt,
+  entriesIn,
+  EVERYWHERE,
+  type MerkleEntry,
+  setEntry,
+  sumOf,
+  treeOf,
+} from '../../../nodes/merkle/tree.ts'
 
 const PLACE = fc.stringMatching(/^[0-9a-f]{6}$/)
 const DIGEST = fc.stringMatching(/^[0-9a-f]{4}$/)
@@ -16,15 +25,19 @@ function entriesOf(contents: Record<string, string>): readonly MerkleEntry[] {
   return Object.entries(contents).sort(([one], [other]) => (one < other ? -1 : 1))
 }
 
+function whole(entries: readonly MerkleEntry[]): Section {
+  return { tree: treeOf(entries), spans: [EVERYWHERE] }
+}
+
 /** Runs the exchange between two sides. Returns the differing positions and the number of parts sent. */
 function compareSides(
   one: readonly MerkleEntry[],
   other: readonly MerkleEntry[],
 ): { found: Set<string>; parts: number } {
-  const sides = [one, other]
+  const sides = [whole(one), whole(other)]
   const found = new Set<string>()
   let [parts, turn] = [1, 1]
-  let said: readonly MerklePart[] = [{ prefix: '', digest: merkleDigest(one, '') }]
+  let said: readonly MerklePart[] = [{ prefix: '', digest: merkleDigest(sides[0]!, '') }]
   while (said.length > 0) {
     const answers: MerklePart[] = []
     for (const part of said) {
@@ -73,7 +86,34 @@ describe('a Merkle tree', () => {
 
   test('does not let two entries with equal digests cancel out', () => {
     const both = entriesOf({ '0a': 'same', '0b': 'same' })
-    expect(merkleDigest(both, '')).not.toBe(merkleDigest([], ''))
-    expect(merkleDigest(both.slice(1), '')).not.toBe(merkleDigest(both.slice(0, 1), ''))
+    const rootOf = (entries: readonly MerkleEntry[]) => merkleDigest(whole(entries), '')
+    expect(rootOf(both)).not.toBe(rootOf([]))
+    expect(rootOf(both.slice(1))).not.toBe(rootOf(both.slice(0, 1)))
+    expect(rootOf(entriesOf({ '0a': 'x', '0b': 'y' }))).not.toBe(rootOf(entriesOf({ '0a': 'y', '0b': 'x' })))
+  })
+
+  test('has the entries and sums of a sorted list after any changes', async () => {
+    // Few digits make nodes split and join at several depths.
+    const place = fc.stringMatching(/^[0f]{2}[0-9a-f]{2}$/)
+    const bound = fc.stringMatching(/^[0f]{0,2}[0-9a-fg]{0,2}$/)
+    const changes = fc.array(fc.tuple(place, DIGEST), { minLength: 100, maxLength: 400, size: 'max' })
+    await fc.assert(
+      fc.property(changes, fc.nat(400), bound, bound, (written, removedCount, from, to) => {
+        const tree = treeOf(written)
+        const model = new Map(written)
+        for (const [position] of written.slice(0, removedCount)) {
+          setEntry(tree, position, undefined)
+          model.delete(position)
+        }
+        const inSpan = entriesOf(Object.fromEntries(model)).filter(([position]) => position >= from && position < to)
+        expect([...entriesIn(tree, { from, to })]).toEqual(inSpan)
+        expect(sumOf(tree, [{ from, to }])).toEqual(sumOf(treeOf(inSpan), [EVERYWHERE]))
+        expect(sumOf(tree, [{ from, to }]).count).toBe(inSpan.length)
+        expect(written.map(([position]) => digestAt(tree, position))).toEqual(
+          written.map(([position]) => model.get(position)),
+        )
+      }),
+      { seed: 5, numRuns: 60 },
+    )
   })
 })

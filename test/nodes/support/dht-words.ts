@@ -88,7 +88,10 @@ export class DhtWords implements Words {
       ` ${parts.map(({ part }) => ('digest' in part ? (part.digest === '' ? 'an empty tree' : 'a tree') : `entries ${this.keysAt(part.entries.map(([place]) => place))}`)).join(', ')}`,
     Collect: ({ position, isAgreed }) => ` ${this.keysAt([position])}${isAgreed ? ', agreed' : ''}`,
     Collectable: ({ position }) => ` ${this.keysAt([position])}`,
+    Shorten: ({ position, isAgreed }) => ` ${this.keysAt([position])}${isAgreed ? ', agreed' : ''}`,
+    Shortenable: ({ position }) => ` ${this.keysAt([position])}`,
     Committed: () => '',
+    Compacted: () => '',
   }
 
   private news(events: readonly MembershipEvent[]): string {

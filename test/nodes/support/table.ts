@@ -25,6 +25,10 @@ interface Given {
   readonly optionsOf?: (id: string) => Partial<DhtOptions>
   /** How long each message takes. */
   readonly latencyMs?: number
+  /** The keys that the founders start with. */
+  readonly keys?: readonly string[]
+  /** Lets a test observe each node's machine. */
+  readonly wrap?: (machine: AnyMachine) => AnyMachine
 }
 
 interface AskerState {
@@ -43,8 +47,8 @@ export class Table {
 
   constructor(given: Given) {
     const { bug, seed = 1, nodes, founders = [], ring = 0, options = {}, latencyMs = 5 } = given
-    const { optionsOf = () => ({}) } = given
-    const disks = foundedDisks(founders, options.tokens ?? 2, ring)
+    const { optionsOf = () => ({}), keys = [], wrap = (machine) => machine } = given
+    const disks = foundedDisks(founders, options.tokens ?? 2, ring, { keys, replicas: defaultDhtOptions.replicas })
     this.world = new World({
       seed,
       protocol: dhtProtocol('stream'),
@@ -54,7 +58,7 @@ export class Table {
       nodes: nodes.map((id) => ({
         id,
         role: 'server',
-        machine: () => tableNode(id, { joinsAtStart: founders.length === 0, ...options, ...optionsOf(id), bug }),
+        machine: () => wrap(tableNode(id, { joinsAtStart: founders.length === 0, ...options, ...optionsOf(id), bug })),
         ...(disks.has(id) ? { disk: disks.get(id)! } : {}),
       })),
     })
