@@ -1,3 +1,4 @@
+import { bounded } from '../explore/scenario/bounded.ts'
 import type {
   AdjustablePlan,
   NodeSpec,
@@ -46,6 +47,18 @@ import { plantReportedBug } from './reported-bugs/reported-bug.ts'
 import { chooserOf } from '../explore/scenario/topology.ts'
 import { type ConfiguredNode, deployedSeeds, hasDeployedSettings } from './deployed.ts'
 import { oddWishes } from './plans/odd-dht-requests.ts'
+import { roomReturns } from '../nodes/dht/properties/room.ts'
+import {
+  hasLargeValues,
+  HEAP_BYTES,
+  LIMIT_BYTES,
+  LONG_RUN_OPTIONS,
+  longRunOf,
+  type PlannedWish,
+  SMALL_DISK_BYTES,
+  withLargeValues,
+  withPassingKey,
+} from './plans/dht-capacity.ts'
 import { withRemovedNode } from './plans/removed-node.ts'
 
 const DEFAULTS = { nodes: 6, clients: 3, operations: 240, durationMs: 16_000 }
@@ -54,6 +67,7 @@ const SUSPECT_AFTER_MS = 1_000
 /** Deployed nodes then suspect each other after the same time as the varied ones. */
 const TIME_SCALE = SUSPECT_AFTER_MS / DHT_PARAMETERS.SUSPECT_AFTER
 const KEYS = ['apple', 'birch', 'cedar', 'daisy', 'elder', 'ferns', 'grass', 'hazel']
+const LARGE_KEY = KEYS[0]!
 const KEY_COUNTS = [1, 3, 8]
 /** Each client draws its write fraction. Some writes are deletes, and some are blind: they carry no read context. */
 const WRITE_SHARES = [0.2, 0.5, 0.8]
@@ -100,22 +114,24 @@ function workload(
   settings: Settings,
   choose: ScenarioInput['choose'],
 ): readonly Omit<PlannedOperation, 'id' | 'client'>[] {
-  const { durationMs, nodes } = settings
+  const { durationMs, nodes, isLong = false } = settings
   const isDeployed = hasDeployedSettings({ choose })
   const actions = isDeployed ? DEPLOYED_CHANGES : VARIED_CHANGES
-  const sometimesOdd = isDeployed ? oddWishes(random.named('odd requests')) : undefined
+  const sometimesOdd = isDeployed && !isLong ? oddWishes(random.named('odd requests')) : undefined
   const spacingMs = (durationMs * LAST_OPERATION_AT) / count
   const writeShare = random.pick(WRITE_SHARES)
   const keys = KEYS.slice(0, random.pick(KEY_COUNTS))
   const givesUp = lossOf(choose) === 'a live member'
-  return Array.from({ length: count }, (_, place) => {
+  const operations = Array.from({ length: count }, (_, place): PlannedWish => {
     const atMs = Math.round(1_000 * spacingMs * (place + random.float())) / 1_000
+    const value = `${client + 1}.${place + 1}`
+    if (isLong) return { atMs, input: withPassingKey(drawRequest(random, writeShare, keys, value), value, random) }
     const changes = nodes > STAYING && random.chance(CHANGES) && atMs < durationMs * LAST_CHANGE_AT
-    const input = changes
-      ? change(random, actions, nodes, givesUp)
-      : drawRequest(random, writeShare, keys, `${client + 1}.${place + 1}`)
+    const input = changes ? change(random, actions, nodes, givesUp) : drawRequest(random, writeShare, keys, value)
     return { atMs, input: sometimesOdd?.(input) ?? input }
   })
+  if (isLong || !hasLargeValues({ choose })) return operations
+  return withLargeValues(operations, LARGE_KEY, durationMs * CALM_AT, random.named('large values'))
 }
 
 /** A run may lose one replica of a key, either with a disk or by removing a live member as dead. */
@@ -154,10 +170,16 @@ interface ServerRecipe {
 
 /** A server as its process builds it, with its routes. Only its times are shorter. */
 function deployedServer({ settings, choose, timeoutFactor = 1 }: ScenarioInput, id: NodeId): ServerRecipe {
+  const isLimited = hasLargeValues({ choose })
   const plan: DhtKvPlan = {
     seeds: deployedSeeds(id, serversOf(settings), choose),
     tokens: DEFAULT_TOKENS,
-    parameters: { ...DHT_PARAMETERS, ...majorityQuorums(choose('quorums', QUORUMS).replicas) },
+    heapBytes: isLimited ? choose('heap', HEAP_BYTES) : undefined,
+    parameters: {
+      ...DHT_PARAMETERS,
+      ...majorityQuorums(choose('quorums', QUORUMS).replicas),
+      ...(isLimited && { MAX_BYTES: LIMIT_BYTES }),
+    },
   }
   const scaled = (options: DhtOptions): DhtOptions => scaleTime(options, TIME_SCALE * timeoutFactor)
   return {
@@ -185,7 +207,7 @@ function variedOptions({ settings, choose, timeoutFactor = 1 }: ScenarioInput): 
     ...choose('quorums', QUORUMS),
     gossipEveryMs: timeoutFactor * choose('gossip every', [100, 250]),
     suspectAfterMs: timeoutFactor * SUSPECT_AFTER_MS,
-    choresEveryMs: choose('chores every', [50, 150]),
+    choresEveryMs: (settings.isLong === true ? timeoutFactor : 1) * choose('chores every', [50, 150]),
     repairEveryMs: timeoutFactor * 200,
     retryMs: timeoutFactor * choose('retry after', [40, 120]),
     requestTimeoutMs: timeoutFactor * choose('request timeout', [300, 800]),
@@ -211,9 +233,15 @@ export function dhtKvTopology(
   const recipeOf = (id: NodeId): ServerRecipe => varied ?? deployedServer(input, id)
   const first = servers.slice(0, choose('first members', [3, 4, settings.nodes]))
   const disks = foundedDisks(first, changed.tokens ?? recipeOf('n1').options.tokens, choose('ring', RINGS))
+  const ofLongRun = settings.isLong === true ? LONG_RUN_OPTIONS : {}
   const node = (id: string): ConfiguredNode => {
     const recipe = recipeOf(id)
-    const overrides = { ...changed, ...(disks.has(id) ? { joinsAtStart: true } : ofJoiners), bug: settings.bug }
+    const overrides = {
+      ...changed,
+      ...ofLongRun,
+      ...(disks.has(id) ? { joinsAtStart: true } : ofJoiners),
+      bug: settings.bug,
+    }
     const options = { ...recipe.options, ...overrides }
     return {
       id,
@@ -300,6 +328,7 @@ export const dhtKv: Scenario = {
     quorumRole: 'server',
     emptyDiskRoles: ['server', 'client'],
     oldDiskRoles: ['client'],
+    diskBytes: { server: SMALL_DISK_BYTES },
     moments: dhtMoments,
   },
   properties: ({ durationMs }) => [
@@ -317,6 +346,8 @@ export const dhtKv: Scenario = {
     replicasEqual,
     requestsAnswered,
     clientsServed(durationMs * CALM_AT),
+    roomReturns(LARGE_KEY, durationMs * CALM_AT),
+    bounded(longRunOf(DEFAULTS)),
     ...dhtSightings,
   ],
   evidence: 0.6,

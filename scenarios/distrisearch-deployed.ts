@@ -28,7 +28,12 @@ const GATEWAY = 'gateway'
 /** Recovery can include the replacement of a lost node's copies, and then several rounds of repair. */
 const MAX_RECOVERY_MS = 1.5 * TIME_SCALE * SEARCH_PARAMETERS.REPLACE_AFTER
 /** The situations that need a deployed retention time to pass, which outlasts a run's faults. `distrisearch` has them. */
-const OUT_OF_REACH = new Set(['a deletion forgotten', 'pieces without a file were removed', evictedNodeReturns.name])
+const OUT_OF_REACH = new Set([
+  'a deletion forgotten',
+  'pieces without a file were removed',
+  evictedNodeReturns.name,
+  'bounded',
+])
 
 export function deployedTopology(input: ScenarioInput, replicas: readonly number[] = REPLICAS): Topology {
   const { settings, choose, timeoutFactor = 1 } = input

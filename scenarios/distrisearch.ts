@@ -1,3 +1,4 @@
+import { bounded } from '../explore/scenario/bounded.ts'
 import { ofPart } from '../checks/of-part.ts'
 import type {
   AdjustablePlan,
@@ -47,11 +48,13 @@ import { catchesUpFirst, catchUpEnds } from '../nodes/distrisearch/properties/ca
 import { evictedNodeReturns, healingProperties } from '../nodes/distrisearch/properties/healing.ts'
 import { searchesRankAsOneIndex } from '../nodes/distrisearch/properties/one-ranking.ts'
 import { independentStream } from '../sim/random/random.ts'
+import { LONG_RUN_OPTIONS, longRunOf } from './plans/dht-capacity.ts'
 import { withFoundersReplaced, withLongOutage } from './plans/healing.ts'
 import { searchNodeWords } from './summaries/distrisearch.ts'
 import { SETTLED_AFTER_MS, withBriefOutages, withVariedSearches } from './plans/recovery-searches.ts'
 
 export const CALM_AT = 0.36
+const DEFAULTS = { nodes: 6, clients: 3, operations: 120, durationMs: 20_000 }
 const RETRY_AFTER_MS = [40, 120]
 const SUSPECT_AFTER_MS = 1_000
 /** A node is down after 3 s of silence, so its copies are replaced after about 4 s, unless failover is turned off. */
@@ -76,6 +79,10 @@ export const RINGS = Array.from({ length: 256 }, (_, ring) => ring)
 
 /** Half of the runs send file contents by datagram, where an oversized message would never arrive. */
 const MAX_BYTES_PER_MESSAGE = 32_768
+/** No upload of a long run is idle for this long, unless it has failed. */
+const LONG_UPLOAD_MS = 20_000
+/** The journals outgrow these disks unless they are compacted in time. */
+const SMALL_DISK_BYTES = [256 * 1024, 512 * 1024] as const
 const LATE_OPERATIONS = 20
 const LATE_EVERY_MS = 120
 /** Further spawned clients only search. A leaving node could not hand over more files within the recovery phase. */
@@ -86,7 +93,7 @@ function workload(
   client: number,
   count: number,
   random: Random,
-  { durationMs, nodes, clients }: Settings,
+  { durationMs, nodes, clients, isLong = false }: Settings,
   choose: ScenarioInput['choose'],
 ): readonly Omit<PlannedOperation, 'id' | 'client'>[] {
   const spacingMs = (durationMs * LAST_OPERATION_AT) / count
@@ -94,7 +101,7 @@ function workload(
   const isNumbered = choose('versions are numbered by', ['their writer', 'the node']) === 'their writer'
   return Array.from({ length: count }, (_, place) => {
     const atMs = Math.round(1_000 * spacingMs * (place + random.float())) / 1_000
-    const changes = nodes > STAYING && random.chance(CHANGES) && atMs < durationMs * LAST_CHANGE_AT
+    const changes = !isLong && nodes > STAYING && random.chance(CHANGES) && atMs < durationMs * LAST_CHANGE_AT
     const input: SearchInput = changes
       ? { action: random.pick(['join', 'join', 'leave'] as const), node: `n${random.integer(STAYING + 1, nodes)}` }
       : random.chance(writeShare)
@@ -123,6 +130,7 @@ export function searchTopology(input: ScenarioInput, variation: Variation = {}):
   const { replicas = SEARCH_PARAMETERS.REPLICAS, replaceAfterMs = Infinity, computer } = variation
   const quorums = majorityQuorums(replicas)
   const { settings, choose, timeoutFactor = 1 } = input
+  const { isLong = false } = settings
   const servers = Array.from({ length: settings.nodes }, (_, place) => `n${place + 1}`)
   const tokens = choose('tokens', [1, 2, 3])
   const storage: Partial<DhtOptions> = {
@@ -135,7 +143,7 @@ export function searchTopology(input: ScenarioInput, variation: Variation = {}):
     readQuorum: quorums.READ_QUORUM,
     gossipEveryMs: timeoutFactor * choose('gossip every', [200, 400]),
     suspectAfterMs: timeoutFactor * SUSPECT_AFTER_MS,
-    choresEveryMs: choose('chores every', [100, 250]),
+    choresEveryMs: (isLong ? timeoutFactor : 1) * choose('chores every', [100, 250]),
     // A node repairs with one peer at a time, so larger rings need a shorter interval for replicas to meet as often.
     repairEveryMs: (timeoutFactor * 14_400) / (settings.nodes * settings.nodes),
     retryMs: timeoutFactor * choose('retry after', RETRY_AFTER_MS),
@@ -146,6 +154,7 @@ export function searchTopology(input: ScenarioInput, variation: Variation = {}):
     collectAfterMs: timeoutFactor * 4_000,
     compactAfterBytes: choose('compact after', [20_000, Infinity]),
     largeValueBytes: choose('values in files above', [PIECE_BYTES - 1, Infinity]),
+    ...(isLong && LONG_RUN_OPTIONS),
   }
   const first = servers.slice(0, choose('first members', [3, 4, settings.nodes]))
   const disks = foundedDisks(first, tokens, choose('ring', RINGS))
@@ -158,10 +167,11 @@ export function searchTopology(input: ScenarioInput, variation: Variation = {}):
       heartbeatMs: timeoutFactor * 150,
       electionTimeoutMs: [timeoutFactor * 300, timeoutFactor * 600],
       serverTimeoutMs: timeoutFactor * 300,
-      snapshotAfterEntries: choose('snapshot after', [10, Infinity]),
+      snapshotAfterEntries: isLong ? 10 : choose('snapshot after', [10, Infinity]),
     },
     rosterEveryMs: timeoutFactor * 500,
-    forgetUploadsAfterMs: timeoutFactor * choose('uploads forgotten after', [1_200, Infinity]),
+    forgetUploadsAfterMs:
+      timeoutFactor * (isLong ? LONG_UPLOAD_MS : choose('uploads forgotten after', [1_200, Infinity])),
     bug: settings.bug,
   } as const
   const node = (id: string): NodeSpec => {
@@ -335,10 +345,14 @@ export const distriSearch: Scenario = {
   ...searchScenario,
   name: 'distrisearch',
   about: 'Replicated file store with full-text search, while nodes join, leave, fail and are replaced',
-  defaults: { nodes: 6, clients: 3, operations: 120, durationMs: 20_000 },
+  defaults: DEFAULTS,
   bugs: describeBugs(searchBugs),
-  faults: { ...searchScenario.faults, moments: [...MOMENTS, 'replaces the copies of a node'] },
+  faults: {
+    ...searchScenario.faults,
+    diskBytes: { server: SMALL_DISK_BYTES },
+    moments: [...MOMENTS, 'replaces the copies of a node'],
+  },
   topology: (input) => searchTopology(input, { replaceAfterMs: input.choose('replace after', REPLACE_AFTER_MS) }),
   adjustPlan,
-  properties: (settings) => [...searchScenario.properties(settings), evictedNodeReturns],
+  properties: (settings) => [...searchScenario.properties(settings), evictedNodeReturns, bounded(longRunOf(DEFAULTS))],
 }

@@ -3,7 +3,7 @@ import type { Scenario } from '../../explore/scenario/scenario.ts'
 import type { Wish } from '../../nodes/dht/client.ts'
 import type { AdminRequest, DhtRequest } from '../../nodes/dht/messages/requests.ts'
 import { dhtState } from '../../nodes/dht/properties/dht-state.ts'
-import { fileSightings } from '../../nodes/dht/properties/sightings.ts'
+import { clockSightings, fileSightings } from '../../nodes/dht/properties/sightings.ts'
 import type { DhtState } from '../../nodes/dht/state/state.ts'
 import type { Millis, Random } from '../../sim/machine/machine.ts'
 import { dhtKv, dhtKvTopology } from '../dht-kv.ts'
@@ -19,6 +19,9 @@ const LARGE_VALUE_BYTES = 10
 const LARGE_SHARE = 0.5
 /** Several syncs still fit into the shortest request timeout. */
 const MAX_SYNC_MS = 20
+
+/** Each value in a file counts as a whole block. */
+const SMALL_DISK_BYTES = [512 * 1024, 768 * 1024] as const
 
 /** A few requests have a key over the limit, and are refused. */
 const MAX_KEY_BYTES = 90
@@ -95,7 +98,13 @@ export function storageOverlaps(stateOf: (node: NodeView) => DhtState | undefine
   ]
 }
 
-const OVERLAPS = storageOverlaps(dhtState)
+const OVERLAPS = [
+  ...storageOverlaps(dhtState),
+  overlapsOf(dhtState)('a key changed after a compaction had copied it', ({ compaction }) => {
+    const after = compaction?.after
+    return typeof after === 'string' && compaction!.pending.values().some((position) => position <= after)
+  }),
+]
 
 /** `dht-kv` with more keys, values in files, slow disks and transfers of a few keys at a time. */
 export const dhtKvOverlaps: Scenario = {
@@ -117,6 +126,9 @@ export const dhtKvOverlaps: Scenario = {
         maxBytesPerMessage: choose('bytes a message', [100, 32_768]),
         readsAt: choose('reads at', ['the owner', 'any replica'] as const),
         collectAfterMs: timeoutFactor * 4_000,
+        maxOldWriters: choose('old writers', [0, 1, 12]),
+        maxStraysAtOnce: choose('strays at once', [2, 200]),
+        compactSliceBytes: choose('bytes a slice', [200, 32_768]),
         maxBytes: MAX_KEY_BYTES,
         maxItemBytes: choose('bytes of a key', [80, 1_000_000, 1_000_000]),
       },
@@ -129,7 +141,14 @@ export const dhtKvOverlaps: Scenario = {
     }))
   },
   adjustPlan: (plan, seed) => withSlowDisks(withDecay(plan, seed), seed, serversOf(plan.settings), MAX_SYNC_MS),
-  properties: (settings) => [...dhtKv.properties(settings), ...fileSightings, ...OVERLAPS],
+  faults: { ...dhtKv.faults, diskBytes: { server: SMALL_DISK_BYTES } },
+  properties: (settings) => [
+    // The original scenario makes the long runs.
+    ...dhtKv.properties(settings).filter(({ kind }) => kind !== 'bounded'),
+    ...fileSightings,
+    ...clockSightings,
+    ...OVERLAPS,
+  ],
   // Slow disks leave fewer operations time to succeed.
   evidence: 0.4,
 }
