@@ -74,7 +74,7 @@ export interface ItemIndex {
   readonly usage: Usage
 }
 
-/** The room that items take. Each estimate is at least the true size. */
+/** Estimates of the room that items take, which err on the high side. */
 export interface Usage {
   heapBytes: number
   /** In a journal that has just been compacted. */

@@ -19,8 +19,10 @@ export function usageOf(item: AnyItem, rules: Pick<Rules, 'heapBytesBesides'>): 
   const { clock, versions } = item.siblings
   const sizeOfParts = (bytes: typeof HEAP_BYTES): number =>
     bytes.item + bytes.writer * clock.size + bytes.version * versions.length
+  // The quota allows for a start, which holds items twice. What is built from them exists only once.
+  const besidesBytes = Math.ceil(rules.heapBytesBesides(item) / 2)
   const usage: Usage = {
-    heapBytes: sizeOfParts(HEAP_BYTES) + HEAP_BYTES_PER_CHARACTER * item.key.length + rules.heapBytesBesides(item),
+    heapBytes: sizeOfParts(HEAP_BYTES) + HEAP_BYTES_PER_CHARACTER * item.key.length + besidesBytes,
     journalBytes: sizeOfParts(JOURNAL_BYTES) + utf8Length(item.key),
     fileBytes: 0,
   }

@@ -17,7 +17,7 @@ const ITEM_LENGTH = 128
 const PARTLY_INDEXED = /\.x\d+\.(?:truncated|too-large|memory|timeout|interrupted|unreadable)$/
 
 /** The memory of a file's entries in the index, and of each byte of its record. */
-const INDEX_BYTES = { file: 2_048, perByte: 3 }
+const INDEX_BYTES = { file: 2_048, perByte: 2.5 }
 
 /** Estimates the memory that the index needs for an item of the storage. */
 export function indexBytesOf({ key, siblings }: AnyItem): number {

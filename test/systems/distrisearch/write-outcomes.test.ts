@@ -14,6 +14,7 @@ const EXTRACTOR = { extract: async () => ({ text: '' }) } as never
 const ANY = { precondition: () => undefined }
 const NO_EFFECT: FileAnswer = { status: 503, message: 'too few replicas answer' }
 const OPEN: FileAnswer = { ...NO_EFFECT, mayTakeEffect: true }
+const FULL: FileAnswer = { status: 507, message: 'a node is full' }
 
 /** A ring that gives these answers to the requests of each type, and then succeeds. */
 function ringWith(script: Partial<Record<FileRequest['type'], FileAnswer[]>>) {
@@ -38,6 +39,18 @@ test.each([
   ['the version is stored but cannot be confirmed', { 'FIND CLAIMS': [{ status: 200 } as const, NO_EFFECT] }, 504],
 ])('an upload fails with 503 only if it had no effect: %s', async (_, script, status) => {
   await expect(ringWith(script).store.store(NAME, source(), patience(0), ANY)).rejects.toMatchObject({ status })
+})
+
+test.each([
+  ['a chunk was refused', { 'STORE PIECE': [FULL] }, 507, true],
+  ['its record was refused', { 'STORE FILE': [FULL] }, 507, true],
+  ['its record may be stored', { 'STORE FILE': [OPEN, FULL] }, 504, false],
+])('an upload to a full ring frees its chunks only if it had no effect: %s', async (_, script, status, isFreed) => {
+  const { store, requests } = ringWith(script)
+  await expect(store.store(NAME, source(), patience(60_000), ANY)).rejects.toMatchObject({ status })
+  const stored = requests.flatMap((request) => (request.type === 'STORE PIECE' ? [request.hash] : []))
+  const dropped = requests.flatMap((request) => (request.type === 'DROP PIECES' ? request.hashes : []))
+  expect(dropped).toEqual(isFreed ? stored : [])
 })
 
 test('a write whose first attempt may take effect is not reported by its last attempt alone', async () => {
