@@ -7,35 +7,49 @@ const LARGE_SHARE = 0.75
 /** The bytes that all admitted requests hold, and their limit. */
 export class Admission {
   private readonly maxBytes: number
+  private readonly largestBodyBytes: number
   private heldBytes = 0
+  private largeBytes = 0
 
-  constructor(maxBytes: number) {
+  /** A body up to `largestBodyBytes` is admitted beyond `maxBytes` if it is the only large one. */
+  constructor(maxBytes: number, largestBodyBytes: number) {
     this.maxBytes = maxBytes
+    this.largestBodyBytes = largestBodyBytes
   }
 
   /** Starts the account of one request, which holds nothing yet. */
   open(): Allowance {
     let ownBytes = 0
+    const hold = (bytes: number): void => {
+      this.heldBytes += bytes - ownBytes
+      this.largeBytes += largePart(bytes) - largePart(ownBytes)
+      ownBytes = bytes
+    }
     return {
       growTo: (bytes) => {
         if (bytes <= ownBytes) return true
-        if (!this.fits(bytes, this.heldBytes - ownBytes)) return false
-        this.heldBytes += bytes - ownBytes
-        ownBytes = bytes
+        if (!this.fits(bytes, ownBytes)) return false
+        hold(bytes)
         return true
       },
       isLarge: () => ownBytes > MAX_SMALL_BODY_BYTES,
-      release: () => {
-        this.heldBytes -= ownBytes
-        ownBytes = 0
-      },
+      release: () => hold(0),
     }
   }
 
-  private fits(bytes: number, othersBytes: number): boolean {
-    const mayUseAll = bytes <= MAX_SMALL_BODY_BYTES || othersBytes === 0
-    return othersBytes + bytes <= (mayUseAll ? this.maxBytes : LARGE_SHARE * this.maxBytes)
+  private fits(bytes: number, ownBytes: number): boolean {
+    const shareBytes = LARGE_SHARE * this.maxBytes
+    const otherLargeBytes = this.largeBytes - largePart(ownBytes)
+    const otherSmallBytes = this.heldBytes - ownBytes - otherLargeBytes
+    if (bytes <= MAX_SMALL_BODY_BYTES)
+      return otherSmallBytes + bytes <= this.maxBytes - Math.min(otherLargeBytes, shareBytes)
+    if (otherLargeBytes === 0) return bytes <= Math.max(this.maxBytes, this.largestBodyBytes)
+    return otherLargeBytes + otherSmallBytes + bytes <= shareBytes
   }
+}
+
+function largePart(bytes: number): number {
+  return bytes > MAX_SMALL_BODY_BYTES ? bytes : 0
 }
 
 /** What one request holds, from its headers until the work on it has ended. */

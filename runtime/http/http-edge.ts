@@ -24,7 +24,7 @@ export interface HttpLimits {
   readonly bodyBytes: number
   /**
    * The maximum total size of the bodies of all requests that are being received or answered. Further requests get status
-   * 503. Bodies above 16 KiB may use three quarters of it. By default, it is at least twice the largest legal body.
+   * 503. Bodies above 16 KiB may use three quarters of it. A legal body that is larger is admitted alone.
    */
   readonly allBodiesBytes: number
   readonly headerBytes: number
@@ -116,7 +116,7 @@ export class HttpEdge implements PeerService {
     this.options = options
     this.names = listen === undefined ? names : [listen.host, ...names]
     this.limits = { ...defaultHttpLimits, ...options.limits }
-    this.admission = new Admission(options.limits?.allBodiesBytes ?? defaultAllBodiesBytes(options.routes, this.limits))
+    this.admission = new Admission(this.limits.allBodiesBytes, largestBodyBytes(options.routes, this.limits))
     this.router = new Router(options.routes)
     const { headerBytes, requestMs, headersMs = requestMs, connections } = this.limits
     this.server = createServer(
@@ -316,8 +316,8 @@ export class HttpEdge implements PeerService {
   }
 }
 
-function defaultAllBodiesBytes(routes: readonly AnyRoute[], { allBodiesBytes, bodyBytes }: HttpLimits): number {
-  return Math.max(allBodiesBytes, ...routes.map(({ mostBodyBytes = bodyBytes }) => 2 * mostBodyBytes))
+function largestBodyBytes(routes: readonly AnyRoute[], { bodyBytes }: HttpLimits): number {
+  return Math.max(0, ...routes.map(({ mostBodyBytes = bodyBytes }) => mostBodyBytes))
 }
 
 /** Runs a custom route. If it fails mid-response, the connection is aborted so that the client sees the truncation. */

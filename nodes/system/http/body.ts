@@ -52,12 +52,19 @@ function isTooDeep(value: unknown, levelsLeft: number): boolean {
 function exceedsOutsideStrings(json: string, maxBytes: number): boolean {
   if (json.length <= maxBytes) return false
   let bytes = 0
-  let isText = false
   for (let index = 0; index < json.length && bytes <= maxBytes; index++) {
-    const code = json.charCodeAt(index)
-    if (code === QUOTE) isText = !isText
-    else if (!isText) bytes++
-    else if (code === BACKSLASH) index++
+    if (json.charCodeAt(index) === QUOTE) index = endOfString(json, index)
+    else bytes++
   }
   return bytes > maxBytes
+}
+
+/** Returns the index of the quote that closes a string. A search for it is far faster than a look at each character. */
+function endOfString(json: string, opening: number): number {
+  for (let quote = json.indexOf('"', opening + 1); quote >= 0; quote = json.indexOf('"', quote + 1)) {
+    let backslashes = 0
+    while (json.charCodeAt(quote - 1 - backslashes) === BACKSLASH) backslashes++
+    if (backslashes % 2 === 0) return quote
+  }
+  return json.length
 }

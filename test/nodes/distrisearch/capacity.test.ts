@@ -6,10 +6,23 @@ import { SearchCluster } from '../support/search-cluster.ts'
 const bytes = new Uint8Array(20_000)
 const hash = sha256Of(bytes)
 const piece = (upload: string): FileRequest => ({ type: 'STORE PIECE', upload, hash, bytes })
-const contentOf = (text: string) => ({ type: 'txt', sizeBytes: 1, modifiedMs: 0, hash, pieces: [], pieceBytes: 1, text })
+const contentOf = (text: string) => ({
+  type: 'txt',
+  sizeBytes: 1,
+  modifiedMs: 0,
+  hash,
+  pieces: [],
+  pieceBytes: 1,
+  text,
+})
 const store = (path: string, text: string | null, node = 'pc'): FileRequest => ({
   type: 'STORE FILE',
-  file: { node, path, upload: `${path.replace("/", "-")}-${text?.length}`, content: text === null ? null : contentOf(text) },
+  file: {
+    node,
+    path,
+    upload: `${path.replace('/', '-')}-${text?.length}`,
+    content: text === null ? null : contentOf(text),
+  },
 })
 const inTurn = (requests: readonly FileRequest[], everyMs = 300) =>
   requests.map((request, place) => [500 + everyMs * place, 'n1', request] as const)
@@ -34,7 +47,8 @@ test('a ring whose disks are full has room again once the chunks of an upload ar
   const uploads = ['u1', 'u2', 'u3', 'u4']
   const asked = inTurn([...uploads.map(piece), { type: 'DROP PIECES', upload: 'u1', hashes: [hash] }, piece('u4')], 600)
   const cluster = new SearchCluster(3, asked)
-  for (const node of ['n1', 'n2', 'n3']) cluster.world.inject({ kind: 'small-disk', node, capacityBytes: 100_000, forMs: 1e9 })
+  for (const node of ['n1', 'n2', 'n3'])
+    cluster.world.inject({ kind: 'small-disk', node, capacityBytes: 100_000, forMs: 1e9 })
   expect(cluster.answers(5_000).map(({ status }) => status)).toEqual([200, 200, 200, 507, 200, 200])
 })
 
