@@ -1,7 +1,7 @@
 /** The nodes, workload and properties of a scenario that simulates a `defineSystem`. */
 import type { Property } from '../../checks/property.ts'
 import { withOutsideDefaults } from '../../nodes/system/http/outside-part.ts'
-import { isHttpRequest } from '../../nodes/system/http/messages.ts'
+import { type HttpRequest, isHttpRequest } from '../../nodes/system/http/messages.ts'
 import {
   listNodes,
   type NodesByRole,
@@ -11,20 +11,22 @@ import {
   SystemNode,
 } from '../../nodes/system/system-node.ts'
 import type { NodePlan, System } from '../../nodes/system/system.ts'
-import { makeOdd } from '../../nodes/system/testing/odd-requests.ts'
+import { makeLongest, makeOdd } from '../../nodes/system/testing/odd-requests.ts'
 import type { AnyMachine, Millis, NodeId, PlainData, Random } from '../../sim/machine/machine.ts'
 import { schemaWords } from '../../sim/validation/schema-words.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { NodeSpec, ScenarioInput, Settings, Topology } from './scenario.ts'
 import type { Erased } from '../../nodes/system/erased.ts'
 import { Router } from '../../nodes/system/http/router.ts'
-import type { Route } from '../../nodes/system/http/route.ts'
+import { askOf, isImmediate, type Route } from '../../nodes/system/http/route.ts'
 
 /** The role of a fake, which no fault touches. It injects the faults of its own connections. */
 export const OUTSIDE_ROLE = 'outside'
 export const GATEWAY_ROLE = 'gateway'
 const GATEWAYS = ['gateway1', 'gateway2']
 const ODD_REQUEST_SHARE = 0.05
+/** The share of the odd requests in which Petrel tries to take a text to its limit instead. */
+const AT_LIMIT_SHARE = 0.4
 
 /** What a scenario says about the system that it simulates. */
 export interface SimulatedSystem<Parameters = Erased> {
@@ -163,7 +165,21 @@ export function oddRequestsOf(simulated: SimulatedSystem): (input: PlainData, ra
     const odd = random.named('odd requests')
     if (!isHttpRequest(input) || !odd.chance(ODD_REQUEST_SHARE)) return input
     const match = router.find(input.method, input.path)
-    return makeOdd(input, odd, 'route' in match ? match.route.path : undefined)
+    const routePath = 'route' in match ? match.route.path : ''
+    const changed = makeOdd(input, odd, routePath)
+    const limits = random.named('requests at a limit')
+    if (!limits.chance(AT_LIMIT_SHARE)) return changed
+    return makeLongest(input, limits, routePath, (request) => isAccepted(router, request)) ?? changed
+  }
+}
+
+function isAccepted(router: Router<Route<unknown>>, request: HttpRequest): boolean {
+  try {
+    const asked = askOf(router, request)
+    return !isImmediate(asked) || asked.$response.status < 400
+  } catch {
+    // A route that throws is for a run to report, and not for the planning of its workload.
+    return true
   }
 }
 
