@@ -63,6 +63,17 @@ export function benchmarks(histories: string | undefined): readonly Benchmark[] 
     { name: 'dht-kv', run: async () => (await import('./dht/dht-requests.ts')).dhtRequests() },
     { name: 'coffee-shop', run: async () => (await import('./coffee-shop/coffee-shop.ts')).coffeeShop() },
     { name: 'runtime-recording', run: async () => (await import('./runtime/runtime-recording.ts')).runtimeRecording() },
+    { name: 'growth-raft-kv', run: async () => (await import('./growth/raft-kv.ts')).raftKvGrowth() },
+    { name: 'growth-dht-kv', run: async () => (await import('./growth/dht-kv.ts')).dhtKvGrowth() },
+    { name: 'growth-distrisearch', run: async () => (await import('./growth/distrisearch.ts')).distriSearchGrowth() },
+    {
+      name: 'growth-coffee-shop',
+      run: async () => (await import('./growth/pipelines.ts')).pipelineGrowth('coffee-shop'),
+    },
+    {
+      name: 'growth-bike-rides',
+      run: async () => (await import('./growth/pipelines.ts')).pipelineGrowth('bike-rides'),
+    },
     { name: 'start', run: async () => (await import('./runtime/processes.ts')).start() },
     { name: 'memory', run: async () => (await import('./runtime/processes.ts')).memory() },
   ]

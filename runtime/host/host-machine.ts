@@ -109,6 +109,8 @@ export interface HostFigures {
   readonly syncs: number
   readonly syncMs: number
   readonly handlerMs: number
+  /** The longest handler so far, except for `start`, which reads the node's data. */
+  readonly longestHandlerMs: number
   readonly waiting: number
   readonly connections: number
   readonly drops: ReadonlyMap<string, number>

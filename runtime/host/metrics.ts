@@ -80,6 +80,7 @@ export async function metricsOf(node: HostedMachine, services: PeerServices = {}
     registry.registerMetric(counter)
   }
   await addGauges(registry, {
+    petrel_longest_handler_seconds: ['The longest handler after the start', () => node.figures.longestHandlerMs / 1000],
     petrel_waiting: ['Outputs waiting for a disk sync', () => node.figures.waiting],
     petrel_connections: ['Stream connections, including those being established', () => node.figures.connections],
   })

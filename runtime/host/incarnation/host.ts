@@ -77,7 +77,7 @@ export class Host implements ContextHost, LinkListener {
   readonly random: Random
   readonly recorder: HistoryRecorder
   readonly incarnation: Incarnation
-  readonly counts = { events: 0, syncs: 0, syncMs: 0, handlerMs: 0 }
+  readonly counts = { events: 0, syncs: 0, syncMs: 0, handlerMs: 0, longestHandlerMs: 0 }
   /** Called with the duration of each sync. */
   onSynced: ((milliseconds: number) => void) | undefined
   private readonly callbacks: HostCallbacks
@@ -270,7 +270,9 @@ export class Host implements ContextHost, LinkListener {
     }
     this.isHandling = false
     tap?.handled(thrown)
-    this.counts.handlerMs += clock.present() - clock.now
+    const tookMs = clock.present() - clock.now
+    this.counts.handlerMs += tookMs
+    if (input.kind !== 'start') this.counts.longestHandlerMs = Math.max(this.counts.longestHandlerMs, tookMs)
     if (thrown === undefined) disk.release()
     else {
       this.keepDisk()

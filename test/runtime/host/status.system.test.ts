@@ -17,6 +17,7 @@ test('a node serves its health and metrics over HTTP until it stops', async () =
   expect(await (await fetch(`${url}/healthz`)).json()).toMatchObject({ node: 'n1', status: 'ok', events: 2 })
   const metrics = await (await fetch(`${url}/metrics`)).text()
   expect(metrics).toContain('petrel_events_total{node="n1"} 2')
+  expect(Number(/^petrel_longest_handler_seconds\S* (\S+)/m.exec(metrics)![1])).toBeGreaterThan(0)
   expect(metrics).toContain('petrel_notes_total{event="recovered",node="n1"} 1')
   expect(metrics).toContain('petrel_sync_seconds_count{node="n1"}')
   expect(metrics).toContain('process_cpu_seconds_total')
