@@ -1,9 +1,12 @@
 import { describe, expect, test } from 'vitest'
 import { jobQueueScenario } from '../../examples/job-queue/scenario.ts'
-import { sized } from '../support/extended.ts'
+import { EXTENDED, sized } from '../support/extended.ts'
 import { running } from '../systems/cluster/support/running.ts'
 import { projectSources, walk } from '../tidy/source.ts'
 import { EXAMPLE } from './support/job-queue.ts'
+
+/** Growth takes two long runs to confirm, and as many again to report. */
+const BUGS = jobQueueScenario.bugs!.filter(({ violates }) => EXTENDED || violates !== 'bounded')
 
 async function sweep(...flags: string[]) {
   const command = running(['run', '--no-shrink', '--jobs', '1', ...flags], EXAMPLE)
@@ -15,7 +18,7 @@ describe('the job queue', { timeout: 900_000 }, () => {
     expect(await sweep('--runs', sized('20', '1000'))).toEqual({ exit: 0, output: expect.stringContaining('PASS') })
   })
 
-  test.each(jobQueueScenario.bugs!)('fails "$violates" with $id', async ({ id, violates }) => {
+  test.each(BUGS)('fails "$violates" with $id', async ({ id, violates }) => {
     const output = expect.stringContaining(`VIOLATED ${violates}`)
     // A default sweep makes its long runs last.
     const strategy = violates === 'bounded' ? ['--strategy', 'long', '--runs', '1'] : []
