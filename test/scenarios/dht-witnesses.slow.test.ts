@@ -47,9 +47,18 @@ describe('planted bugs of the DHT', () => {
     expect(violations.map((violation) => violation.property)).toContain(property)
   })
 
+  test('growing-context violates "bounded" in a long run, which the correct ring passes', () => {
+    const run = (settings: object) =>
+      executeRun(dhtKv, planRun(dhtKv, 1, { ...dhtKv.defaults, ...settings }, { strategy: 'long' }))
+    expect(run({ bug: 'growing-context' }).violations).toMatchObject([
+      { property: 'bounded', summary: expect.stringContaining('siblings.clock keeps growing') },
+    ])
+    expect(run({}).verdict).toBe('ok')
+  })
+
   test('are all listed by the scenario', () => {
     expect(dhtKv.bugs!.map(({ id }) => id).join(' ')).toContain(
-      'D01 D04 D05 D06 D08 as-published-clock as-published-forwarding as-published-ghost as-published-leave as-published-migration as-published-missing as-published-neighbours as-published-one-copy forgets-removed no-read-confirmation',
+      'D01 D04 D05 D06 D08 as-published-clock as-published-forwarding as-published-ghost as-published-leave as-published-migration as-published-missing as-published-neighbours as-published-one-copy forgets-removed growing-context no-read-confirmation',
     )
   })
 })
