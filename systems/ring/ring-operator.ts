@@ -43,6 +43,8 @@ const POLL_INTERVAL_MS: Millis = 250
 const STARTS_WITHIN_MS: Millis = 10_000
 /** A node refuses to leave while it suspects a member that has just joined. A few rounds of gossip end that. */
 const HEARD_WITHIN_MS: Millis = 10_000
+/** Until the next round of gossip, a member that has just joined counts as down, and so as a sole holder of writes. */
+const COUNTED_WITHIN_MS: Millis = 3_000
 /** Two default election timeouts and a broadcast, so that `status` does not fail in the middle of an election. */
 const ELECTS_WITHIN_MS: Millis = 10_000
 const NO_COORDINATOR =
@@ -293,6 +295,7 @@ export class RingOperator {
     let isLeaving = await this.requestLeave(uri)
     const other = (await this.fetchMembers(uri)).find((one) => one.uri !== uri && !one.isSuspected)
     let reason = 'the other nodes have not removed it yet'
+    const refusalsCountFromMs = performance.now() + Math.min(COUNTED_WITHIN_MS, this.options.patienceMs / 2)
     await this.until(
       () => `${isLeaving ? 'the node is still handing over its data' : reason}. Repeat the command`,
       async () => {
@@ -304,7 +307,8 @@ export class RingOperator {
         if (isLeaving) return false
         // This is rejected until the node is suspected.
         const reply = await ask(this.fetch, other?.uri ?? uri, '/events', { type: 'REMOVE', nodeId, force })
-        if (reply?.status === 409) throw new NotDone(`${reasonIn(reply)}, with --force`)
+        if (reply?.status === 409 && this.isPast(refusalsCountFromMs))
+          throw new NotDone(`${reasonIn(reply)}, with --force`)
         // A node that was only restarting is never suspected.
         if (reply?.status === 400) isLeaving = await this.requestLeave(uri)
         if (reply !== undefined && reply.status !== 200) reason = reasonIn(reply)
