@@ -96,11 +96,12 @@ async function underLoad(
 ): Promise<readonly Figure[]> {
   const latenciesMs: number[] = []
   const done = new AbortController()
-  let failures = 0
+  const failedStatuses: number[] = []
   const converse = async (client: number): Promise<void> => {
     for (let step = 0; !done.signal.aborted; step++) {
       const askedMs = performance.now()
-      if ((await request(client, step)) !== 200) failures++
+      const status = await request(client, step)
+      if (status !== 200) failedStatuses.push(status)
       latenciesMs.push(performance.now() - askedMs)
       await sleep(PAUSE_MS)
     }
@@ -114,7 +115,12 @@ async function underLoad(
   const requests = latenciesMs.length
   return [
     { name: `${name}-p99`, value: latenciesMs[Math.floor(0.99 * requests)]!, unit: `ms, of ${requests} requests` },
-    { name: `${name}-failed`, value: failures, unit: 'requests' },
+    { name: `${name}-failed`, value: failedStatuses.length, unit: `requests${describeStatuses(failedStatuses)}` },
     { name: `${name}-duration`, value: seconds, unit: 's' },
   ]
+}
+
+function describeStatuses(statuses: readonly number[]): string {
+  const groups = Map.groupBy(statuses, (status) => status)
+  return Array.from(groups, ([status, { length }]) => `, ${length} with status ${status}`).join('')
 }
