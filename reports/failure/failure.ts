@@ -179,6 +179,8 @@ function sourceLines({ violation: { source } }: Story, style: Style): readonly s
 function traceLines(story: Story, style: Style): readonly string[] {
   const trace = story.result?.trace
   if (trace === undefined || trace.events.length === 0) return []
+  // No event of a run is the cause of growth, so its last ones would only mislead.
+  if (story.violation.property === 'bounded') return []
   const activity = activityOf(trace)
   if (activity !== undefined) return activityLines(activity.steps, story.violation, style)
   const slice = foldSlice(trace, story.violation, explanationOfStory(story))
@@ -199,8 +201,9 @@ function nextLines(story: Story, style: Style): readonly string[] {
   // The last sampled instant before the failure rate rose.
   const open = Math.max(0, (bakedIn?.steepest?.instant ?? 0) - 1)
   const event = bakedIn?.instants[open]?.atEvent ?? violation.atEvent
+  const mayShrink = story.plan?.settings.isLong !== true && (shrunk === undefined || shrunk.isCutShort === true)
   const steps = story.next ?? [
-    ...(shrunk === undefined || shrunk.isCutShort === true ? ['petrel shrink TOKEN'] : []),
+    ...(mayShrink ? ['petrel shrink TOKEN'] : []),
     ...(event === undefined ? [] : [`petrel explore TOKEN --at ${event}`]),
     ...(shrunk === undefined ? [] : ['petrel replay TOKEN --full']),
     'petrel corpus add TOKEN',

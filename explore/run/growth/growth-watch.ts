@@ -68,6 +68,8 @@ export class GrowthWatch {
     const unknownRole = this.property.roles?.find((role) => this.world.nodes.every((node) => node.role !== role))
     if (unknownRole !== undefined) return `"bounded" names the role "${unknownRole}", which no node has`
     if (this.gauges.size === 0) return '"bounded" found no node to measure. Give it the roles'
+    if (!this.gauges.keys().some(({ up }) => up))
+      return '"bounded" needs running nodes, but all had exited by the end of a long run'
     const { operations, endMs } = this.plan
     if (operations.length === 0) return undefined
     const quarterOf = (atMs: number): number => Math.min(3, Math.floor((4 * atMs) / endMs))

@@ -7,9 +7,12 @@ import type { RunResult } from '../../../../explore/result.ts'
 import { executeRun } from '../../../../explore/run/run.ts'
 import type { Scenario } from '../../../../explore/scenario/scenario.ts'
 import { openSearch } from '../../../../explore/sweep/search.ts'
+import { failureReport } from '../../../../reports/failure/failure.ts'
+import { storyOf } from '../../../../reports/failure/story.ts'
+import { PLAIN } from '../../../../reports/text/style.ts'
 import { tokenOfCode } from '../../../../runner/sweep/failures.ts'
 import { readToken } from '../../../../runner/tokens/token.ts'
-import { simulate } from '../../../../runner/vitest/simulate.ts'
+import { simulate, sweepInTest } from '../../../../runner/vitest/simulate.ts'
 import { keepsAll, leaky, type Work } from './leaky.ts'
 
 const longPlan = (scenario: Scenario) => planRun(scenario, 2, scenario.defaults, { strategy: 'long' })
@@ -71,6 +74,7 @@ test.each<[string, Work, BoundedOptions?]>([
 test.each<[string, Scenario, RegExp]>([
   ['stops answering', leaky(({ requests }) => requests < 150), /quarter 4 .* only \d+ of \d+ operations succeeded/],
   ['has too many events', leaky(idle, { timeoutFactor: 1, maxEvents: 8000 }), /1001 events .* timeoutFactor/],
+  ['loses its nodes', leaky((_state, ctx) => ctx.exit('done'), {}, { evidence: 0 }), /all had exited/],
   ['lacks a role', leaky(idle, { roles: ['sever'] }), /the role "sever"/],
   [
     'has its whole load at the start',
@@ -95,6 +99,14 @@ test('a token repeats the failure of a long run', () => {
   const result = executeRun(scenario, plan)
   const replayed = executeRun(scenario, readToken(scenario, tokenOfCode('0000000', scenario, { plan, result })).plan)
   expect([replayed.traceHash, replayed.violations]).toEqual([result.traceHash, result.violations])
+})
+
+test('the report of growth has its figures, and neither a trace nor advice to shrink it', async () => {
+  const { failures } = await sweepInTest(leaky(keepsAll), { runs: 1, strategy: 'long' }, 'test')
+  const { failure, plan, result } = failures[0]!
+  const report = failureReport(storyOf(failure, { plan, result }), PLAIN)
+  expect(report).toMatch(/It had at most \d+, \d+, \d+ and \d+ entries/)
+  expect(report).not.toMatch(/TRACE|petrel shrink/)
 })
 
 test('a sweep of 100 runs makes a long run, and a smaller one says that it has not', async () => {
