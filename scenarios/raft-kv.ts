@@ -14,7 +14,7 @@ import type {
   Settings,
   Topology,
 } from '../explore/scenario/scenario.ts'
-import { dictionary, type DictionaryCommand } from '../nodes/dictionary/dictionary.ts'
+import { dictionary, type DictionaryCommand, MAX_VALUE_LENGTH } from '../nodes/dictionary/dictionary.ts'
 import {
   RAFT_KV_CLIENT_TIMES,
   type RaftKvClientTimes,
@@ -50,6 +50,7 @@ import { plantReportedBug } from './reported-bugs/reported-bug.ts'
 import { chooserOf } from '../explore/scenario/topology.ts'
 import { type ConfiguredNode, hasDeployedSettings } from './deployed.ts'
 import { withMissedChange } from './plans/missed-change.ts'
+import { bounded } from '../explore/scenario/bounded.ts'
 
 const CALM_AT = 0.65
 const KEYS = ['x', 'y', 'z', 'u', 'v']
@@ -68,9 +69,10 @@ const LATE_EVERY_MS = 50
 
 /** The deployed heartbeat then has the interval of the varied runs. */
 const TIME_SCALE = 2 / 3
-/** In some deployed runs, one value in this many is longer than an IP packet. */
-const LONG_VALUE_EVERY = 25
-const LONG_VALUE_BYTES = 2_000
+/** In some deployed runs, one value in this many is as long as a value may be, and so longer than an IP packet. */
+const LONG_VALUE_EVERY = 3
+/** In some of those runs, the quota that follows from the disks has room for only two to four such values. */
+const SMALL_DISK_BYTES = [112 * 1024, 192 * 1024] as const
 
 /** This bug is in the deployed protocol, and not in a machine. */
 const largeDatagrams: BugDescription = {
@@ -185,7 +187,9 @@ function variedSettings({ settings, choose, timeless = false, timeoutFactor = 1 
       minServers: MIN_MEMBERS,
       ...timesOf(timeoutFactor),
       // Logs are short under model checking.
-      snapshotAfterEntries: timeless ? 2 : choose('snapshot after', [10, 40, 100, Infinity]),
+      snapshotAfterEntries: timeless
+        ? 2
+        : Math.min(choose('snapshot after', [10, 40, 100, Infinity]), settings.isLong ? 100 : Infinity),
       snapshotSliceBytes: timeless ? Infinity : choose('bytes of a snapshot at a time', [Infinity, Infinity, 200]),
       snapshotTrailingEntries: choose('entries behind a snapshot', [0, 5, 20]),
       maxInFlightMessages: choose('messages in flight', [2, 16]),
@@ -214,7 +218,7 @@ function isPlainRaft(settings: Settings, choose: ScenarioInput['choose']): boole
 
 /** `changed` overrides a server's options. */
 export function raftKvTopology(input: ScenarioInput, changed?: (server: NodeId) => Partial<RaftOptions>): Topology {
-  const { settings, operations, choose, timeoutFactor = 1 } = input
+  const { settings, operations, timeoutFactor = 1 } = input
   const servers = serversOf(settings)
   const run = hasDeployedSettings(input) ? deployedSettings(input) : variedSettings(input)
   const { readsFrom } = run
@@ -232,6 +236,7 @@ export function raftKvTopology(input: ScenarioInput, changed?: (server: NodeId) 
         serverTimeoutMs,
         timeToRetryMs,
         sessionTtlMs,
+        usesStreams: hasLongValues(input),
       }),
   })
   // Under `petrel chaos`, which slows the clocks, every node has the real address of every other.
@@ -244,8 +249,7 @@ export function raftKvTopology(input: ScenarioInput, changed?: (server: NodeId) 
     return server(id, changed === undefined ? own : { ...own, ...changed(id) })
   }
   const addressed = founders.length > 0 ? operations.map(withAddress) : operations
-  const hasLongValues = hasDeployedSettings(input) && choose('long values', [false, true])
-  const planned = hasLongValues ? addressed.map(withLongValue) : addressed
+  const planned = hasLongValues(input) ? addressed.map(withLongValue) : addressed
   return {
     protocol: raftKvProtocol(run.clientTransport, run.serverTransport),
     nodes: [
@@ -278,6 +282,7 @@ function faultsOf(input: ScenarioInput): Partial<FaultMenu> {
   return {
     // The varied runs send everything in datagrams, which no deployment does, so that any message can be lost.
     ...(!hasDeployedSettings(input) && { without: ['fragment-loss'] }),
+    ...(hasLongValues(input) && { diskBytes: { server: SMALL_DISK_BYTES } }),
     // The cluster can shrink to any three members, which tolerate only one loss.
     ...(changesMembers(settings.nodes, choose) && { lostForGood: 1 }),
     // In plain Raft, a server that never learns of its removal, or that its addition was undone, disrupts the cluster
@@ -286,10 +291,14 @@ function faultsOf(input: ScenarioInput): Partial<FaultMenu> {
   }
 }
 
+function hasLongValues(input: ScenarioInput): boolean {
+  return hasDeployedSettings(input) && input.choose('long values', [false, true])
+}
+
 function withLongValue(operation: PlannedOperation): PlannedOperation {
   const input = operation.input as DictionaryCommand
   if (input.action !== 'set' || operation.id % LONG_VALUE_EVERY !== 0) return operation
-  return { ...operation, input: { ...input, value: input.value.padEnd(LONG_VALUE_BYTES, '.') } }
+  return { ...operation, input: { ...input, value: input.value.padEnd(MAX_VALUE_LENGTH, '.') } }
 }
 
 /** Each server has a host of its own. */
@@ -417,6 +426,7 @@ export const raftKv: Scenario = {
     followersCatchUp,
     joiningEnds,
     clientsServed(durationMs * CALM_AT, dictionary),
+    bounded(),
     ...raftSightings,
   ],
   // In 40% of runs, fewer than 250 operations succeed. A threshold near the median would fail short sweeps by chance.

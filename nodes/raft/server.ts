@@ -45,7 +45,14 @@ import type {
   RaftMessage,
   ServerMessage,
 } from './messages/messages.ts'
-import { persistThenSend, recoverServer, replaceFiles, rewriteJournal, withoutJournal } from './storage/persistence.ts'
+import {
+  discardTemporaryFiles,
+  persistThenSend,
+  recoverServer,
+  replaceFiles,
+  rewriteJournal,
+  withoutJournal,
+} from './storage/persistence.ts'
 import { onPreVote, onPreVoteReply, requestPreVotes, startPreVote } from './election/pre-vote.ts'
 import { checkQuorum, hasQuorum, majority } from './state/quorum.ts'
 import { optionsOf, type Raft, type RaftOptions, type RaftSetup, type Rules } from './state/raft.ts'
@@ -67,6 +74,8 @@ import {
 import { requestRefusal } from './messages/refusal.ts'
 import type { StateMachine } from './messages/state-machine.ts'
 import { onUnsafeChange } from './state/safety.ts'
+import { onQuota, quotaOf } from './quota/quota.ts'
+import { beginUsage } from './quota/usage.ts'
 
 const correctRules: Rules = {
   ...withoutBugs,
@@ -94,6 +103,7 @@ const correctRules: Rules = {
   isWholeRecord,
   withoutJournal,
   onUnsafeChange,
+  quotaOf,
 }
 
 export interface RaftServerConfiguration<Data extends object> extends Partial<RaftOptions> {
@@ -171,6 +181,11 @@ function start(setup: RaftSetup, ctx: RaftContext): RaftState {
   state.configuration = configurationAt(raft, log, null, lastIndex(log))
   if (snapshot !== null) restore(raft, snapshot, contents!)
   introduceUnknown(raft, state.configuration.addresses)
+  if (rules.quotaOf(raft) < Infinity) {
+    // A crash during a snapshot leaves files whose space may be needed.
+    discardTemporaryFiles(ctx.disk)
+    beginUsage(state)
+  }
   if (recovered.outdated) rewriteJournal(raft)
   if (term > 0) ctx.note('recovered', { term, lastIndex: lastIndex(log), snapshotIndex: state.restoredIndex })
   return state
@@ -290,6 +305,10 @@ function onServerMessage(
       break
     case 'ReadIndexReply':
       onReadIndexReply(raft, message)
+      break
+    case 'Quota':
+      beginUsage(raft.state)
+      onQuota(raft, from, message)
       break
   }
 }

@@ -28,7 +28,8 @@ export interface ReplicatedDefinition<Data extends object, Command, Answer> {
    */
   readonly empty: () => Data
   /**
-   * Executes a command on every server, so it must depend on its arguments alone. `nowMs` is the time of the log. It
+   * Executes a command on every server, and near the quota also on a draft, so it must depend on its arguments alone.
+   * `nowMs` is the time of the log. It
    * starts at 0, never goes back, advances only with entries, and stands still while the cluster has no leader.
    */
   readonly apply: (

@@ -4,11 +4,12 @@ import type { Command } from '../raft/messages/state-machine.ts'
 import { type HttpResponse, json, problem } from '../system/http/messages.ts'
 import { isImmediate, respondNow, type Route, route } from '../system/http/route.ts'
 import type { Http } from '../system/http/routes-part.ts'
-import { STATUS_OF_OUTCOME } from '../system/outcome.ts'
+import { STATUS_OF_FULL_STORE, STATUS_OF_OUTCOME } from '../system/outcome.ts'
 import type { ShownAnswer } from './definition.ts'
 import { showFailure, showLeader, showStatus, type ShownFailure } from './shown.ts'
 import type { CheckedCommand } from './state-machine.ts'
 import type { AnyRole } from './definition.ts'
+import { STORE_IS_FULL } from '../raft/messages/refusal.ts'
 
 type Question = { readonly command: Command } | { readonly command: null; readonly view: 'leader' | 'status' }
 
@@ -37,7 +38,8 @@ export function replicatedHttp(
       if ('view' in question) return statusResponse(question.view, result)
       if (result.outcome === 'ok') return respond(result.answer, question.command)
       const shown = showFailure(result)
-      return responseOf(STATUS_OF_OUTCOME[shown.outcome], shown)
+      const isFull = result.outcome === 'failed' && result.reason.startsWith(STORE_IS_FULL)
+      return responseOf(isFull ? STATUS_OF_FULL_STORE : STATUS_OF_OUTCOME[shown.outcome], shown)
     },
   }
 }

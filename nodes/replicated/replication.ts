@@ -49,10 +49,16 @@ export class Replication {
 
   readonly check = (command: unknown): CheckedCommand => checkCommand(this.definition, this.stateMachine, command)
 
-  optionsOf({ parameters, choose }: Pick<NodeSetup, 'parameters' | 'choose'>): ReplicatedOptions {
+  optionsOf({
+    parameters,
+    choose,
+    plan,
+  }: Pick<NodeSetup, 'parameters' | 'choose'> & Partial<Pick<NodeSetup, 'plan'>>): ReplicatedOptions {
     return {
       ...defaultRaftOptions,
       ...DEPLOYED_TIMES,
+      heapBytes: plan?.heapBytes ?? Infinity,
+      serversOnDisk: plan?.serversOnDisk ?? 1,
       ...choose<object>('snapshots of Raft', SNAPSHOTS),
       ...choose<object>('time for a proposal', REQUEST_TIMES),
       ...this.role.options?.(parameters),
@@ -77,6 +83,7 @@ export class Replication {
       timeToRetryMs: timeoutMs ?? timeToRetryMs,
       sessionTtlMs: SESSION_TTL_MS,
       isEndless: true,
+      usesStreams: true,
     })
   }
 }

@@ -60,9 +60,14 @@ export function dataOf(bytes: Uint8Array, path: string): PlainData {
  * Writes the temporary file. This is the first step of {@link writeAtomically}, for replacing several files at once.
  */
 export function prepareFile(disk: Disk, path: string, bytes: Uint8Array): void {
+  discardFile(disk, path)
+  disk.append(temporaryPath(path), bytes)
+}
+
+/** Removes the temporary file, if there is one. */
+export function discardFile(disk: Disk, path: string): void {
   const temporary = temporaryPath(path)
   if (disk.list(temporary).includes(temporary)) disk.remove(temporary)
-  disk.append(temporary, bytes)
 }
 
 /** Appends to the temporary file, for writing it in slices. */

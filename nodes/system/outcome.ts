@@ -8,3 +8,6 @@ export type CallOutcome<Answer> =
 
 /** The HTTP status of each outcome without an answer. `httpClient` reads them back, so sweeps check their meaning. */
 export const STATUS_OF_OUTCOME = { refused: 400, failed: 503, unknown: 504 } as const
+
+/** The status of a request that has failed because the store is at its quota. */
+export const STATUS_OF_FULL_STORE = 507

@@ -19,6 +19,10 @@ export interface NodePlan<Parameters = unknown> {
   /** The nodes of the further roles. */
   readonly others?: Readonly<Record<string, readonly NodeId[]>> | undefined
   readonly bug?: string | undefined
+  /** The heap limit of the node's process. A simulated node has none. */
+  readonly heapBytes?: number | undefined
+  /** How many nodes of the first role share the node's disk. Default: 1. */
+  readonly serversOnDisk?: number | undefined
 }
 
 /** The arguments for creating a node's machine. */

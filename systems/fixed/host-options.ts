@@ -21,6 +21,8 @@ import { clientService } from '../cluster/client-service.ts'
 import { nodeCodeOf } from '../cluster/node-code.ts'
 import { isInsideContainer } from '../compose/inside.ts'
 import { servesHttp } from './roles.ts'
+import { heapLimitBytes } from '../pipeline/heap.ts'
+import { countServersOnDisk } from './shared-disk.ts'
 
 /** The node that a configuration file describes. */
 export function systemNodeOf(layout: Layout, system: DeployedSystem, file: ServerFile, bug?: string): SystemNode {
@@ -34,6 +36,8 @@ export function systemNodeOf(layout: Layout, system: DeployedSystem, file: Serve
     ...(role !== undefined && { role }),
     parameters: readParameters(layout, system),
     ...(bug !== undefined && { bug }),
+    heapBytes: heapLimitBytes(),
+    serversOnDisk: countServersOnDisk(layout, node, known),
   }
   return new SystemNode(system.definition, plan, node)
 }

@@ -32,6 +32,8 @@ const OPTIONS_OF: Record<string, (setup: NodeSetup<never>) => object> = {
 
 /** These options name nodes and hosts, which have other names in simulation. */
 const NAMES = new Set(['servers', 'known', 'seeds', 'voters', 'computer', 'name'])
+/** These options are measured on the host, so no deployment has a fixed value for them. */
+const MEASURED = new Set(['heapBytes', 'serversOnDisk'])
 
 const topologiesOf = (scenario: Scenario): Topology[] =>
   Array.from({ length: 100 }, (_, index) => {
@@ -42,7 +44,7 @@ const topologiesOf = (scenario: Scenario): Topology[] =>
 /** Each option by its path. */
 function flatten(options: object, prefix = ''): [string, unknown][] {
   return Object.entries(options).flatMap(([name, value]) => {
-    if (NAMES.has(name) || value === undefined) return []
+    if (NAMES.has(name) || MEASURED.has(name) || value === undefined) return []
     if (typeof value === 'function') return [[prefix + name, String(value)]]
     return typeof value === 'object' ? flatten(value, `${prefix}${name}.`) : [[prefix + name, value]]
   })

@@ -72,4 +72,11 @@ export const storageBugs: readonly RaftBug[] = [
       },
     },
   },
+  {
+    id: 'no-quota',
+    about: 'Servers accept writes until their disks are full, and then they all stop',
+    violates: 'a leader commits in its term',
+    rarity: 'rare',
+    rules: { quotaOf: () => Infinity },
+  },
 ]

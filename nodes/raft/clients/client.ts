@@ -2,6 +2,7 @@ import type { Address, ClientContext, ClientMachine, Millis, NodeId, PlainData }
 import { type ClusterChange, isClusterChange } from '../messages/cluster-change.ts'
 import type { ClientReply, RaftMessage } from '../messages/messages.ts'
 import type { Command, StateMachine } from '../messages/state-machine.ts'
+import { STORE_IS_FULL } from '../messages/refusal.ts'
 
 /** One operation of a client's workload. */
 export interface ClientOperation {
@@ -28,6 +29,8 @@ export interface RaftClientConfiguration {
   readonly sessionTtlMs?: Millis
   /** Set for long-lived clients. Named random streams are never freed, so all operations then share one stream. */
   readonly isEndless?: boolean
+  /** True if requests are never duplicated. Only then can the client know that a full store has refused every copy. */
+  readonly usesStreams?: boolean
 }
 
 /** `next`: the next operation is due. `retry`: resend the request. `give up`: the request has timed out. */
@@ -53,6 +56,8 @@ export interface RaftClientState {
   leader: NodeId | null
   /** Servers missing from the configuration that the client has since discovered. */
   readonly added: NodeId[]
+  /** On streams, the attempts at the current command that no server has refused. */
+  openAttempts?: number
 }
 
 export const DEFAULT_TIME_TO_RETRY_MS: Millis = 2_000
@@ -89,6 +94,7 @@ function withDefaults(configuration: RaftClientConfiguration): Configuration {
     readsFrom: 'leader',
     sessionTtlMs: Infinity,
     isEndless: false,
+    usesStreams: false,
     ...configuration,
   }
 }
@@ -156,6 +162,7 @@ function beginNext(client: Configuration, state: RaftClientState, ctx: Ctx): voi
 function begin(client: Configuration, state: RaftClientState, ctx: Ctx, operation: ClientOperation): void {
   state.current = operation
   state.serial = operation.id + 1
+  if (client.usesStreams) state.openAttempts = 0
   ctx.history.invoke(operation.id, operation.input as PlainData)
   ctx.setTimer('give up', client.timeToRetryMs)
   // Drop a session that may have expired now, before a command depends on it.
@@ -178,7 +185,10 @@ function sendRequest(client: Configuration, state: RaftClientState, ctx: Ctx, se
   if (isClusterChange(current.input)) {
     ctx.send(server, { type: 'ClusterRequest', session: state.name, serial, change: current.input })
   } else if (session === null) ctx.send(server, { type: 'OpenSession', session: state.name, serial })
-  else ctx.send(server, { type: 'ClientRequest', session, serial, command: current.input })
+  else {
+    if (state.openAttempts !== undefined) state.openAttempts++
+    ctx.send(server, { type: 'ClientRequest', session, serial, command: current.input })
+  }
   ctx.setTimer('retry', client.serverTimeoutMs)
 }
 
@@ -213,6 +223,8 @@ function onReply(client: Configuration, state: RaftClientState, ctx: Ctx, from: 
   const { current } = state
   if (current === null || reply.serial !== state.serial) return
   if (reply.session !== (sessionFor(client, state) ?? state.name)) return
+  const isRefusal = reply.status === 'busy' || reply.status === 'not leader' || reply.status === 'full'
+  if (isRefusal && state.openAttempts !== undefined && sessionFor(client, state) !== null) state.openAttempts--
   switch (reply.status) {
     case 'ok':
       if (!isRead(client, current)) state.leader = from
@@ -236,6 +248,9 @@ function onReply(client: Configuration, state: RaftClientState, ctx: Ctx, from: 
       ctx.history.fail(current.id, reply.reason)
       finish(client, state, ctx)
       break
+    case 'full':
+      onFull(client, state, ctx, from, reply.reason)
+      break
     case 'busy':
       onBusy(client, state, ctx, from)
       break
@@ -243,6 +258,16 @@ function onReply(client: Configuration, state: RaftClientState, ctx: Ctx, from: 
       onRedirect(client, state, ctx, from, reply)
       break
   }
+}
+
+/** An attempt that got no reply may be in a log, or may still arrive after others have made room. */
+function onFull(client: Configuration, state: RaftClientState, ctx: Ctx, from: NodeId, reason: string): void {
+  const { id } = state.current!
+  if (state.openAttempts === 0 || sessionFor(client, state) === null)
+    ctx.history.fail(id, `${STORE_IS_FULL}: ${reason}`)
+  else ctx.history.info(id, `${STORE_IS_FULL}, and an earlier attempt got no answer`)
+  state.leader = from
+  finish(client, state, ctx)
 }
 
 function onBusy(client: Configuration, state: RaftClientState, ctx: Ctx, from: NodeId): void {

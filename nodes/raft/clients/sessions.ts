@@ -2,6 +2,7 @@ import type { Millis } from '../../../sim/machine/machine.ts'
 import type { Entry, Outcome } from '../messages/messages.ts'
 import type { Raft } from '../state/raft.ts'
 import type { RaftState, Session, Waiter } from '../state/state.ts'
+import { countCommand } from '../quota/usage.ts'
 
 /**
  * Clients retry unanswered commands, so a command can be appended more than once, by the same leader or by its
@@ -85,6 +86,7 @@ function execute(
   const session = sessions.get(name)
   if (session === undefined && expires && (!raft.options.unopenedSessions || wasOpened(name, index))) return EXPIRED
   const repeated = raft.rules.isRepeat(session, serial)
+  if (!repeated && state.usage !== undefined) countCommand(raft, state.usage, command!, usedMs)
   const next = repeated
     ? { serial: session!.serial, answer: session!.answer, usedMs }
     : { serial, answer: raft.stateMachine.apply(state.data, command!, usedMs), usedMs }

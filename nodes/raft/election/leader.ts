@@ -4,10 +4,12 @@ import { syncFollowers } from '../state/configuration.ts'
 import { lastIndex, lastStampMs } from '../state/log.ts'
 import type { ClientRequest, OpenSession } from '../messages/messages.ts'
 import type { Raft } from '../state/raft.ts'
-import { answer, refuseAsBusy } from '../state/replies.ts'
+import { answer, refuseAsBusy, refuseAsFull } from '../state/replies.ts'
 import { armElection } from '../state/roles.ts'
 import type { Leadership, RaftState, Waiter } from '../state/state.ts'
 import type { Command } from '../messages/state-machine.ts'
+import { admit } from './admission.ts'
+import { countUnapplied } from '../quota/usage.ts'
 
 /** With at least this many uncommitted entries, the leader checks for a pending duplicate before it appends. */
 const BACKLOG_ENTRIES = 10
@@ -76,10 +78,15 @@ function appendFor(raft: Raft, leadership: Leadership, waiter: Waiter, command: 
     refuseAsBusy(ctx, waiter)
     return
   }
+  const admission = state.usage === undefined ? 'fits' : admit(raft, leadership, state.usage, command)
+  if (admission === 'busy') return refuseAsBusy(ctx, waiter)
+  if (admission !== 'fits') return refuseAsFull(ctx, waiter, admission.whyFull)
   const { term, session, serial } = waiter
   const stampMs = stampNow(ctx, leadership)
   state.waiting.set(lastIndex(state.log) + 1, waiter)
-  append(raft, leadership, { term, session, serial, command, servers: null, stampMs })
+  const entry = { term, session, serial, command, servers: null, stampMs }
+  if (state.usage !== undefined) countUnapplied(raft, entry, 1)
+  append(raft, leadership, entry)
 }
 
 /**

@@ -143,6 +143,12 @@ export interface ReadIndexReply {
   readonly readIndex: number
 }
 
+/** Tells the leader how many bytes of data the sender can hold. */
+export interface Quota {
+  readonly type: 'Quota'
+  readonly bytes: number
+}
+
 export interface ClientRequest {
   readonly type: 'ClientRequest'
   readonly session: string
@@ -187,6 +193,8 @@ export type ClientReply =
   | (Reply & { readonly status: 'not leader'; readonly leader: NodeId | null; readonly address?: Address })
   /** The server has too much pending work. Retry later. */
   | (Reply & { readonly status: 'busy' })
+  /** The store has no room for the command, so this attempt was not executed. An earlier attempt may still be. */
+  | (Reply & { readonly status: 'full'; readonly reason: string })
   /** Rejected, and the client should not retry. No server ever executes a refused command. */
   | (Reply & { readonly status: 'refused'; readonly reason: string })
 
@@ -215,6 +223,7 @@ export type ServerMessage =
   | TimeoutNow
   | ReadIndex
   | ReadIndexReply
+  | Quota
 
 export type RaftMessage =
   | ServerMessage

@@ -111,6 +111,7 @@ export function raftProtocol(
     ClientReply: { transport: clientTransport, schema: schemas.ClientReply, identity: requestIdentity },
     Durable: { transport: 'local', schema: schemas.Durable },
     ...laterTypes(clientTransport, schemas),
+    Quota: { transport, schema: schemas.Quota, identity: ({ bytes }) => bytes, sizeBytes: () => 40 },
   })
 }
 

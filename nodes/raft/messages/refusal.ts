@@ -17,3 +17,6 @@ export function requestRefusal(stateMachine: StateMachine, { session, command }:
     ? `a command may have at most ${MAX_COMMAND_BYTES} bytes`
     : undefined
 }
+
+/** Begins the reason of a command that has failed because the store has no room for it. */
+export const STORE_IS_FULL = 'the store is full'

@@ -53,7 +53,7 @@ function replySchema(answer: z.ZodType): z.ZodType {
       address: address.optional(),
     }),
     z.strictObject({ ...reply, status: z.literal('busy') }),
-    z.strictObject({ ...reply, status: z.literal('refused'), reason: z.string().max(1_024) }),
+    z.strictObject({ ...reply, status: z.enum(['refused', 'full']), reason: z.string().max(1_024) }),
   ])
 }
 
@@ -154,6 +154,7 @@ export function raftSchemas(command: z.ZodType, answer: z.ZodType): RaftSchemas 
     ClientReply: replySchema(answer),
     Durable: z.strictObject({ type: z.literal('Durable'), term, index }),
     ...adminSchemas,
+    Quota: z.strictObject({ type: z.literal('Quota'), bytes: count }),
     NextSlice: z.strictObject({ type: z.literal('NextSlice'), lastIndex: index }),
     Answered: z.strictObject({ type: z.literal('Answered'), id: count, result: outcomeSchema(answer) }),
   }

@@ -5,6 +5,7 @@ import type { Raft } from '../state/raft.ts'
 import { answer } from '../state/replies.ts'
 import { serveReads } from './reads.ts'
 import { applyEntry } from '../clients/sessions.ts'
+import { countUnapplied } from '../quota/usage.ts'
 
 /** Applies newly committed entries in log order (section 5.3) and replies to the waiting clients. */
 export function applyCommitted(raft: Raft): void {
@@ -15,6 +16,7 @@ export function applyCommitted(raft: Raft): void {
     if (entry === undefined) break
     const outcome = applyEntry(raft, index, entry)
     state.lastApplied = index
+    if (state.usage !== undefined) countUnapplied(raft, entry, -1)
     answerWaiter(raft, index, entry, outcome)
     takeSnapshotWhenDue(raft)
   }

@@ -4,10 +4,12 @@ import { appendAndAdopt, truncateAndRollBack } from '../state/configuration.ts'
 import { firstIndexOfTermAt, holds, lastIndex, termAt } from '../state/log.ts'
 import type { AppendEntries, AppendEntriesReply } from '../messages/messages.ts'
 import { recordEntries, recordTruncation } from '../storage/persistence.ts'
-import type { Raft } from '../state/raft.ts'
+import { entryBytes, type Raft } from '../state/raft.ts'
 import { becomeFollower, recordLeaderContact } from '../state/roles.ts'
 import type { RaftState } from '../state/state.ts'
 import { setCommitIndex } from '../state/safety.ts'
+import { hasLogRoom, reportQuota } from '../quota/quota.ts'
+import { takeSnapshotWhenDue } from '../storage/compaction.ts'
 
 /** Handles AppendEntries. The step numbers are those of the receiver implementation in figure 2. */
 export function onAppendEntries(raft: Raft, from: NodeId, message: AppendEntries): void {
@@ -20,17 +22,36 @@ export function onAppendEntries(raft: Raft, from: NodeId, message: AppendEntries
   // A candidate recognises the leader of its own term (section 5.2).
   if (message.term > state.term || state.role !== 'follower') becomeFollower(raft, message.term, from)
   recordLeaderContact(raft, from)
+  reportQuota(raft, from)
   // 2. Reject if the log has no entry that matches prevLogIndex and prevLogTerm.
   if (!holds(state.log, message.prevLogIndex, message.prevLogTerm)) {
     raft.rules.acknowledge(raft, from, conflict(state, message))
     return
   }
-  appendNew(raft, message)
+  const taken = state.usage === undefined ? message : withinRoom(raft, message)
+  appendNew(raft, taken)
   // 5. Commit no further than this message reaches. Later entries in this log may be from another leader.
-  const matchIndex = message.prevLogIndex + message.entries.length
+  const matchIndex = taken.prevLogIndex + taken.entries.length
   setCommitIndex(raft, Math.max(state.commitIndex, Math.min(message.leaderCommit, matchIndex)))
   applyCommitted(raft)
   raft.rules.acknowledge(raft, from, reply(state, message, true, raft.rules.acknowledgedIndex(state.log, matchIndex)))
+}
+
+/**
+ * Drops the commands for which the log has no room, and all entries after them. The leader sends them again, and this
+ * server lags instead of failing.
+ */
+function withinRoom(raft: Raft, message: AppendEntries): AppendEntries {
+  const { prevLogIndex, entries } = message
+  // A server without room applies nothing, so nothing else would start the snapshot that makes room.
+  takeSnapshotWhenDue(raft)
+  let bytes = 0
+  const firstWithoutRoom = entries.findIndex((entry, place) => {
+    if (entry.session === '' || holds(raft.state.log, prevLogIndex + 1 + place, entry.term)) return false
+    bytes += entryBytes(raft, entry) + entry.session.length
+    return !hasLogRoom(raft, bytes)
+  })
+  return firstWithoutRoom < 0 ? message : { ...message, entries: entries.slice(0, firstWithoutRoom) }
 }
 
 /**

@@ -11,6 +11,7 @@ import { extendTimeoutForSnapshot, becomeFollower, recordLeaderContact } from '.
 import { contentsOf, restore, type SnapshotContents } from '../storage/snapshot.ts'
 import type { IncomingSnapshot, RaftState } from '../state/state.ts'
 import { concatBytes } from '../../../sim/encoding/bytes.ts'
+import { hasDiskRoom, reportQuota } from '../quota/quota.ts'
 
 /** Handles InstallSnapshot. The step numbers are those of the receiver implementation in figure 13 (section 7). */
 export function onInstallSnapshot(raft: Raft, from: NodeId, message: InstallSnapshot): void {
@@ -22,6 +23,7 @@ export function onInstallSnapshot(raft: Raft, from: NodeId, message: InstallSnap
   }
   if (message.term > state.term || state.role !== 'follower') becomeFollower(raft, message.term, from)
   recordLeaderContact(raft, from)
+  reportQuota(raft, from)
   // Everything in the snapshot is already committed here, so there is nothing to install.
   if (message.lastIndex <= state.commitIndex) {
     persistThenSend(raft, from, reply(state, message, 0, true))
@@ -33,7 +35,8 @@ export function onInstallSnapshot(raft: Raft, from: NodeId, message: InstallSnap
   if (message.offset === incoming.receivedBytes) {
     incoming.pieces.push(message.bytes)
     incoming.receivedBytes += message.bytes.length
-    if (message.done) install(raft, message, incoming)
+    if (!fits(raft, message, incoming)) dropIncoming(raft, message)
+    else if (message.done) install(raft, message, incoming)
   }
   const installed = state.commitIndex >= message.lastIndex
   // Make the file renames durable before the leader relies on them.
@@ -54,6 +57,18 @@ function incomingFor({ state, ctx }: Raft, message: InstallSnapshot): IncomingSn
   }
   ctx.note('installing snapshot', { lastIndex })
   return (state.incoming = { leaderTerm: term, lastIndex, pieces: [], receivedBytes: 0 })
+}
+
+/** The entries that follow the snapshot are written again with it. */
+function fits(raft: Raft, { lastIndex, lastTerm }: InstallSnapshot, { receivedBytes }: IncomingSnapshot): boolean {
+  const { log, journal } = raft.state
+  return hasDiskRoom(raft, receivedBytes + (holds(log, lastIndex, lastTerm) ? journal.length : 0))
+}
+
+/** The leader then starts again with its latest snapshot, which may be smaller. */
+function dropIncoming({ state, ctx }: Raft, { lastIndex }: InstallSnapshot): void {
+  state.incoming = null
+  ctx.note('no room for a snapshot', { lastIndex })
 }
 
 /** Steps 5 to 8: restores a complete snapshot. The log is discarded unless it has the snapshot's last entry. */

@@ -50,6 +50,10 @@ export interface RaftOptions {
   readonly followerReads: boolean
   /** The cluster size below which servers cannot be removed. */
   readonly minServers: number
+  /** The limit of the server's heap. The quota of the data follows from it and from the disk. */
+  readonly heapBytes: number
+  /** How many servers share this one's disk, including itself. Each uses only its share of the free space. */
+  readonly serversOnDisk: number
 }
 
 export const defaultRaftOptions: RaftOptions = {
@@ -70,6 +74,8 @@ export const defaultRaftOptions: RaftOptions = {
   unopenedSessions: false,
   followerReads: true,
   minServers: 1,
+  heapBytes: Infinity,
+  serversOnDisk: 1,
 }
 
 /** Applies defaults field by field. Spreading would create many V8 hidden classes and slow every handler. */
@@ -93,6 +99,8 @@ export function optionsOf(given: Partial<RaftOptions>): RaftOptions {
     unopenedSessions: given.unopenedSessions ?? defaults.unopenedSessions,
     followerReads: given.followerReads ?? defaults.followerReads,
     minServers: given.minServers ?? defaults.minServers,
+    heapBytes: given.heapBytes ?? defaults.heapBytes,
+    serversOnDisk: given.serversOnDisk ?? defaults.serversOnDisk,
   }
 }
 
@@ -145,6 +153,8 @@ export interface Rules extends BugHooks {
   readonly isWholeRecord: (bytes: Uint8Array, view: DataView, offset: number) => boolean
   /** Handles a missing journal. Returns the reason to exit, or undefined after creating a new journal. */
   readonly withoutJournal: (disk: Disk, id: NodeId) => string | undefined
+  /** How many bytes of data this server can hold. */
+  readonly quotaOf: (raft: Raft) => number
 }
 
 /** A server's immutable configuration. */

@@ -53,3 +53,7 @@ export function refuseAsBusy(ctx: RaftContext, { client, session, serial }: Requ
 export function refusePermanently(ctx: RaftContext, { client, session, serial }: RequestName, reason: string): void {
   ctx.send(client, { type: 'ClientReply', session, serial, status: 'refused', reason })
 }
+
+export function refuseAsFull(ctx: RaftContext, { client, session, serial }: RequestName, reason: string): void {
+  ctx.send(client, { type: 'ClientReply', session, serial, status: 'full', reason })
+}

@@ -42,6 +42,8 @@ export interface Progress {
   ackedRound: number
   /** The snapshot transfer in progress, if any. */
   transfer: Transfer | null
+  /** The quota that the follower has reported, if any. */
+  quotaBytes?: number
 }
 
 /**
@@ -62,6 +64,8 @@ export interface SnapshotInProgress extends Omit<Snapshot, 'bytes'> {
   readonly image: SlicedImage<any>
   /** The replacement journal. Null until the snapshot itself is written. */
   journal: JournalCopy | null
+  /** The log keeps the entries after this index. Default: `snapshotTrailingEntries` before `lastIndex`. */
+  readonly baseIndex?: number
 }
 
 /** A journal with the newest entries of the log, written in slices until it has caught up with the log. */
@@ -149,6 +153,8 @@ export interface Leadership {
   checkedRound: number
   /** Reads waiting for confirmation, ordered by round. */
   readonly reads: Read[]
+  /** The size of this term's commands that are not applied yet. Only a server with a quota counts it. */
+  unappliedBytes?: number
 }
 
 /** A client waiting for the result of a log entry. */
@@ -173,6 +179,19 @@ export interface Session {
   readonly answer: Answer
   /** The log time of the session's last use. */
   readonly usedMs: Millis
+}
+
+/** The size of the data as it counts towards the quota. It is not replicated, and applying an entry never depends on it. */
+export interface Usage {
+  dataBytes: number
+  /** The part of `dataBytes` that may be too much. */
+  guessedBytes: number
+  /** For the snapshot being written: what to add to its size to correct `dataBytes`, and the guesses that it replaces. */
+  measuring?: { readonly offsetBytes: number; readonly guessedBytes: number }
+  /** After a snapshot that did not fit, the next one waits until this local time. */
+  nextSnapshotMs: Millis
+  /** The quota that this server last reported to a leader. */
+  reported?: { readonly term: number; readonly atMs: Millis; readonly bytes: number }
 }
 
 /** A server's state. The term, vote, log and snapshot are persisted; everything else is rebuilt after a restart. */
@@ -222,6 +241,8 @@ export interface RaftState<Data extends object = any> {
   incoming: IncomingSnapshot | null
   /** Present only during a handover. */
   stopping?: Stopping
+  /** Present only if the heap or the disk has a limit. */
+  usage?: Usage
 }
 
 export function emptyState<Data extends object>(

@@ -5,6 +5,9 @@ import { baseAt, entriesBetween, entryAt, lastIndex } from '../state/log.ts'
 import { entriesRecord, firstRecords, JOURNAL_PATH } from './persistence.ts'
 import { entryBytes, type Raft } from '../state/raft.ts'
 import type { JournalCopy, RaftState } from '../state/state.ts'
+import { hasDiskRoom } from '../quota/quota.ts'
+
+export type SliceResult = 'more' | 'complete' | 'no room'
 
 /** Prepares a copy of the journal that starts after `index`, or after `baseIndex` if that is later. */
 export function beginJournalCopy(state: RaftState, index: number, sliceBytes: number): JournalCopy {
@@ -14,11 +17,11 @@ export function beginJournalCopy(state: RaftState, index: number, sliceBytes: nu
 }
 
 /**
- * Copies the next slice of the log. Returns true once the copy is complete; it must then replace the journal in the
- * same event. Committed entries never change, so they can be copied gradually. The short uncommitted tail goes in the
+ * Copies the next slice of the log. A complete copy must replace the journal in the same
+ * event. Committed entries never change, so they can be copied gradually. The short uncommitted tail goes in the
  * last slice.
  */
-export function copySlice(raft: Raft, copy: JournalCopy): boolean {
+export function copySlice(raft: Raft, copy: JournalCopy): SliceResult {
   const { state, ctx } = raft
   const { disk, self } = ctx
   const { log, commitIndex, term, votedFor } = state
@@ -37,6 +40,7 @@ export function copySlice(raft: Raft, copy: JournalCopy): boolean {
     records.push(['term', term, votedFor])
   }
   const bytes = journalImageForNow(records, copy.length)
+  if (!hasDiskRoom(raft, bytes.length)) return 'no room'
   if (begins) prepareFile(disk, JOURNAL_PATH, bytes)
   else extendFile(disk, JOURNAL_PATH, bytes)
   // Copy at least twice as fast as entries are committed, or the copy might never catch up.
@@ -44,5 +48,5 @@ export function copySlice(raft: Raft, copy: JournalCopy): boolean {
   copy.length += bytes.length
   copy.lastIndex = last
   copy.commitIndex = commitIndex
-  return catchesUp
+  return catchesUp ? 'complete' : 'more'
 }

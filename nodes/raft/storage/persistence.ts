@@ -1,6 +1,6 @@
 import type { Disk, NodeId, PlainData } from '../../../sim/machine/machine.ts'
 import { DecodeError } from '../../../sim/encoding/encoding.ts'
-import { FileDamaged, prepareFile, publishFile } from '../../storage/atomic-file.ts'
+import { discardFile, FileDamaged, prepareFile, publishFile } from '../../storage/atomic-file.ts'
 import {
   appendEncoded,
   appendRecord,
@@ -123,6 +123,11 @@ export function saveSnapshot({ rules, state, ctx }: Raft, { bytes }: Snapshot): 
     () => publishFile(disk, JOURNAL_PATH),
   )
   reopen(state, journal.length)
+}
+
+export function discardTemporaryFiles(disk: Disk): void {
+  discardFile(disk, SNAPSHOT_PATH)
+  discardFile(disk, JOURNAL_PATH)
 }
 
 /** Syncs the new files before renaming them, and the snapshot's rename before discarding the old journal. */

@@ -7,6 +7,7 @@ import type { Raft } from '../state/raft.ts'
 import { sortByLastUse } from '../clients/sessions.ts'
 import type { Configuration, Session, Snapshot, SnapshotInProgress } from '../state/state.ts'
 import { setCommitIndex } from '../state/safety.ts'
+import { resetUsage } from '../quota/usage.ts'
 
 export const SNAPSHOT_PATH = 'raft/snapshot'
 
@@ -62,4 +63,5 @@ export function restore(raft: Raft, snapshot: Snapshot, { sessions, data }: Snap
   state.lastApplied = lastIndex
   state.configuration = configurationAt(raft, state.log, snapshot.configuration, lastIndexOf(state.log))
   state.restoredIndex = lastIndex
+  resetUsage(state)
 }

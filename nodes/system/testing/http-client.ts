@@ -7,7 +7,7 @@ import {
   isHttpRequest,
   NOT_SENT_CODES,
 } from '../http/messages.ts'
-import { STATUS_OF_OUTCOME } from '../outcome.ts'
+import { STATUS_OF_FULL_STORE, STATUS_OF_OUTCOME } from '../outcome.ts'
 
 export interface HttpClientOptions {
   /** How long to wait for a response, before the outcome is unknown. Default: 1 s. */
@@ -27,7 +27,12 @@ interface Setup {
 
 const DEFAULT_TIMEOUT_MS = 1_000
 /** These statuses promise that the request had no effect. */
-const WITHOUT_EFFECT: ReadonlySet<number> = new Set([STATUS_OF_OUTCOME.refused, 413, STATUS_OF_OUTCOME.failed])
+const WITHOUT_EFFECT: ReadonlySet<number> = new Set([
+  STATUS_OF_OUTCOME.refused,
+  413,
+  STATUS_OF_OUTCOME.failed,
+  STATUS_OF_FULL_STORE,
+])
 
 /**
  * The client of a system with routes. Each operation's input is a request, and its output is the response. The statuses

@@ -11,7 +11,7 @@ import { DIRECTORY, filesUnder } from '../site/files.ts'
 
 const TYPIST = 'typist'
 const DESK = 'desk'
-const STATUSES = [200, 400, 404, 409, 413, 503, 504]
+const STATUSES = [200, 400, 404, 409, 413, 503, 504, 507]
 const KEYS = ['petrel', 'tern']
 
 type Typed = readonly [action: 'get' | 'delete', key: string] | readonly [action: 'set', key: string, value: string]

@@ -54,6 +54,7 @@ const WORDS: { readonly [Type in RaftMessage['type']]: (message: Extract<RaftMes
   Ask: ({ id }) => ` ${id}`,
   Answered: ({ id }) => ` ${id}`,
   Withdraw: ({ id }) => ` ${id}`,
+  Quota: ({ bytes }) => `Quota of ${bytes} bytes`,
 }
 
 function voteRequestInWords({ term, lastLogIndex, lastLogTerm }: PreVote | RequestVote): string {
