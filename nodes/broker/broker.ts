@@ -1,6 +1,6 @@
 import type { Machine, NodeId } from '../../sim/machine/machine.ts'
 import { reclaim } from './log/compaction.ts'
-import { becomeExact, beginSegment, flush, newLog, syncLog } from './log/log.ts'
+import { becomeExact, beginSegment, flush, newLog, noticeFull, syncLog } from './log/log.ts'
 import { recoverLog } from './log/recovery.ts'
 import type { BrokerMessage, BrokerRequest } from './messages.ts'
 import { warn, watchResources } from './server/alarms.ts'
@@ -12,6 +12,7 @@ import { toOldPlaces } from './server/queue.ts'
 import { onAck, onNack } from './server/settling.ts'
 import type { Broker, BrokerContext, BrokerOptions, BrokerTimer, Rules } from './state/handling.ts'
 import type { BrokerState } from './state/state.ts'
+import { isDownToLastReserve } from './log/room.ts'
 
 export type BrokerConfiguration = Partial<BrokerOptions>
 
@@ -113,7 +114,10 @@ function begin(node: Broker): void {
   const { state, ctx } = node
   if (state.log.segments.size === 0) beginSegment(node)
   else ctx.note('recovered', { messages: state.messages.size })
-  if (!state.log.isExact) becomeExact(node)
+  if (state.log.isExact) return
+  // A later flush makes it exact. Until then, consumers must be able to free space.
+  if (isDownToLastReserve(node)) noticeFull(node)
+  else becomeExact(node)
 }
 
 function onMessage(node: Broker, client: NodeId, message: BrokerRequest): void {

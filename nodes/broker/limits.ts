@@ -10,3 +10,5 @@ export const MAX_BATCH = 65_536
 export const BATCH_BYTES = 1024 * 1024
 /** The default delivery limit of a quorum queue. */
 export const DELIVERY_LIMIT = 20
+/** The largest prefetch limit. AMQP stores it in two bytes. */
+export const MAX_PREFETCH = 65_535

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import type { Schema } from '../../sim/machine/protocol.ts'
 import { utf8Length } from '../../sim/encoding/utf8.ts'
-import { MAX_BATCH, MAX_BODY_BYTES, MAX_NAME_BYTES } from './limits.ts'
+import { MAX_BATCH, MAX_BODY_BYTES, MAX_NAME_BYTES, MAX_PREFETCH } from './limits.ts'
 import type { BrokerMessage, BrokerReply, BrokerRequest } from './messages.ts'
 
 /** The message types that are sent over the network. */
@@ -84,7 +84,7 @@ const schemas = {
     id: count,
     consumer: name,
     queue: name,
-    prefetch: count.max(65_535),
+    prefetch: count.max(MAX_PREFETCH),
     exclusive: flag,
     noAck: flag,
   }),

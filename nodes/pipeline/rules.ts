@@ -23,6 +23,8 @@ export interface Rules {
   readonly acknowledgesLast: boolean
   /** Whether the gateway acknowledges a batch only after the broker has confirmed it. */
   readonly takesLast: boolean
+  /** Whether a worker that the broker has blocked moves its batches to its own disk, so that the queues drain. */
+  readonly parksWhenBlocked: boolean
   /** Whether a session has ended, so that its late batches are dropped. */
   isOver(keeper: Keeper, session: string): boolean
   /** Evaluates a worker's claim to its queues. */
@@ -43,6 +45,7 @@ export const correctRules: Rules = {
   instanceOf: ({ instances }, worker) => (worker < instances ? worker : undefined),
   acknowledgesLast: true,
   takesLast: true,
+  parksWhenBlocked: true,
   isOver: ({ ended }, session) => ended.has(session),
   standingOf,
   firstEpoch: (random) => random.named('epoch').integer(1, MAX_FIRST_EPOCH),

@@ -1,4 +1,5 @@
 import type {
+  AdjustablePlan,
   NodeSpec,
   PlannedOperation,
   Scenario,
@@ -34,11 +35,17 @@ import { planOf } from '../../nodes/pipeline/declaration/plan.ts'
 import { type ConfiguredNode, hasDeployedSettings } from '../deployed.ts'
 import { pipelineNodeWords } from '../summaries/pipeline.ts'
 import { explainTrace } from './explain-trace.ts'
+import { bounded } from '../../explore/scenario/bounded.ts'
 
 /** The role of all stateful nodes. Their disks are not replicated, so none may be lost permanently. */
 const SERVER = 'server'
 /** The deployed self-checks then have the interval of the varied ones. */
 const TIME_SCALE = 0.2
+
+/** The rows of all sessions fit on a disk of this size, if the node compacts its journal in time. */
+const SMALL_DISK_BYTES = [160 * 1024, 320 * 1024] as const
+/** The broker gets a share of that, which the queues of a few sessions can fill. */
+const BROKER_DISK_SHARE = 1 / 3
 
 const DURATION_MS = 36_000
 /** Recovery is long, because a session takes many seconds with 80 ms syncs and only five rows in memory. */
@@ -85,6 +92,7 @@ export function pipelineScenario<Input extends { readonly [field: string]: Plain
     bugs: describeBugs(bugs),
     workload: (_client, count, random, settings) => workload(trial, count, random, settings),
     topology: (input) => (hasDeployedSettings(input) ? deployedTopology(trial, input) : variedTopology(trial, input)),
+    adjustPlan: shrinkBrokerDisk,
     faults: {
       quorumRole: SERVER,
       lostForGood: 0,
@@ -96,6 +104,7 @@ export function pipelineScenario<Input extends { readonly [field: string]: Plain
     properties: () => [
       answersRight(tablesOf, computation),
       ...pipelineProperties,
+      bounded(),
       ...pipelineSightings,
       ...(losesGateway ? [gatewayLost] : []),
       ...(trial.losesBroker === true ? [brokerLost] : []),
@@ -105,6 +114,15 @@ export function pipelineScenario<Input extends { readonly [field: string]: Plain
     explainTrace: (trace, violation, view) => explainTrace(planOf(trial.pipeline(1)), trace, violation, view!),
     real: { looksInside: true, clientsFinish: allSent, operations: 60, broker: BROKER },
   }
+}
+
+/** The fault model gives one size to a role, and the broker shares its role with the other servers. */
+function shrinkBrokerDisk(plan: AdjustablePlan): AdjustablePlan {
+  const faults = plan.faults.map((fault) => {
+    if (fault.kind !== 'small-disk' || fault.node !== BROKER) return fault
+    return { ...fault, capacityBytes: Math.floor(BROKER_DISK_SHARE * fault.capacityBytes) }
+  })
+  return { ...plan, faults }
 }
 
 function workload<Input extends { readonly [field: string]: PlainData }>(
@@ -120,14 +138,23 @@ function workload<Input extends { readonly [field: string]: PlainData }>(
   })
 }
 
+/** Even a long run writes too little to reach the usual sizes at which files are compacted. */
+function limitsOf({ isLong }: Settings): Tuning {
+  return isLong === true
+    ? { pipeline: { journalBytes: 32_768 }, broker: { segmentBytes: 16_384 } }
+    : { pipeline: {}, broker: {} }
+}
+
 function deployedTopology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput): Topology {
   const { settings, choose, timeoutFactor = 1 } = input
   const scaled = <Options extends object>(options: Options): Options => scaleTime(options, TIME_SCALE * timeoutFactor)
   const { bug } = settings
   const system = definePipeline(trial, {
-    broker: (options) => messageBroker(scaled(options)),
-    gateway: (pipeline, options) => pipelineGatewayWithBug(pipeline, { ...scaled(options), bug }),
-    worker: (pipeline, options) => pipelineWorkerWithBug(pipeline, { ...scaled(options), bug }),
+    broker: (options) => messageBroker({ ...scaled(options), ...limitsOf(settings).broker }),
+    gateway: (pipeline, options) =>
+      pipelineGatewayWithBug(pipeline, { ...scaled(options), ...limitsOf(settings).pipeline, bug }),
+    worker: (pipeline, options) =>
+      pipelineWorkerWithBug(pipeline, { ...scaled(options), ...limitsOf(settings).pipeline, bug }),
   })
   const scale = chooseScale(trial.pipeline(1), choose)
   const hasPlainWorkers = stagesOf(trial.pipeline(1), scale, PLAIN_WORKER).length > 0
@@ -144,7 +171,7 @@ function deployedTopology<Input>(trial: PipelineTrial<Input>, input: ScenarioInp
     protocol: system.protocol!,
     deployment: { tls: choose('tls', [false, true]) },
     nodes: [...servers, ...clientsOf(trial, input)],
-    faults: { without: ['spawn', 'members'] },
+    faults: { without: ['spawn', 'members'], diskBytes: { [SERVER]: SMALL_DISK_BYTES } },
   }
 }
 
@@ -196,6 +223,7 @@ function variedTopology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput
     deliveryLimit: 1_000,
     selfChecks: trial.losesBroker === true,
     bug: settings.bug,
+    ...limitsOf(settings).pipeline,
     ...tuning?.pipeline,
   } as const
   const gatewayOptions = {
@@ -217,7 +245,11 @@ function variedTopology<Input>(trial: PipelineTrial<Input>, input: ScenarioInput
   return {
     protocol: pipelineProtocol,
     nodes: [
-      { id: BROKER, role: brokerRole(trial), machine: () => messageBroker(tuning?.broker) },
+      {
+        id: BROKER,
+        role: brokerRole(trial),
+        machine: () => messageBroker({ ...limitsOf(settings).broker, ...tuning?.broker }),
+      },
       { id: GATEWAY, role: gatewayRole(trial), machine: () => gateway },
       ...Array.from({ length: settings.nodes }, (_, place) => workerOf(place)),
       ...clientsOf(trial, input),

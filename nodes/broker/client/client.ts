@@ -16,6 +16,7 @@ import {
 } from './connection.ts'
 import type { BrokerEvent, Delivery } from './events.ts'
 import { post } from './outbox.ts'
+import { checkOptions } from './checked-options.ts'
 
 export type { BrokerClientOptions, BrokerClientState, BrokerClientTimer, ConsumerOptions } from './connection.ts'
 export type { BrokerEvent, Delivery } from './events.ts'
@@ -102,6 +103,7 @@ const TIMERS: ReadonlySet<TimerName> = new Set<BrokerClientTimer>([
 ])
 
 export function brokerClient(options: BrokerClientOptions): BrokerClient {
+  checkOptions(options)
   const { broker } = options
   return {
     start: (ctx) => begin(options, ctx),

@@ -1,31 +1,45 @@
 import { recordAt } from '../../storage/journal.ts'
 import type { Broker } from '../state/handling.ts'
 import type { Segment } from '../state/state.ts'
-import { append, isDiskFull, noticeFull, pathOf, syncLog } from './log.ts'
+import { appendFromReserve, beginSegment, isDiskFull, noticeFull, pathOf, syncLog } from './log.ts'
 import { contentOf, messageRecord, type MessageRecord } from './records.ts'
+import { segmentBytesOf } from './room.ts'
 
 /** The log may grow to this multiple of its live data, plus `SPARE_SEGMENTS`. */
 const MAX_WASTE = 2
 const SPARE_SEGMENTS = 4
+/** On a full disk, the oldest segment is freed once at most this share of it is live. */
+const MAX_MOVED_SHARE = 1 / 4
 
 /**
  * Runs after each event. Deletes the oldest segments once they have no live messages. If a few old messages pin a long
  * log, they are copied to its end, so a byte is rewritten only to reclaim at least another.
  */
 export function reclaim(broker: Broker): void {
-  if (isWasteful(broker)) moveOldest(broker)
+  if (isWasteful(broker) || canFreeOldest(broker)) moveOldest(broker)
   dropSpent(broker)
 }
 
-function isWasteful({ state, options }: Broker): boolean {
-  const { bytes, liveBytes } = state.log
-  return bytes > MAX_WASTE * liveBytes + SPARE_SEGMENTS * options.segmentBytes
+function isWasteful(broker: Broker): boolean {
+  const { bytes, liveBytes } = broker.state.log
+  return bytes > MAX_WASTE * liveBytes + SPARE_SEGMENTS * segmentBytesOf(broker)
+}
+
+function canFreeOldest(broker: Broker): boolean {
+  const { log, messages } = broker.state
+  if (!log.isFull || broker.ctx.disk.freeBytes() === Infinity) return false
+  const oldest = log.segments.values().next().value!
+  let liveBytes = 0
+  for (const number of oldest.live) liveBytes += messages.get(number)!.recordBytes
+  const isClosed = log.segments.size > 1 || oldest.bytes >= segmentBytesOf(broker)
+  return isClosed && liveBytes <= MAX_MOVED_SHARE * oldest.bytes
 }
 
 function moveOldest(broker: Broker): void {
   const { state, ctx } = broker
   const [number, segment] = state.log.segments.entries().next().value!
-  if (number === state.log.newest || segment.live.size === 0) return
+  if (number === state.log.newest) return closeOnlySegment(broker)
+  if (segment.live.size === 0) return
   const path = pathOf(number)
   const bytes = ctx.disk.read(path)!
   try {
@@ -35,6 +49,16 @@ function moveOldest(broker: Broker): void {
     // It is safe to stop here and retry later. The messages moved so far stay moved.
     if (!isDiskFull(error)) throw error
     noticeFull(broker)
+  }
+}
+
+/** On a small disk, one large message can make a segment so long that nothing fits after it until it is freed. */
+function closeOnlySegment(broker: Broker): void {
+  if (!broker.state.log.isFull) return
+  try {
+    beginSegment(broker)
+  } catch (error) {
+    if (!isDiskFull(error)) throw error
   }
 }
 
@@ -48,7 +72,7 @@ function move(broker: Broker, number: number, from: Segment, record: unknown): v
   const message = messages.get(number)!
   const holders = message.queues.map((name) => [name, queues.get(name)!.returns.get(number) ?? 0] as const)
   const content = contentOf(record as MessageRecord)
-  const place = append(broker, messageRecord(number, message.isPersistent, content, holders))
+  const place = appendFromReserve(broker, messageRecord(number, message.isPersistent, content, holders))
   const to = log.segments.get(place.segment)!
   const kept = from.contents.get(number)
   from.live.delete(number)

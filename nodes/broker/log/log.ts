@@ -3,6 +3,7 @@ import { appendRecord, type Journal, syncJournal } from '../../storage/journal.t
 import type { Broker } from '../state/handling.ts'
 import type { LaterRecord, Log, QueueState, Segment } from '../state/state.ts'
 import { isDurable, topologyRecord } from './records.ts'
+import { hasDiskRoom, isDownToLastReserve, segmentBytesOf } from './room.ts'
 
 const FOLDER = 'log/'
 const DIGITS = 10
@@ -48,8 +49,14 @@ export interface Place {
 
 /** Appends a record, which {@link syncLog} makes durable. Throws a DiskError and adds nothing if the disk is full. */
 export function append(broker: Broker, record: AnyPlainData): Place {
+  if (isDownToLastReserve(broker)) throw new DiskError('ENOSPC', broker.state.log.journal.path)
+  return appendFromReserve(broker, record)
+}
+
+/** Like {@link append}, for compaction, which may use all of the disk because it frees more than it writes. */
+export function appendFromReserve(broker: Broker, record: AnyPlainData): Place {
   const { log } = broker.state
-  if (log.journal.length >= broker.options.segmentBytes) beginSegment(broker)
+  if (log.journal.length >= segmentBytesOf(broker)) beginSegment(broker)
   const { journal, newest } = log
   const offset = journal.length
   appendRecord(journal, broker.ctx.disk, record)
@@ -122,12 +129,13 @@ export function flush(broker: Broker): void {
   log.isFlushing = false
   try {
     // If nothing is deferred, probe for free space with a no-op record.
-    if (log.isFull && log.deferred.length === 0) append(broker, ['settled', ''])
+    if (log.isFull && log.deferred.length === 0 && hasDiskRoom(broker, 0)) append(broker, ['settled', ''])
     while (log.deferred.length > 0) {
       append(broker, log.deferred[0]!)
       log.deferred.shift()
     }
-    log.isFull = false
+    if (log.isFull && !hasDiskRoom(broker, 0)) noticeFull(broker)
+    else log.isFull = false
     syncLog(broker)
     if (!log.isExact) becomeExact(broker)
   } catch (error) {

@@ -8,7 +8,7 @@ import { cancelConsumer, deleteQueue } from './consumers.ts'
 import { readyIn, settle, takeAll } from './queue.ts'
 import type { Broker } from '../state/handling.ts'
 import type { Connection, QueueState } from '../state/state.ts'
-import { bind, newExchange, newQueue } from '../state/topology-state.ts'
+import { bind, newExchange, newQueue, PREDECLARED_EXCHANGES } from '../state/topology-state.ts'
 
 /** Why a request is refused. */
 export interface Refusal {
@@ -22,7 +22,9 @@ export function onRequest(broker: Broker, client: NodeId, connection: Connection
   const { ctx, state } = broker
   const { id } = request
   const refusal = execute(broker, client, connection, request)
-  if (state.log.isFull && (request.type === 'topology.declare' || request.type === 'topology.delete')) {
+  const isOfTopology = request.type === 'topology.declare' || request.type === 'topology.delete'
+  // A consumer that only repeats its declarations must get through, because it is the one that frees space.
+  if (isOfTopology && state.log.deferred.some(([kind]) => kind === 'declared' || kind === 'deleted')) {
     // The change could not be made durable, so it must not be confirmed.
     endConnection(broker, client, 'the disk is full')
     return
@@ -84,7 +86,7 @@ function declareExchange(broker: Broker, exchange: Exchange): Refusal | undefine
   const { exchanges } = broker.state
   const made = newExchange(exchange)
   const name = exchange.exchange
-  const existing = exchanges.get(name)?.exchange
+  const existing = exchanges.get(name)?.exchange ?? PREDECLARED_EXCHANGES.get(name)
   if (existing !== undefined) {
     const isSame = existing.kind === made.exchange.kind && existing.durable === made.exchange.durable
     return isSame ? undefined : { code: 406, reason: `exchange '${name}' already exists with different options` }
@@ -144,6 +146,7 @@ export function declareBinding(broker: Broker, client: NodeId, binding: Binding)
   const { state } = broker
   const queue = usable(broker, client, binding.queue)
   if ('code' in queue) return queue
+  addPredeclared(broker, binding.exchange)
   const exchange = state.exchanges.get(binding.exchange)
   if (exchange === undefined) return { code: 404, reason: `there is no exchange '${binding.exchange}'` }
   const isNew = bind(state, binding)
@@ -152,9 +155,19 @@ export function declareBinding(broker: Broker, client: NodeId, binding: Binding)
   return undefined
 }
 
+/** A predeclared exchange is stored only once it has a binding. */
+function addPredeclared(broker: Broker, name: string): void {
+  const exchange = PREDECLARED_EXCHANGES.get(name)
+  if (exchange === undefined || broker.state.exchanges.has(name)) return
+  broker.state.exchanges.set(name, newExchange(exchange))
+  appendLater(broker, ['declared', [exchange], [], []])
+}
+
 function remove(broker: Broker, client: NodeId, { exchanges = [], queues = [] }: Delete): Refusal | undefined {
   const { state } = broker
   for (const name of queues) if ((state.queues.get(name)?.owner ?? client) !== client) return locked(name)
+  const reserved = exchanges.find((name) => name.startsWith('amq.'))
+  if (reserved !== undefined) return { code: 403, reason: `exchange '${reserved}' has a reserved name` }
   const known = queues.filter((name) => state.queues.has(name))
   for (const name of known) deleteQueue(broker, name)
   for (const name of exchanges) state.exchanges.delete(name)

@@ -9,6 +9,8 @@ import { route } from './routing.ts'
 import type { Broker } from '../state/handling.ts'
 import type { Connection } from '../state/state.ts'
 import { store } from './storing.ts'
+import { noticeFull } from '../log/log.ts'
+import { hasDiskRoom } from '../log/room.ts'
 
 /** Publishers are blocked at the memory limit. Messages that still arrive are accepted up to this multiple of it. */
 const MAX_MEMORY = 1.25
@@ -43,6 +45,10 @@ export function onPublish(broker: Broker, client: NodeId, connection: Connection
 function accept(broker: Broker, message: Published, queues: readonly string[]): boolean {
   const { state, options, rules } = broker
   if (state.log.isFull || memoryOf(broker) > MAX_MEMORY * options.memoryBytes) return false
+  if (!hasDiskRoom(broker, message.body.length)) {
+    noticeFull(broker)
+    return false
+  }
   const open = queues.filter((name) => {
     const queue = state.queues.get(name)!
     if (!isFull(queue) || queue.queue.overflow !== 'reject-publish') return true

@@ -1,10 +1,12 @@
 import type { BrokerState, ExchangeState } from '../state/state.ts'
+import { PREDECLARED_EXCHANGES } from '../state/topology-state.ts'
 
 /** Returns the queues that match a routing key, or undefined if the exchange does not exist. */
 export function route(state: BrokerState, exchange: string, routingKey: string): readonly string[] | undefined {
   if (exchange === '') return state.queues.has(routingKey) ? [routingKey] : []
   const found = state.exchanges.get(exchange)
-  return found === undefined ? undefined : boundQueues(found, routingKey)
+  if (found !== undefined) return boundQueues(found, routingKey)
+  return PREDECLARED_EXCHANGES.has(exchange) ? [] : undefined
 }
 
 function boundQueues({ exchange, bindings }: ExchangeState, routingKey: string): readonly string[] {

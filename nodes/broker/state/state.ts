@@ -127,7 +127,7 @@ export interface Log {
   /** Bytes of all segments, and of the records of messages that some queue holds. */
   bytes: number
   liveBytes: number
-  /** Whether the last write failed because the disk was full. */
+  /** Whether a write has failed because the disk is full, or a message has not fitted beside the reserve. */
   isFull: boolean
   /** Records waiting for disk space. None of them has been confirmed to a client. */
   deferred: LaterRecord[]

@@ -3,6 +3,22 @@ import type { Binding, Exchange, Queue } from '../topology.ts'
 import { newFifo } from './fifo.ts'
 import type { BrokerState, ExchangeState, QueueState } from './state.ts'
 
+/**
+ * The exchanges that every AMQP broker has. Bindings have no arguments here, and RabbitMQ's two exchanges for headers then
+ * route to all their queues.
+ */
+export const PREDECLARED_EXCHANGES: ReadonlyMap<string, Required<Exchange>> = new Map(
+  (
+    [
+      ['amq.direct', 'direct'],
+      ['amq.fanout', 'fanout'],
+      ['amq.topic', 'topic'],
+      ['amq.headers', 'fanout'],
+      ['amq.match', 'fanout'],
+    ] as const
+  ).map(([exchange, kind]) => [exchange, { exchange, kind, durable: true }]),
+)
+
 export function newExchange({ exchange, kind, durable = true, ...rest }: Exchange): ExchangeState {
   return { exchange: { exchange, kind, durable, ...rest }, bindings: new Map() }
 }

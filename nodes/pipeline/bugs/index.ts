@@ -80,6 +80,13 @@ export const pipelineBugs: readonly PipelineBug[] = [
     },
   },
   {
+    id: 'broker-deadlock',
+    about: 'Workers that a full broker has blocked keep their batches unacknowledged, so the broker stays full',
+    violates: STUCK,
+    rarity: 'rare',
+    rules: { parksWhenBlocked: false },
+  },
+  {
     id: 'P01',
     about: 'A worker acknowledges a batch before processing it',
     violates: STUCK,

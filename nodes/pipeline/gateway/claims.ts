@@ -6,6 +6,7 @@ import { noteOwn, syncStore } from '../keeping/store.ts'
 import { whenConfirmed } from '../worker/confirms.ts'
 import { beginEpoch } from './epochs.ts'
 import type { Gateway } from './state.ts'
+import { acknowledge } from './parking.ts'
 
 /** Grants or rejects a claim and notifies superseded workers. Also stores probe reports, and drops anything else. */
 export function answerClaim(gateway: Gateway, delivery: Delivery): void {
@@ -15,7 +16,7 @@ export function answerClaim(gateway: Gateway, delivery: Delivery): void {
   if (claim === undefined) {
     const report = readReport(delivery.body)
     if (report !== undefined) state.probes.reports.set(report.inbox, report)
-    client.ack(state.broker, ctx, [delivery])
+    acknowledge(gateway, [delivery])
     return
   }
   const standing = rules.standingOf(places, claim)

@@ -7,11 +7,11 @@ import { ANSWERS, gatewayQueue, planOf, topologyOf } from '../declaration/plan.t
 import { count, type KeptSession } from '../keeping/keeper.ts'
 import { writeRun } from '../keeping/runs.ts'
 import type { Places } from '../fencing/places.ts'
-import { openStore, toldEnding } from '../keeping/store.ts'
+import { makeRoom, openStore, toldEnding } from '../keeping/store.ts'
 import { confirmed, newConfirms, whenConfirmed } from '../worker/confirms.ts'
 import { PIPELINE_DEFAULTS, timingsOf } from '../worker/options.ts'
 import { answerClaim } from './claims.ts'
-import { takeBatch, tellTaken } from './intake.ts'
+import { releaseHeld, takeBatch, tellTaken } from './intake.ts'
 import type { PipelineMessage } from './messages.ts'
 import { beginEpoch, tellEpoch, checkLayout } from './epochs.ts'
 import { answer, endLeft, finish, left, openFor, sendLate, tellStages, sendStatus } from './sessions.ts'
@@ -20,6 +20,10 @@ import { correctRules, type Rules } from '../rules.ts'
 import { inspectBroker, newProbes, onInspection, onTablesSent, trackBroker } from './probes.ts'
 import { limitMemory, measure } from '../keeping/memory.ts'
 import { attempt } from '../worker/attempt.ts'
+import { DISK_IS_FULL } from '../keeping/room.ts'
+import { adaptBacklog, isBacklogFull, measureBacklog, newBacklog, onMeasurement } from './backlog.ts'
+import { readParked, recoverParked } from '../keeping/parked.ts'
+import { acknowledge, parkUnanswered } from './parking.ts'
 
 const MIB = 1024 * 1024
 export const GATEWAY_DEFAULTS = {
@@ -29,6 +33,7 @@ export const GATEWAY_DEFAULTS = {
   resumeWithinMs: 60_000,
   partLength: MIB,
   mostWaitingBytes: 64 * MIB,
+  maxBacklogBytes: 32 * MIB,
 } satisfies Partial<GatewayOptions>
 
 /**
@@ -63,6 +68,7 @@ export function pipelineGateway(
     start: (ctx) => {
       const store = openStore(ctx, [step], options.journalBytes)
       const keeper = store.keepers.get(ANSWERS)!
+      const { nextNumber, numbers } = recoverParked(ctx.disk)
       const state: GatewayState = {
         store,
         keeper,
@@ -71,6 +77,8 @@ export function pipelineGateway(
         confirms: newConfirms(),
         served: new Map(),
         probes: newProbes(options.selfChecks ? ctx.disk : undefined),
+        backlog: newBacklog(options.maxBacklogBytes),
+        parked: { nextNumber },
         tally: { refused: 0, aborted: 0, recovered: keeper.sessions.size, putOff: 0, duplicates: 0 },
       }
       const gateway = gatewayOf(state, ctx)
@@ -78,6 +86,7 @@ export function pipelineGateway(
       if (keeper.epoch === 0) beginEpoch(gateway, rules.firstEpoch(ctx.random))
       else tellEpoch(gateway)
       resume(gateway)
+      for (const number of numbers) collect(gateway, [readParked(ctx.disk, number).delivery])
       ctx.setTimer('left', options.resumeWithinMs / 4)
       return state
     },
@@ -85,7 +94,9 @@ export function pipelineGateway(
       const gateway = gatewayOf(state, ctx)
       if (client.isMessage(message)) {
         onBrokerEvent(gateway, client.onMessage(state.broker, ctx, from, message))
-        if (from === options.broker) onInspection(gateway, message)
+        if (from !== options.broker) return
+        onInspection(gateway, message)
+        onMeasurement(gateway, message)
       } else if (message.type === 'session.open') openFor(gateway, from, message)
       else if (message.type === 'session.batch') takeBatch(gateway, from, message)
       else if (message.type === 'session.leave') left(gateway, from, message)
@@ -96,6 +107,7 @@ export function pipelineGateway(
       const gateway = gatewayOf(state, ctx)
       if (timer === 'parts') sendLate(gateway)
       else if (timer === 'probe') inspectBroker(gateway)
+      else if (timer === 'backlog') (isBacklogFull(state.backlog) ? measureBacklog : releaseHeld)(gateway)
       else if (timer === 'left') {
         endLeft(gateway)
         ctx.setTimer('left', options.resumeWithinMs / 4)
@@ -115,12 +127,15 @@ function resume(gateway: Gateway): void {
 }
 
 function onBrokerEvent(gateway: Gateway, event: BrokerEvent | undefined): void {
-  const { client, state, ctx } = gateway
-  if (event !== undefined) trackBroker(gateway, event)
-  if (event?.event === 'delivered') collect(gateway, event.deliveries)
-  if (event?.event !== 'confirmed') return
+  const { state, ctx } = gateway
+  if (event === undefined) return
+  trackBroker(gateway, event)
+  adaptBacklog(gateway, event)
+  if (event.event === 'delivered') collect(gateway, event.deliveries)
+  parkUnanswered(gateway)
+  if (event.event !== 'confirmed') return
   for (const due of confirmed(state.confirms, event.messageIds)) {
-    if (due.kind === 'answered') client.ack(state.broker, ctx, [due.claim])
+    if (due.kind === 'answered') acknowledge(gateway, [due.claim])
     else if (due.kind === 'told') toldEnding(state.store, ctx.disk, state.keeper, due.session)
     else tellTaken(gateway, due)
   }
@@ -158,7 +173,7 @@ function resendDeadNotice({ client, state, ctx }: Gateway, delivery: Delivery, p
 
 /** Handles the gateway's queue: result batches, session failures and workers' claims. */
 function collect(gateway: Gateway, deliveries: readonly Delivery[]): void {
-  const { step, rules, client, state, ctx } = gateway
+  const { step, rules, state, ctx } = gateway
   const { keeper } = state
   const touched = new Set<KeptSession>()
   const failed = new Map<string, string>()
@@ -176,6 +191,8 @@ function collect(gateway: Gateway, deliveries: readonly Delivery[]): void {
     if (parcel.kind === 'over') failed.set(parcel.session, parcel.reason)
     else if (death !== undefined) failed.set(parcel.session, `a batch reached the delivery limit in ${death.queue}`)
     else if (rules.isKnown(session, parcel, delivery)) state.tally.duplicates++
+    else if (!makeRoom(state.store, ctx.disk, delivery.body.length))
+      failed.set(parcel.session, `${ANSWERS}: ${DISK_IS_FULL}`)
     else {
       count(step, session, parcel)
       rules.note(state.store, ctx.disk, keeper, parcel, delivery.body)
@@ -190,7 +207,7 @@ function collect(gateway: Gateway, deliveries: readonly Delivery[]): void {
   rules.makeDurable(state.store, ctx.disk)
   for (const [session, reason] of failed) finish(gateway, session, reason)
   const waiting = [...others, ...resent]
-  client.ack(state.broker, ctx, waiting.length === 0 ? deliveries : deliveries.filter((one) => !waiting.includes(one)))
+  acknowledge(gateway, waiting.length === 0 ? deliveries : deliveries.filter((one) => !waiting.includes(one)))
   for (const session of touched)
     if (keeper.sessions.has(session.session) && rules.isComplete(session, step)) answer(gateway, session)
   for (const delivery of others) answerClaim(gateway, delivery)

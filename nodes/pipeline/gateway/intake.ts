@@ -11,22 +11,40 @@ import { finish, servedOf } from './sessions.ts'
 import type { Gateway, TakenBatch } from './state.ts'
 import { attempt } from '../worker/attempt.ts'
 import type { Published } from '../../broker/messages.ts'
+import { countPublished, hold, isBacklogFull, takeHeld } from './backlog.ts'
 
-/** Validates and publishes a client's batch. It is acknowledged once the broker has confirmed all its messages. */
+/** Publishes a client's batch, or holds it while the broker has too much. */
 export function takeBatch(gateway: Gateway, from: NodeId, message: SendBatch): void {
+  const { client, state, ctx, options } = gateway
+  const { backlog } = state
+  if (refuseIfOver(gateway, from, message)) return
+  servedOf(gateway, message.session).heardAtMs = ctx.now
+  if (client.unconfirmed(state.broker).bytes + backlog.heldBytes > options.mostWaitingBytes) state.tally.putOff++
+  else if (backlog.held.size > 0 || isBacklogFull(backlog)) hold(gateway, from, message)
+  else publishBatch(gateway, from, message)
+}
+
+/** Publishes one held batch, and leaves the others to further events. */
+export function releaseHeld(gateway: Gateway): void {
+  const { backlog } = gateway.state
+  const held = takeHeld(backlog)
+  if (held === undefined) return
+  if (!refuseIfOver(gateway, held.from, held.message)) publishBatch(gateway, held.from, held.message)
+  if (backlog.held.size > 0) gateway.ctx.setTimer('backlog', 0)
+}
+
+function refuseIfOver({ state, ctx }: Gateway, from: NodeId, { session }: SendBatch): boolean {
+  if (state.keeper.sessions.has(session)) return false
+  // Clients send batches only after a session has opened, so an unknown one belongs to an earlier epoch.
+  const reason = state.keeper.ended.get(session)?.reason ?? LOST
+  ctx.send(from, { type: 'session.over', session, reason })
+  return true
+}
+
+/** Validates and publishes a batch. It is acknowledged once the broker has confirmed all its messages. */
+function publishBatch(gateway: Gateway, from: NodeId, message: SendBatch): void {
   const { client, state, ctx, options, rules } = gateway
   const { session, source, batch } = message
-  if (!state.keeper.sessions.has(session)) {
-    // Clients send batches only after a session has opened, so an unknown one belongs to an earlier epoch.
-    const reason = state.keeper.ended.get(session)?.reason ?? LOST
-    ctx.send(from, { type: 'session.over', session, reason })
-    return
-  }
-  servedOf(gateway, session).heardAtMs = ctx.now
-  if (client.unconfirmed(state.broker).bytes > options.mostWaitingBytes) {
-    state.tally.putOff++
-    return
-  }
   const messages = attempt(
     () => options.guard(session, `${source} ${batch}`, () => messagesFor(gateway, message)),
     (reason) => void finish(gateway, session, reason),
@@ -35,6 +53,7 @@ export function takeBatch(gateway: Gateway, from: NodeId, message: SendBatch): v
   const taken = { kind: 'taken', client: from, session, source, batch } as const
   whenConfirmed(state.confirms, messages, taken)
   client.publish(state.broker, ctx, messages)
+  countPublished(gateway, messages)
   if (!rules.takesLast) tellTaken(gateway, taken)
 }
 

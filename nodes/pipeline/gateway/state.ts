@@ -7,10 +7,11 @@ import type { Store } from '../keeping/store.ts'
 import type { Rules } from '../rules.ts'
 import type { Confirms } from '../worker/confirms.ts'
 import type { PipelineOptions } from '../worker/options.ts'
-import type { PipelineMessage } from './messages.ts'
+import type { PipelineMessage, SendBatch } from './messages.ts'
 import type { Parts } from './parts.ts'
 import type { QueueFigures } from '../../broker/messages.ts'
 import type { Report } from '../fencing/claims.ts'
+import type { ParkedFiles } from '../keeping/parked.ts'
 
 export interface GatewayOptions extends PipelineOptions {
   /** Maximum number of concurrent sessions. Default: 5. */
@@ -19,8 +20,10 @@ export interface GatewayOptions extends PipelineOptions {
   readonly resumeWithinMs?: Millis
   /** Characters per chunk of the answers. Default: 1 Mi. */
   readonly partLength?: number
-  /** Backpressure: with this many bytes unconfirmed by the broker, clients must resend later. Default: 64 MiB. */
+  /** With this many bytes of batches that the broker has not confirmed, clients must resend later. Default: 64 MiB. */
   readonly mostWaitingBytes?: number
+  /** Uploads pause while about this many bytes wait in the broker. Each of its alarms halves that for a while. Default: 32 MiB. */
+  readonly maxBacklogBytes?: number
   /** Interval of the self-checks. Must exceed a round trip to the workers. Default: 5 s. */
   readonly probeMs?: Millis
 }
@@ -36,7 +39,22 @@ export interface GatewayState {
   /** Download progress by session. It is not persisted. */
   readonly served: Map<string, Served>
   readonly probes: Probes
+  readonly backlog: Backlog
+  readonly parked: ParkedFiles
   readonly tally: { refused: number; aborted: number; recovered: number; putOff: number; duplicates: number }
+}
+
+/** The messages that wait in the broker, and the batches that wait for them to drain. */
+export interface Backlog {
+  /** The last measurement, plus all that was published since. */
+  bytes: number
+  limitBytes: number
+  limitChangedAtMs: Millis
+  largestMessageBytes: number
+  /** During a measurement, the bytes that it may miss. Otherwise null. */
+  uncountedBytes: number | null
+  readonly held: Map<string, { readonly from: NodeId; readonly message: SendBatch }>
+  heldBytes: number
 }
 
 /** What the self-checks have found since the gateway started. */
@@ -82,7 +100,7 @@ export interface TakenBatch {
   readonly batch: number
 }
 
-export type GatewayTimer = BrokerClientTimer | 'left' | 'parts' | 'probe'
+export type GatewayTimer = BrokerClientTimer | 'left' | 'parts' | 'probe' | 'backlog'
 export type GatewayContext = Context<PipelineMessage, GatewayTimer>
 
 /** Everything that an event handler needs. */
@@ -98,6 +116,7 @@ export interface Gateway {
       | 'partLength'
       | 'rowsInMemory'
       | 'mostWaitingBytes'
+      | 'maxBacklogBytes'
       | 'journalBytes'
       | 'probeMs'
       | 'selfChecks'

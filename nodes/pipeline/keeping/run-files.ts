@@ -19,14 +19,16 @@ export function runsOf({ session, runs }: KeptSession, step: string, from: strin
   return (runs.get(from) ?? []).map((files, run) => ({ path: pathOf(step, session, from, run), files }))
 }
 
-/** Writes a run and returns its file count. Replaces any files that a crash left for the same run. */
+/** Writes a run and returns its file count. Replaces any files that a crash left for the same run. Returns undefined,
+ * and leaves no file, if the run does not fit. */
 export function writeRunFiles(
   disk: Disk,
   step: string,
   { session, epoch, runs }: KeptSession,
   from: string,
   rows: readonly Row[],
-): number {
+  hasRoom: (bytes: number) => boolean,
+): number | undefined {
   const run = runs.get(from)?.length ?? 0
   const files = Math.ceil(rows.length / ROWS_PER_FILE)
   for (let file = 0; file < files; file++) {
@@ -34,7 +36,12 @@ export function writeRunFiles(
     const some = rows.slice(file * ROWS_PER_FILE, (file + 1) * ROWS_PER_FILE)
     const batch: Batch = { kind: 'batch', session, epoch, from, lane: run, sequence: file, rows: some }
     if (disk.read(path) !== undefined) disk.remove(path)
-    disk.append(path, fileImage(encodeParcel(batch)))
+    const image = fileImage(encodeParcel(batch))
+    if (!hasRoom(image.length)) {
+      for (const written of disk.list(`${pathOf(step, session, from, run)}/`)) disk.remove(written)
+      return undefined
+    }
+    disk.append(path, image)
   }
   return files
 }

@@ -3,6 +3,7 @@ import type { Row } from '../declaration/pipeline.ts'
 import type { Keeper, KeptSession } from './keeper.ts'
 import { readRunFile, type Run, writeRunFiles } from './run-files.ts'
 import { noteRun, type Store } from './store.ts'
+import { DISK_IS_FULL, spareBytes } from './room.ts'
 
 /** An external merge sort. The newest rows are in memory, and older ones are in sorted runs on disk. */
 type Compare = (one: Row, other: Row) => number
@@ -26,7 +27,9 @@ export function writeRun(
   from: string,
   rows: readonly Row[],
 ): void {
-  const files = writeRunFiles(disk, keeper.step, session, from, rows)
+  const hasRoom = (bytes: number): boolean => spareBytes(disk, store.keepers) >= bytes
+  const files = writeRunFiles(disk, keeper.step, session, from, rows, hasRoom)
+  if (files === undefined) throw new RangeError(DISK_IS_FULL)
   // The run must be durable before the journal refers to it.
   disk.sync()
   noteRun(store, disk, keeper, session, from, files)

@@ -1,5 +1,5 @@
 import type { Context, Disk, Millis, PlainData } from '../../../sim/machine/machine.ts'
-import { prepareFile, publishFile } from '../../storage/atomic-file.ts'
+import { discardFile, prepareFile, publishFile } from '../../storage/atomic-file.ts'
 import {
   appendRecord,
   type Journal,
@@ -14,6 +14,7 @@ import type { OwnDisk, Places } from '../fencing/places.ts'
 import { removeRuns, removeStrayRuns } from './run-files.ts'
 import { count, countRun, type Ending, enter, type Keeper, type KeptSession, newKeeper, sessionOf } from './keeper.ts'
 import { measure } from './memory.ts'
+import { spareBytes } from './room.ts'
 
 /**
  * A node's persistent state. A batch's id and rows are one record, so deduplication and processing are atomic. All
@@ -23,6 +24,8 @@ export interface Store {
   journal: Journal
   /** The journal size that triggers compaction. */
   replaceAt: number
+  /** The journal's size after the last compaction, or when one last found no room. */
+  compactedBytes: number
   readonly keepers: ReadonlyMap<string, Keeper>
   /** A worker's disk identity, or the gateway's queue assignments. Undefined until first recorded. */
   own: OwnDisk | Places | undefined
@@ -45,8 +48,14 @@ interface RunOfRows {
 }
 
 const PATH = 'kept'
-/** The number of session tombstones per stage that compaction keeps. */
-const MAX_ENDED = 10_000
+/** The number of tombstones per stage. A batch that comes even later leaves state until its session expires. */
+const MAX_ENDED = 100
+/** On a disk that is short of space, the journal is compacted whenever it has grown by this factor. */
+const TIGHT_GROWTH = 1.5
+/** A file system allocates whole blocks. */
+const MIN_FREE_BYTES = 8 * 1024
+/** An idle node compacts a journal of this size. That costs almost nothing, because it has no rows to write. */
+const IDLE_JOURNAL_BYTES = 1024 * 1024
 
 /** Recovers the store from disk. Exits the node if the journal is corrupt. */
 export function openStore(ctx: Context<never>, steps: readonly Step[], replaceAt: number): Store {
@@ -56,7 +65,13 @@ export function openStore(ctx: Context<never>, steps: readonly Step[], replaceAt
   } catch (error) {
     if (!(error instanceof JournalDamaged)) throw error
     ctx.exit(`${error.message}. Delete this node's data directory and restart it; clients then upload again`)
-    return { journal: { path: PATH, length: 0, syncedLength: 0 }, replaceAt, keepers, own: undefined }
+    return {
+      journal: { path: PATH, length: 0, syncedLength: 0 },
+      replaceAt,
+      compactedBytes: 0,
+      keepers,
+      own: undefined,
+    }
   }
 }
 
@@ -79,7 +94,8 @@ function recoverStore(
     if (step !== undefined) replay(step, keepers.get(step.name)!, record, now)
   }
   removeStrayRuns(disk, keepers)
-  return { journal, replaceAt: Math.max(replaceAt, journal.length), keepers, own }
+  discardFile(disk, PATH)
+  return { journal, replaceAt: Math.max(replaceAt, journal.length), compactedBytes: 0, keepers, own }
 }
 
 function replay(step: Step, keeper: Keeper, record: StoreRecord, now: Millis): void {
@@ -98,8 +114,7 @@ function replay(step: Step, keeper: Keeper, record: StoreRecord, now: Millis): v
     enter(keeper, record[2])
   } else {
     const [, , session, ending] = record
-    keeper.sessions.delete(session)
-    keeper.ended.set(session, ending)
+    bury(keeper, session, ending)
   }
 }
 
@@ -135,13 +150,41 @@ export function noteOwn(store: Store, disk: Disk, own: OwnDisk | Places): void {
 /** Frees a session's state and leaves a tombstone. */
 export function endSession(store: Store, disk: Disk, keeper: Keeper, session: string, ending: Ending): void {
   const kept = keeper.sessions.get(session)
-  keeper.sessions.delete(session)
-  keeper.ended.set(session, ending)
+  bury(keeper, session, ending)
   append(store, disk, [keeper.step, 'ended', session, ending])
-  if (kept === undefined || kept.runs.size === 0) return
-  // Sync first, or recovery could look for the deleted runs.
-  syncStore(store, disk)
-  removeRuns(disk, keeper.step, kept)
+  if (kept === undefined) return
+  if (kept.runs.size > 0) {
+    // Sync first, or recovery could look for the deleted runs.
+    syncStore(store, disk)
+    removeRuns(disk, keeper.step, kept)
+  }
+  if (isTight(store, disk) || isIdleWithWaste(store)) compact(store, disk)
+}
+
+/** Replaces a session with a tombstone, and drops the oldest one that no other node needs to hear of. */
+function bury({ sessions, ended }: Keeper, session: string, ending: Ending): void {
+  sessions.delete(session)
+  ended.set(session, ending)
+  for (const [oldest, { isNews }] of ended) {
+    if (ended.size <= MAX_ENDED) return
+    if (!isNews) ended.delete(oldest)
+  }
+}
+
+/** Whether this many more bytes fit beside the reserve, if necessary after a compaction. */
+export function makeRoom(store: Store, disk: Disk, bytes: number): boolean {
+  if (spareBytes(disk, store.keepers) >= bytes) return true
+  if (store.journal.length > store.compactedBytes) compact(store, disk)
+  return spareBytes(disk, store.keepers) >= bytes
+}
+
+/** A compaction needs room for a second journal, so it must not wait until the disk is full. */
+function isTight({ journal, keepers }: Store, disk: Disk): boolean {
+  return spareBytes(disk, keepers) < 2 * journal.length
+}
+
+function isIdleWithWaste({ journal, keepers }: Store): boolean {
+  return journal.length >= IDLE_JOURNAL_BYTES && [...keepers.values()].every(({ sessions }) => sessions.size === 0)
 }
 
 /** Enters a new epoch and frees all sessions. One record per step does both, so it is atomic. */
@@ -173,21 +216,31 @@ function sessionRecord(step: string, { session, progress, kept, runs }: KeptSess
 
 function append(store: Store, disk: Disk, record: StoreRecord | OwnRecord): void {
   appendRecord(store.journal, disk, record as unknown as PlainData)
-  if (store.journal.length < store.replaceAt) return
+  const { length } = store.journal
+  if (length >= store.replaceAt || (length >= TIGHT_GROWTH * store.compactedBytes && isTight(store, disk)))
+    compact(store, disk)
+}
+
+/** Replaces the journal with the records of the current state, if those fit on the disk. */
+function compact(store: Store, disk: Disk): void {
   const own: readonly OwnRecord[] = store.own === undefined ? [] : [['', 'own', store.own]]
   const records = [...own, ...[...store.keepers.values()].flatMap(recordsOf)]
   const image = journalImage(records as unknown as readonly PlainData[])
+  if (image.length + MIN_FREE_BYTES > disk.freeBytes()) {
+    store.compactedBytes = store.journal.length
+    store.replaceAt = Math.max(store.replaceAt, 2 * store.journal.length)
+    return
+  }
   prepareFile(disk, PATH, image)
   disk.sync()
   publishFile(disk, PATH)
   store.journal = { path: PATH, length: image.length, syncedLength: image.length }
+  store.compactedBytes = image.length
   store.replaceAt = Math.max(store.replaceAt, 2 * image.length)
 }
 
-/** Returns the records that reproduce a stage's state, dropping its oldest tombstones. */
+/** Returns the records that reproduce a stage's state. */
 function recordsOf({ step, epoch, sessions, ended }: Keeper): readonly StoreRecord[] {
-  const forgotten = [...ended.keys()].slice(0, Math.max(0, ended.size - MAX_ENDED))
-  for (const session of forgotten) ended.delete(session)
   return [
     [step, 'epoch', epoch],
     ...[...ended].map(([session, ending]): StoreRecord => [step, 'ended', session, ending]),

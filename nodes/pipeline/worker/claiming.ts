@@ -6,6 +6,7 @@ import { beginPlace } from './place.ts'
 import type { Worker } from './state.ts'
 import { randomUuid } from '../../uuid.ts'
 import { encodePlain } from '../../../sim/encoding/encoding.ts'
+import { PARKED_CONNECTION } from '../keeping/parked.ts'
 
 const SUPERSEDED =
   'it was replaced by another process with the same name and a different disk. ' +
@@ -32,7 +33,9 @@ export function claimPlace({ plan, places, options, client, state, ctx }: Worker
 export function setAside(worker: Worker, step: string, delivery: Delivery, epoch: number): void {
   const { place, broker } = worker.state
   // Deliveries from an earlier connection will be redelivered.
-  const still = (place.aside.get(step) ?? []).filter(({ connection }) => connection === broker.connection)
+  const still = (place.aside.get(step) ?? []).filter(
+    ({ connection }) => connection === broker.connection || connection === PARKED_CONNECTION,
+  )
   place.aside.set(step, [...still, delivery])
   claimPlace(worker, epoch)
 }
@@ -81,11 +84,12 @@ export function startOver({ state: { store }, ctx }: Worker): void {
 
 /** Replies to the gateway's probe, and keeps the listed sessions alive, since a stage may get no batch for hours. */
 function answerProbe({ plan, queues, client, state, ctx }: Worker, round: number, sessions: readonly string[]): void {
-  const { store, broker, place, tally } = state
+  const { store, broker, place, parking, tally } = state
   for (const keeper of store.keepers.values())
     for (const kept of keeper.sessions.values()) if (sessions.includes(kept.session)) kept.heardAtMs = ctx.now
   const inbox = client.inbox(broker)
-  const isBusy = client.unconfirmed(broker).messages > 0 || place.aside.size > 0
+  const hasParked = parking.waiting.length + parking.taken.size > 0
+  const isBusy = client.unconfirmed(broker).messages > 0 || place.aside.size > 0 || hasParked
   const report: Report = { kind: 'report', round, inbox, queues: [...queues], received: tally.received, isBusy }
   client.publish(broker, ctx, [
     { exchange: '', routingKey: gatewayQueue(plan), messageId: 'report', body: encodePlain(report), transient: true },

@@ -8,6 +8,7 @@ import type { Store } from '../keeping/store.ts'
 import type { Rules } from '../rules.ts'
 import type { Confirms } from './confirms.ts'
 import type { PipelineOptions } from './options.ts'
+import type { ParkedFiles } from '../keeping/parked.ts'
 
 export interface WorkerOptions extends PipelineOptions {
   /** Zero-based instance number. The worker skips stages that have fewer instances. */
@@ -23,7 +24,18 @@ export interface WorkerState {
   readonly confirms: Confirms<Due>
   /** Results being sent to the next stages, by stage and session. */
   readonly giving: Map<string, Giving>
+  readonly parking: Parking
   readonly tally: Tally
+}
+
+/** The batches that were moved to the disk during an alarm of the broker, by their numbers. */
+export interface Parking extends ParkedFiles {
+  /** A failure report for the gateway waits here too, under the gateway's step. */
+  readonly waiting: number[]
+  /** Those that are being processed. */
+  readonly taken: Set<number>
+  /** The ids of the parked reports about sessions for which there was no room. */
+  readonly failed: Set<string>
 }
 
 /** The progress of sending a stage's output. */
@@ -38,7 +50,9 @@ export interface Giving {
 
 export type Due =
   /** The input batch can be acknowledged. */
-  | { readonly kind: 'acknowledge'; readonly delivery: Delivery }
+  | { readonly kind: 'acknowledge'; readonly step: string; readonly delivery: Delivery }
+  /** The input batch was parked meanwhile. */
+  | { readonly kind: 'parked' }
   /** An output batch is confirmed. */
   | { readonly kind: 'gave'; readonly stage: string; readonly session: string }
   /** The failure report to the gateway is confirmed. */
@@ -53,9 +67,10 @@ export interface Tally {
   recovered: number
   /** Sessions discarded by a new epoch. */
   forgotten: number
+  parked: number
 }
 
-export type WorkerTimer = BrokerClientTimer | 'idle'
+export type WorkerTimer = BrokerClientTimer | 'idle' | 'parked'
 export type WorkerContext = Context<BrokerMessage, WorkerTimer>
 
 /** Everything that an event handler needs. */
@@ -68,6 +83,7 @@ export interface Worker {
   readonly options: Required<
     Pick<
       WorkerOptions,
+      | 'prefetch'
       | 'rowsPerBatch'
       | 'rowsInMemory'
       | 'journalBytes'

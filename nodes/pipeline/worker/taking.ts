@@ -5,23 +5,24 @@ import type { Key, Row } from '../declaration/pipeline.ts'
 import { gatewayQueue, isPassing, type Step } from '../declaration/plan.ts'
 import { count, type Keeper, type KeptSession, sessionOf } from '../keeping/keeper.ts'
 import { spill } from '../keeping/results.ts'
-import { endSession } from '../keeping/store.ts'
+import { makeRoom, endSession } from '../keeping/store.ts'
 import { attempt } from './attempt.ts'
 import { claimPlace, setAside, latestEpoch } from './claiming.ts'
 import { give, publish, tellGateway } from './giving.ts'
 import type { Worker } from './state.ts'
 import { limitMemory, measure } from '../keeping/memory.ts'
+import { DISK_IS_FULL } from '../keeping/room.ts'
+import { acknowledge } from './parking.ts'
 
 /** Processes batches for a stateless stage. Each is acknowledged once the broker has confirmed its output. */
 export function passOn(worker: Worker, step: Step, deliveries: readonly Delivery[]): void {
-  const { state, client, ctx, options } = worker
+  const { state, options } = worker
   // Only the gateway's grant shows that this worker routes rows as the new epoch requires.
   const granted = options.selfChecks ? Math.max(latestEpoch(worker), state.place.grantedEpoch ?? 0) : Infinity
   for (const delivery of deliveries) {
     if (delivery.redelivered) state.tally.redelivered++
     const parcel = readParcel(delivery.body)
-    if (parcel === undefined || parcel.kind === 'over' || parcel.kind === 'epoch')
-      client.ack(state.broker, ctx, [delivery])
+    if (parcel === undefined || parcel.kind === 'over' || parcel.kind === 'epoch') acknowledge(worker, [delivery])
     else if (parcel.epoch > granted) setAside(worker, step.name, delivery, parcel.epoch)
     else passOne(worker, step, delivery, parcel)
   }
@@ -40,12 +41,12 @@ function passOne(
     () => options.guard(session, delivery.messageId, () => outgoing(plan, passed(step, parcel, table))),
     (reason) => [publishedTo(gatewayQueue(plan), { kind: 'over', session, epoch, reason: `${step.name}: ${reason}` })],
   )
-  publish(worker, messages, { kind: 'acknowledge', delivery })
+  publish(worker, messages, { kind: 'acknowledge', step: step.name, delivery })
 }
 
 /** Processes batches for a stateful stage. They are acknowledged once they are on disk. */
 export function takeIn(worker: Worker, step: Step, keeper: Keeper, deliveries: readonly Delivery[]): void {
-  const { client, state, ctx, rules } = worker
+  const { state, ctx, rules } = worker
   const touched = new Set<KeptSession>()
   const failed = new Map<string, string>()
   /** The deliveries that must not be acknowledged yet. */
@@ -89,7 +90,7 @@ export function takeIn(worker: Worker, step: Step, keeper: Keeper, deliveries: r
     if (!isOver) failed.set(session, reason)
   }
   rules.makeDurable(state.store, ctx.disk)
-  client.ack(state.broker, ctx, waiting.size === 0 ? deliveries : deliveries.filter((one) => !waiting.has(one)))
+  acknowledge(worker, waiting.size === 0 ? deliveries : deliveries.filter((one) => !waiting.has(one)))
   for (const [session, reason] of failed) tellGateway(worker, step.name, session, reason)
   for (const session of touched)
     if (keeper.sessions.get(session.session) === session && rules.isComplete(session, step)) give(worker, step, session)
@@ -110,6 +111,7 @@ function takeOne(
     state.tally.duplicates++
     return undefined
   }
+  if (!makeRoom(state.store, ctx.disk, delivery.body.length)) return `${step.name}: ${DISK_IS_FULL}`
   touched.add(session)
   return attempt(
     () => {

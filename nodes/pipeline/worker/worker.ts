@@ -2,17 +2,18 @@ import type { Machine } from '../../../sim/machine/machine.ts'
 import { brokerClient, type BrokerEvent, type ConsumerOptions, type Delivery } from '../../broker/client/client.ts'
 import type { BrokerMessage } from '../../broker/messages.ts'
 import type { Pipeline } from '../declaration/pipeline.ts'
-import { type Plan, planOf, queueOf, type Step, topologyOf } from '../declaration/plan.ts'
+import { ANSWERS, gatewayQueue, type Plan, planOf, queueOf, type Step, topologyOf } from '../declaration/plan.ts'
 import { endSession, openStore, syncStore, toldEnding } from '../keeping/store.ts'
 import { type Rules, correctRules } from '../rules.ts'
 import { claimPlace, hearOfPlace, latestEpoch, startOver } from './claiming.ts'
 import { confirmed, newConfirms } from './confirms.ts'
-import { gave, give, tellGateway } from './giving.ts'
+import { publish, gave, give, tellGateway } from './giving.ts'
 import { PIPELINE_DEFAULTS, timingsOf } from './options.ts'
 import type { Worker, WorkerContext, WorkerOptions, WorkerState, WorkerTimer } from './state.ts'
 import { newPlace } from './place.ts'
 import { passOn, takeIn } from './taking.ts'
 import { adoptLayout } from '../keeping/layout.ts'
+import { acknowledge, mustPark, park, parkUnacknowledged, recoverParking, takeParked } from './parking.ts'
 
 /**
  * Creates a worker that runs one instance of each stage. It acknowledges a batch only once the result is on its disk or
@@ -60,7 +61,8 @@ export function pipelineWorker(
         broker: client.start(ctx),
         confirms: newConfirms(),
         giving: new Map(),
-        tally: { received: 0, duplicates: 0, late: 0, redelivered: 0, recovered: 0, forgotten: 0 },
+        parking: recoverParking(ctx.disk),
+        tally: { received: 0, duplicates: 0, late: 0, redelivered: 0, recovered: 0, forgotten: 0, parked: 0 },
       }
       if (options.selfChecks) adoptLayout(ctx.disk, plan, true, () => startOver(workerOf(state, ctx)))
       for (const step of keeping) resume(workerOf(state, ctx), step)
@@ -73,6 +75,7 @@ export function pipelineWorker(
     },
     onTimer: (state, ctx, timer) => {
       if (timer === 'idle') endIdle(workerOf(state, ctx))
+      else if (timer === 'parked') resumeParked(workerOf(state, ctx))
       else onBrokerEvent(workerOf(state, ctx), client.onTimer(state.broker, ctx, timer))
     },
     onPeer: (state, ctx, peer, status) =>
@@ -103,20 +106,58 @@ function resume(worker: Worker, step: Step): void {
 }
 
 function onBrokerEvent(worker: Worker, event: BrokerEvent | undefined): void {
+  if (event === undefined) return
+  if (event.event === 'connected') claimPlace(worker, latestEpoch(worker))
+  if (event.event === 'delivered') onDelivered(worker, event.consumer, event.deliveries)
+  if (event.event === 'confirmed') onConfirmed(worker, event.messageIds)
+  if (mustPark(worker)) parkUnacknowledged(worker)
+  else resumeParked(worker)
+}
+
+function onDelivered(worker: Worker, consumer: string, deliveries: readonly Delivery[]): void {
   const { plan, state, ctx, client, rules } = worker
-  if (event?.event === 'connected') claimPlace(worker, latestEpoch(worker))
-  if (event?.event === 'delivered') {
-    if (!rules.acknowledgesLast) client.ack(state.broker, ctx, event.deliveries)
-    const step = plan.steps.get(event.consumer)
-    if (step !== undefined) take(worker, step, event.deliveries)
-    else
-      for (const [name, waiting] of hearOfPlace(worker, event.deliveries)) take(worker, plan.steps.get(name)!, waiting)
-  }
-  if (event?.event !== 'confirmed') return
-  for (const due of confirmed(state.confirms, event.messageIds)) {
-    if (due.kind === 'acknowledge') client.ack(state.broker, ctx, [due.delivery])
+  if (!rules.acknowledgesLast) client.ack(state.broker, ctx, deliveries)
+  const step = plan.steps.get(consumer)
+  if (step === undefined) {
+    for (const [name, waiting] of hearOfPlace(worker, deliveries)) take(worker, plan.steps.get(name)!, waiting)
+  } else if (step.passes && mustPark(worker)) {
+    // Their output could only pile up in memory.
+    const left = park(
+      worker,
+      deliveries.map((delivery) => ({ step: consumer, delivery })),
+    )
+    take(
+      worker,
+      step,
+      left.map(({ delivery }) => delivery),
+    )
+  } else take(worker, step, deliveries)
+}
+
+function onConfirmed(worker: Worker, messageIds: readonly string[]): void {
+  const { state, ctx } = worker
+  for (const due of confirmed(state.confirms, messageIds)) {
+    if (due.kind === 'acknowledge') acknowledge(worker, [due.delivery])
     else if (due.kind === 'gave') gave(worker, due.stage, due.session)
-    else toldEnding(state.store, ctx.disk, state.store.keepers.get(due.stage)!, due.session)
+    else if (due.kind === 'told') toldEnding(state.store, ctx.disk, state.store.keepers.get(due.stage)!, due.session)
+  }
+}
+
+function resumeParked(worker: Worker): void {
+  const { plan, state } = worker
+  for (const { step: name, delivery } of takeParked(worker)) {
+    const step = plan.steps.get(name)
+    if (name === ANSWERS) {
+      const report = {
+        exchange: '',
+        routingKey: gatewayQueue(plan),
+        messageId: delivery.messageId,
+        body: delivery.body,
+      }
+      publish(worker, [report], { kind: 'acknowledge', step: name, delivery })
+    } else if (step !== undefined && (!step.keeps || state.store.keepers.has(name))) take(worker, step, [delivery])
+    // The layout has changed, and so all sessions have restarted.
+    else acknowledge(worker, [delivery])
   }
 }
 

@@ -62,6 +62,21 @@ export function brokerCases(makeStage: () => Promise<BrokerStage>): void {
   }
 
   describe('publishing', () => {
+    test.each(['amq.direct', 'amq.fanout', 'amq.topic', 'amq.headers', 'amq.match'])(
+      'the exchange %s always exists',
+      async (exchange) => {
+        const { producer, consumer, queue } = await between()
+        publish(producer, 1, { exchange, routingKey: queue, messageId: 'before' })
+        expect(await confirmed(producer, 1)).toMatchObject({ acked: [1] })
+        const bindings = [{ exchange, queue, routingKey: queue }]
+        expect(await declare(producer, { bindings })).toMatchObject({ type: 'request.done' })
+        publish(producer, 2, { exchange, routingKey: queue, messageId: 'after' })
+        await consume(consumer, queue)
+        expect(await delivered(consumer, 1)).toMatchObject([{ messageId: 'after' }])
+        expect(await ask(producer, { type: 'topology.delete', exchanges: [exchange] })).toMatchObject({ code: 403 })
+      },
+    )
+
     test('the default exchange delivers a message unchanged to the queue in its routing key', async () => {
       const { producer, consumer, queue } = await between()
       const body = Uint8Array.from({ length: 300_000 }, (_, place) => place % 251)

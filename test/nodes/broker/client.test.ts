@@ -168,3 +168,11 @@ describe('the broker client', () => {
     expect(() => client.publish(broker, {} as never, [message])).toThrow(/message long has 8388609 bytes/)
   })
 })
+
+test('a client refuses a prefetch that AMQP cannot carry, and a name that RabbitMQ would change', () => {
+  const consuming = (queue: string, prefetch: number) => () =>
+    brokerClient({ broker: 'broker', consumers: [{ consumer: 'in', queue, prefetch }] })
+  expect(consuming('in', 65_535)).not.toThrow()
+  expect(consuming('in', 70_000)).toThrow("the prefetch of consumer 'in' must be a whole number from 0 to 65535")
+  expect(consuming('in\nout', 1)).toThrow('must not have a line break')
+})

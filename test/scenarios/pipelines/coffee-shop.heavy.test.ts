@@ -37,7 +37,16 @@ describe('planted bugs of pipelines', () => {
   // These bugs need a client to leave or return, or a worker to be replaced by its duplicate, in the middle of a
   // session. Scripted tests cover them.
   const staged = new Set(['as-published-ends', 'as-published-unbegun', 'W05'])
-  const ofSweeps = pipelineBugs.filter(({ id }) => !staged.has(id))
+  const ofSweeps = pipelineBugs.filter(({ id }) => !staged.has(id) && id !== 'broker-deadlock')
+
+  test('broker-deadlock stalls a run with small disks, which passes without it', () => {
+    const violatedWith = (bug?: string): readonly string[] => {
+      const plan = planRun(coffeeShop, 18, { ...coffeeShop.defaults, ...(bug && { bug }) })
+      return executeRun(coffeeShop, plan).violations.map(({ property }) => property)
+    }
+    expect(violatedWith('broker-deadlock')).toContain('all sessions of living clients are answered')
+    expect(violatedWith()).toEqual([])
+  })
 
   for (const { id, violates } of ofSweeps) {
     test(`${id} violates "${violates}" within 30 runs`, () => {

@@ -1,4 +1,4 @@
-import { messageBroker } from '../../../../nodes/broker/broker.ts'
+import { type BrokerConfiguration, messageBroker } from '../../../../nodes/broker/broker.ts'
 import { isWorthRetrying, MAX_SESSIONS_PER_UPLOAD } from '../../../../nodes/pipeline/client/retries.ts'
 import { pipelineClient } from '../../../../nodes/pipeline/client/client.ts'
 import type { ClientState } from '../../../../nodes/pipeline/client/state.ts'
@@ -25,6 +25,7 @@ interface Setup {
   /** Called whenever a node starts. */
   readonly pipelineOf?: (node: string) => Pipeline
   readonly seed?: number
+  readonly broker?: BrokerConfiguration
   readonly options?: Partial<GatewayOptions & BugOption>
 }
 
@@ -42,14 +43,14 @@ const OPTIONS = {
 /** A broker, a gateway, two workers, and a client for each list of uploads. */
 export function worldOf(
   uploads: readonly (readonly Upload[])[],
-  { pipeline = shopSums, pipelineOf = () => pipeline, seed = 1, options = {} }: Setup = {},
+  { pipeline = shopSums, pipelineOf = () => pipeline, seed = 1, broker, options = {} }: Setup = {},
 ): World {
   const all = { ...OPTIONS, ...options }
   return new World({
     seed,
     protocol: pipelineProtocol,
     nodes: [
-      { id: 'broker', role: 'broker', machine: () => messageBroker() },
+      { id: 'broker', role: 'broker', machine: () => messageBroker(broker) },
       { id: 'gateway', role: 'gateway', machine: () => pipelineGatewayWithBug(pipelineOf('gateway'), all) },
       ...WORKERS.map((id, instance) => ({
         id,
