@@ -8,10 +8,10 @@ import { EXTENDED, sample } from '../../support/extended.ts'
 const WITNESSES = [
   ['as-published-clock', 9, 'a search finds the files as they are'],
   ['as-published-content', 1, 'a download gives the file as it is, and whole'],
-  ['as-published-events', 3, 'every replica finds what it holds'],
+  ['as-published-events', 5, 'every replica finds what it holds'],
   ['files-named-again', 16, 'all replicas are equal'],
   ['forgotten-token', 2, 'nobody heeds a coordinator that was replaced'],
-  ['unfenced', 15, 'nobody heeds a coordinator that was replaced'],
+  ['unfenced', 99, 'nobody heeds a coordinator that was replaced'],
   ['always-skipped', 1, 'after the faults, searches are complete and correct at every level'],
   ['answers-before-catch-up', 52, 'a restarted node catches up before it answers searches'],
   ['never-complete', 1, 'after the faults, searches are complete and correct at every level'],
