@@ -48,7 +48,7 @@ test('a file is indexed although its first read after a restart fails', async ()
     return storage.tally.lostValues > [...storage.items.values()].filter(({ isLost }) => isLost).length
   })
   const properties = [...scenario.properties(scenario.defaults), readFailedOnce]
-  const drawn = planRun(scenario, 1, scenario.defaults)
+  const drawn = planRun(scenario, 4, scenario.defaults)
   const topology: typeof scenario.topology = (input) =>
     scenario.topology(withChoices(input, { 'values in files above': [PIECE_BYTES - 1] }))
   // Random plans have this once in hundreds of runs, so nodes restart again and again on disks that fail at times.
