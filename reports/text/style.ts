@@ -95,5 +95,5 @@ export function colours(style: Style): ChalkInstance {
 
 /** Makes the title at the start of a section bold. */
 export function heading(line: string, style: Style): string {
-  return line.replace(/^ {2}(?:second pass|third pass|fourth pass|\S+)/, (word) => colours(style).bold(word))
+  return line.replace(/^ {2}(?:second pass|third pass|fourth pass|long runs|\S+)/, (word) => colours(style).bold(word))
 }

@@ -31,7 +31,7 @@ export interface SimulationOptions {
   /** Restricts fault injection to these kinds. */
   readonly nemesis?: readonly FaultKind[]
   /**
-   * Runs the seeds once, with this strategy. Without it, a sweep of 100 runs or more makes up to four passes.
+   * Runs the seeds once, with this strategy. Without it, a sweep of 100 runs or more makes up to five passes.
    * `PETREL_STRATEGY` overrides it.
    */
   readonly strategy?: StrategyName
