@@ -64,6 +64,8 @@ export const jobQueueScenario = defineScenario({
   about: 'A replicated job queue, through its HTTP routes',
   system: jobQueue,
   services: { provider },
+  // The quota that follows from such a disk has room for only some of the jobs.
+  faults: { diskBytes: { queue: [32_768, 49_152] } },
   parameters: ({ choose, timeoutFactor }) => ({
     slots: choose('slots', [1, 4]),
     leaseMs: 400 * timeoutFactor,
@@ -76,7 +78,7 @@ export const jobQueueScenario = defineScenario({
     const path = `/jobs/job${random.integer(1, 30) + (isLong ? index : 0)}`
     if (random.chance(0.2)) return { method: 'GET', path }
     if (random.chance(0.1)) return { method: 'POST', path: `${path}/redrive` }
-    const payload = random.chance(0.15) ? 'poison' : 'ten euros'
+    const payload = random.chance(0.15) ? 'poison' : 'ten euros'.padEnd(300)
     const job = { payload, delayMs: random.pick([0, 0, 300]), maxAttempts: random.pick([1, 3]), backoffMs: 50 }
     return { method: 'PUT', path, body: JSON.stringify(job) }
   },
