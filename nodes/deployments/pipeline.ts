@@ -29,6 +29,9 @@ export const PIPELINE_BROKER_OPTIONS: BrokerOptions = {
 export const PIPELINE_OPTIONS: Required<GatewayOptions> = {
   ...GATEWAY_DEFAULTS,
   broker: BROKER,
+  // One event sorts these rows or builds one part, and the node answers nothing meanwhile.
+  rowsInMemory: 10_000,
+  partLength: 256 * 1024,
   heartbeatMs: HEARTBEAT_MS,
   backoffMs: BACKOFF_MS,
 }

@@ -49,6 +49,12 @@ type Command = z.output<typeof command>
 /** Every command answers with the value that it has found. */
 type Found = string | null
 
+/** Copying two lists is many times faster than creating a pair for each key, which can wait until the pair is sent. */
+function entriesOf(data: Dictionary): Iterable<[key: string, value: string]> {
+  const values = [...data.values()]
+  return [...data.keys()].values().map((key, place) => [key, values[place]!])
+}
+
 const dictionary = replicated({
   command,
   answer: dictionaryAnswerSchema,
@@ -56,7 +62,7 @@ const dictionary = replicated({
   readOnly: dictionaryStateMachine.readOnly,
   refusal: dictionaryStateMachine.refusal,
   apply: (data, given) => dictionaryStateMachine.apply(data, given) as Found,
-  backup: { entriesOf: (data) => [...data], dataOf: (entries) => new Map(entries) },
+  backup: { entriesOf, dataOf: (entries) => new Map(entries) },
 })
 
 function show(found: Found, asked: Command): ShownAnswer {

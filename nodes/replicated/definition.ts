@@ -46,7 +46,8 @@ export interface ReplicatedDefinition<Data extends object, Command, Answer> {
    * and the time in Petrel's binary encoding.
    */
   readonly backup?: {
-    readonly entriesOf: (data: Data) => [key: string, value: string][]
+    /** Commands are applied while the entries are read, so it must copy what it needs before it returns. */
+    readonly entriesOf: (data: Data) => Iterable<[key: string, value: string]>
     readonly dataOf: (entries: readonly (readonly [key: string, value: string])[]) => Data
   }
 }

@@ -19,7 +19,7 @@ const BLOCK_BYTES = 256 * 1024
 
 /** Captures the data now, and encodes it as the entries are read. Without keys of its own, it gives numbered blocks. */
 export function entriesOf({ definition }: Replication, { data, log, lastApplied }: RaftState): IteratorObject<Entry> {
-  if (definition.backup !== undefined) return definition.backup.entriesOf(data).values()
+  if (definition.backup !== undefined) return Iterator.from(definition.backup.entriesOf(data))
   const backedUp: BackedUp = { data, logTimeMs: stampAt(log, lastApplied) }
   return blocksOf(beginImage(backedUp as unknown as PlainData, 2))
 }

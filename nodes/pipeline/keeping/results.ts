@@ -101,7 +101,7 @@ function entriesFor(disk: Disk, step: string, stage: Join, session: KeptSession)
 }
 
 function inOrder(merged: ReadonlyMap<Key, Row>): readonly Row[] {
-  return [...merged].sort(([one], [other]) => compareKeys(one, other)).map(([, row]) => row)
+  return [...merged.keys()].sort(compareKeys).map((key) => merged.get(key)!)
 }
 
 function comparing({ by }: Aggregate): (one: Row, other: Row) => number {

@@ -10,8 +10,10 @@ export interface Run {
   readonly files: number
 }
 
-/** Machines read whole files, so runs are split into files of this many rows. */
-const ROWS_PER_FILE = 1_000
+/** Machines read whole files, and a merge holds one file of each run in memory. So a run is split into many files. */
+const FILES_PER_RUN = 40
+const MIN_ROWS_PER_FILE = 250
+const MAX_ROWS_PER_FILE = 1_000
 const FOLDER = 'runs/'
 
 /** Returns the runs that a step has spilled for one input. */
@@ -30,10 +32,12 @@ export function writeRunFiles(
   hasRoom: (bytes: number) => boolean,
 ): number | undefined {
   const run = runs.get(from)?.length ?? 0
-  const files = Math.ceil(rows.length / ROWS_PER_FILE)
+  const evenRows = Math.ceil(rows.length / FILES_PER_RUN)
+  const rowsPerFile = Math.min(MAX_ROWS_PER_FILE, Math.max(MIN_ROWS_PER_FILE, evenRows))
+  const files = Math.ceil(rows.length / rowsPerFile)
   for (let file = 0; file < files; file++) {
     const path = `${pathOf(step, session, from, run)}/${file}`
-    const some = rows.slice(file * ROWS_PER_FILE, (file + 1) * ROWS_PER_FILE)
+    const some = rows.slice(file * rowsPerFile, (file + 1) * rowsPerFile)
     const batch: Batch = { kind: 'batch', session, epoch, from, lane: run, sequence: file, rows: some }
     if (disk.read(path) !== undefined) disk.remove(path)
     const image = fileImage(encodeParcel(batch))
