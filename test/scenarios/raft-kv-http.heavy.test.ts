@@ -61,3 +61,14 @@ test('a route that reads instead of deleting is found', () => {
   }))
   expect(firstViolation(scenario)).toMatch(/^linearizable/)
 })
+
+test('a store at its quota answers 507, and those writes have no effect', () => {
+  // The quota of such a heap is 100 bytes.
+  const system = defineRaftKv()
+  const server: Role = Object.values(system.roles)[0]
+  const machine = (setup: NodeSetup) => server.machine({ ...setup, plan: { ...setup.plan, heapBytes: 1_600 } })
+  const scenario = raftKvHttpScenario({ ...system, roles: { server: { ...server, machine } } })
+  const { violations, history } = executeRun(scenario, planRun(scenario, 1, scenario.defaults, { nemesis: [] }))
+  expect(violations).toEqual([])
+  expect(history.filter(({ outcome, reason }) => outcome === 'fail' && reason?.startsWith('507 '))).not.toEqual([])
+})
