@@ -7,7 +7,7 @@ import type { ScreenView } from './screen.ts'
 export function propertiesAt(scenario: Scenario, playback: Playback, event: number): ScreenView['properties'] {
   return scenario
     .properties(playback.plan.settings)
-    .filter(({ kind }) => kind !== 'sometimes')
+    .filter(({ kind }) => kind !== 'sometimes' && kind !== 'bounded')
     .map((property) => ({
       name: property.name,
       missing: property.kind === 'eventually' ? missingAt(playback, event, property) : undefined,

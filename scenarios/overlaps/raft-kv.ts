@@ -105,7 +105,11 @@ export const raftKvOverlaps: Scenario = {
   },
   adjustPlan: (plan, seed) =>
     withSlowDisks(withDecay(withNewServer(plan, seed), seed), seed, serversOf(plan.settings), MAX_SYNC_MS),
-  properties: (settings) => [...raftKv.properties(settings), ...OVERLAPS],
+  properties: (settings) => [
+    // The original scenario makes the long runs.
+    ...raftKv.properties(settings).filter(({ kind }) => kind !== 'bounded'),
+    ...OVERLAPS,
+  ],
   // Slow disks and small limits leave fewer operations time to succeed.
   evidence: 0.3,
 }

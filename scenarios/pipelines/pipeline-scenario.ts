@@ -129,9 +129,9 @@ function workload<Input extends { readonly [field: string]: PlainData }>(
   { drawInput }: PipelineTrial<Input>,
   count: number,
   random: Random,
-  { durationMs }: Settings,
+  { durationMs, isLong }: Settings,
 ): readonly Omit<PlannedOperation, 'id' | 'client'>[] {
-  const spacingMs = (durationMs * LAST_OPERATION_AT) / count
+  const spacingMs = (durationMs * (isLong === true ? 1 : LAST_OPERATION_AT)) / count
   return Array.from({ length: count }, (_, place) => {
     const input = { action: 'analyse', ...drawInput(random) }
     return { atMs: Math.round(1_000 * spacingMs * (place + random.float())) / 1_000, input }
