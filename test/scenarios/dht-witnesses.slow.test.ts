@@ -13,7 +13,7 @@ const WITNESSES = [
   ['D04', 357, 'a node forgets no membership event'],
   ['D05', 193, 'the same events are applied in the same order'],
   ['D06', 4, 'a node has fetched what it says it has'],
-  ['D08', 25, 'no two writes have one dot'],
+  ['D08', 26, 'no two writes have one dot'],
   ['as-published-clock', 56, 'the ring settles'],
   ['as-published-forwarding', 33, 'no request goes round for ever'],
   ['as-published-ghost', 324, 'the ring has no ghosts'],

@@ -1,7 +1,6 @@
 /** Which members can execute a request. */
 import { ownersAt } from '../../ring/ring.ts'
 import { isDoubtful } from '../membership/doubt.ts'
-import { othersOf } from '../membership/membership.ts'
 import type { Member } from '../messages/member.ts'
 import type { KeyRequest } from '../messages/requests.ts'
 import { wideQuorums } from '../messages/wide-keys.ts'
@@ -29,8 +28,8 @@ export function coordinatorFor(
 }
 
 /**
- * Returns a key's possible coordinators in order of preference. While a member is down, no ring settles and new members
- * cannot coordinate. They then come after the replicas of the last settled ring, which still have the key.
+ * Returns a key's possible coordinators in order of preference. A new member cannot coordinate until the ring has settled,
+ * which takes long with many keys. It therefore comes after the replicas of the last settled ring, which have the key.
  */
 export function candidatesFor(dht: Dht, key: string): readonly string[] {
   const { state } = dht
@@ -40,7 +39,7 @@ export function candidatesFor(dht: Dht, key: string): readonly string[] {
   const [settled] = inForce
   if (settled === undefined || settled.view === history.view) return owners
   const old = owners.filter((id) => settled.members.some((member) => member.id === id))
-  if (old.length === owners.length || !othersOf(state).some((member) => isDoubtful(dht, member))) return owners
+  if (old.length === owners.length) return owners
   const { replicas } = wideQuorums(quorums, settled.wideKeys, settled.members.length, key) ?? quorums
   const former = ownersAt(settled.ring, position, replicas).filter((id) => history.members.has(id))
   return [...new Set([...old, ...former, ...owners])]

@@ -8,6 +8,8 @@ const NODES = ['n1', 'n2', 'n3', 'n4']
 const THREE = NODES.slice(0, 3)
 const keysUpTo = (count: number) => Array.from({ length: count }, (_, key) => `key${key}`)
 
+const quorumsFor = (replicas: number) => ({ replicas, writeQuorum: (replicas + 1) / 2, readQuorum: (replicas + 1) / 2 })
+
 function runUntil(table: Table, isDone: () => boolean, withinMs = 60_000): number {
   const beganMs = table.world.nowMs
   while (!isDone() && table.world.nowMs < beganMs + withinMs) table.runFor(100)
@@ -75,6 +77,24 @@ describe('a ring with many keys', () => {
     expect(leaveMs).toBeLessThan(1_500 + (keys.length / 100) * 25)
   })
 
+  test.each([1, 3])('with %d replicas, serves every key through the older members while a node joins', (replicas) => {
+    const keys = keysUpTo(600)
+    const options = { ...quorumsFor(replicas), maxItemsPerMessage: 1 }
+    const table = new Table({ nodes: NODES, founders: THREE, keys, options })
+    table.ask('n4', { type: 'JOIN' })
+    table.runFor(150)
+    const ofNewMember = keys.filter((key) => table.owners('n1', key)[0] === 'n4').slice(0, 3)
+    const answers = ofNewMember.flatMap((key) =>
+      THREE.flatMap((node) => [
+        table.begin(node, { type: 'GET', key }),
+        table.begin(node, { type: 'PUT', key, value: 'x' }),
+      ]),
+    )
+    table.runFor(100)
+    expect(answers.map((answer) => answer()?.status)).toEqual(Array.from({ length: 18 }, () => 200))
+    expect(table.state('n4').inForce).toEqual([])
+  })
+
   test('repairs a replica that lacks many of them in a few exchanges each second', () => {
     const keys = keysUpTo(3_000)
     const table = new Table({ nodes: THREE, founders: THREE, keys, options: { repairEveryMs: 5_000, retryMs: 20 } })
@@ -94,7 +114,7 @@ describe('a ring with many keys', () => {
 
   test('keeps the writes that arrive during a compaction, whenever the power fails', () => {
     for (const failsAfterMs of [0, 20, 60, 600]) {
-      const options = { compactAfterBytes: 1, compactSliceBytes: 300, replicas: 1, writeQuorum: 1, readQuorum: 1 }
+      const options = { compactAfterBytes: 1, compactSliceBytes: 300, ...quorumsFor(1) }
       const table = new Table({ nodes: ['n1'], founders: ['n1'], keys: keysUpTo(400), options })
       const expected = new Map(keysUpTo(400).map((key) => [key, 'any']))
       const write = (key: string, value: string) => {
