@@ -45,3 +45,12 @@ describe('raft-kv', () => {
     )
   })
 })
+
+test('no-quota stops the servers in a run with small disks, which passes with the quota', () => {
+  const violatedWith = (bug?: string): readonly string[] => {
+    const plan = planRun(raftKv, 1097, { ...raftKv.defaults, ...(bug && { bug }) })
+    return executeRun(raftKv, plan).violations.map(({ property }) => property)
+  }
+  expect(violatedWith('no-quota')).toContain('a leader commits in its term')
+  expect(violatedWith()).toEqual([])
+})
