@@ -1,6 +1,5 @@
 import { mixText } from '../../sim/random/mix.ts'
-import { needsLongRuns } from '../plan/long-plan.ts'
-import { settingsWithBug, systemOf } from '../scenario/planted.ts'
+import { needsLongRuns, settingsWithBug, systemOf } from '../scenario/planted.ts'
 import type { StrategyName } from '../strategies/names.ts'
 import type { Control, PlantedBug, Scenario, Settings } from '../scenario/scenario.ts'
 

@@ -2,7 +2,7 @@
 import type { BoundedProperty } from '../../checks/bounded.ts'
 import { freshRecipe, type PlanRequest } from './drawn-plan.ts'
 import type { RunPlan } from '../result.ts'
-import type { PlantedBug, Scenario, Settings } from '../scenario/scenario.ts'
+import type { Scenario, Settings } from '../scenario/scenario.ts'
 import { planOperations } from '../scenario/topology.ts'
 
 const DEFAULT_DURATION_MS = 3 * 24 * 3_600_000
@@ -13,11 +13,6 @@ export const CONFIRMATION_FACTOR = 4
 
 export function findBounded(scenario: Scenario, settings: Settings): BoundedProperty | undefined {
   return scenario.properties(settings).find((property) => property.kind === 'bounded')
-}
-
-/** Whether only long runs can find a bug. */
-export function needsLongRuns(bug: PlantedBug | undefined): boolean {
-  return bug?.violates === 'bounded'
 }
 
 /** A long run has only the network's background loss. A crash would clear the memory in which a leak shows. */

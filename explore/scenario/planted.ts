@@ -1,4 +1,4 @@
-import type { Scenario, Settings } from './scenario.ts'
+import type { PlantedBug, Scenario, Settings } from './scenario.ts'
 
 /** Planted bugs and controls of a scenario, by id. */
 
@@ -17,4 +17,9 @@ export function settingsWithBug({ defaults, controls = [] }: Scenario, id?: stri
   if (id === undefined) return defaults
   const { settings } = controls.find((control) => control.id === id) ?? {}
   return { ...defaults, bug: id, ...settings }
+}
+
+/** Whether only long runs can find a bug. */
+export function needsLongRuns(bug: PlantedBug | undefined): boolean {
+  return bug?.violates === 'bounded'
 }

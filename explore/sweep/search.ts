@@ -4,7 +4,7 @@ import type { RunResult } from '../result.ts'
 import { EPOCH_RUNS, Knowledge, type Shown } from '../guided/knowledge.ts'
 import { recipeOf } from '../guided/recipe.ts'
 import type { Scenario } from '../scenario/scenario.ts'
-import { needsLongRuns } from '../plan/long-plan.ts'
+import { needsLongRuns } from '../scenario/planted.ts'
 import { modeOf, type SweepRequest } from './sweep.ts'
 
 /** A sequence of runs in which earlier results may guide later plans. The first seed determines it. */
