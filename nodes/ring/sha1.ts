@@ -11,7 +11,7 @@ export function sha1(bytes: Uint8Array): string {
   return bytesToHex(digestOf(bytes))
 }
 
-/** The SHA-1 of a string's UTF-8 bytes. Cached, because anti-entropy hashes the same strings repeatedly. */
+/** The SHA-1 of a string's UTF-8 bytes. Cached, because a request needs the position of its key several times. */
 export const sha1OfText: (text: string) => string = remembered(
   (text) => {
     const bytes = new Uint8Array(utf8Length(text))
