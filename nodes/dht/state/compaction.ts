@@ -5,7 +5,7 @@
 import type { PlainData } from '../../../sim/machine/machine.ts'
 import { entriesIn } from '../../merkle/tree.ts'
 import type { Position } from '../../ring/ring.ts'
-import { extendFile, prepareFile, publishFile } from '../../storage/atomic-file.ts'
+import { discardFile, extendFile, prepareFile, publishFile } from '../../storage/atomic-file.ts'
 import { journalImage } from '../../storage/journal.ts'
 import type { Dht } from './dht.ts'
 import { spanAfter } from './item-index.ts'
@@ -73,7 +73,7 @@ export function continueCompaction(dht: Dht): void {
 /** Removes an unfinished journal, also one that an earlier process has left. */
 export function abandonCompaction({ state, ctx }: Dht): void {
   state.compaction = null
-  for (const path of ctx.disk.list(JOURNAL_PATH)) if (path !== JOURNAL_PATH) ctx.disk.remove(path)
+  discardFile(ctx.disk, JOURNAL_PATH)
 }
 
 function nextSlice({ state, options }: Dht, compaction: Compaction): readonly PlainData[] {
