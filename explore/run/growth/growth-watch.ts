@@ -12,7 +12,7 @@ import { SAMPLES } from './part.ts'
 const DEFAULT_MAX_EVENTS = 2_000_000
 /** The start of a run may use this share of its events early. A run that is too busy is stopped soon after it. */
 const EARLY_SHARE = 1 / 8
-/** These keep what the checks need, such as each answer. */
+/** Clients and fakes grow by design, because they keep what the checks need, such as each answer. */
 const UNMEASURED_ROLES: ReadonlySet<string> = new Set(['client', OUTSIDE_ROLE])
 
 /** Measures the nodes throughout a long run. */

@@ -3,8 +3,9 @@ import { type Clock, joinClocks, knows } from '../../versions/clock.ts'
 import type { Siblings } from '../../versions/siblings.ts'
 
 /**
- * The clocks of collected tombstones and the entries cut from long clocks, oldest first. Members agree that none of them holds a deleted value, but they cannot
- * see messages in flight. The clock tells such a late write from a new write to the same key, however late it is.
+ * The clocks of collected tombstones and the entries cut from long clocks, oldest first. Members agree that none of
+ * them holds a deleted value, but they cannot see messages in flight. The clock tells such a late write from a new write
+ * to the same key, however late it is.
  */
 export type Collected = Map<Position, Clock>
 

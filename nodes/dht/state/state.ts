@@ -82,7 +82,7 @@ export interface Usage {
   fileBytes: number
 }
 
-/** A rewrite of the journal that is under way. */
+/** A rewrite of the journal that is in progress. */
 export interface Compaction {
   /** The bytes of the new journal so far. */
   length: number

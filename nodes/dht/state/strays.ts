@@ -6,7 +6,7 @@ import type { Dht } from './dht.ts'
 import { indexView, spanAfter } from './item-index.ts'
 import type { DhtState } from './state.ts'
 
-/** Begins the handover anew, for the present ring. */
+/** Restarts the handover for the current ring. */
 export function findStrays(dht: Dht): void {
   const { state } = dht
   indexView(state)

@@ -121,7 +121,7 @@ function onDelivered(worker: Worker, consumer: string, deliveries: readonly Deli
   if (step === undefined) {
     for (const [name, waiting] of hearOfPlace(worker, deliveries)) take(worker, plan.steps.get(name)!, waiting)
   } else if (step.passes && mustPark(worker)) {
-    // Their output could only pile up in memory.
+    // The output of these batches could only pile up in memory while the broker blocks this worker.
     const left = park(
       worker,
       deliveries.map((delivery) => ({ step: consumer, delivery })),

@@ -45,7 +45,7 @@ function isDueByEntries({ state, options }: Raft): boolean {
   return lastBytes < LARGE_BYTES || state.journal.length >= lastBytes
 }
 
-/** It waits for the last committed entry, because the entries after a snapshot are copied and free nothing. */
+/** A snapshot for room waits for the last committed entry, because the entries after a snapshot are copied and free nothing. */
 function isDueForRoom(raft: Raft): boolean {
   const { usage, lastApplied, commitIndex, snapshot } = raft.state
   if (usage === undefined || raft.options.snapshotAfterEntries === Infinity) return false
