@@ -9,7 +9,7 @@ declare const TextDecoder: new (label: string, options: object) => { decode(byte
 declare const Buffer: { byteLength(text: string): number }
 
 /** Below this length a native call costs more than it saves. */
-const NATIVE_LENGTH = 256
+const NATIVE_LENGTH = 40
 const encoder = new TextEncoder()
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
@@ -62,7 +62,10 @@ export function writeUtf8(text: string, bytes: Uint8Array, offset: number): numb
   return at
 }
 
-/** Long strings are built in chunks of this many code units, to avoid allocating many small strings. */
+/**
+ * Strings are built in chunks of this many code units. V8 keeps each piece of a concatenation as an object, so a stored
+ * text that was read in small pieces would take ten times its size.
+ */
 const CHUNK_LENGTH = 1_024
 
 /** The text between two offsets, or undefined if the bytes are not what {@link writeUtf8} writes. */
@@ -74,11 +77,7 @@ export function readUtf8(bytes: Uint8Array, start: number, end: number): string 
       // Either a lone surrogate or damage; the code below tells them apart.
     }
   }
-  const text = readAscii(bytes, start, end)
-  const at = start + text.length
-  if (at === end) return text
-  const rest = readAny(bytes, at, end)
-  return rest === undefined ? undefined : text + rest
+  return readAny(bytes, start, end)
 }
 
 function readAny(bytes: Uint8Array, start: number, end: number): string | undefined {
@@ -99,21 +98,6 @@ function readAny(bytes: Uint8Array, start: number, end: number): string | undefi
     units = []
   }
   return text + String.fromCharCode.apply(null, units)
-}
-
-/** Reads the longest ASCII prefix, four characters at a time because appending them singly is slow. */
-function readAscii(bytes: Uint8Array, start: number, end: number): string {
-  let text = ''
-  let at = start
-
-  while (at + 4 <= end) {
-    const [a, b, c, d] = [bytes[at]!, bytes[at + 1]!, bytes[at + 2]!, bytes[at + 3]!]
-    if ((a | b | c | d) >= 0x80) break
-    text += String.fromCharCode(a, b, c, d)
-    at += 4
-  }
-  while (at < end && bytes[at]! < 0x80) text += String.fromCharCode(bytes[at++]!)
-  return text
 }
 
 /** Decodes a code point of two to four bytes. Returns −1 for an invalid or overlong sequence. */
