@@ -68,7 +68,7 @@ export function replace(dht: Dht, key: string, siblings: KeptSiblings): void {
 
 function put(dht: Dht, position: Position, key: string, siblings: KeptSiblings): void {
   const { state, ctx } = dht
-  const item = itemOf(key, putAway(dht, siblings))
+  const item = itemOf(state.items, key, putAway(dht, siblings))
   releaseFiles(state, state.items.get(position), item)
   setItem(dht, position, item)
   state.changed?.add(position)

@@ -3,21 +3,21 @@ import type { Position } from '../../ring/ring.ts'
 import { sha1OfText } from '../../ring/sha1.ts'
 import { textOf } from '../../versions/siblings.ts'
 import { isAnyLost, type KeptSiblings, lengthOf } from './kept-value.ts'
-import type { AnyItem, StoredItem } from './state.ts'
-
-/** The length of an item digest in hex digits. */
-const DIGEST_DIGITS = 16
+import { digestOf, sharedLineage } from './lineage.ts'
+import type { AnyItem, DhtState, StoredItem } from './state.ts'
 
 /** Returns a key's position on the ring. */
 export function positionOf(key: string): Position {
   return sha1OfText(key)
 }
 
-export function itemOf(key: string, siblings: KeptSiblings): StoredItem {
+/** Builds an item that is to be stored among `items`. */
+export function itemOf(items: DhtState['items'], key: string, siblings: KeptSiblings): StoredItem {
+  const { clock, dots, digest } = sharedLineage(items, siblings)
+  const versions = siblings.versions.map(({ value }, place) => ({ dot: dots[place]!, value }))
   const isLost = isAnyLost(siblings)
   // A corrupt item gets a different digest, so that anti-entropy repairs it.
-  const text = isLost ? `lost ${textOf(siblings)}` : textOf(siblings)
-  return { key, siblings, digest: sha1OfText(text).slice(0, DIGEST_DIGITS), isLost }
+  return { key, siblings: { clock, versions }, digest: isLost ? digestOf(`lost ${textOf(siblings)}`) : digest, isLost }
 }
 
 /** The approximate size of a version, excluding its value. */

@@ -71,7 +71,7 @@ function noticeLoss(dht: Dht, position: Position, { key, siblings }: StoredItem)
     const isLost = isFiled(value) && readValue(ctx.disk, value, rules.isIntact) === undefined
     return { dot, value: isLost ? ({ ...value, isLost } as const) : value }
   })
-  setItem(dht, position, itemOf(key, { clock: siblings.clock, versions }))
+  setItem(dht, position, itemOf(state.items, key, { clock: siblings.clock, versions }))
   state.tally.lostValues++
   ctx.note('has lost a value', { key })
 }
@@ -138,7 +138,7 @@ function findAgain(dht: Dht, position: Position, { key, siblings }: StoredItem):
     return isFound ? { dot: version.dot, value } : version
   })
   if (versions.every((version, place) => version === siblings.versions[place])) return
-  setItem(dht, position, itemOf(key, { clock: siblings.clock, versions }))
+  setItem(dht, position, itemOf(state.items, key, { clock: siblings.clock, versions }))
   state.changed?.add(position)
   ctx.note('has found a value again', { key })
 }

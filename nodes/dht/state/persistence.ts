@@ -196,7 +196,7 @@ function replay(
         break
       case 'item':
       case 'filed item': {
-        const item = itemOf(fields[0] as string, fields[1] as unknown as KeptSiblings)
+        const item = itemOf(items, fields[0] as string, fields[1] as unknown as KeptSiblings)
         const position = positionOf(item.key)
         if (offsets[place]! < durableLength || hasFiles(item.siblings)) items.set(position, item)
         else undone.add(position)
