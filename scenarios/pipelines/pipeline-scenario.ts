@@ -138,10 +138,10 @@ function workload<Input extends { readonly [field: string]: PlainData }>(
   })
 }
 
-/** Even a long run writes too little to reach the usual sizes at which files are compacted. */
+/** Even a long run does too little to reach the usual limits, at which files are compacted and sessions forgotten. */
 function limitsOf({ isLong }: Settings): Tuning {
   return isLong === true
-    ? { pipeline: { journalBytes: 32_768 }, broker: { segmentBytes: 16_384 } }
+    ? { pipeline: { journalBytes: 32_768, maxEndedSessions: 100 }, broker: { segmentBytes: 16_384 } }
     : { pipeline: {}, broker: {} }
 }
 

@@ -66,7 +66,7 @@ export function pipelineGateway(
 
   return {
     start: (ctx) => {
-      const store = openStore(ctx, [step], options.journalBytes)
+      const store = openStore(ctx, [step], options)
       const keeper = store.keepers.get(ANSWERS)!
       const { nextNumber, numbers } = recoverParked(ctx.disk)
       const state: GatewayState = {

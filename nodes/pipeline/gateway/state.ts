@@ -118,6 +118,7 @@ export interface Gateway {
       | 'mostWaitingBytes'
       | 'maxBacklogBytes'
       | 'journalBytes'
+      | 'maxEndedSessions'
       | 'probeMs'
       | 'selfChecks'
       | 'maxStageBytes'

@@ -13,6 +13,7 @@ export interface Keeper {
   readonly sessions: Map<string, KeptSession>
   /** Tombstones of ended sessions, whose late batches are dropped. */
   readonly ended: Map<string, Ending>
+  readonly maxEnded: number
 }
 
 export interface KeptSession {
@@ -34,8 +35,8 @@ export interface Ending {
   readonly isNews: boolean
 }
 
-export function newKeeper(step: string): Keeper {
-  return { step, epoch: 0, sessions: new Map(), ended: new Map() }
+export function newKeeper(step: string, maxEnded: number): Keeper {
+  return { step, epoch: 0, sessions: new Map(), ended: new Map(), maxEnded }
 }
 
 /** Enters an epoch, discarding all sessions. */

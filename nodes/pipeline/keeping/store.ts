@@ -11,6 +11,7 @@ import {
 import { type Batch, decodeParcel, type End } from '../batches/parcel.ts'
 import type { Step } from '../declaration/plan.ts'
 import type { OwnDisk, Places } from '../fencing/places.ts'
+import type { PipelineOptions } from '../worker/options.ts'
 import { removeRuns, removeStrayRuns } from './run-files.ts'
 import { count, countRun, type Ending, enter, type Keeper, type KeptSession, newKeeper, sessionOf } from './keeper.ts'
 import { measure } from './memory.ts'
@@ -31,6 +32,8 @@ export interface Store {
   own: OwnDisk | Places | undefined
 }
 
+type StoreLimits = Required<Pick<PipelineOptions, 'journalBytes' | 'maxEndedSessions'>>
+
 type StoreRecord =
   /** The first element of each record is the step's name. */
   | readonly [string, 'parcel', Uint8Array]
@@ -48,8 +51,6 @@ interface RunOfRows {
 }
 
 const PATH = 'kept'
-/** The number of tombstones per stage. A batch that comes even later leaves state until its session expires. */
-const MAX_ENDED = 100
 /** On a disk that is short of space, the journal is compacted whenever it has grown by this factor. */
 const TIGHT_GROWTH = 1.5
 /** A file system allocates whole blocks. */
@@ -58,8 +59,9 @@ const MIN_FREE_BYTES = 8 * 1024
 const IDLE_JOURNAL_BYTES = 1024 * 1024
 
 /** Recovers the store from disk. Exits the node if the journal is corrupt. */
-export function openStore(ctx: Context<never>, steps: readonly Step[], replaceAt: number): Store {
-  const keepers = new Map(steps.map(({ name }) => [name, newKeeper(name)]))
+export function openStore(ctx: Context<never>, steps: readonly Step[], limits: StoreLimits): Store {
+  const replaceAt = limits.journalBytes
+  const keepers = new Map(steps.map(({ name }) => [name, newKeeper(name, limits.maxEndedSessions)]))
   try {
     return recoverStore(ctx, steps, keepers, replaceAt)
   } catch (error) {
@@ -162,11 +164,11 @@ export function endSession(store: Store, disk: Disk, keeper: Keeper, session: st
 }
 
 /** Replaces a session with a tombstone, and drops the oldest one that no other node needs to hear of. */
-function bury({ sessions, ended }: Keeper, session: string, ending: Ending): void {
+function bury({ sessions, ended, maxEnded }: Keeper, session: string, ending: Ending): void {
   sessions.delete(session)
   ended.set(session, ending)
   for (const [oldest, { isNews }] of ended) {
-    if (ended.size <= MAX_ENDED) return
+    if (ended.size <= maxEnded) return
     if (!isNews) ended.delete(oldest)
   }
 }

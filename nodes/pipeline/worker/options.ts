@@ -14,6 +14,8 @@ export interface PipelineOptions {
   readonly maxStageBytes?: number
   /** Size at which the journal is compacted. Default: 64 MiB. */
   readonly journalBytes?: number
+  /** How many ended sessions a stage remembers. A batch of an earlier one leaves state for `idleMs`. Default: 10,000. */
+  readonly maxEndedSessions?: number
   /**
    * A worker drops a session after this long without a batch or a keep-alive from the gateway. Only `selfChecks` sends
    * keep-alives, so without it, this must exceed the longest session. Default: 1 hour.
@@ -45,6 +47,7 @@ export const PIPELINE_DEFAULTS = {
   rowsPerBatch: 1_000,
   rowsInMemory: 50_000,
   journalBytes: 64 * MIB,
+  maxEndedSessions: 10_000,
   idleMs: HOUR_MS,
   deliveryLimit: 20,
   maxStageBytes: 256 * MIB,

@@ -87,6 +87,7 @@ export interface Worker {
       | 'rowsPerBatch'
       | 'rowsInMemory'
       | 'journalBytes'
+      | 'maxEndedSessions'
       | 'idleMs'
       | 'instance'
       | 'maxStageBytes'

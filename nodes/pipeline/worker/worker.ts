@@ -56,7 +56,7 @@ export function pipelineWorker(
     start: (ctx) => {
       const keeping = steps.filter((step) => step.keeps)
       const state: WorkerState = {
-        store: openStore(ctx, keeping, options.journalBytes),
+        store: openStore(ctx, keeping, options),
         place: newPlace(),
         broker: client.start(ctx),
         confirms: newConfirms(),

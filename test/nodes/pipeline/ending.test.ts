@@ -9,7 +9,8 @@ import { HandContext } from '../support/hand-driven.ts'
 const ROWS = [{ key: 'a' }, { key: 'b' }]
 const stage = { kind: 'aggregate', from: 'rows', by: ({ key }: { key: string }) => key, merge: (row: object) => row }
 const step = { name: 'sums', stage, passes: false } as unknown as Step
-const open = (ctx: HandContext) => openStore(ctx as unknown as Context<never>, [step], Infinity)
+const limits = { journalBytes: Infinity, maxEndedSessions: 3 }
+const open = (ctx: HandContext) => openStore(ctx as unknown as Context<never>, [step], limits)
 
 test('a power loss while a session ends never leaves the session without its spilled rows', () => {
   const ctx = new HandContext('w1')
@@ -30,4 +31,16 @@ test('a power loss while a session ends never leaves the session without its spi
   const { sessions, ended } = open(after).keepers.get(step.name)!
   const results = [...sessions.values()].map((one) => nextRows(beginResult(after.disk, step, one), after.disk, step, 9))
   expect(results).toEqual(ended.has('s') ? [] : [ROWS])
+})
+
+test('a stage remembers its latest ended sessions, also after a restart', () => {
+  const ctx = new HandContext('w1')
+  const store = open(ctx)
+  const keeper = store.keepers.get(step.name)!
+  for (let session = 0; session < 5; session++)
+    endSession(store, ctx.disk, keeper, `s${session}`, { reason: 'done', isNews: false })
+  syncStore(store, ctx.disk)
+
+  const { ended } = open(new HandContext('w1', ctx.disk.files)).keepers.get(step.name)!
+  expect([...ended.keys()]).toEqual(['s2', 's3', 's4'])
 })
