@@ -45,11 +45,14 @@ const SIBLINGS_FACTOR = 8
 const MAX_PENDING_BYTES = 16 * 1024 * 1024
 /** A pending value is in memory several times. */
 const PENDING_HEAP_SHARE = 1 / 32
+/** In a join or a leave, each hop of a request waits behind a batch from every member, so the batches are small. */
+const MIGRATION_BATCHES = { maxItemsPerMessage: 20, maxDigestsPerMessage: 200, maxStraysAtOnce: 60 }
 
 export function dhtKvOptions(input: RingNodeInput<DhtParameters>): DhtOptions {
   const { seeds, tokens, parameters, insistsOn = 'all', heapBytes = Infinity } = input
   return {
     ...defaultDhtOptions,
+    ...MIGRATION_BATCHES,
     seeds,
     tokens,
     insistsOn,
