@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8'
 import { type HostOptions, refuseExposure } from '../../runtime/host/host-machine.ts'
 import { jsonLog } from '../../runtime/log/json-log.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
@@ -15,6 +16,12 @@ import { refuseContainers } from '../../systems/compose/published.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { type ClusterFlags, openCluster } from './open-cluster.ts'
 
+/**
+ * By default, V8 makes two full collections to shrink the heap whenever a process has been quiet for eight seconds. With
+ * a million keys in memory, each of them stops a node for up to a second.
+ */
+const SHRINK_HEAP_AFTER_MS = 600_000
+
 export interface NodeOptions extends ClusterFlags, NodeFlags, TlsOptions {
   readonly allowedHosts?: readonly string[]
   readonly insecure?: boolean
@@ -24,6 +31,8 @@ export interface NodeOptions extends ClusterFlags, NodeFlags, TlsOptions {
 
 /** Runs one server in this process until it is stopped. It logs JSON lines to standard error. */
 export async function nodeCommand(name: string, id: string | undefined, options: NodeOptions): Promise<number> {
+  setFlagsFromString(`--gc-memory-reducer-start-delay-ms=${SHRINK_HEAP_AFTER_MS}`)
+  setFlagsFromString(`--memory-reducer-delay-ms=${SHRINK_HEAP_AFTER_MS}`)
   const { system: plain, layout } = await openCluster(name, options)
   if (id !== undefined) refuseContainers(layout, ['up', id])
   const system = withTls(plain, id === undefined ? options.key !== undefined : usesTls(layout))
