@@ -109,4 +109,27 @@ export const reportedRaftBugs: readonly ReportedBug<BuggyState, RaftMessage>[] =
       if (timer !== 'election' || state.isAwaitingLeader !== true) handle()
     },
   },
+  {
+    id: 'stale-members',
+    source: 'https://github.com/databendlabs/openraft/issues/1808',
+    about: 'An uncommitted configuration outlives the snapshot that replaces its entry',
+    violates: 'linearizable',
+    rarity: 'rare',
+    intercept: ({ state, message, handle }) => {
+      const { configuration } = state
+      handle()
+      const isReplaced = message?.type === 'InstallSnapshot' && configuration.index > state.configuration.index
+      if (isReplaced) state.configuration = configuration
+    },
+  },
+  {
+    id: 'silent-newcomer',
+    source: 'https://github.com/tikv/raft-rs/issues/57',
+    about: 'A server that does not know yet that it is a member gives no vote',
+    violates: 'a leader is known to a majority',
+    rarity: 'rare',
+    intercept: ({ state, ctx, message, handle }) => {
+      if (message?.type !== 'RequestVote' || state.configuration.servers.includes(ctx.self)) handle()
+    },
+  },
 ]

@@ -28,7 +28,7 @@ export function planWitness({ scenario, faults, operations }: Witness, bug?: str
 }
 
 /** n1 leads if it can, and otherwise n3. */
-const ELECTION_MS: Record<string, number> = { n1: 150, n2: 20_000, n3: 300 }
+const ELECTION_MS: Record<string, number> = { n1: 150, n2: 20_000, n3: 300, n4: 20_000 }
 
 function threeServers(choices = {}): Scenario {
   const fixed = {
@@ -55,6 +55,12 @@ function threeServers(choices = {}): Scenario {
   }
 }
 
+/** Of four servers, the first so many are members. */
+function fourServers(members: number): Scenario {
+  const choices = { members: ['change'], 'first members': [members], 'bytes of a snapshot at a time': [Infinity] }
+  return { ...threeServers(choices), defaults: { ...raftKv.defaults, nodes: 4, durationMs: 14_000 } }
+}
+
 function ring(nodes: number): Scenario {
   const fixed = {
     quorums: [{ replicas: 3, writeQuorum: 2, readQuorum: 2, ownWrites: 1 }],
@@ -68,8 +74,8 @@ function ring(nodes: number): Scenario {
   }
 }
 
-const repeat = (count: number, everyMs: number, input: (index: number) => PlainData): Timed[] =>
-  Array.from({ length: count }, (_, index) => [400 + index * everyMs, input(index)])
+const repeat = (count: number, everyMs: number, input: (index: number) => PlainData, firstAtMs = 400): Timed[] =>
+  Array.from({ length: count }, (_, index) => [firstAtMs + index * everyMs, input(index)])
 const set = (index: number) => ({ action: 'set', key: 'x', value: `${index}` })
 const put = (index: number) => ({ action: 'put', key: `key ${index}`, value: `${index}`, isBlind: false })
 const restart = (node: string, atMs: number, restartAfterMs = 5) => ({ kind: 'kill', node, atMs, restartAfterMs })
@@ -78,6 +84,12 @@ const cut = (node: string, others: string[], atMs: number, forMs: number) => ({
   groups: [[node], others],
   atMs,
   forMs,
+})
+const split = (one: string[], other: string[], atMs: number, untilMs: number) => ({
+  kind: 'partition',
+  groups: [one, other],
+  atMs,
+  forMs: untilMs - atMs,
 })
 const lose = (type: string, atMs: number, forMs: number) => ({
   kind: 'loss',
@@ -90,6 +102,7 @@ const lose = (type: string, atMs: number, forMs: number) => ({
 const raft = { scenario: threeServers(), operations: repeat(90, 100, set) }
 const withTransfer: Timed[] = [...raft.operations, [850, { action: 'transfer leadership', server: 'n2' }]]
 const duringSnapshot = { when: { note: 'installing snapshot', occurrence: 1 } }
+const afterAppending = { when: { note: 'configuration appended', occurrence: 1 } }
 const publishing = {
   scenario: {
     ...broker,
@@ -148,6 +161,34 @@ export const WITNESSES: Record<string, Witness> = {
     ],
   },
   'seaweedfs-6067': { ...raft, faults: ['n1', 'n2', 'n3'].map((node) => restart(node, 3_000)) },
+  // Alone, n1 removes n3, while the others remove n4. After a snapshot, n1 and n4 take themselves for a majority.
+  'stale-members': {
+    scenario: fourServers(4),
+    operations: [
+      ...repeat(6, 150, set),
+      // The client tries servers at random, so it may need several attempts to reach n1.
+      ...repeat(2, 10, () => ({ action: 'remove server', server: 'n3' }), 2_600),
+      [3_700, { action: 'remove server', server: 'n4' }],
+      ...repeat(30, 10, set, 3_800),
+      ...repeat(3, 10, (index) => set(100 + index), 5_700),
+      ...repeat(3, 10, () => ({ action: 'get', key: 'x' }), 7_100),
+    ],
+    faults: [
+      split(['n1', 'c1'], ['n2', 'n3', 'n4'], 500, 3_600),
+      split(['n1'], ['n2', 'n3', 'n4'], 3_600, 5_000),
+      split(['n1', 'n4', 'c1'], ['n2', 'n3'], 5_400, 7_000),
+      split(['n1', 'n4'], ['n2', 'n3', 'c1'], 7_000, 8_500),
+    ],
+  },
+  // The leader is lost before n4 has the entry that adds it. The three that remain need its vote.
+  'silent-newcomer': {
+    scenario: fourServers(3),
+    operations: [...repeat(130, 100, set), [850, { action: 'add server', server: 'n4' }]],
+    faults: [
+      { ...cut('n4', ['n1'], 0, 200), ...afterAppending },
+      { kind: 'kill', node: 'n1', atMs: 100, forGood: true, ...afterAppending },
+    ],
+  },
   'riak-kv-847': {
     scenario: ring(4),
     operations: repeat(8, 200, put),
