@@ -64,7 +64,7 @@ export function addSweepOptions(command: Command): void {
     .addOption(
       new Option(
         '--strategy <name>',
-        'How to choose the kinds, times and targets of injected faults. Without it: default, and then messages, aftermath, failovers and long in a sweep of 100 runs or more',
+        'How to choose the kinds, times and targets of injected faults. Without it: default, and then messages, rare-steps (for async nodes, aftermath), failovers and long in a sweep of 100 runs or more',
       ).choices(STRATEGY_NAMES),
     )
     .option(

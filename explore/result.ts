@@ -158,8 +158,6 @@ export interface RunResult {
   readonly faultsOfMoments: readonly Fault[]
   /** Present if requested in the `RunMode`. */
   readonly nodesAtEnd?: readonly NodeAtEnd[] | undefined
-  /** Hashes of the abstract states reached, if requested. */
-  readonly features?: readonly number[] | undefined
   /** The effects of probabilistic faults on individual messages, if requested. */
   readonly messageFaults?: readonly Fault[] | undefined
 }
@@ -227,7 +225,7 @@ export interface Failure {
   readonly seed: number
   readonly run: number
   /** The strategy under which the seed fails, if that is the strategy of a later pass and not the default one. */
-  readonly strategy?: 'messages' | 'aftermath' | 'failovers' | 'long' | undefined
+  readonly strategy?: 'messages' | 'rare-steps' | 'aftermath' | 'failovers' | 'long' | undefined
   /** The first failing seed, if it differs from `seed`. */
   readonly firstSeed?: number | undefined
   readonly violation: Violation

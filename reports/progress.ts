@@ -46,14 +46,12 @@ function timeLeftMs({ runs, plannedRuns, elapsedMs, timeLimitMs }: Progress): nu
 /** Names a failure and the options that repeat it, before it is shrunk. */
 export function announceFailure({ seed, recipes, violation }: RawFailure, { strategy }: SweepRequest): string {
   const title = `"${violation.property}" failed`
-  if (strategy === 'guided') return `${title} in a guided run, which only its token repeats`
   return `${title} with ${optionsOfRun(recipes?.[0]?.seed ?? seed, strategy)}`
 }
 
 /** Says what an interruption has stopped. Without a seed, the sweep had not begun. */
 export function announceInterruption(seed: number | undefined, { strategy }: SweepRequest): string {
   if (seed === undefined) return 'interrupted while loading the scenario and running it without faults'
-  if (strategy === 'guided') return 'interrupted in a guided run'
   return `interrupted at the run with ${optionsOfRun(seed, strategy)}`
 }
 

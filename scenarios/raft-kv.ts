@@ -1,4 +1,3 @@
-import { raftAbstraction } from '../nodes/raft/properties/abstraction.ts'
 import { tabulate } from '../sim/machine/lists.ts'
 import { extended } from '../sim/machine/records.ts'
 import type { MembersChange } from '../sim/faults/faults.ts'
@@ -416,7 +415,6 @@ export const raftKv: Scenario = {
     memberChanges: ['add', 'remove', 'replace', 'transfer'],
   },
   goingOn: raftKvGoingOn(KEYS),
-  abstraction: raftAbstraction,
   properties: ({ durationMs }) => [
     ...raftInvariants,
     linearizable(dictionaryModel, { concerns: (input) => !isClusterChange(input as object) }),

@@ -88,7 +88,13 @@ export class FaultDriver {
 
   schedule(): void {
     this.scheduleEach(this.plan.filter(({ kind }) => kind !== 'small-disk'))
+    this.host.queue.reserveForLateFaults()
     if (this.calmAtMs < Infinity) this.host.queue.pushCalm(Math.round(this.calmAtMs * 1000))
+  }
+
+  /** Schedules a future fault that has no trigger. The run is the same as if the plan had listed it last. */
+  extendPlan(fault: Fault): void {
+    this.host.queue.pushLateFault(Math.round(fault.atMs * 1000), fault)
   }
 
   private scheduleEach(faults: readonly Fault[]): void {

@@ -16,10 +16,10 @@ const CHANGES: readonly MembersChange[] = ['add', 'replace', 'replace', 'transfe
 export function drawMembers(
   random: Random,
   { nodes, menu, calmAtMs }: PlanSubject,
-  beside: readonly Unnumbered[],
+  losesServers: boolean,
 ): readonly Unnumbered[] {
   const servers = nodes.flatMap(({ id, role }) => (role === (menu.quorumRole ?? nodes[0]?.role) ? [id] : []))
-  const all: readonly MembersChange[] = beside.some(causesPermanentLoss) ? CHANGES : [...CHANGES, 'remove', 'remove']
+  const all: readonly MembersChange[] = losesServers ? CHANGES : [...CHANGES, 'remove', 'remove']
   const changes = all.filter((change) => menu.memberChanges?.includes(change) === true)
   if (changes.length === 0 || menu.without?.includes('members') === true) return []
   const count = Math.max(1, Math.round((calmAtMs / EVERY_MS) * (0.5 + random.float())))

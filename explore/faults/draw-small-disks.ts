@@ -12,13 +12,14 @@ const CHANCE = 0.25
 export function drawSmallDisks(
   seed: number,
   subject: Pick<PlanSubject, 'nodes' | 'menu' | 'nemesis' | 'calmAtMs'>,
+  chance = CHANCE,
 ): readonly Unnumbered[] {
   const { nodes, menu, nemesis, calmAtMs } = subject
   const isOffered = nemesis?.includes('small-disk') ?? menu.without?.includes('small-disk') !== true
   if (menu.diskBytes === undefined || !isOffered) return []
   const random = independentStream(seed, 'small disks')
   const isOnlyKind = offeredKinds(subject).length === 0
-  if (!isOnlyKind && !random.chance(CHANCE)) return []
+  if (!isOnlyKind && !random.chance(chance)) return []
   return Object.entries(menu.diskBytes).flatMap(([role, size]) => {
     const capacityBytes = pickSize(size, random.named(role))
     const fault = { kind: 'small-disk', atMs: 0, forMs: calmAtMs, capacityBytes, forGood: true } as const

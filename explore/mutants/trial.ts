@@ -1,6 +1,3 @@
-import type { RunMode } from '../run/run.ts'
-import type { Search } from '../sweep/search.ts'
-
 /**
  * A trial is one of several independent searches for a planted bug, measured by the number of runs until the first
  * detection. This follows G. Klees et al., "Evaluating fuzz testing", CCS 2018.
@@ -37,23 +34,4 @@ export const UNBEGUN: TrialProgress = { runs: 0, unknown: 0 }
 /** A trial ends when all selected oracles have detected the bug, or its budget is exhausted. */
 export function isOver({ runs, hit, clientHit }: TrialProgress, oracle: Oracle, budgetRuns: number): boolean {
   return runs >= budgetRuns || (oracle === 'internal' ? hit : clientHit) !== undefined
-}
-
-/** The client oracle needs runs to continue after an invariant is violated. */
-export function modeOf(oracle: Oracle): RunMode {
-  return { keepGoing: oracle !== 'internal' }
-}
-
-/** Continues a trial for up to `count` runs. `search` must be at the trial's current position. */
-export function continueTrial(search: Search, begun: TrialProgress, oracle: Oracle, count: number): TrialProgress {
-  let { hit, clientHit, unknown } = begun
-  const endRuns = begun.runs + count
-  while (!isOver({ runs: search.runs, hit, clientHit, unknown }, oracle, endRuns)) {
-    const { seed, verdict, violations, clientVisible } = search.next(modeOf(oracle))
-    const run = search.runs
-    if (verdict === 'violated') hit ??= { run, seed, property: violations[0]!.property }
-    if (clientVisible !== undefined) clientHit ??= { run, seed, property: clientVisible.property }
-    if (verdict === 'unknown') unknown++
-  }
-  return { runs: search.runs, hit, clientHit, unknown }
 }

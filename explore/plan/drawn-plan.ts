@@ -2,14 +2,14 @@
 import type { FaultKind } from '../../sim/faults/faults.ts'
 import { extended } from '../../sim/machine/records.ts'
 import { independentStream } from '../../sim/random/random.ts'
-import { guidedRecipe } from '../guided/knowledge.ts'
-import type { Recipe } from '../guided/recipe.ts'
+import type { World } from '../../sim/world.ts'
 import type { RunPlan } from '../result.ts'
 import type { NetworkOptions, Scenario, Settings } from '../scenario/scenario.ts'
 import { planOperations, subjectOf } from '../scenario/topology.ts'
 import { drawFaults } from '../strategies/fault-plan.ts'
-import type { StrategyName } from '../strategies/names.ts'
+import type { IngredientName, StrategyName } from '../strategies/names.ts'
 import { databasesOf, programsOf, stopHandlersOf, withIdleGap } from './programs.ts'
+import type { Recipe } from './recipe.ts'
 
 /** Each run draws one network speed and one disk speed. Their ratio decides races, such as a reply against a sync. */
 const LATENCY_SCALES = [0.3, 1, 1, 2] as const
@@ -26,10 +26,13 @@ export interface PlanChoice {
   /** Only these kinds of faults. */
   readonly nemesis?: readonly FaultKind[] | undefined
   readonly strategy?: StrategyName | undefined
-  /** The plans that a guided search has collected and mutates. */
-  readonly corpus?: readonly Recipe[] | undefined
   /** The runs that the search of a script test has planned, by the seed that they replace. */
   readonly recipes?: Readonly<Record<number, Recipe>> | undefined
+}
+
+/** Like `PlanChoice`, but it may also name one ingredient of the default strategy. */
+export interface DrawChoice extends Pick<PlanChoice, 'nemesis'> {
+  readonly strategy?: StrategyName | IngredientName | undefined
 }
 
 export interface PlanRequest {
@@ -39,13 +42,19 @@ export interface PlanRequest {
   readonly choice: PlanChoice
 }
 
+/** A plan that may still lack faults. It is complete once it has been run, which may be done only once. */
+export interface RunDraft {
+  readonly plan: RunPlan
+  /** Call this with the world of the plan before its first event. It adds faults to both while the run goes on. */
+  readonly strike?: (world: World) => void
+}
+
 /** Plans a run, or leaves it to the next planner by returning undefined. */
 export type Planner = (request: PlanRequest) => RunPlan | undefined
 
-export function planDrawnRun({ scenario, seed, settings, choice }: PlanRequest): RunPlan {
-  const corpus = choice.strategy === 'guided' ? (choice.corpus ?? []) : []
-  const guided = guidedRecipe(seed, corpus, recoveryStart(scenario, settings))
-  return planOf(scenario, guided ?? freshRecipe(scenario, seed, settings, choice), settings)
+export function planDrawnRun(request: Omit<PlanRequest, 'choice'> & { readonly choice: DrawChoice }): RunPlan {
+  const { scenario, seed, settings, choice } = request
+  return planOf(scenario, freshRecipe(scenario, seed, settings, choice), settings)
 }
 
 export function planScript({ scenario, seed, settings, choice }: PlanRequest): RunPlan {
@@ -62,7 +71,7 @@ export function planOf(scenario: Scenario, recipe: Recipe, settings: Settings): 
   return adjusted(scenario, withIdleGap(scenario, expanded(scenario, recipe, settings)))
 }
 
-function expanded(scenario: Scenario, recipe: Recipe, settings: Settings): RunPlan {
+export function expanded(scenario: Scenario, recipe: Recipe, settings: Settings): RunPlan {
   return {
     scenario: scenario.name,
     ...recipe,
@@ -81,7 +90,7 @@ export function recoveryStart(scenario: Scenario, settings: Settings): number {
   return Math.round(settings.durationMs * scenario.calmAt)
 }
 
-export function freshRecipe(scenario: Scenario, seed: number, settings: Settings, choice: PlanChoice): Recipe {
+export function freshRecipe(scenario: Scenario, seed: number, settings: Settings, choice: DrawChoice): Recipe {
   const { nodes, menu, changeMembers, deploysDatagrams } = subjectOf(scenario, seed, settings)
   const random = independentStream(seed, 'network')
   // An empty list of fault kinds also turns off background loss and duplication.

@@ -4,8 +4,7 @@ import type { Scenario, Settings } from '../scenario/scenario.ts'
 import { subjectOf } from '../scenario/topology.ts'
 import { failovers, listRareTypes } from '../strategies/failovers.ts'
 import { drawFaultsWith } from '../strategies/fault-plan.ts'
-import { estimateTimeoutMs } from './aftermath-plan.ts'
-import { FAST_SYNC_MS, sampleTraffic } from './sample-traffic.ts'
+import { estimateTimeoutMs, FAST_SYNC_MS, sampleTraffic } from './sample-traffic.ts'
 
 /** Whether the servers were seen to answer delays with messages that they do not otherwise exchange. */
 export function hasFailovers(scenario: Scenario, settings: Settings): boolean {

@@ -2,7 +2,6 @@
 import { independentStream } from '../../sim/random/random.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'
 import { isLaterStrategy, STRATEGY_NAMES, type StrategyName } from '../strategies/names.ts'
-import { planAftermath } from './aftermath-plan.ts'
 import { withFinalActions } from './async/final-actions.ts'
 import { planFirstPass, planSecondPass, planThirdPass } from './async/search.ts'
 import {
@@ -14,10 +13,12 @@ import {
   planQuietRun,
   type PlanRequest,
   planScript,
+  type RunDraft,
 } from './drawn-plan.ts'
 import { aimAtFailovers, hasFailovers } from './failover-plan.ts'
 import { aimedAtMessages } from './message-plan.ts'
 import { programsOf } from './programs.ts'
+import { draftRareSteps } from './rare-steps-plan.ts'
 import { withFewerRestarts } from './restarts.ts'
 import { sampleTraffic } from './sample-traffic.ts'
 import { withLossesBeforeSync } from './sends-before-sync.ts'
@@ -31,8 +32,11 @@ import { planDeployedRun } from './deployed/plan.ts'
 /** `tabs` are async nodes without a server, which leaves the general strategies nothing to disturb. */
 export type ScenarioKind = 'script' | 'machines' | 'programs' | 'async nodes' | 'tabs' | 'explored page' | 'deployed'
 
+/** A planner that may leave faults to be chosen during the run. */
+type Drafter = (request: PlanRequest) => RunDraft | RunPlan | undefined
+
 /** The planners of each strategy that applies. The first one that returns a plan decides, and the last does if the scenario fits. */
-type Planners = { readonly [Name in StrategyName]?: readonly Planner[] }
+type Planners = { readonly [Name in StrategyName]?: readonly Drafter[] }
 
 /** Each aimed move of a program needs a run of the fault phase to find its step, so there are few. */
 const MOVES_AT_STEPS = [1, 1, 2] as const
@@ -54,16 +58,6 @@ const atFailovers: Planner = (request) => {
   const { scenario, settings, choice } = request
   if (!hasFailovers(scenario, settings)) return undefined
   return adjusted(scenario, aimAtFailovers(scenario, planQuietRun(request), choice.nemesis))
-}
-
-function afterRareEvent(planDefault: (request: PlanRequest) => RunPlan): Planner {
-  return ({ choice: { nemesis }, ...request }) =>
-    planAftermath(
-      request.scenario,
-      request.seed,
-      (seed) => planDefault({ ...request, seed, choice: { nemesis } }),
-      nemesis,
-    )
 }
 
 function withFewerProgramRestarts(request: PlanRequest): RunPlan {
@@ -118,7 +112,7 @@ const PLANNERS: Readonly<Record<ScenarioKind, Planners>> = {
     ...forGeneralStrategies(planDrawnRun),
     default: [withAimedPowerLosses],
     messages: [atMessageTypes, planDrawnRun],
-    aftermath: [afterRareEvent(planDrawnRun)],
+    'rare-steps': [draftRareSteps],
     failovers: [atFailovers, planDrawnRun],
     long: [planLongRun],
   },
@@ -126,7 +120,6 @@ const PLANNERS: Readonly<Record<ScenarioKind, Planners>> = {
     ...forGeneralStrategies(planDrawnRun),
     default: [withFewerProgramRestarts],
     messages: [atProgramTraffic, withFewerProgramRestarts],
-    aftermath: [afterRareEvent(withFewerProgramRestarts)],
     failovers: [atFailovers, planDrawnRun],
   },
   'async nodes': { ...forGeneralStrategies(thenActingAgain(planDrawnRun)), ...TAB_PLANNERS },
@@ -155,7 +148,7 @@ export function kindOf(scenario: Scenario, seed: number, settings: Settings): Sc
   return nodes.every(({ browser, role }) => browser !== undefined || role === BROWSER_ROLE) ? 'tabs' : 'async nodes'
 }
 
-export function plannersOf(kind: ScenarioKind, strategy: StrategyName): readonly Planner[] | undefined {
+export function plannersOf(kind: ScenarioKind, strategy: StrategyName): readonly Drafter[] | undefined {
   return PLANNERS[kind][strategy]
 }
 

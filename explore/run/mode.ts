@@ -17,8 +17,8 @@ export interface RunMode {
   readonly keepGoing?: boolean
   /** Continues past every failure as if it were known, and reports them all. */
   readonly listsAll?: boolean
-  /** Records the abstract states reached, for guided search. */
-  readonly features?: boolean
+  /** @internal The `strike` of a `RunDraft`. */
+  readonly strike?: ((world: World) => void) | undefined
 }
 
 /** Observes a run without affecting it. */

@@ -193,7 +193,6 @@ const wholeScenario = record({
     firstOperation: aCount,
     nodesAreGiven: aFlag,
     hiddenState: aFlag,
-    abstraction: aFunction,
     explainTrace: aFunction,
     nodeWords: aFunction,
     ...common,

@@ -4,14 +4,14 @@ import { independentStream } from '../../sim/random/random.ts'
 import type { Millis, Random } from '../../sim/machine/machine.ts'
 import { type PlanSubject, toMicros, type Unnumbered } from '../faults/draft.ts'
 import { offeredKinds, applyFaultModel, withoutSpared } from '../faults/fault-menu.ts'
-import { drawMembers, keepingNewMembers } from '../faults/draw-members.ts'
+import { causesPermanentLoss, drawMembers, keepingNewMembers } from '../faults/draw-members.ts'
 import { withDatabaseFaults } from '../faults/draw-database-faults.ts'
 import { drawFailedSync } from '../faults/draw-failed-sync.ts'
 import { drawFragmentLoss } from '../faults/draw-fragment-loss.ts'
 import { drawProgramFaults } from '../faults/draw-program-faults.ts'
 import { drawSmallDisks } from '../faults/draw-small-disks.ts'
 import { strategyOf } from './index.ts'
-import type { StrategyName } from './names.ts'
+import type { IngredientName, StrategyName } from './names.ts'
 import type { Strategy } from './strategy.ts'
 
 export type { PlanSubject } from '../faults/draft.ts'
@@ -27,14 +27,19 @@ export interface DrawnFaults {
  * Generates the faults of a run from its seed. Permanent damage is limited to the expendable servers, by default a
  * minority.
  */
-export function drawFaults(seed: number, all: PlanSubject, strategy: StrategyName = 'default'): DrawnFaults {
+export function drawFaults(
+  seed: number,
+  all: PlanSubject,
+  strategy: StrategyName | IngredientName = 'default',
+): DrawnFaults {
   const subject = withoutSpared(all)
   const chosen = strategyOf(strategy, independentStream(seed, 'strategy'), subject)
   const anyOrder = chosen.anyOrder === true
   const others = offeredKinds(subject).length === 0 ? [] : drawOthers(seed, subject, chosen)
   // Off by default in simulation, where clients request membership changes themselves if the topology allows it.
   const changesMembers = subject.nemesis?.includes('members') ?? strategy === 'cycles'
-  const members = changesMembers ? drawMembers(independentStream(seed, 'members'), subject, others) : []
+  const losesServers = others.some(causesPermanentLoss)
+  const members = changesMembers ? drawMembers(independentStream(seed, 'members'), subject, losesServers) : []
   const entries = [
     ...keepingNewMembers(others, members, subject),
     ...members,

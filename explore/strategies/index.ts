@@ -5,17 +5,17 @@ import { churn } from './churn.ts'
 import { crashes } from './crashes.ts'
 import { cycles } from './cycles.ts'
 import { moments } from './moments.ts'
-import { isLaterStrategy, type LaterStrategy, type StrategyName } from './names.ts'
+import { type IngredientName, isLaterStrategy, type LaterStrategy, type StrategyName } from './names.ts'
 import { pairs, suitsPairs } from './pairs/pairs.ts'
 import { priorities } from './priorities.ts'
 import type { Strategy } from './strategy.ts'
 import { swarm } from './swarm.ts'
 import { uniform } from './uniform.ts'
 
-type Single = Exclude<StrategyName, 'default' | 'guided' | 'mixed' | LaterStrategy>
+type Single = IngredientName | Exclude<StrategyName, 'default' | 'mixed' | LaterStrategy>
 
 /** The fault generation strategies, by name. */
-export const STRATEGIES: { readonly [Name in Single]: Strategy } = {
+const STRATEGIES: { readonly [Name in Single]: Strategy } = {
   uniform,
   swarm,
   moments,
@@ -30,7 +30,7 @@ export const STRATEGIES: { readonly [Name in Single]: Strategy } = {
 /** `pairs` finds the most bugs per run. The other strategies cover combinations that no pair anticipates. */
 const SHARE_OF_PAIRS = 0.75
 /** Repeated entries are picked more often. */
-const MIX: readonly Single[] = [
+const MIX: readonly IngredientName[] = [
   'swarm',
   'moments',
   'churn',
@@ -45,9 +45,9 @@ const MIX: readonly Single[] = [
   'pos',
 ]
 
-/** The strategy of one run. `guided` draws its fresh plans as the default does, as does `messages` if it saw none. */
-export function strategyOf(name: StrategyName, random: Random, subject: PlanSubject): Strategy {
-  if (name !== 'default' && name !== 'guided' && name !== 'mixed' && !isLaterStrategy(name)) return STRATEGIES[name]
+/** The strategy of one run. A later pass that has nothing to aim at draws its faults as the default does. */
+export function strategyOf(name: StrategyName | IngredientName, random: Random, subject: PlanSubject): Strategy {
+  if (name !== 'default' && name !== 'mixed' && !isLaterStrategy(name)) return STRATEGIES[name]
   const other = STRATEGIES[random.pick(MIX)]
   return name !== 'mixed' && random.chance(SHARE_OF_PAIRS) && suitsPairs(subject) ? pairs : other
 }

@@ -1,18 +1,11 @@
-/** What `--strategy` takes; `default` and `mixed` draw one of the others for each run. */
+/** What `--strategy` takes. */
 export const STRATEGY_NAMES = [
   'default',
   'uniform',
-  'swarm',
-  'moments',
-  'churn',
-  'crashes',
-  'pairs',
   'mixed',
   'cycles',
-  'pct',
-  'pos',
-  'guided',
   'messages',
+  'rare-steps',
   'aftermath',
   'failovers',
   'long',
@@ -20,11 +13,16 @@ export const STRATEGY_NAMES = [
 
 export type StrategyName = (typeof STRATEGY_NAMES)[number]
 
+/** `default` and `mixed` draw one of these for each run. Users cannot name them. */
+export const INGREDIENT_NAMES = ['pairs', 'swarm', 'moments', 'churn', 'crashes', 'pct', 'pos'] as const
+
+export type IngredientName = (typeof INGREDIENT_NAMES)[number]
+
 /** The strategies of a sweep's later passes, in order. They need the simulator. */
-export const LATER_STRATEGIES = ['messages', 'aftermath', 'failovers', 'long'] as const
+export const LATER_STRATEGIES = ['messages', 'rare-steps', 'aftermath', 'failovers', 'long'] as const
 
 export type LaterStrategy = (typeof LATER_STRATEGIES)[number]
 
-export function isLaterStrategy(name: StrategyName | undefined): name is LaterStrategy {
+export function isLaterStrategy(name: StrategyName | IngredientName | undefined): name is LaterStrategy {
   return LATER_STRATEGIES.some((later) => later === name)
 }

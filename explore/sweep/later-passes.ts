@@ -28,8 +28,9 @@ export interface LaterPass {
 
 export const LATER_PASSES: readonly LaterPass[] = [
   { strategy: 'messages', title: 'second pass', needs: ['loss', 'delay'], share: 1 },
-  // This share adds about a quarter to the time of the other two passes.
-  { strategy: 'aftermath', title: 'third pass', needs: ['pause', 'partition'], share: 0.25 },
+  // Either third pass adds about a quarter to the time of the other two. The second of them is for async nodes.
+  { strategy: 'rare-steps', title: 'third pass', needs: ['pause', 'partition'], share: 0.4 },
+  { strategy: 'aftermath', title: 'third pass', needs: [], share: 0.25 },
   // This share adds less than a fifth to the time of the other three passes.
   { strategy: 'failovers', title: 'fourth pass', needs: ['loss'], share: 0.3 },
   // A long run costs about 25 usual ones, so a default sweep's three add a few percent. They need no fault.
@@ -109,7 +110,7 @@ function chooseForMachines(scenario: Scenario, request: SweepRequest): readonly 
   return strategies.filter((strategy) => strategy !== 'failovers' || hasFailovers(scenario, request.settings))
 }
 
-/** The third pass repeats each run to plan it, which is too slow for whole programs. */
+/** The third pass tells steps apart by their message types, which bytes on TCP do not have. */
 function chooseForPrograms(scenario: Scenario, request: SweepRequest): readonly LaterStrategy[] {
   return listOfferedKinds(scenario, request).some((kind) => STEP_FAULT_KINDS.includes(kind)) ? ['messages'] : []
 }

@@ -1,5 +1,5 @@
 import type { Violation } from '../../checks/verdict.ts'
-import type { Recipe } from '../guided/recipe.ts'
+import type { Recipe } from '../plan/recipe.ts'
 import type { Provocation, RunResult } from '../result.ts'
 import { fingerprintOf } from '../run/fingerprint.ts'
 import type { LaterStrategy } from '../strategies/names.ts'
@@ -10,7 +10,7 @@ export interface RawFailure {
   readonly seed: number
   /** The first few failing seeds, in order. Some shrink better than others. */
   readonly seeds: readonly number[]
-  /** The plans of those seeds, if guided search generated them. They cannot be derived from the seeds. */
+  /** The plans of those seeds, if the search of a script test made them. They cannot be derived from the seeds. */
   readonly recipes?: readonly Recipe[] | undefined
   /** The strategy of those seeds, if a later pass has run them. */
   readonly strategy?: LaterStrategy | undefined

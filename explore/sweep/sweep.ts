@@ -1,9 +1,8 @@
 import { failsCheck } from '../../checks/verdict.ts'
 import { chainHashes, NO_RUNS } from './chained-hash.ts'
 import { latenciesOf, type LatencyCounts, LatencyTally } from './latencies.ts'
-import type { Shown } from '../guided/knowledge.ts'
-import { recipeOf } from '../guided/recipe.ts'
-import { type PlanChoice, planOf, planRun } from '../plan/plan-run.ts'
+import { draftRun, type PlanChoice, planOf, planRun } from '../plan/plan-run.ts'
+import { recipeOf } from '../plan/recipe.ts'
 import { executeRun, type RunMode } from '../run/run.ts'
 import type { DivergedSeed, RunPlan, RunResult, SweepSummary } from '../result.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'
@@ -63,8 +62,6 @@ export interface SweepPart {
   readonly unknownNodes?: { readonly [node: string]: number } | undefined
   /** Seeds whose second run differed, under verification. */
   readonly diverged: readonly DivergedSeed[]
-  /** The coverage of each run in seed order, for guided search. */
-  readonly shown?: readonly Shown[] | undefined
   readonly steps?: SweepSummary['steps']
   readonly exploration?: SweepSummary['exploration']
   /** What the runs of a script test exercised. */
@@ -79,10 +76,21 @@ export interface SweepPart {
 export function sweepSeeds(scenario: Scenario, request: SweepRequest, firstSeed: number, count: number): SweepPart {
   const tally = new Tally()
   for (let seed = firstSeed; seed < firstSeed + count && !tally.cutsShort(request); seed++) {
-    const plan = planRun(scenario, seed, request.settings, request)
-    tally.add(executeRun(scenario, plan, modeOf(request)), seed, plan)
+    const { plan, result } = runSeed(scenario, request, seed, modeOf(request))
+    tally.add(result, seed, plan)
   }
   return tally.part(firstSeed)
+}
+
+/** Plans and runs a seed. */
+export function runSeed(
+  scenario: Scenario,
+  request: SweepRequest,
+  seed: number,
+  mode: RunMode,
+): { readonly plan: RunPlan; readonly result: RunResult } {
+  const { plan, strike } = draftRun(scenario, seed, request.settings, request)
+  return { plan, result: executeRun(scenario, plan, { ...mode, strike }) }
 }
 
 /** One run as a part. */
@@ -92,11 +100,10 @@ export function partOf(result: RunResult, seed: number, plan: RunPlan): SweepPar
   return tally.part(seed)
 }
 
-export function modeOf({ wire, strategy, listsAll }: SweepRequest): RunMode {
+export function modeOf({ wire, listsAll }: SweepRequest): RunMode {
   return {
     ...(listsAll === true && { listsAll }),
     wire: wire === true,
-    features: strategy === 'guided',
   }
 }
 
@@ -136,7 +143,6 @@ export class Tally {
   private readonly failures = new Map<string, RawFailure>()
   private readonly known = new Map<string, number>()
   private readonly diverged: DivergedSeed[] = []
-  private readonly shown: Shown[] = []
   private readonly observations = new ObservationTally()
   private readonly facts = new Map<string, number>()
   private check: SearchResult | undefined
@@ -154,8 +160,6 @@ export class Tally {
 
   add(result: RunResult, seed: number, plan: RunPlan): void {
     const unknown = result.verdict === 'unknown'
-    const { features } = result
-    const shown = features === undefined ? undefined : { recipe: recipeOf(plan), features }
     this.latencies.addHistory(result.history)
     this.addPart({
       ...result,
@@ -166,14 +170,13 @@ export class Tally {
         result.metrics &&
         Object.fromEntries(Object.entries(result.metrics).map(([name, value]) => [name, { min: value, max: value }])),
       okCounts: [[result.operations.ok, 1]],
-      failures: listFailures(plan.scenario, result, seed, plan.script ? recipeOf(plan) : shown?.recipe),
+      failures: listFailures(plan.scenario, result, seed, plan.script && recipeOf(plan)),
       known:
         result.passed && Object.fromEntries(result.passed.flatMap(({ entries }) => entries.map((one) => [one, 1]))),
       unknown: unknown ? 1 : 0,
       unknownReason: unknown ? result.reason : undefined,
       observations: observationsOf(result, plan, seed),
       diverged: [],
-      shown: shown === undefined ? undefined : [shown],
     })
   }
 
@@ -206,7 +209,6 @@ export class Tally {
     this.unknownReason ??= part.unknownReason
     for (const observation of part.observations ?? []) this.observations.add(observation)
     this.diverged.push(...part.diverged)
-    if (part.shown !== undefined) this.shown.push(...part.shown)
   }
 
   addFacts(facts: Facts): void {
@@ -253,7 +255,6 @@ export class Tally {
       ...(this.steps === undefined ? {} : { steps: this.steps }),
       ...(this.exploration === undefined ? {} : { exploration: this.exploration }),
       ...(this.lesson === undefined ? {} : { lesson: this.lesson }),
-      ...(this.shown.length === 0 ? {} : { shown: this.shown }),
     }
   }
 }
@@ -285,8 +286,7 @@ export class SweepMerge {
 
   add(part: SweepPart): void {
     this.firstSeed ??= part.firstSeed
-    // Guided search consumes the coverage as it arrives, so it is not accumulated.
-    this.tally.addPart({ ...part, shown: undefined, lesson: undefined })
+    this.tally.addPart({ ...part, lesson: undefined })
   }
 
   /** Adds what a search has found out apart from its runs. */

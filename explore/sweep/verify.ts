@@ -3,7 +3,7 @@ import { executeRun } from '../run/run.ts'
 import { planRun } from '../plan/plan-run.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { SweepRequest, SweepPart } from './sweep.ts'
-import { modeOf, Tally } from './sweep.ts'
+import { modeOf, runSeed, Tally } from './sweep.ts'
 import type { RunResult } from '../result.ts'
 import type { VerdictName } from '../../checks/verdict.ts'
 
@@ -30,8 +30,7 @@ export function printSeeds(
   const tally = new Tally()
   const prints: RunPrint[] = []
   for (let seed = firstSeed; seed < firstSeed + count && !tally.cutsShort(request); seed++) {
-    const plan = planRun(scenario, seed, request.settings, request)
-    const result = executeRun(scenario, plan, { ...modeOf(request), verify: true })
+    const { plan, result } = runSeed(scenario, request, seed, { ...modeOf(request), verify: true })
     tally.add(result, seed, plan)
     prints.push(printOf(seed, result))
   }

@@ -32,7 +32,7 @@ export interface FailureEntry {
   /** The first failing seed, if a different seed's run is reported. */
   readonly firstSeed?: string
   /** The `--strategy` under which the seed fails, as in a later pass. */
-  readonly strategy?: 'messages' | 'aftermath' | 'failovers' | 'long'
+  readonly strategy?: 'messages' | 'rare-steps' | 'aftermath' | 'failovers' | 'long'
   readonly property: string
   /** Present if the property is a rule of this implementation rather than a safety property. */
   readonly implementationRule?: true

@@ -26,7 +26,7 @@ const SLICE_MS = 1000
 const FIRST_SLICE_RUNS = 8
 
 /**
- * Runs trials in parallel, in slices. Each trial stays on one worker and stops at exactly the run that decides it, so
+ * Runs trials in parallel, in slices. Each trial stops at exactly the run that decides it, so
  * the result does not depend on the number of workers or the slice size.
  */
 export async function measure(job: MeasureJob): Promise<ReadonlyMap<string, TrialProgress>> {
@@ -65,7 +65,7 @@ async function carryOut(
   while (!isOver(begun, oracle, budgetRuns) && shouldContinue()) {
     const startedMs = performance.now()
     const count = Math.min(runs, budgetRuns - begun.runs)
-    const input = { key, firstSeed, begun, oracle, count }
+    const input = { firstSeed, begun, oracle, count }
     const done = await runner.run({ kind: 'trial', scenario: scenario.name, order: { settings, strategy }, input })
     if (signal.aborted) return
     const msPerRun = (performance.now() - startedMs) / Math.max(1, done.runs - begun.runs)

@@ -1,6 +1,6 @@
 /** Runs the tasks of a sweep in this thread, for a scenario that no worker could load, such as that of a test. */
 import { performance } from 'node:perf_hooks'
-import { planRun } from '../../explore/plan/plan-run.ts'
+import { draftRun } from '../../explore/plan/plan-run.ts'
 import type { RunPlan, RunResult } from '../../explore/result.ts'
 import { type RunMode, runInTurns } from '../../explore/run/run.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
@@ -96,8 +96,8 @@ export class InProcessRunner implements Runner {
     seed: number,
     mode: RunMode,
   ): Promise<{ plan: RunPlan; result: RunResult }> {
-    const plan = await this.turns.take(() => planRun(this.scenario, seed, request.settings, request))
-    return { plan, result: await this.turns.run(this.scenario, plan, mode) }
+    const { plan, strike } = await this.turns.take(() => draftRun(this.scenario, seed, request.settings, request))
+    return { plan, result: await this.turns.run(this.scenario, plan, { ...mode, strike }) }
   }
 
   private async print(request: SweepRequest, seed: number): Promise<TaskResults['print']> {

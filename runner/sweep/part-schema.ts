@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { CheckResult } from '../../service-checks/results/check-result.ts'
 import { STRATEGY_NAMES } from '../../explore/strategies/names.ts'
 import { FAULT_KINDS } from '../../sim/faults/faults.ts'
-import type { Recipe } from '../../explore/guided/recipe.ts'
+import type { Recipe } from '../../explore/plan/recipe.ts'
 import type { SweepRequest, SweepPart } from '../../explore/sweep/sweep.ts'
 import { OBSERVATION_KINDS } from '../../explore/sweep/observations.ts'
 
@@ -33,7 +33,7 @@ export const violationSchema = z.looseObject({
 })
 
 /**
- * A plan from guided search. Faults are validated only loosely: the same code generated them, and they are only
+ * A plan from the search of a script test. Faults are validated only loosely: the same code generated them, and they are only
  * simulated.
  */
 const recipeSchema = z.looseObject({
@@ -117,10 +117,6 @@ export const sweepPartSchema: z.ZodType<SweepPart> = z.looseObject({
   check: checkResultSchema.optional(),
   unknownNodes: counts.optional(),
   diverged: z.array(z.looseObject({ seed, event: count, handler: sentence })).max(MAX_ITEMS),
-  shown: z
-    .array(z.object({ recipe: recipeSchema, features: z.array(z.int()).max(MAX_ITEMS) }))
-    .max(MAX_ITEMS)
-    .optional(),
 })
 
 export const settingsSchema = z.looseObject({

@@ -1,8 +1,8 @@
 /** Carries out the tasks that a worker gets. */
+import { continueTrial } from '../../explore/mutants/trial-slice.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { type SweepRequest, sweepSeeds } from '../../explore/sweep/sweep.ts'
 import { printSeeds } from '../../explore/sweep/verify.ts'
-import { runSlice } from './open-search.ts'
 import { repeat, shrink, sourceOfDifference, type Task, type TaskKind, type TaskResults, type Tasks } from './task.ts'
 
 const PERFORM: {
@@ -13,7 +13,7 @@ const PERFORM: {
   shrink,
   repeat,
   handler: (scenario, request, { seed, event }) => sourceOfDifference(scenario, request, seed, event),
-  trial: runSlice,
+  trial: continueTrial,
 }
 
 export function perform<Kind extends TaskKind>(scenario: Scenario, task: Task<Kind>): TaskResults[Kind] {

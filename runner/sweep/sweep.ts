@@ -1,5 +1,4 @@
 import { performance } from 'node:perf_hooks'
-import { EPOCH_RUNS, Knowledge, type Shown } from '../../explore/guided/knowledge.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { SweepMerge, type SweepRequest, type SweepPart, type SweepTotals } from '../../explore/sweep/sweep.ts'
 import type { DivergedSeed } from '../../explore/result.ts'
@@ -141,12 +140,8 @@ class SweepDriver {
   private readonly early = new Map<number, { readonly part: SweepPart; readonly nextSeed: number }>()
   private readonly announced = new Set<string>()
   private readonly fingerprints: Set<string>
-  private readonly knowledge = new Knowledge()
-  /** The coverage of this epoch's runs, in seed order. */
-  private readonly shown: Shown[] = []
   private readonly endSeed: number
   private roundEndSeed = 0
-  private epochEndSeed = 0
   private readonly deadlineMs: number
   private taskRuns = 1
   private nextSeed: number
@@ -206,18 +201,12 @@ class SweepDriver {
     }
   }
 
-  /** A guided search learns between epochs; in any other sweep, a round is one epoch. */
   private async driveOn(stopped: Promise<void>): Promise<void> {
-    const guided = this.job.request.strategy === 'guided'
     if (this.job.scenario.search?.isFinite === true) return await this.finish()
     if (this.job.scenario.search !== undefined) return await this.direct(stopped)
-    do {
-      this.epochEndSeed = guided ? Math.min(this.roundEndSeed, this.nextSeed + EPOCH_RUNS) : this.roundEndSeed
-      const lanes = Array.from({ length: this.runner.parallel }, () => this.lane())
-      await Promise.race([Promise.all(lanes), stopped])
-      if (this.job.signal.aborted) this.announceInterruption()
-      this.knowledge.learn(this.shown.splice(0))
-    } while (this.goesOn(this.roundEndSeed))
+    const lanes = Array.from({ length: this.runner.parallel }, () => this.lane())
+    await Promise.race([Promise.all(lanes), stopped])
+    if (this.job.signal.aborted) this.announceInterruption()
   }
 
   /** Results are merged in seed order, so the first unmerged seed is the one that has been running longest. */
@@ -274,15 +263,11 @@ class SweepDriver {
     return { request, input: { seed, earlier: prints[0]! }, part }
   }
 
-  private goesOn(endSeed: number): boolean {
-    return !this.isStopped() && this.nextSeed < endSeed
-  }
-
   private async lane(): Promise<void> {
-    while (this.goesOn(this.epochEndSeed)) {
+    while (!this.isStopped() && this.nextSeed < this.roundEndSeed) {
       const startedMs = performance.now()
       const firstSeed = this.nextSeed
-      const count = Math.min(this.taskRuns, this.epochEndSeed - firstSeed, this.runsBeforeEarlyCheck())
+      const count = Math.min(this.taskRuns, this.roundEndSeed - firstSeed, this.runsBeforeEarlyCheck())
       this.nextSeed += count
       const input = { firstSeed, count }
       const part = await (firstSeed === this.job.range.firstSeed ? this.checkedPart(input) : this.part(input))
@@ -305,7 +290,6 @@ class SweepDriver {
     ) {
       this.early.delete(this.mergedSeed)
       this.merge.add(next.part)
-      this.shown.push(...(next.part.shown ?? []))
       this.noteFailures(next.part)
       if (stopsPass(next.part, this.job.request)) this.bailed.abort()
       if (this.mergedSeed < this.earlyCheckSeed && next.nextSeed >= this.earlyCheckSeed) this.checkEarlyEvidence()
@@ -360,10 +344,8 @@ class SweepDriver {
     return diverged
   }
 
-  private async part(input: Tasks['sweep'], given = this.job.request): Promise<SweepPart> {
+  private async part(input: Tasks['sweep'], request = this.job.request): Promise<SweepPart> {
     const { scenario } = this.job
-    const { corpus } = this.knowledge
-    const request = corpus.length === 0 ? given : { ...given, corpus }
     const shared = { scenario: scenario.name, order: request, input }
     if (request.verify === true) return this.runner.verify({ kind: 'print', ...shared })
     return await this.runner.run({ kind: 'sweep', ...shared })

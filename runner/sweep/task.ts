@@ -4,12 +4,12 @@ import { understood } from '../../explore/causes/understand.ts'
 import { shrinkAmong, shrinkFailure } from '../../explore/shrinking/shrink.ts'
 import { modeOf, plansOf, type RawFailure, type SweepRequest, type SweepPart } from '../../explore/sweep/sweep.ts'
 import type { TrialProgress } from '../../explore/mutants/trial.ts'
+import type { TrialSlice } from '../../explore/mutants/trial-slice.ts'
 import { firstDifference, handlerAt, printSeeds, type RunPrint } from '../../explore/sweep/verify.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { redactorOf } from '../../reports/activity/readable.ts'
 import { firstDifferentCall } from '../../nodejs/host/calls.ts'
-import type { TrialSlice } from './open-search.ts'
 import { ShrinkControl } from './shrink-control.ts'
 
 /** The input of each kind of worker task, as plain data. */

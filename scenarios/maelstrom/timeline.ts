@@ -62,9 +62,7 @@ export function maelstromPlan(workload: Workload, plan: AdjustablePlan, seed: nu
   const durationMs = Math.ceil(timeLimitMs + recoveryMs(workload, settings))
   const servers = [...nodeIds(settings), ...Object.keys(maelstromServices)]
   const { latencyMs, latencyDistribution } = settings
-  // A guided search derives plans from those that were adjusted here.
-  const drawnMs = plan.network.zones?.latencyMs[0]![0] ?? plan.network.latencyMs
-  const zones = { nodes: [servers], latencyMs: [[serverLatencyMs(settings) ?? drawnMs]] }
+  const zones = { nodes: [servers], latencyMs: [[serverLatencyMs(settings) ?? plan.network.latencyMs]] }
   let id = Math.max(0, ...plan.faults.map((fault) => fault.id))
   const faults = [...plan.faults, ...partitions(seed, settings).map((fault) => ({ ...fault, id: ++id }) as Fault)]
     .filter(hasEffect)

@@ -44,6 +44,9 @@ interface Armed {
 /** Added to the sequence number in `hurry`, so that such events precede all others with the same time. */
 const HURRIED = -(1 << 30)
 
+/** The sequence numbers that are kept free behind the faults of a plan, for those that are added to it later. */
+const RESERVED_FOR_FAULTS = 1 << 20
+
 /** Pending events, ordered by time and then sequence number. Near events are in a timing wheel, the rest in a heap. */
 export class EventQueue {
   length = 0
@@ -51,6 +54,7 @@ export class EventQueue {
   private later = new EventHeap()
   private firstFree: QueuedEvent | undefined
   private nextSequence = 0
+  private nextReservedSequence = 0
   /** The latest time of an event that was popped. */
   private reachedUs = 0
 
@@ -124,6 +128,25 @@ export class EventQueue {
 
   pushFault(atUs: number, fault: Fault): void {
     this.push(atUs, EventKind.fault, NOWHERE, 0, 0, 0, 0, fault)
+  }
+
+  /** Call when the faults of the plan have been queued. */
+  reserveForLateFaults(): void {
+    this.nextReservedSequence = this.nextSequence
+    this.nextSequence += RESERVED_FOR_FAULTS
+  }
+
+  /** Schedules a fault as if it had been queued with those of the plan, so that it wins the same ties as in a replay. */
+  pushLateFault(atUs: number, fault: Fault): void {
+    const event = blankEvent()
+    event.atUs = atUs
+    event.sequence = this.nextReservedSequence++
+    event.kind = EventKind.fault
+    event.node = NOWHERE
+    event.body = fault
+    this.length++
+    // The wheel would put it behind the events with the same time.
+    this.later.add(event)
   }
 
   /** Schedules the end of a fault. */

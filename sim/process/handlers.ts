@@ -6,6 +6,7 @@ import type { ArmedTimer, SimulatedNode } from '../node/node.ts'
 import { refusePromise } from '../machine/promise.ts'
 import type { TraceHash } from '../events/run-record.ts'
 import { Kind } from '../events/trace.ts'
+import type { StepObserver } from './step-observer.ts'
 
 /** The parts of the world needed to run handlers. */
 export interface HandlerHost {
@@ -13,6 +14,7 @@ export interface HandlerHost {
   readonly outputs: { carryOut(node: SimulatedNode): void; keepDiskOnly(node: SimulatedNode): void }
   readonly processes: { stopAfter(node: SimulatedNode, error: unknown): void }
   readonly observe: ((node: SimulatedNode) => void) | undefined
+  readonly stepObserver: StepObserver | undefined
   record(
     kind: number,
     node: SimulatedNode,
@@ -55,7 +57,7 @@ export class Handlers {
       threw = true
     }
     if (returned !== undefined) refusePromise(returned, name, node.id)
-    this.finish(node, threw, thrown)
+    this.finish(node, name, threw, thrown)
   }
 
   /** Records a delivery and calls `onMessage`. */
@@ -83,24 +85,25 @@ export class Handlers {
       threw = true
     }
     if (returned !== undefined) refusePromise(returned, 'onMessage', node.id)
-    this.finish(node, threw, thrown)
+    this.finish(node, type.name, threw, thrown)
   }
 
   /** Records a timer event and calls `onTimer`. */
   wake(node: SimulatedNode, { timer, key, label, cause }: ArmedTimer): void {
     this.host.record(Kind.timer, node, undefined, key, label, 0, cause, timer)
     this.handling = node
+    const trigger = typeof timer === 'string' ? timer : timer.type
     let returned: unknown
     try {
       const machine = node.machine!
       if (machine.onTimer === undefined) throw new TypeError(`the timer ${key} has come, and there is no onTimer`)
       returned = machine.onTimer(node.state, node.context, timer)
     } catch (error) {
-      this.finish(node, true, error)
+      this.finish(node, trigger, true, error)
       return
     }
     if (returned !== undefined) refusePromise(returned, 'onTimer', node.id)
-    this.finish(node, false, undefined)
+    this.finish(node, trigger, false, undefined)
   }
 
   peerChanged(node: SimulatedNode, peer: SimulatedNode, status: 'up' | 'down'): void {
@@ -120,9 +123,10 @@ export class Handlers {
     }
   }
 
-  private finish(node: SimulatedNode, threw: boolean, thrown: unknown): void {
+  private finish(node: SimulatedNode, trigger: string, threw: boolean, thrown: unknown): void {
     const { host } = this
     this.handling = undefined
+    host.stepObserver?.ended(node, trigger)
     this.finishing = node
     if (threw) {
       host.outputs.keepDiskOnly(node)

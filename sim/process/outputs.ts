@@ -10,12 +10,14 @@ import { type ArmedCrash, OutputKind, type SimulatedNode } from '../node/node.ts
 import { Kind } from '../events/trace.ts'
 import type { KernelCall } from './process-kernel.ts'
 import type { IoCapture } from './io-capture.ts'
+import type { StepObserver } from './step-observer.ts'
 
 /** The parts of the world needed to execute handler output. */
 export interface OutputHost {
   readonly nowUs: number
   readonly queue: EventQueue
   readonly io: IoCapture | undefined
+  readonly stepObserver: StepObserver | undefined
   readonly hash: { readonly events: number }
   readonly processes: {
     crash(node: SimulatedNode, power: boolean, reason: string, fault: number | undefined): void
@@ -67,6 +69,7 @@ export class Outputs {
     this.kinds[at] = kind
     this.targets[at] = to
     this.bodies[at] = body
+    this.host.stepObserver?.emitted(kind, to, body)
   }
 
   /** Executes the queued output after the handler has returned. */

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { planDrawnRun } from '../../explore/plan/drawn-plan.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
@@ -23,14 +24,19 @@ test.each([...reportedRaftBugs, ...reportedDhtBugs, ...reportedBrokerBugs])(
   },
 )
 
+test.each([
+  ['hashicorp-raft-696', 17],
+  ['stale-members', 228],
+  ['silent-newcomer', 62],
+])('strikes at rare steps find %s with seed %i, in a plan that the correct code passes', (bug, seed) => {
+  const plan = planRun(raftKv, seed, { ...raftKv.defaults, bug }, { strategy: 'rare-steps' })
+  expect(executeRun(raftKv, plan).verdict).toBe('violated')
+  expect(executeRun(raftKv, { ...plan, settings: raftKv.defaults }).verdict).toBe('ok')
+})
+
 describe('a leader that refuses writes after an interrupted transfer', () => {
   const bug = 'hashicorp-raft-696'
   const settings = { ...raftKv.defaults, bug }
-
-  test('is found by the aftermath of a seed whose default run passes', () => {
-    const run = (strategy: 'default' | 'aftermath') => executeRun(raftKv, planRun(raftKv, 94, settings, { strategy }))
-    expect([run('default').verdict, run('aftermath').verdict]).toEqual(['ok', 'violated'])
-  })
 
   test.each([
     ['whose clients fail only a few times', 2_003, 'default'],
@@ -38,7 +44,12 @@ describe('a leader that refuses writes after an interrupted transfer', () => {
   ] as const)('fails a run %s', (_what, seed, strategy) => {
     // These seeds show the rare situation only without the further restarts of a deploy.
     const withoutDeploys: Scenario = { ...raftKv, faults: { ...raftKv.faults, without: ['deploy'] } }
-    expect(executeRun(raftKv, planRun(withoutDeploys, seed, settings, { strategy })).verdict).toBe('violated')
+    const request = { scenario: withoutDeploys, seed, settings }
+    const plan =
+      strategy === 'default'
+        ? planRun(withoutDeploys, seed, settings)
+        : planDrawnRun({ ...request, choice: { strategy } })
+    expect(executeRun(raftKv, plan).verdict).toBe('violated')
   })
 
   test('is not excused by an operator who moves the role during the recovery', () => {

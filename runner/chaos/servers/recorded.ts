@@ -1,12 +1,15 @@
 import type { NodeId, PlainData } from '../../../sim/machine/machine.ts'
+import { planDrawnRun } from '../../../explore/plan/drawn-plan.ts'
+import type { RunPlan } from '../../../explore/result.ts'
 import type { NodeSpec, Scenario } from '../../../explore/scenario/scenario.ts'
+import { INGREDIENT_NAMES, STRATEGY_NAMES } from '../../../explore/strategies/names.ts'
 import { configOf, findScenario, loadCatalogue, type Catalogue } from '../../project/catalogue.ts'
 import type { InputTap } from '../../../runtime/host/incarnation/input-tap.ts'
 import { recordTo } from '../../../runtime/recording/record-to.ts'
 import type { RecordedCode } from '../../../runtime/recording/replay/replay-node.ts'
 import type { RecordedMachine } from '../../../runtime/recording/replay/replay-recording.ts'
 import type { ServerRequest } from './server-messages.ts'
-import { machineOf, specsOf, systemUnderTest, type SystemUnderTest } from '../system-under-test.ts'
+import { machineOf, specsOf, type SystemRequest, systemUnderTest, type SystemUnderTest } from '../system-under-test.ts'
 
 /** The parameters, besides the scenario, that determine a server's machine. */
 type MachineParameters = Pick<ServerRequest, 'seed' | 'settings' | 'nemesis' | 'strategy' | 'upgraded'>
@@ -49,8 +52,19 @@ export function isOfChaos({ configuration }: RecordedMachine): boolean {
 /** Recreates a recorded server's machine and protocol. */
 export function recordedServer(catalogue: Catalogue, { self, system, configuration }: RecordedMachine): RecordedCode {
   const parameters = (configuration as unknown as { readonly chaos: MachineParameters }).chaos
-  const tested = systemUnderTest({ ...parameters, scenario: findScenario(catalogue, system) })
+  const request = { ...parameters, scenario: findScenario(catalogue, system) }
+  const tested = systemUnderTest(request, planOfRetiredStrategy(request))
   return { machine: machineOf(specOf(tested, self), parameters.upgraded), protocol: tested.protocol }
+}
+
+/**
+ * A recording of 0.9 may name a strategy that users can no longer choose. Its plan says which servers were added. In
+ * `petrel chaos`, `guided` drew the same servers as the default.
+ */
+function planOfRetiredStrategy({ strategy: name, nemesis, ...request }: SystemRequest): RunPlan | undefined {
+  if (STRATEGY_NAMES.includes(name)) return undefined
+  const strategy = INGREDIENT_NAMES.find((ingredient) => ingredient === (name as string)) ?? 'default'
+  return planDrawnRun({ ...request, choice: { nemesis, strategy } })
 }
 
 function specOf(tested: SystemUnderTest, self: NodeId): NodeSpec {

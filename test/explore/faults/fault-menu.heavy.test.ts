@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { drawFaults } from '../../../explore/strategies/fault-plan.ts'
-import { STRATEGY_NAMES, type StrategyName } from '../../../explore/strategies/names.ts'
+import { INGREDIENT_NAMES, type IngredientName, type StrategyName } from '../../../explore/strategies/names.ts'
 import type { FaultMenu } from '../../../explore/scenario/scenario.ts'
 import { type Fault, NOTED } from '../../../sim/faults/faults.ts'
 
@@ -14,7 +14,13 @@ const DAY_MS = 86_400_000
 function drawn(
   menu: FaultMenu,
   calmAtMs = 6000,
-  strategies: readonly StrategyName[] = STRATEGY_NAMES,
+  strategies: readonly (StrategyName | IngredientName)[] = [
+    'default',
+    'uniform',
+    'mixed',
+    'cycles',
+    ...INGREDIENT_NAMES,
+  ],
 ): readonly Fault[] {
   const noting: FaultMenu = { quorumRole: 'server', moments: ['elected'], leads: 'elected', ...menu }
   return strategies.flatMap((strategy) =>

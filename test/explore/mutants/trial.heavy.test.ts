@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest'
 import { settingsWithBug } from '../../../explore/scenario/planted.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { planRun } from '../../../explore/plan/plan-run.ts'
-import { openSearch } from '../../../explore/sweep/search.ts'
-import { continueTrial, isOver, type Oracle, type TrialProgress, UNBEGUN } from '../../../explore/mutants/trial.ts'
+import { continueTrial } from '../../../explore/mutants/trial-slice.ts'
+import { isOver, type Oracle, type TrialProgress, UNBEGUN } from '../../../explore/mutants/trial.ts'
 import { trialFigures } from '../../../explore/mutants/trial-figures.ts'
 import { dice } from '../support/dice.ts'
 
@@ -13,8 +13,8 @@ const request = { settings: settingsWithBug(scenario, 'D1') }
 function trial(oracle: Oracle, budgetRuns: number, slice = budgetRuns): TrialProgress {
   let progress = UNBEGUN
   while (!isOver(progress, oracle, budgetRuns)) {
-    const search = openSearch(scenario, request, 1, progress.runs)
-    progress = continueTrial(search, progress, oracle, Math.min(slice, budgetRuns - progress.runs))
+    const count = Math.min(slice, budgetRuns - progress.runs)
+    progress = continueTrial(scenario, request, { firstSeed: 1, begun: progress, oracle, count })
   }
   return progress
 }

@@ -109,7 +109,7 @@ test('an entry is read as it was written, whatever its title', async () => {
   const failure = fc.record({
     fingerprint: fc.stringMatching(/^[\da-f]{8}$/),
     seed: fc.maxSafeNat(),
-    strategy: fc.constantFrom(undefined, 'messages' as const, 'aftermath' as const),
+    strategy: fc.constantFrom(undefined, 'messages' as const, 'rare-steps' as const),
     isSecondary: fc.boolean(),
     faultKinds: fc.subarray(['kill', 'http-error', 'loss']),
   })

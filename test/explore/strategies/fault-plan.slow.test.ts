@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { drawFaults, type PlanSubject } from '../../../explore/strategies/fault-plan.ts'
-import { STRATEGY_NAMES, type StrategyName } from '../../../explore/strategies/names.ts'
+import { INGREDIENT_NAMES, type IngredientName, type StrategyName } from '../../../explore/strategies/names.ts'
 import { type Fault, FILE_RENAMED, NOTED } from '../../../sim/faults/faults.ts'
 import { DRAWN_KINDS } from '../../../explore/faults/draw-faults.ts'
 import { sized } from '../../support/extended.ts'
@@ -158,17 +158,18 @@ describe('a drawn plan', () => {
 })
 
 describe('a strategy', () => {
+  const names = ['default', 'uniform', 'mixed', 'cycles', ...INGREDIENT_NAMES] as const
   const withMoments: PlanSubject = { ...subject, menu: { ...subject.menu, moments: ['became leader', 'recovered'] } }
-  const drawn = (strategy: StrategyName, about: PlanSubject = withMoments): readonly Fault[][] =>
+  const drawn = (strategy: StrategyName | IngredientName, about: PlanSubject = withMoments): readonly Fault[][] =>
     SEEDS.slice(0, 800).map((seed) => [...drawFaults(seed, about, strategy).faults])
 
-  test.each(STRATEGY_NAMES)('%s is deterministic and uses only the selected kinds', (strategy) => {
+  test.each(names)('%s is deterministic and uses only the selected kinds', (strategy) => {
     expect(drawn(strategy)).toEqual(drawn(strategy))
     const restricted = drawn(strategy, { ...withMoments, nemesis: ['partition', 'kill'] }).flat()
     expect(new Set(restricted.map(({ kind }) => kind))).toEqual(new Set(['partition', 'kill']))
   })
 
-  test.each(STRATEGY_NAMES)('%s never restarts a server after a lost sync or misdirected write', (strategy) => {
+  test.each(names)('%s never restarts a server after a lost sync or misdirected write', (strategy) => {
     const trusting = drawn(strategy).filter((plan) => {
       const untrusted = new Set(
         plan.flatMap((fault) => (fault.kind === 'lost-sync' || fault.kind === 'misdirected-write' ? [fault.node] : [])),

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
+import { planDrawnRun } from '../../../explore/plan/drawn-plan.ts'
 import { planRun } from '../../../explore/plan/plan-run.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
@@ -18,8 +19,8 @@ async function json(command: string) {
 
 describe('power losses before a sync', () => {
   const SEEDS = Array.from({ length: 40 }, (_, index) => index + 1)
-  const faultsOf = (scenario: Scenario, seed: number, strategy: 'default' | 'guided' = 'default') =>
-    planRun(scenario, seed, { ...scenario.defaults, bug: 'ack-before-sync' }, { strategy }).faults
+  const settings = { ...hermes.defaults, bug: 'ack-before-sync' }
+  const faultsOf = (scenario: Scenario, seed: number) => planRun(scenario, seed, settings).faults
   const aimedIn = (scenario: Scenario) =>
     SEEDS.flatMap((seed) => faultsOf(scenario, seed)).filter(({ when }) => when?.note.endsWith('was sent'))
   const withFaults = (faults: Scenario['faults']): Scenario => ({ ...hermes, faults: { ...hermes.faults, ...faults } })
@@ -36,10 +37,9 @@ describe('power losses before a sync', () => {
 
   test('are added to the faults that a seed has anyway', () => {
     expect(aimedIn(hermes).map(({ when }) => when!.note)).toContain('ack was sent')
-    // Without a corpus, `guided` draws the plain default plan.
     for (const seed of SEEDS)
       expect(faultsOf(hermes, seed).filter(({ when }) => !when?.note.endsWith('was sent'))).toEqual(
-        faultsOf(hermes, seed, 'guided'),
+        planDrawnRun({ scenario: hermes, seed, settings, choice: {} }).faults,
       )
   })
 
@@ -71,7 +71,7 @@ describe('with --bail, the passes take turns', () => {
   test('and a sweep that finds nothing has the same totals', async () => {
     const result = await json('run --runs 100 --jobs 1 --bail')
     expect(result).toMatchObject({ status: 0, runs: 100 })
-    expect(result.passes.slice(0, 3)).toMatchObject([{ runs: 100 }, { runs: 100 }, { runs: 25 }])
+    expect(result.passes.slice(0, 3)).toMatchObject([{ runs: 100 }, { runs: 100 }, { runs: 40 }])
     expect(result).toEqual(await json('run --runs 100 --jobs 1'))
   })
 })

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { planRun } from '../../../explore/plan/plan-run.ts'
+import { type DrawChoice, planDrawnRun } from '../../../explore/plan/drawn-plan.ts'
 import { executeRun } from '../../../explore/run/run.ts'
+import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { isSurvivable } from '../../../explore/shrinking/claims.ts'
 import { plainPlan } from '../../../explore/shrinking/plain-plan.ts'
 import { shippedScenarios } from '../../../runner/project/shipped-scenarios.ts'
@@ -9,9 +10,11 @@ import type { Fault } from '../../../sim/faults/faults.ts'
 import { EXTENDED, sample } from '../../support/extended.ts'
 
 const SEEDS = Array.from({ length: 60 }, (_, place) => place + 1)
+const planWith = (scenario: Scenario, seed: number, strategy: DrawChoice['strategy'], settings = scenario.defaults) =>
+  planDrawnRun({ scenario, seed, settings, choice: { strategy } })
 /** Plans whose triggered faults are resolved to their actual times and nodes. */
 const plans = SEEDS.map((seed) => {
-  const plan = planRun(raftKv, seed, raftKv.defaults, { strategy: 'pairs' })
+  const plan = planWith(raftKv, seed, 'pairs')
   return plainPlan(plan, executeRun(raftKv, plan))
 })
 const runsWith = (belong: (one: Fault, other: Fault) => boolean): number =>
@@ -19,10 +22,7 @@ const runsWith = (belong: (one: Fault, other: Fault) => boolean): number =>
 
 test.each(sample(shippedScenarios, 3))('$name passes under pairs of faults', async ({ load }) => {
   const scenario = await load()
-  for (const seed of [1, 2])
-    expect(executeRun(scenario, planRun(scenario, seed, scenario.defaults, { strategy: 'pairs' })).violations).toEqual(
-      [],
-    )
+  for (const seed of [1, 2]) expect(executeRun(scenario, planWith(scenario, seed, 'pairs')).violations).toEqual([])
 })
 
 describe('the pairs strategy', () => {
@@ -74,7 +74,7 @@ describe('the pairs strategy', () => {
       (strategy) =>
         SEEDS.filter(
           (seed) =>
-            executeRun(raftKv, planRun(raftKv, seed, { ...raftKv.defaults, bug: 'R10' }, { strategy })).verdict ===
+            executeRun(raftKv, planWith(raftKv, seed, strategy, { ...raftKv.defaults, bug: 'R10' })).verdict ===
             'violated',
         ).length,
     )

@@ -124,14 +124,14 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
   })
 
   test.runIf(EXTENDED)(
-    'matches a single process when verifying, shrinking, using the guided strategy and stopping at a failure',
+    'matches a single process when verifying, shrinking, using another strategy and stopping at a failure',
     async () => {
       const folder = freshProject()
       worker(folder)
       for (const options of [
         ['--runs', '10', '--verify'],
         ['--runs', '40', '--bug', 'skips-sync'],
-        ['--runs', '300', '--strategy', 'guided'],
+        ['--runs', '40', '--strategy', 'rare-steps'],
         ['--runs', '200', '--bug', 'skips-sync', '--bail', '--no-shrink'],
       ]) {
         const run = start(folder, ['fleet', 'run', ...options, '--redis', REDIS_URL, '--json'])
@@ -145,7 +145,7 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
     const options = ['--bug', 'stuck', '--runs', '100', '--no-shrink', '--json']
     worker(folder)
     const result = await documentOf(start(folder, ['fleet', 'run', ...options, '--redis', REDIS_URL]))
-    expect(result).toMatchObject({ passes: [{}, {}, { runs: 25 }], failures: [{ strategy: 'aftermath' }] })
+    expect(result).toMatchObject({ passes: [{}, {}, { runs: 40 }], failures: [{ strategy: 'rare-steps' }] })
     expect(result).toEqual(await documentOf(start(folder, ['run', ...options, '--jobs', '1'])))
   })
 

@@ -1,16 +1,15 @@
 import { getEventListeners } from 'node:events'
 import { expect, test } from 'vitest'
-import { EPOCH_RUNS } from '../../../explore/guided/knowledge.ts'
 import { sweep } from '../../../runner/sweep/sweep.ts'
 import type { Runner } from '../../../runner/sweep/task.ts'
 import { perform } from '../../../runner/sweep/perform.ts'
 import { echo } from '../vitest/echo.ts'
 
-test('a guided sweep of several epochs leaves no listener on the signal that later sweeps share', async () => {
+test('a sweep leaves no listener on the signal that later sweeps share', async () => {
   const scenario = echo({ defaults: { operations: 2, durationMs: 200 } })
   const runner: Runner = {
     parallel: 1,
-    taskRuns: EPOCH_RUNS,
+    taskRuns: 2,
     run: async (task) => perform(scenario, task),
     verify: () => Promise.reject(new Error('nothing is verified here')),
     close: async () => {},
@@ -18,12 +17,12 @@ test('a guided sweep of several epochs leaves no listener on the signal that lat
   const { signal } = new AbortController()
   const [pass] = await sweep({
     scenario,
-    request: { settings: scenario.defaults, strategy: 'guided' },
-    range: { firstSeed: 1, runs: 3 * EPOCH_RUNS },
+    request: { settings: scenario.defaults },
+    range: { firstSeed: 1, runs: 6 },
     openRunner: () => runner,
     signal,
     onProgress: () => {},
   })
-  expect(pass!.merge.totals().runs).toBe(3 * EPOCH_RUNS)
+  expect(pass!.merge.totals().runs).toBe(6)
   expect(getEventListeners(signal, 'abort')).toHaveLength(0)
 })

@@ -47,8 +47,8 @@ describe('simulate', () => {
     expect(replayed.violations[0]!.property).toBe('no server was restarted')
   })
 
-  // The strategy `long` needs the property `bounded`, with which it is tested.
-  test.each(STRATEGY_NAMES.filter((name) => name !== 'long'))(
+  // The strategy `long` needs the property `bounded`, with which it is tested. `aftermath` is for async nodes.
+  test.each(STRATEGY_NAMES.filter((name) => name !== 'long' && name !== 'aftermath'))(
     'takes the strategy %s, as the command does',
     async (strategy) => {
       expect(await simulate(echo(), { runs: 2, strategy })).toMatchObject({ passes: [{ strategy, runs: 2 }] })

@@ -6,7 +6,8 @@ import { planRun } from '../../../../explore/plan/plan-run.ts'
 import type { RunResult } from '../../../../explore/result.ts'
 import { executeRun } from '../../../../explore/run/run.ts'
 import type { Scenario } from '../../../../explore/scenario/scenario.ts'
-import { openSearch } from '../../../../explore/sweep/search.ts'
+import { UNBEGUN } from '../../../../explore/mutants/trial.ts'
+import { continueTrial } from '../../../../explore/mutants/trial-slice.ts'
 import { failureReport } from '../../../../reports/failure/failure.ts'
 import { storyOf } from '../../../../reports/failure/story.ts'
 import { PLAIN } from '../../../../reports/text/style.ts'
@@ -133,7 +134,8 @@ test('a planted bug that violates bounded is searched for in long runs', () => {
   const bugs = [{ id: 'leak', about: 'It leaks.', violates: 'bounded', rarity: 'common' }] as const
   const scenario = leaky(keepsAll, {}, { bugs })
   const [{ settings }] = mutantsOf([scenario], {}) as [ReturnType<typeof mutantsOf>[0]]
-  expect(openSearch(scenario, { settings }, 1).next().verdict).toBe('violated')
+  const { hit } = continueTrial(scenario, { settings }, { firstSeed: 1, begun: UNBEGUN, oracle: 'internal', count: 1 })
+  expect(hit).toMatchObject({ run: 1 })
 })
 
 test('mistakes in its use are refused', () => {

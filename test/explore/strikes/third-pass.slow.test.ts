@@ -1,14 +1,11 @@
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { planRun } from '../../../explore/plan/plan-run.ts'
-import { executeRun } from '../../../explore/run/run.ts'
 import type { Scenario } from '../../../explore/scenario/scenario.ts'
 import { simulate } from '../../../runner/vitest/simulate.ts'
-import { raftKv } from '../../../scenarios/raft-kv.ts'
 import { petrelInProcess } from '../../cli/support/in-process.ts'
 import { ROOT } from '../../support/compiler.ts'
 import { temporaryFolder } from '../../support/temp-folder.ts'
-import { handover as built } from './support/handover/petrel.config.ts'
+import { handover as built } from '../strategies/support/handover/petrel.config.ts'
 
 const handover = built as unknown as Scenario
 const PROJECT = join(ROOT, 'test/explore/strategies/support/handover')
@@ -19,12 +16,10 @@ async function json(command: string, ...more: string[]) {
   return { status, ...JSON.parse(stdout, (key, value) => (key === 'wallMs' ? undefined : value)) }
 }
 
-const plan = (scenario: Scenario, seed: number) => planRun(scenario, seed, scenario.defaults, { strategy: 'aftermath' })
-
 describe('the third pass, on machines without notes', () => {
   test('finds what two passes miss, with a seed and a token that fail again', async () => {
     const result = await json(SWEEP)
-    expect(result).toMatchObject({ status: 1, passes: [{ runs: 100 }, { runs: 100 }, { runs: 25 }] })
+    expect(result).toMatchObject({ status: 1, passes: [{ runs: 100 }, { runs: 100 }, { runs: 40 }] })
     const [{ seed, strategy, token }] = result.failures
     expect((await json(`run --bug stuck --no-shrink --seed ${seed} --strategy ${strategy}`)).status).toBe(1)
     expect((await json('replay', token)).status).toBe(1)
@@ -40,31 +35,9 @@ describe('the third pass, on machines without notes', () => {
 
   test('runs in vitest, shrinks, and passes without the bug', async () => {
     const { failures } = await simulate(handover, { bug: 'stuck', runs: 100 }, '0000000')
-    expect(failures).toMatchObject([{ strategy: 'aftermath' }])
+    expect(failures).toMatchObject([{ strategy: 'rare-steps' }])
     expect(failures[0]!.shrunk!.plan.faults.length).toBeLessThanOrEqual(2)
     const { verdict, passes } = await simulate(handover, { runs: 100 }, '0000000')
-    expect([verdict, passes[2]]).toMatchObject(['ok', { strategy: 'aftermath', runs: 25 }])
-  })
-})
-
-describe('an aftermath plan', () => {
-  test.each([2, 3, 4])('repeats the default run of seed %d up to its pause', (seed) => {
-    const aimed = plan(raftKv, seed)
-    const { atMs } = [...aimed.faults].reverse().find(({ kind }) => kind === 'pause')!
-    const [before, after] = [planRun(raftKv, seed, raftKv.defaults), aimed].map(
-      (one) => executeRun(raftKv, { ...one, endMs: atMs - 0.001 }).traceHash,
-    )
-    expect(after).toBe(before)
-  })
-
-  test('keeps to the fault model and to adjustPlan', () => {
-    const bounded: Scenario = {
-      ...handover,
-      faults: { kinds: ['partition'], lostForGood: 0, bounds: { outageMs: 40 } },
-    }
-    const { faults } = plan(bounded, 1)
-    expect(faults.length).toBeGreaterThan(0)
-    expect(faults.filter((fault) => fault.kind !== 'partition' || fault.forMs > 40)).toEqual([])
-    expect(plan({ ...handover, adjustPlan: (drawn) => ({ ...drawn, faults: [] }) }, 1).faults).toEqual([])
+    expect([verdict, passes[2]]).toMatchObject(['ok', { strategy: 'rare-steps', runs: 40 }])
   })
 })
