@@ -186,7 +186,7 @@ export interface BakedInstant {
 
 /** A classification of a failure's cause, intended to be equal for the same bug across seeds. */
 export interface Cause {
-  /** The most severe class of fault required: `none`, `network`, `clock`, `crash`, `power loss` or `disk`. */
+  /** The most severe class of fault required: `none`, `network`, `clock`, `crash`, `power loss`, `small disk` or `disk`. */
   readonly adversity: string
   /**
    * The message types that other nodes exchanged between a request and its wrong response. Undefined if no response is

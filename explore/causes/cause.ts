@@ -21,9 +21,12 @@ import type { Scenario } from '../scenario/scenario.ts'
  */
 
 /** Fault classes in order of severity. Each includes the earlier ones. */
-export const ADVERSITIES = ['none', 'network', 'clock', 'crash', 'power loss', 'disk'] as const
+export const ADVERSITIES = ['none', 'network', 'clock', 'crash', 'power loss', 'small disk', 'disk'] as const
 
 export type Adversity = (typeof ADVERSITIES)[number]
+
+/** No other fault is weakened into one of these, so a plan without it is the same as in the class before. */
+const ONLY_IF_PLANNED: ReadonlySet<Adversity> = new Set(['clock', 'small disk'])
 
 /** The number of runs in which a milder fault class may reproduce the failure. */
 const ATTEMPTS = 32
@@ -70,6 +73,8 @@ export function adversityOf(fault: Fault): Adversity {
     case 'deploy':
     case 'holder-kill':
       return 'crash'
+    case 'small-disk':
+      return 'small disk'
     case 'database-restart':
       return fault.power === true ? 'power loss' : 'crash'
     default:
@@ -91,8 +96,7 @@ export function causeOf(
   const all = new Set(plan.faults.map(adversityOf))
   if (isNoisy(plan.network)) all.add('network')
   const present = Math.max(0, ...[...all].map((adversity) => ADVERSITIES.indexOf(adversity)))
-  // Without clock faults in the plan, `clock` is the same as `network`.
-  const others = ADVERSITIES.slice(0, present).filter((adversity) => adversity !== 'clock' || all.has('clock'))
+  const others = ADVERSITIES.slice(0, present).filter((one) => !ONLY_IF_PLANNED.has(one) || all.has(one))
   const milder = others.find((adversity) => reproducesWith(scenario, plan, adversity, fingerprint))
   return {
     adversity: milder ?? ADVERSITIES[present]!,

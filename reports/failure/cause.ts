@@ -12,6 +12,7 @@ const NEEDS: { readonly [adversity: string]: string } = {
   clock: 'requires clock faults; network faults were not enough',
   crash: 'requires a crash; network faults were not enough',
   'power loss': 'requires a power loss; a crash that keeps the page cache was not enough',
+  'small disk': 'requires a disk that stays full; the other faults were not enough',
   disk: 'requires a disk that loses or corrupts synced data; a power loss was not enough',
 }
 

@@ -59,6 +59,7 @@ test('a fault is classified by its most severe effect', () => {
     { ...crash, kind: 'crash-in-output', power: false },
     { ...crash, kind: 'power-loss' },
     { ...crash, kind: 'crash-in-recovery', power: true, times: 1 },
+    { ...crash, kind: 'small-disk', capacityBytes: 512, forMs: 5 },
     { ...crash, kind: 'kill', disk: 'empty' },
     { ...crash, kind: 'lost-sync', forMs: 5 },
   ]
@@ -70,6 +71,7 @@ test('a fault is classified by its most severe effect', () => {
     'crash',
     'power loss',
     'power loss',
+    'small disk',
     'disk',
     'disk',
   ])
