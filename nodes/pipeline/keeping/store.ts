@@ -11,7 +11,6 @@ import {
 import { type Batch, decodeParcel, type End } from '../batches/parcel.ts'
 import type { Step } from '../declaration/plan.ts'
 import type { OwnDisk, Places } from '../fencing/places.ts'
-import type { PipelineOptions } from '../worker/options.ts'
 import { removeRuns, removeStrayRuns } from './run-files.ts'
 import { count, countRun, type Ending, enter, type Keeper, type KeptSession, newKeeper, sessionOf } from './keeper.ts'
 import { measure } from './memory.ts'
@@ -32,7 +31,10 @@ export interface Store {
   own: OwnDisk | Places | undefined
 }
 
-type StoreLimits = Required<Pick<PipelineOptions, 'journalBytes' | 'maxEndedSessions'>>
+interface StoreLimits {
+  readonly journalBytes: number
+  readonly maxEndedSessions: number
+}
 
 type StoreRecord =
   /** The first element of each record is the step's name. */
