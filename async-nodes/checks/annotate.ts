@@ -1,6 +1,6 @@
 /** Adds to a trace what only the nodes know, and shows their datagrams and stored values without the envelopes. */
 import { inspect } from 'node:util'
-import { HEADER_BYTES } from '../../nodes/storage/journal.ts'
+import { HEADER_BYTES } from '../../nodes/storage/journal-format.ts'
 import { decodeBetween } from '../../sim/encoding/encoding.ts'
 import type { IoRecord } from '../../sim/events/io.ts'
 import { NODE_STORAGE_PATH, type ReplicaValue, type Trace, type TraceEvent } from '../../sim/events/trace.ts'

@@ -1,5 +1,5 @@
 import type { Machine, NodeId } from '../../sim/machine/machine.ts'
-import { isWholeRecord } from '../storage/journal.ts'
+import { isWholeRecord } from '../storage/journal-format.ts'
 import {
   isReplyToTerm,
   matchIndexAfter,

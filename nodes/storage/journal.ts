@@ -3,6 +3,8 @@ import { CorruptDataError } from '../../sim/machine/corrupt-data.ts'
 import { crc32 } from '../../sim/encoding/checksum.ts'
 import { decodeBetween, encodeForNow } from '../../sim/encoding/encoding.ts'
 import { slabCopy } from '../../sim/encoding/slab.ts'
+import { hasDecayed } from './journal-damage.ts'
+import { CHECKSUM_AT, checksumOf, HEADER_BYTES, isWholeRecord, OFFSET_AT, UNSYNCED_AT } from './journal-format.ts'
 
 /**
  * An append-only file of records that survives a power loss at any byte.
@@ -11,11 +13,10 @@ import { slabCopy } from '../../sim/encoding/slab.ts'
  * synced, and a CRC-32 of the header and data. Unsynced records can be missing, torn or persisted out of order, so
  * recovery ends the journal at the first invalid record. But if a later valid record shows that this offset had been
  * synced, the disk has lost durable data, and recovery fails instead of silently dropping it (Protocol-Aware Recovery,
- * Alagappan et al., FAST 2018, section 3.3).
+ * Alagappan et al., FAST 2018, section 3.3). So does a record that shows decay instead of a tear, and a file that
+ * is shorter than the piece with which it began. A file that has lost appended records from its end looks like one to
+ * which they were never written.
  */
-
-/** Four big-endian uint32 fields: data length, record offset, preceding unsynced bytes and checksum. */
-export const HEADER_BYTES = 16
 
 /** A reusable buffer for encoding small journals. */
 const scratch = new Uint8Array(16_384)
@@ -90,7 +91,7 @@ export function syncJournal(journal: Journal, disk: Disk): void {
 
 /**
  * Encodes records as a journal file, for example for a node's initial disk. With `offset`, encodes the part of a
- * file that starts at that byte.
+ * file that starts at that byte. Sync the file before it gets the journal's name: recovery takes a part of it for damage.
  */
 export function journalImage(records: readonly AnyPlainData[], offset = 0): Uint8Array {
   const image = journalImageForNow(records, offset)
@@ -107,7 +108,14 @@ export function journalImageForNow(records: readonly AnyPlainData[], offset: num
     image.set(bytes, length)
     length += bytes.length
   }
+  if (offset === 0 && length > 0) recordFirstPiece(image, length)
   return image.subarray(0, length)
+}
+
+function recordFirstPiece(image: Uint8Array, pieceBytes: number): void {
+  const dataBytes = new DataView(image.buffer, image.byteOffset).getUint32(0)
+  putUint32(image, UNSYNCED_AT, pieceBytes)
+  putUint32(image, CHECKSUM_AT, checksumOf(image, 0, HEADER_BYTES + dataBytes))
 }
 
 function grown(image: Uint8Array, atLeast: number): Uint8Array {
@@ -132,13 +140,14 @@ export function recoverJournal(disk: Disk, path: string, isWhole = isWholeRecord
   while (isWhole(bytes, view, end)) {
     const next = end + HEADER_BYTES + view.getUint32(end)
     offsets.push(end)
-    durableLength = Math.max(durableLength, end - view.getUint32(end + 8))
+    durableLength = Math.max(durableLength, end - view.getUint32(end + UNSYNCED_AT))
     records.push(decodeBetween(bytes, end + HEADER_BYTES, next))
     end = next
   }
   const cutBytes = bytes.length - end
+  if (end < firstPieceBytes(view, end > 0)) throw new JournalDamaged(path, end)
   if (cutBytes > 0) {
-    if (wasSyncedBeyond(bytes, view, end)) throw new JournalDamaged(path, end)
+    if (wasSyncedBeyond(bytes, view, end) || hasDecayed(bytes, end, offsets)) throw new JournalDamaged(path, end)
     disk.truncate(path, end)
   }
   // The last records may be only in the page cache. After a failed sync, Linux does not write them unless they change.
@@ -179,9 +188,9 @@ function encodeTransient(record: AnyPlainData): EncodedRecord {
 
 function withHeader({ bytes, dataChecksum }: EncodedRecord, offset: number, syncedLength: number): Uint8Array {
   putUint32(bytes, 0, bytes.length - HEADER_BYTES)
-  putUint32(bytes, 4, offset)
-  putUint32(bytes, 8, offset - syncedLength)
-  putUint32(bytes, 12, crc32(bytes, 0, 12) ^ dataChecksum)
+  putUint32(bytes, OFFSET_AT, offset)
+  putUint32(bytes, UNSYNCED_AT, offset - syncedLength)
+  putUint32(bytes, CHECKSUM_AT, crc32(bytes, 0, CHECKSUM_AT) ^ dataChecksum)
   return bytes
 }
 
@@ -192,25 +201,23 @@ function putUint32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at + 3] = value
 }
 
-/** Covers the first three header fields and the data. */
-function checksum(bytes: Uint8Array, start: number, end: number): number {
-  return (crc32(bytes, start, start + 12) ^ crc32(bytes, start + HEADER_BYTES, end)) >>> 0
-}
-
-/** Whether a complete record with a valid checksum starts at this offset. */
-export function isWholeRecord(bytes: Uint8Array, view: DataView, offset: number): boolean {
-  if (offset + HEADER_BYTES > bytes.length) return false
-  const end = offset + HEADER_BYTES + view.getUint32(offset)
-  // Check the offset first: it cheaply rejects most false candidates and catches misdirected writes.
-  if (view.getUint32(offset + 4) !== offset >>> 0 || end > bytes.length) return false
-  return view.getUint32(offset + 12) === checksum(bytes, offset, end)
+/**
+ * The length of the piece with which the file began, or 0 if it began with an append. A header that has lost its data
+ * cannot be verified, so it has to be plausible.
+ */
+function firstPieceBytes(view: DataView, hasFirstRecord: boolean): number {
+  if (view.byteLength < HEADER_BYTES) return 0
+  const pieceBytes = view.getUint32(UNSYNCED_AT)
+  const recordBytes = HEADER_BYTES + view.getUint32(0)
+  const isCutShort = view.getUint32(OFFSET_AT) === 0 && view.byteLength < recordBytes && recordBytes <= pieceBytes
+  return hasFirstRecord || isCutShort ? pieceBytes : 0
 }
 
 /** Whether an intact later record shows that more than `end` bytes had been synced. */
 function wasSyncedBeyond(bytes: Uint8Array, view: DataView, end: number): boolean {
   for (let offset = end + 1; offset + HEADER_BYTES <= bytes.length; offset++) {
-    if (view.getUint32(offset + 4) !== offset >>> 0) continue
-    if (offset - view.getUint32(offset + 8) > end && isWholeRecord(bytes, view, offset)) return true
+    if (view.getUint32(offset + OFFSET_AT) !== offset >>> 0) continue
+    if (offset - view.getUint32(offset + UNSYNCED_AT) > end && isWholeRecord(bytes, view, offset)) return true
   }
   return false
 }

@@ -1,8 +1,9 @@
+const POLYNOMIAL = 0xedb88320
 /** Slicing-by-8 tables. Entry `256 * n + byte` is the CRC of `byte` followed by `n` zero bytes. */
 const TABLES = new Int32Array(8 * 256)
 for (let byte = 0; byte < 256; byte++) {
   let rest = byte
-  for (let bit = 0; bit < 8; bit++) rest = (rest >>> 1) ^ (rest & 1 ? 0xedb88320 : 0)
+  for (let bit = 0; bit < 8; bit++) rest = (rest >>> 1) ^ (rest & 1 ? POLYNOMIAL : 0)
   TABLES[byte] = rest
 }
 for (let place = 256; place < TABLES.length; place++) {
@@ -32,4 +33,20 @@ export function crc32(bytes: Uint8Array, from = 0, to = bytes.length, before = 0
   }
   for (; index < to; index++) rest = TABLES[(rest ^ bytes[index]!) & 0xff]! ^ (rest >>> 8)
   return ~rest >>> 0
+}
+
+/**
+ * Finds the one byte, among `length`, whose change would alter their CRC-32 by `difference` (the two checksums,
+ * combined with XOR). A CRC is linear, so running it backwards from the difference leads to that byte.
+ */
+export function findChangedByte(
+  difference: number,
+  length: number,
+): { readonly index: number; readonly bits: number } | undefined {
+  let rest = difference | 0
+  for (let index = length - 1; index >= 0 && rest !== 0; index--) {
+    for (let bit = 0; bit < 8; bit++) rest = rest < 0 ? ((rest ^ POLYNOMIAL) << 1) | 1 : rest << 1
+    if (rest >>> 8 === 0) return { index, bits: rest }
+  }
+  return undefined
 }

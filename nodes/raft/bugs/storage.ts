@@ -1,5 +1,5 @@
 import { DiskError } from '../../../sim/machine/machine.ts'
-import { isWholeRecord } from '../../storage/journal.ts'
+import { isWholeRecord } from '../../storage/journal-format.ts'
 import { truncateFrom } from '../state/log.ts'
 import { formatServer, recordEntries } from '../storage/persistence.ts'
 import type { RaftBug } from './bug.ts'

@@ -8,6 +8,7 @@ import {
   syncJournal,
   type Journal,
 } from '../../../nodes/storage/journal.ts'
+import { HEADER_BYTES } from '../../../nodes/storage/journal-format.ts'
 import type { PlainData } from '../../../sim/machine/machine.ts'
 import { MemoryDisk } from '../support/memory-disk.ts'
 
@@ -38,6 +39,20 @@ function written(groups: readonly (readonly PlainData[])[]): {
 
 function recover(bytes: Uint8Array): readonly PlainData[] {
   return recoverJournal(new MemoryDisk(new Map([[PATH, bytes]])), PATH)!.records
+}
+
+function isDamaged(bytes: Uint8Array): boolean {
+  try {
+    recover(bytes)
+    return false
+  } catch (error) {
+    if (error instanceof JournalDamaged) return true
+    throw error
+  }
+}
+
+function changed(bytes: Uint8Array, place: number, bits: number): Uint8Array {
+  return bytes.with(place, bytes[place]! ^ bits)
 }
 
 const groups = [['a', { term: 1 }], [['entry', 1, 'x']], ['tail one', 'tail two', 'tail three']]
@@ -107,6 +122,51 @@ describe('a journal', () => {
         expect(() => recover(rotten), `byte ${place} bit ${bit}`).toThrow(JournalDamaged)
       }
     }
+  })
+
+  test.each([
+    ['a text', 'last'],
+    ['a record that ends in a zero byte', ['term', 0]],
+    ['a record that ends in a single bit', ['term', 1]],
+    ['a record of several sectors', 'x'.repeat(700)],
+  ])('detects any flipped bit in its last record, which is %s', (_what, last) => {
+    const { disk, starts } = written([['first'], [last], []])
+    const bytes = disk.read(PATH)!
+    const places = Array.from({ length: bytes.length - starts[1]! }, (_, index) => starts[1]! + index)
+    const unnoticed = places.filter((place) => [1, 2, 16, 128].some((bit) => !isDamaged(changed(bytes, place, bit))))
+    expect(unnoticed).toEqual([])
+  })
+
+  test('detects any wrong byte inside its last record, and a flipped bit in an earlier record of the last sync', () => {
+    const { disk, starts } = written([['first'], ['second', 'third'], []])
+    const bytes = disk.read(PATH)!
+    for (let place = starts[2]!; place < bytes.length - 1; place++)
+      expect(isDamaged(changed(bytes, place, 0xa5)), `byte ${place}`).toBe(true)
+    for (let place = starts[1]!; place < starts[2]!; place++)
+      expect(isDamaged(changed(bytes, place, 4)), `byte ${place}`).toBe(true)
+  })
+
+  test('takes a lost end for a tear, even if it lacks only one bit', () => {
+    const { disk, starts } = written([['first'], [['term', 1], 'kept']])
+    const bytes = disk.read(PATH)!
+    for (let from = starts[1]!; from < starts[2]!; from++)
+      expect(recover(bytes.slice().fill(0, from, starts[2])), `from byte ${from}`).toEqual(['first'])
+  })
+
+  test('takes a lost sector for a tear, wherever it divides a record', () => {
+    for (let padding = 455; padding < 495; padding++) {
+      const { disk, starts } = written([['p'.repeat(padding)], [['term', 1]]])
+      const bytes = disk.read(PATH)!
+      for (const torn of [bytes.slice().fill(0, 512), bytes.slice().fill(0, starts[1], 512)])
+        expect(isDamaged(torn), `after ${padding} bytes`).toBe(false)
+    }
+  })
+
+  test('detects a cut in the piece with which it began, unless less than a header is left', () => {
+    const image = journalImage(records)
+    expect(recover(image)).toEqual(records)
+    for (let length = 0; length < image.length; length++)
+      expect(isDamaged(image.slice(0, length)), `${length} bytes`).toBe(length >= HEADER_BYTES)
   })
 
   test('detects a hole in synced data and a misdirected record', () => {
