@@ -1,3 +1,4 @@
+import { COMPLETED_UPGRADE, countFaults } from '../sim/faults/effects.ts'
 import { FAULT_EFFECTS } from '../sim/faults/faults.ts'
 import { columnsOf, colours, glyphsOf, heading } from './text/style.ts'
 import type { Style } from './text/style.ts'
@@ -10,8 +11,14 @@ const INDENT = ' '.repeat(14)
 const GAP = '  '
 
 /** A table of fault counts with one column per category, or a list if most kinds never occurred. */
-export function faultTable(faults: { readonly [kind: string]: number }, style: Style): readonly string[] {
-  const total = Object.values(faults).reduce((sum, times) => sum + times, 0)
+export function faultTable(effects: { readonly [kind: string]: number }, style: Style): readonly string[] {
+  const { [COMPLETED_UPGRADE]: completed = 0, ...faults } = effects
+  const upgrades = `  upgrades    ${plural(completed, 'run')} upgraded every server`
+  return [...countLines(faults, style), ...((faults['upgrade'] ?? 0) > 0 ? [heading(upgrades, style)] : [])]
+}
+
+function countLines(faults: { readonly [kind: string]: number }, style: Style): readonly string[] {
+  const total = countFaults(faults)
   const seen = Object.keys(faults).filter((kind) => faults[kind]! > 0)
   const listed = new Set([...EFFECTS, ...seen])
   const columns = categoryColumns(faults, style)

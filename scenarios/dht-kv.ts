@@ -328,6 +328,7 @@ export const dhtKv: Scenario = {
     quorumRole: 'server',
     emptyDiskRoles: ['server', 'client'],
     oldDiskRoles: ['client'],
+    rollbacks: true,
     diskBytes: { server: SMALL_DISK_BYTES },
     moments: dhtMoments,
   },

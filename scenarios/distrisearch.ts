@@ -276,6 +276,7 @@ export const searchScenario: Omit<Scenario, 'name' | 'about' | 'defaults' | 'top
     quorumRole: 'server',
     emptyDiskRoles: ['server', 'client'],
     oldDiskRoles: ['client'],
+    rollbacks: true,
     moments: MOMENTS,
     leads: 'control/became leader',
   },

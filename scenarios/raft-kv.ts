@@ -409,6 +409,7 @@ export const raftKv: Scenario = {
     quorumRole: 'server',
     emptyDiskRoles: ['server', 'client'],
     oldDiskRoles: ['client'],
+    rollbacks: true,
     partialCutsForGood: true,
     moments: raftMoments,
     leads: 'became leader',

@@ -198,7 +198,7 @@ export class FaultDriver {
       node.armedCrash = undefined
       node.recoveryCrashes = 0
       if (node.up || node.ended || node.lost) continue
-      this.host.processes.startIn(node, RECOVERY_RESTART_MS, { cause: -1 - node.index, disk: 'kept', upgrade: false })
+      this.host.processes.startIn(node, RECOVERY_RESTART_MS, { cause: -1 - node.index, disk: 'kept' })
     }
   }
 

@@ -31,6 +31,7 @@ export interface FaultHost extends TabHost {
   }
   readonly scheduler: { list(choice: FaultOf<'choice'>): void }
   readonly processes: {
+    readonly versions: { install(node: SimulatedNode, how: RestartPolicy): void }
     deploy(node: SimulatedNode, fault: FaultOf<'deploy'>): void
     crash(node: SimulatedNode, power: boolean, reason: string, fault: number | undefined): boolean
     keepWrites?(node: SimulatedNode, count: number): void

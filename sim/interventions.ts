@@ -34,7 +34,7 @@ export function intervene(world: InterventionHost, intervention: WorldInterventi
     case 'start': {
       const node = world.find(intervention.node)
       if (node !== undefined)
-        world.processes.startIfDue(node, node.incarnation, { cause: world.hash.events, disk: 'kept', upgrade: false })
+        world.processes.startIfDue(node, node.incarnation, { cause: world.hash.events, disk: 'kept' })
       break
     }
     case 'inject':

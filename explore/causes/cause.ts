@@ -66,6 +66,8 @@ export function adversityOf(fault: Fault): Adversity {
       return fault.kind === 'power-loss' || ('power' in fault && fault.power) ? 'power loss' : 'crash'
     case 'lost-sync':
     case 'bit-rot':
+    case 'truncated-file':
+    case 'lost-file':
     case 'misdirected-write':
       return 'disk'
     case 'disk-error':

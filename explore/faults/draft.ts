@@ -117,12 +117,12 @@ export class Draft {
     }
   }
 
-  /** Occasionally restarts the node with an old or empty disk, or with upgraded code. */
+  /** Occasionally restarts the node with an old or empty disk. */
   private shape(node: NodeId): Partial<Extract<Fault, { readonly kind: 'kill' }>> {
     const { menu, nodes } = this.subject
-    const { role, upgraded } = nodes.find(({ id }) => id === node)!
+    const { role } = nodes.find(({ id }) => id === node)!
     const roll = this.random.float()
-    if (roll < 0.1) return upgraded === undefined ? {} : { upgrade: true }
+    if (roll < 0.1) return {}
     const expendable = !this.servers.includes(node) || this.expendable.includes(node)
     if (roll < 0.25 && expendable && menu.emptyDiskRoles?.includes(role) === true) return { disk: 'empty' }
     if (roll < 0.4 && menu.oldDiskRoles?.includes(role) === true) return { disk: 'old' }

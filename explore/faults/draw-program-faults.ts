@@ -13,7 +13,7 @@ const IMPLIED_BY: Readonly<Record<Kind, FaultKind>> = {
   'idle-drop': 'stream-reset',
 }
 const CHANCE_PER_KIND = 0.25
-const DEFAULT_GRACE_MS = 1000
+export const DEFAULT_GRACE_MS = 1000
 const AIM: Aim = { gathered: 0, favourites: false, intensities: [1, 1, 2, 3] }
 
 /**
@@ -70,6 +70,5 @@ function entryOf(kind: Kind, node: NodeId, draft: Draft): Unnumbered {
     return { kind, atMs, forMs: draft.lasting(), idleMs: random.pick([20, 100, 500]), from: [node] }
   const graceMs = subject.menu.bounds?.graceMs ?? DEFAULT_GRACE_MS
   const restartAfterMs = toMicros(random.pick([5, 30, 200]) * (0.2 + random.float()))
-  const canUpgrade = subject.nodes.some(({ id, upgraded }) => id === node && upgraded !== undefined)
-  return { kind, node, atMs, graceMs, restartAfterMs, ...(canUpgrade && random.chance(0.5) ? { upgrade: true } : {}) }
+  return { kind, node, atMs, graceMs, restartAfterMs }
 }

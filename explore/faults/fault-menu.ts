@@ -1,4 +1,4 @@
-import { type Fault, type FaultKind, FILE_RENAMED, type Links, NOTED } from '../../sim/faults/faults.ts'
+import { type Fault, type FaultKind, FILE_RENAMED, isFileDamage, type Links, NOTED } from '../../sim/faults/faults.ts'
 import { namedIn } from '../../sim/faults/unknown-nodes.ts'
 import { samePlain } from '../../checks/plain.ts'
 import type { PlanSubject, Unnumbered } from './draft.ts'
@@ -9,7 +9,8 @@ import { DRAWN_KINDS, type DrawnKind } from './draw-faults.ts'
 export function offeredKinds({ nemesis, menu }: Pick<PlanSubject, 'nemesis' | 'menu'>): readonly DrawnKind[] {
   const { kinds = DRAWN_KINDS, without = [] } = menu
   const offered: readonly FaultKind[] = nemesis ?? kinds.filter((kind) => !without.includes(kind))
-  return DRAWN_KINDS.filter((kind) => offered.includes(kind))
+  // The strategies draw all damage to files as `bit-rot`.
+  return DRAWN_KINDS.filter((kind) => (kind === 'bit-rot' ? offered.some(isFileDamage) : offered.includes(kind)))
 }
 
 /** The general kinds that may be generated, and those that the fault model or `nemesis` lists beyond them. */

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check'
-import type { Fault, FaultKind } from '../../sim/faults/faults.ts'
+import { type Fault, type FaultKind, FILE_DAMAGE_KINDS } from '../../sim/faults/faults.ts'
 import { drawFaults } from '../strategies/fault-plan.ts'
 import { subjectOf } from './plan-run.ts'
 import type { Scenario, Settings } from '../scenario/scenario.ts'
@@ -16,7 +16,7 @@ export interface FaultPlanConstraints {
 }
 
 /** A system tolerates these only on a limited number of nodes, which an arbitrary subset could exceed. */
-const DISK_DAMAGE_KINDS: ReadonlySet<FaultKind> = new Set(['bit-rot', 'lost-sync', 'misdirected-write'])
+const DISK_DAMAGE_KINDS: ReadonlySet<FaultKind> = new Set([...FILE_DAMAGE_KINDS, 'lost-sync', 'misdirected-write'])
 const MAX_DRAWS = 10_000
 
 /**

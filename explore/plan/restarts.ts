@@ -49,7 +49,8 @@ export function withFewerRestarts(plan: RunPlan, programs: readonly NodeId[]): R
 /** Whether a crash may be dropped: it has no trigger, is not permanent, and changes neither the disk nor the code. */
 function isPlainCrash(fault: Fault): fault is Crash {
   if (fault.kind !== 'kill' && fault.kind !== 'power-loss') return false
-  return fault.when === undefined && fault.forGood !== true && fault.disk === undefined && fault.upgrade !== true
+  const changesCode = fault.upgrade === true || fault.rollback === true
+  return fault.when === undefined && fault.forGood !== true && fault.disk === undefined && !changesCode
 }
 
 /** Picks times for crashes: during each request, or one random time, which can hit start-up or background work. */

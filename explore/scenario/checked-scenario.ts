@@ -80,6 +80,7 @@ const faultModelFields: { readonly [Field in keyof FaultMenu]-?: Check } = {
   oldDiskRoles: names,
   emptyDiskRoles: names,
   diskBytes: sizesByRole,
+  rollbacks: (value) => (typeof value === 'string' ? oneOf(['unfinished'])(value) : aFlag(value)),
   moments: names,
   leads: aText,
   maxDown: (value) => (typeof value === 'string' ? oneOf(['minority'])(value) : aCount(value)),

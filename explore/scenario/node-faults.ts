@@ -13,6 +13,8 @@ export const NODE_FAULTS = [
   'disk-error',
   'disk-full',
   'bit-rot',
+  'truncated-file',
+  'lost-file',
   'lost-sync',
   'misdirected-write',
   'clock-skew',

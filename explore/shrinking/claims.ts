@@ -1,4 +1,4 @@
-import { type Fault, harmsForGood } from '../../sim/faults/faults.ts'
+import { type Fault, harmsForGood, isFileDamage } from '../../sim/faults/faults.ts'
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { subjectOf } from '../plan/plan-run.ts'
 import type { RunPlan } from '../result.ts'
@@ -30,7 +30,7 @@ function lostBy(fault: Fault, servers: readonly NodeId[]): readonly NodeId[] {
   }
   if (!('node' in fault)) return []
   const emptied = 'disk' in fault && fault.disk !== undefined && fault.disk !== 'kept'
-  return harmsForGood(fault) || emptied || fault.kind === 'bit-rot' || losesSyncedData(fault) ? [fault.node] : []
+  return harmsForGood(fault) || emptied || isFileDamage(fault.kind) || losesSyncedData(fault) ? [fault.node] : []
 }
 
 /** The sides of a permanent partition. Empty for any other fault. */

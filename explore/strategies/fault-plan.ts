@@ -7,8 +7,10 @@ import { offeredKinds, applyFaultModel, withoutSpared } from '../faults/fault-me
 import { causesPermanentLoss, drawMembers, keepingNewMembers } from '../faults/draw-members.ts'
 import { withDatabaseFaults } from '../faults/draw-database-faults.ts'
 import { drawFailedSync } from '../faults/draw-failed-sync.ts'
+import { withKindsOfFileDamage } from '../faults/draw-file-damage.ts'
 import { drawFragmentLoss } from '../faults/draw-fragment-loss.ts'
 import { drawProgramFaults } from '../faults/draw-program-faults.ts'
+import { drawRollout } from '../faults/draw-rollout.ts'
 import { drawSmallDisks } from '../faults/draw-small-disks.ts'
 import { strategyOf } from './index.ts'
 import type { IngredientName, StrategyName } from './names.ts'
@@ -48,7 +50,8 @@ export function drawFaults(
   // The other strategies aim their faults, which further crashes would disturb.
   const failedSync = strategy === 'default' ? drawFailedSync(seed, subject, others) : []
   const lasting = [...drawFragmentLoss(seed, subject), ...drawSmallDisks(seed, subject)]
-  const drawn = [...withDatabaseFaults(entries, seed, subject), ...failedSync, ...lasting]
+  const rollout = drawRollout(seed, subject, others)
+  const drawn = [...withDatabaseFaults(entries, seed, subject), ...failedSync, ...lasting, ...rollout]
   const faults = drawn.map(numbered)
   return { faults: faults.sort((a, b) => a.atMs - b.atMs), anyOrder }
 }
@@ -61,7 +64,7 @@ export function drawFaultsWith(strategy: Strategy, seed: number, subject: PlanSu
 }
 
 function drawOthers(seed: number, subject: PlanSubject, chosen: Strategy): readonly Unnumbered[] {
-  const drawn = chosen.faults(independentStream(seed, 'faults'), subject)
+  const drawn = withKindsOfFileDamage(chosen.faults(independentStream(seed, 'faults'), subject), seed, subject)
   const lasting =
     chosen.keepsTime === true ? drawn : stretched(drawn, subject.calmAtMs, independentStream(seed, 'outages'))
   return withRandomResumeOrder(applyFaultModel(lasting, subject), independentStream(seed, 'wakings'))

@@ -44,7 +44,6 @@ export interface ClusterSetup {
 interface RestartPolicy {
   readonly restartAfterMs: Millis | undefined
   readonly isEmpty: boolean
-  readonly isUpgraded: boolean
   readonly again: number
   readonly isLost: boolean
 }
@@ -202,11 +201,11 @@ export class Cluster implements FaultTarget {
     if (client !== undefined) return this.crashClient(client, fault)
     const member = this.members.get(fault.node)
     if (member === undefined) return false
-    const { restartAfterMs, disk, upgrade = false } = fault
+    const { restartAfterMs, disk } = fault
+    install(member, fault)
     member.restartPolicy = {
       restartAfterMs,
       isEmpty: disk === 'empty',
-      isUpgraded: upgrade,
       again: fault.kind === 'crash-in-recovery' ? fault.times : 0,
       isLost: fault.forGood === true,
     }
@@ -216,17 +215,12 @@ export class Cluster implements FaultTarget {
     return true
   }
 
-  readonly deploy: FaultTarget['deploy'] = ({
-    node,
-    graceMs,
-    restartAfterMs = 0,
-    disk,
-    upgrade = false,
-    forGood = false,
-  }) => {
+  readonly deploy: FaultTarget['deploy'] = (fault) => {
+    const { node, graceMs, restartAfterMs = 0, disk, forGood = false } = fault
     const member = this.members.get(node)
+    if (member !== undefined) install(member, fault)
     if (member?.server === undefined || !this.statusOf(node).staysUp) return false
-    member.restartPolicy = { restartAfterMs, isEmpty: disk === 'empty', isUpgraded: upgrade, again: 0, isLost: forGood }
+    member.restartPolicy = { restartAfterMs, isEmpty: disk === 'empty', again: 0, isLost: forGood }
     member.isOver ||= forGood
     // The machines' own timeouts are longer by the same factor.
     void member.server.terminate(graceMs * TIMEOUT_FACTOR)
@@ -360,7 +354,6 @@ export class Cluster implements FaultTarget {
     if (restartPolicy !== undefined) {
       waitMs = restartPolicy.restartAfterMs
       if (restartPolicy.isEmpty) rmSync(diskFolderOf(this.folderOf(member.spec.id)), { recursive: true, force: true })
-      member.upgraded ||= restartPolicy.isUpgraded
       member.restartPolicy =
         restartPolicy.again > 0 ? { ...restartPolicy, again: restartPolicy.again - 1, isEmpty: false } : undefined
     }
@@ -400,4 +393,10 @@ export class Cluster implements FaultTarget {
   private folderOf(id: NodeId): string {
     return join(this.setup.directory, id)
   }
+}
+
+/** Decides which code the member's next process runs. */
+function install(member: Member, { upgrade, rollback }: Pick<Crash, 'upgrade' | 'rollback'>): void {
+  if (upgrade === true) member.upgraded = true
+  else if (rollback === true) member.upgraded = false
 }

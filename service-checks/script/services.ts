@@ -103,7 +103,7 @@ export class Services {
     node.ended = false
     node.exitReason = undefined
     // `cause` seeds the process, so it must differ between starts or random numbers would repeat.
-    if (!node.up) this.world.processes.startIn(node, 0, { cause: -1 - node.incarnation, disk: 'kept', upgrade: false })
+    if (!node.up) this.world.processes.startIn(node, 0, { cause: -1 - node.incarnation, disk: 'kept' })
   }
 
   /** Call this after every event. */

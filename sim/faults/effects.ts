@@ -1,7 +1,11 @@
 import type { FaultKind } from './faults.ts'
 
+/** Counted once in a run in which every server has started its upgraded code. It is no fault of its own. */
+export const COMPLETED_UPGRADE = 'completed-upgrade'
+
 /** The effects that are counted under another name than that of their kind. */
-const KIND_OF_EFFECT: ReadonlyMap<string, FaultKind> = new Map([
+const KIND_OF_EFFECT: ReadonlyMap<string, FaultKind | 'upgrade'> = new Map([
+  [COMPLETED_UPGRADE, 'upgrade'],
   ['delay-constant', 'delay'],
   ['delay-uniform', 'delay'],
   ['delay-exponential', 'delay'],
@@ -26,4 +30,9 @@ export function listKindsOfEffects(effects: Iterable<string>): readonly string[]
 
 export function includesAll(kinds: readonly string[], needed: readonly string[]): boolean {
   return needed.every((kind) => kinds.includes(kind))
+}
+
+/** How many faults have taken effect. */
+export function countFaults({ [COMPLETED_UPGRADE]: _, ...faults }: { readonly [effect: string]: number }): number {
+  return Object.values(faults).reduce((sum, times) => sum + times, 0)
 }

@@ -90,8 +90,10 @@ interface Restart {
   /** By default, the node stays down until the recovery phase. With `forGood` it never restarts. */
   readonly restartAfterMs?: Millis
   readonly disk?: DiskOnRestart
-  /** Restarts with the node's `upgraded` code, as in a rolling upgrade. */
+  /** Installs the node's `upgraded` code, which it runs from its next start on. */
   readonly upgrade?: boolean
+  /** Installs the node's original code again. */
+  readonly rollback?: boolean
 }
 
 export type ProcessFault =
@@ -161,8 +163,18 @@ export type DiskFault =
   | ({ readonly kind: 'disk-full'; readonly node: NodeId; readonly restartAfterMs?: Millis } & Lasting)
   /** The node's files can hold `capacityBytes` in all. A write beyond that fails with ENOSPC until space is freed. */
   | ({ readonly kind: 'small-disk'; readonly node: NodeId; readonly capacityBytes: number } & Lasting)
-  /** Flips one bit of durable data, outside the last synced write of a file. */
+  /** Flips one bit of durable data. */
   | { readonly kind: 'bit-rot'; readonly node: NodeId; readonly atMs: Millis }
+  /** One durable file loses its end, or all its contents. */
+  | {
+      readonly kind: 'truncated-file'
+      readonly node: NodeId
+      readonly atMs: Millis
+      /** Hits only a file that is replaced as a whole, by a rename. */
+      readonly sparesLogs?: boolean
+    }
+  /** One durable file disappears. */
+  | { readonly kind: 'lost-file'; readonly node: NodeId; readonly atMs: Millis }
   /** Syncs report success without making data durable. */
   | ({ readonly kind: 'lost-sync'; readonly node: NodeId } & Lasting)
   /** The next write reaches the wrong place on disk, while the page cache stays correct. */
@@ -282,6 +294,13 @@ export type FaultNow = Fault extends infer Each ? (Each extends Fault ? Omit<Eac
 /** Fault kinds that are generated only for Node.js programs or on request. */
 export const PROGRAM_FAULT_KINDS = ['deploy', 'dns-failure', 'idle-drop'] as const satisfies readonly FaultKind[]
 
+/** The kinds that damage one durable file. */
+export const FILE_DAMAGE_KINDS = ['bit-rot', 'truncated-file', 'lost-file'] as const satisfies readonly FaultKind[]
+
+export function isFileDamage(kind: FaultKind): boolean {
+  return (FILE_DAMAGE_KINDS as readonly FaultKind[]).includes(kind)
+}
+
 /** All kinds that users can request. Faults on single messages come only from shrinking. */
 export const FAULT_KINDS = [
   'loss',
@@ -318,6 +337,8 @@ export const FAULT_KINDS = [
   'fragment-loss',
   'members',
   'small-disk',
+  'truncated-file',
+  'lost-file',
 ] as const satisfies readonly FaultKind[]
 
 /** The fault effects that a sweep counts, by category. Variants of a kind are counted separately. */
@@ -351,9 +372,19 @@ export const FAULT_EFFECTS = {
     'restart-old-disk',
     'restart-empty-disk',
     'upgrade',
+    'rollback',
     'spawn',
     'buggify',
   ],
-  disk: ['slow-sync', 'disk-error', 'disk-full', 'bit-rot', 'lost-sync', 'misdirected-write'],
+  disk: [
+    'slow-sync',
+    'disk-error',
+    'disk-full',
+    'bit-rot',
+    'truncated-file',
+    'lost-file',
+    'lost-sync',
+    'misdirected-write',
+  ],
   clock: ['clock-skew', 'clock-drift', 'clock-jump'],
 } as const

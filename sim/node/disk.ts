@@ -369,14 +369,20 @@ export class SimulatedDisk implements Disk {
     this.forgetWrites()
   }
 
-  /** Flips one bit of what was durable before the last synced write. False if there is no such bit. */
-  rot(choose: (count: number) => number): boolean {
-    const candidates = [...this.files.values()].filter((file) => Math.min(file.settledLength, file.length) > 0)
-    if (candidates.length === 0) return false
-    const file = candidates[choose(candidates.length)]!
-    const place = choose(Math.min(file.settledLength, file.length))
-    file.bytes[place]! ^= 1 << choose(8)
-    return true
+  /** The length of a file before the writes that are not durable yet. */
+  durableBytesOf(file: File): number {
+    const first = this.writes.find((write) => 'bytes' in write && write.file === file)
+    return Math.min(file.length, first !== undefined && 'bytes' in first ? first.lengthBefore : Infinity)
+  }
+
+  /** Whether a change to the file or to one of its names is not durable yet. */
+  isBeingWritten(file: File): boolean {
+    return this.writes.some((write) => 'file' in write && write.file === file)
+  }
+
+  /** Drops a name as if it had never been there. */
+  forget(path: string): void {
+    this.files.delete(path)
   }
 
   misdirectNextWrite(): void {
@@ -406,6 +412,7 @@ export class SimulatedDisk implements Disk {
       case 'write': {
         const { file } = write
         if (write.created) this.files.set(write.path, file)
+        file.isReplacedWhole = false
         if (this.misdirectNext && write.offset > 0) this.misdirect(file, write)
         file.put(write.offset, write.bytes)
         break
@@ -414,6 +421,7 @@ export class SimulatedDisk implements Disk {
         write.file.length = write.length
         break
       case 'rename':
+        write.file.isReplacedWhole = write.replaced?.isReplacedWhole ?? true
         this.files.delete(write.path)
         this.moveEntries(write.path, write.to)
         this.files.set(write.to, write.file)

@@ -19,6 +19,9 @@ export class File {
   unwritten: File['latent'] | undefined
   /** True once it has had a hard link. */
   wasLinked = false
+  /** True if it got its name by a rename, and neither it nor a file that it has replaced was written to since. */
+  isReplacedWhole = false
+  hasRotted = false
 
   reserve(length: number): void {
     if (length <= this.bytes.length) return
@@ -52,6 +55,8 @@ export class File {
     copy.bytes = slabCopy(this.bytes.subarray(0, this.length))
     copy.length = this.length
     copy.wasLinked = this.wasLinked
+    copy.isReplacedWhole = this.isReplacedWhole
+    copy.hasRotted = this.hasRotted
     copy.settledLength = this.settledLength
     if (this.attributes !== undefined) copy.attributes = { ...this.attributes }
     return copy

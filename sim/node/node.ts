@@ -79,6 +79,7 @@ export interface RestartPolicy {
   readonly restartAfterMs?: Millis
   readonly disk?: DiskOnRestart
   readonly upgrade?: boolean
+  readonly rollback?: boolean
   readonly forGood?: boolean
 }
 
@@ -120,7 +121,9 @@ export class SimulatedNode implements Endpoint {
   ended = false
   /** Whether the node crashed permanently. */
   lost = false
+  /** Whether its latest process runs the upgraded code, and whether the next one will. */
   upgraded = false
+  hasUpgradeInstalled = false
   /** The messages that the running code understands. Undefined means all. */
   protocol: Protocol | undefined
   machine: AnyMachine | undefined

@@ -26,13 +26,13 @@ import type { Crash } from '../machine/kernel.ts'
 import type { Director } from '../delivery/director.ts'
 import { type RestartLoopHost, RestartLoops } from './restart-loops.ts'
 import { runsWhileFrozen } from './tabs.ts'
+import { Versions } from './versions.ts'
 
 /** The parameters of a restart. */
 export interface StartRequest {
   /** The id of the fault that caused it, or a number from `SUPERVISOR` upwards. */
   readonly cause: number
   readonly disk: DiskOnRestart
-  readonly upgrade: boolean
 }
 
 /** The parts of the world that process management uses. */
@@ -74,11 +74,13 @@ export class Processes {
     readonly atUs: number
     readonly reason: string
   }[] = []
+  readonly versions: Versions
   private readonly host: ProcessHost
   private readonly loops: RestartLoops
 
   constructor(host: ProcessHost) {
     this.host = host
+    this.versions = new Versions(host)
     this.loops = new RestartLoops(host)
   }
 
@@ -97,12 +99,11 @@ export class Processes {
       return
     }
     if (incarnation === 0 && node.spec.past !== undefined) {
-      const startIn = (afterMs: Millis, cause: number): void =>
-        this.startIn(node, afterMs, { cause, disk: 'kept', upgrade: false })
+      const startIn = (afterMs: Millis, cause: number): void => this.startIn(node, afterMs, { cause, disk: 'kept' })
       goOn(this.host, node, node.spec.past(), startIn)
       return
     }
-    this.start(node, (request as StartRequest | undefined) ?? { cause: 0, disk: 'kept', upgrade: false })
+    this.start(node, (request as StartRequest | undefined) ?? { cause: 0, disk: 'kept' })
   }
 
   startIn(node: SimulatedNode, afterMs: Millis, request: StartRequest): void {
@@ -113,7 +114,7 @@ export class Processes {
   restartLater(node: SimulatedNode, cause: number, how: RestartPolicy): void {
     if (how.forGood === true) node.lost = true
     else if (how.restartAfterMs !== undefined) {
-      this.startIn(node, how.restartAfterMs, { cause, disk: how.disk ?? 'kept', upgrade: how.upgrade ?? false })
+      this.startIn(node, how.restartAfterMs, { cause, disk: how.disk ?? 'kept' })
     }
   }
 
@@ -129,10 +130,7 @@ export class Processes {
       node.disk.restoreOld()
       this.host.count('restart-old-disk')
     }
-    if (request.upgrade && node.spec.upgraded !== undefined) {
-      node.upgraded = !node.upgraded
-      this.host.count('upgrade')
-    }
+    this.versions.start(node)
     node.disk.keepImage()
     node.up = true
     node.incarnation++
@@ -179,7 +177,7 @@ export class Processes {
     node.disk.capacityBytes = Math.min(node.disk.capacityBytes, capacityBytes)
     node.disk.profile = { ...node.disk.profile, ...profile }
     node.awaitsPower = false
-    for (const other of others) if (other.awaitsPower) this.startIn(other, 0, { cause, disk: 'kept', upgrade: false })
+    for (const other of others) if (other.awaitsPower) this.startIn(other, 0, { cause, disk: 'kept' })
   }
 
   /** Stalls all processes on the host during a blocking sync, so that none sees the caller's later writes too early. */
@@ -319,7 +317,7 @@ export class Processes {
     const backoffMs = supervision === undefined ? 0 : this.loops.exited(node, reason)
     node.hasFinalExit = supervision?.finalExitCodes.some((code) => code === node.exitCode) === true
     if (node.hasFinalExit || node.ended) return
-    const request: StartRequest = { cause: SUPERVISOR + node.supervised++, disk: 'kept', upgrade: false }
+    const request: StartRequest = { cause: SUPERVISOR + node.supervised++, disk: 'kept' }
     this.startIn(node, Math.max(afterMs, backoffMs), request)
   }
 

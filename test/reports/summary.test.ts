@@ -16,24 +16,25 @@ PASS raft-kv  1,000 runs, seeds 0x1 to 0x3e8, in 9.1 s, 110 runs/s
               12,345,678 events, 9,876,543 messages, trace hash 00c0ffee00c0ffee
   operations  281,334 ok, 4,100 failed, 12,566 unknown; 287 ok in the median run
 
-  faults      27,792,157 took effect, of 36 of 37 kinds
+  faults      35,302,982 took effect, of 39 of 40 kinds
   link                      process                    disk                      clock
-  loss                   1  kill                 444k  slow-sync          1.36M  clock-skew      2M
-  duplication        1,734  power-loss           501k  disk-error         1.46M  clock-drift  2.12M
-  delay-constant     6,933  torn-write           561k  disk-full          1.56M  clock-jump   2.25M
-  delay-uniform     15,598  crash-in-output      626k  bit-rot            1.67M
-  delay-exponential 27,729  crash-in-recovery    693k  lost-sync          1.77M
-  delay-long-tailed 43,326  pause                764k  misdirected-write  1.89M
-  reordering        62,389  slow-process         839k
-  partition         84,918  restart-old-disk     917k
+  loss                   1  kill                 444k  slow-sync          1.46M  clock-skew   2.37M
+  duplication        1,734  power-loss           501k  disk-error         1.56M  clock-drift   2.5M
+  delay-constant     6,933  torn-write           561k  disk-full          1.67M  clock-jump   2.64M
+  delay-uniform     15,598  crash-in-output      626k  bit-rot            1.77M
+  delay-exponential 27,729  crash-in-recovery    693k  truncated-file     1.89M
+  delay-long-tailed 43,326  pause                764k  lost-file             2M
+  reordering        62,389  slow-process         839k  lost-sync          2.12M
+  partition         84,918  restart-old-disk     917k  misdirected-write  2.25M
   partial-partition   111k  restart-empty-disk   998k
   bridge              140k  upgrade             1.08M
-  one-way-partition   173k  spawn               1.17M
-  clog                210k  buggify             1.26M
-  slow-link           250k
+  one-way-partition   173k  rollback            1.17M
+  clog                210k  spawn               1.26M
+  slow-link           250k  buggify             1.36M
   bandwidth              ·
   stream-reset        340k
   corruption          390k
+  upgrades    0 runs upgraded every server
 
   seen        leader changed 412 · log conflict overwritten 88
 
@@ -60,7 +61,7 @@ PASS raft-kv  1,000 runs, seeds 0x1 to 0x3e8, in 9.1 s, 110 runs/s
 
   test('counts the faults that took effect and their distinct kinds', () => {
     const faults = { kill: 1, loss: 0, deploy: 2, 'slow-statement': 1 }
-    expect(sweepSummary({ ...passing, faults }, PLAIN)).toContain('4 took effect, of 3 of 39 kinds')
+    expect(sweepSummary({ ...passing, faults }, PLAIN)).toContain('4 took effect, of 3 of 42 kinds')
   })
 
   test('explains an inconclusive result', () => {

@@ -175,7 +175,7 @@ export class TranscriptWorld {
     const node = this.server(id)
     if (node.up) throw new Error(`${id} is up`)
     node.slowSyncByUs = 0
-    this.world.processes.startIn(node, 0, { cause: ++this.restarts, disk, upgrade: false })
+    this.world.processes.startIn(node, 0, { cause: ++this.restarts, disk })
   }
 
   /** Keeps the node's writes from becoming durable until its next restart. */

@@ -79,7 +79,7 @@ export class Site {
     Object.assign(this.hostOf(id), { job, firstLine: node.output.length })
     node.ended = false
     if (job.kind === 'command') this.announce(id, DEPLOYED_MOMENTS.command)
-    this.world.processes.startIn(node, LAUNCH_MS, { cause: node.incarnation, disk: 'kept', upgrade: false })
+    this.world.processes.startIn(node, LAUNCH_MS, { cause: node.incarnation, disk: 'kept' })
   }
 
   /** Turns a host off for good. Nothing that it does from now on is judged. */

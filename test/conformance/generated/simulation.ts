@@ -58,7 +58,7 @@ function takeStep(world: World, { steps }: Program, index: number): void {
   if (kind === 'act' && node.up)
     world.handle(node, (machine, ctx) => machine.onMessage(node.state, ctx, 'test', message))
   if (kind === 'stop') world.processes.crash(node, false, 'killed', undefined)
-  if (kind === 'start' && !node.up) world.processes.start(node, { cause: 0, disk: 'kept', upgrade: false })
+  if (kind === 'start' && !node.up) world.processes.start(node, { cause: 0, disk: 'kept' })
 }
 
 /** A real process can stall between any two events, which simulation has as a fault. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { drawFaults, type PlanSubject } from '../../../explore/strategies/fault-plan.ts'
 import { INGREDIENT_NAMES, type IngredientName, type StrategyName } from '../../../explore/strategies/names.ts'
-import { type Fault, FILE_RENAMED, NOTED } from '../../../sim/faults/faults.ts'
+import { type Fault, FILE_DAMAGE_KINDS, FILE_RENAMED, NOTED } from '../../../sim/faults/faults.ts'
 import { DRAWN_KINDS } from '../../../explore/faults/draw-faults.ts'
 import { sized } from '../../support/extended.ts'
 
@@ -100,7 +100,7 @@ describe('a drawn plan', () => {
       const lost = new Set<string>()
       for (const fault of plan) {
         if (isCrash(fault) && (fault.forGood === true || fault.disk === 'empty')) lost.add(fault.node)
-        if (fault.kind === 'bit-rot' || fault.kind === 'lost-sync' || fault.kind === 'misdirected-write')
+        if ('node' in fault && [...FILE_DAMAGE_KINDS, 'lost-sync', 'misdirected-write'].includes(fault.kind))
           lost.add(fault.node)
         if (fault.kind === 'partition' && fault.forGood === true) for (const id of fault.groups[0]!) lost.add(id)
       }

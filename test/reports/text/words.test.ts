@@ -44,7 +44,10 @@ const DESCRIPTIONS: {
     { atMs: 0, node: 'n3', restartAfterMs: 50, upgrade: true },
     'kill of n3, back after 50 ms with the upgraded code',
   ],
-  'power-loss': [{ atMs: 0, node: 'n3', restartAfterMs: 210 }, 'power loss of n3, back after 210 ms'],
+  'power-loss': [
+    { atMs: 0, node: 'n3', restartAfterMs: 210, rollback: true },
+    'power loss of n3, back after 210 ms with the old code (a rollback)',
+  ],
   'crash-in-output': [
     { atMs: 0, node: 'n3', power: false, restartAfterMs: 1, disk: 'old' },
     'crash of n3 partway through its writes and sends, back after 1 ms with an old disk',
@@ -65,6 +68,8 @@ const DESCRIPTIONS: {
     'the disk of n3 is full (restart after 90 ms if it crashes) for 300 ms',
   ],
   'bit-rot': [{ atMs: 0, node: 'n3' }, 'a bit rots on the disk of n3'],
+  'truncated-file': [{ atMs: 0, node: 'n3' }, 'a file on the disk of n3 is cut short'],
+  'lost-file': [{ atMs: 0, node: 'n3' }, 'a file disappears from the disk of n3'],
   'lost-sync': [{ ...lasting, node: 'n3' }, 'syncs of n3 report success without persisting for 300 ms'],
   'misdirected-write': [{ atMs: 0, node: 'n3' }, 'a write of n3 lands in another place'],
   'clock-skew': [{ ...lasting, node: 'n3', byMs: 5000 }, 'the wall clock of n3 is off by 5 s for 300 ms'],

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { packPayload, unpackPayload } from '../../../runner/tokens/payload.ts'
 import { readToken, writeToken } from '../../../runner/tokens/token.ts'
 import { raftKv } from '../../../scenarios/raft-kv.ts'
+import type { Fault } from '../../../sim/faults/faults.ts'
 
 const tokenOf = (release: string): string =>
   readFileSync(new URL(`../../released/${release}/tokens/R14.token`, import.meta.url), 'utf8').trim()
@@ -34,6 +35,26 @@ test.each([
   const payload = packPayload({ ...unpackPayload(tokenOf('eadc9f56').split('.')[3]!), ...fields })
   const { plan } = readToken(raftKv, `${version}.raft-kv.3.${payload}`)
   expect(plan.script !== undefined).toBe(isScript)
+})
+
+test('the second upgrade of a node in a v7 token is a rollback, unless another restart has overtaken one', () => {
+  const upgrade = (id: number, node: string, atMs: number, restartAfterMs = 10): Fault => ({
+    id,
+    kind: 'kill',
+    node,
+    atMs,
+    restartAfterMs,
+    upgrade: true,
+  })
+  const thrice = [upgrade(1, 'n1', 100), upgrade(2, 'n1', 200), upgrade(3, 'n1', 300)]
+  const overtaken = [upgrade(4, 'n2', 100, 500), upgrade(5, 'n2', 200)]
+  const payload = packPayload({ ...unpackPayload(tokenOf('75094801').split('.')[3]!), a: [...thrice, ...overtaken] })
+  const changesIn = (version: string): readonly string[] =>
+    readToken(raftKv, `${version}.raft-kv.3.${payload}`).plan.faults.map(
+      (fault) => ['upgrade', 'rollback'].find((change) => change in fault) ?? 'none',
+    )
+  expect(changesIn('v7')).toEqual(['upgrade', 'rollback', 'upgrade', 'none', 'upgrade'])
+  expect(new Set(changesIn('v8'))).toEqual(new Set(['upgrade']))
 })
 
 test('a token of a later version is refused', () => {

@@ -201,9 +201,10 @@ describe('silent disk faults', () => {
       },
     })
     const world = worldOf([twice])
-    world.run(15)
+    world.run(0)
     world.inject({ kind: 'bit-rot', node: 'n1' })
     expect(world.effects.get('bit-rot')).toBe(undefined)
+    world.run(15)
     world.inject({ kind: 'misdirected-write', node: 'n1' })
     world.run(40)
     expect(world.effects.get('misdirected-write')).toBe(1)

@@ -229,32 +229,6 @@ describe('the disk', () => {
     ])
   })
 
-  test('flips exactly one bit for bit rot, never in the last synced write', () => {
-    for (let seed = 0; seed < 60; seed++) {
-      const disk = plainDisk()
-      for (const each of ['one', 'two', 'three']) {
-        disk.append('a', bytes(each))
-        disk.sync()
-      }
-      let drawn = seed * 7919
-      expect(disk.rot((count) => (drawn += 31) % count)).toBe(true)
-      const now = disk.read('a')!
-      const flipped = [...bytes('onetwothree')].flatMap((byte, index) =>
-        byte === now[index] ? [] : [[index, byte ^ now[index]!] as const],
-      )
-      expect(flipped).toHaveLength(1)
-      expect(flipped[0]![0]).toBeLessThan(6)
-      expect([1, 2, 4, 8, 16, 32, 64, 128]).toContain(flipped[0]![1])
-    }
-  })
-
-  test('skips bit rot when only the last synced write is durable', () => {
-    const disk = plainDisk()
-    disk.append('a', bytes('one'))
-    disk.sync()
-    expect(disk.rot(() => 0)).toBe(false)
-  })
-
   test('hides a misdirected write until the page cache is lost', () => {
     const disk = plainDisk()
     disk.append('a', bytes('0123456789'))

@@ -24,23 +24,6 @@ describe('a restarting node', () => {
     expect(after('empty')).toEqual(['s', 1])
   })
 
-  test('switches between the original and upgraded code on each upgrade', () => {
-    const world = worldOf([
-      { ...node('n1'), upgraded: node('n1', { start: (_ctx, log) => log.push('new code') }).machine },
-      node('n2'),
-    ])
-    const upgrade = (id: string): readonly string[] => {
-      world.inject({ kind: 'kill', node: id, restartAfterMs: 1, upgrade: true })
-      world.run(world.nowMs + 5)
-      return logOf(world, id)
-    }
-    world.run(1)
-    expect(upgrade('n1')).toEqual(['start', 'new code'])
-    expect(upgrade('n1')).toEqual(['start'])
-    expect(upgrade('n2')).toEqual(['start'])
-    expect(world.effects.get('upgrade')).toBe(2)
-  })
-
   test('crashes during recovery the requested number of times', () => {
     const world = worldOf([writes])
     world.run(20)
