@@ -52,6 +52,11 @@ export const shippedScenarios: readonly ShippedScenario[] = [
     load: async () => (await import('../../scenarios/replicated-data.ts')).replicatedData,
   },
   {
+    name: 'rolling-upgrade',
+    folders: ['number-set'],
+    load: async () => (await import('../../scenarios/rolling-upgrade.ts')).rollingUpgrade,
+  },
+  {
     name: 'coffee-shop',
     folders: COFFEE_SHOP,
     load: async () => (await import('../../scenarios/pipelines/coffee-shop.ts')).coffeeShop,
