@@ -8,6 +8,7 @@ import type {
 } from '../explore/scenario/scenario.ts'
 import type { BrokerConfiguration } from '../nodes/broker/broker.ts'
 import { brokerBugs, messageBrokerWithBug } from '../nodes/broker/bugs/index.ts'
+import { brokerClientBugs } from '../nodes/broker/bugs/client.ts'
 import { brokerInvariants } from '../nodes/broker/checks/invariants.ts'
 import { BROKER_ROLE, WORKER_ROLE } from '../nodes/broker/checks/looking.ts'
 import { nothingLost, unroutableReturned } from '../nodes/broker/checks/outcomes.ts'
@@ -18,7 +19,7 @@ import type { Route } from '../nodes/broker/trial/routes.ts'
 import { worker } from '../nodes/broker/trial/worker.ts'
 import { clientsServedIn } from '../nodes/clients-served.ts'
 import type { Random } from '../sim/machine/machine.ts'
-import { type BugOption, describeBugs } from '../nodes/planted-bug.ts'
+import { type BugOption, describeBugs, findBug } from '../nodes/planted-bug.ts'
 import { reportedBrokerBugs } from './reported-bugs/broker.ts'
 import { plantReportedBug } from './reported-bugs/reported-bug.ts'
 
@@ -66,7 +67,12 @@ function topology({ settings, operations, choose, timeoutFactor = 1 }: ScenarioI
     heartbeatMs: timeoutFactor * choose('heartbeat', [200, 1_000]),
     backoffMs: [timeoutFactor * 10, timeoutFactor * 300] as const,
   }
-  const workerOptions = { ...timings, prefetch: choose('prefetch', [3, 6, 20]), thinksMs: choose('thinks', [1, 12]) }
+  const workerOptions = {
+    ...timings,
+    prefetch: choose('prefetch', [3, 6, 20]),
+    thinksMs: choose('thinks', [1, 12, 80]),
+    createClient: findBug(brokerClientBugs, settings.bug)?.createClient,
+  }
   return {
     protocol: brokerProtocol,
     nodes: [
@@ -92,7 +98,7 @@ export const broker: Scenario = {
   defaults: { nodes: 1, clients: 3, operations: 120, durationMs: 20_000 },
   network: { latencyMs: [1, 10], loss: 0.01, duplication: 0.01 },
   calmAt: CALM_AT,
-  bugs: describeBugs([...brokerBugs, ...reportedBrokerBugs]),
+  bugs: describeBugs([...brokerBugs, ...brokerClientBugs, ...reportedBrokerBugs]),
   workload,
   topology,
   faults: {
@@ -103,6 +109,7 @@ export const broker: Scenario = {
     without: ['spawn', 'members'],
     emptyDiskRoles: ['client'],
     oldDiskRoles: ['client'],
+    rollbacks: true,
     moments: brokerMoments,
   },
   properties: ({ durationMs }) => [

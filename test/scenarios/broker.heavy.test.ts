@@ -37,6 +37,15 @@ describe('planted bugs of the broker', () => {
   }
 })
 
+test.each([
+  ['M10', 2],
+  ['M11', 2],
+])('a client with bug %s settles another message with a late delivery in seed %i', (bug, seed) => {
+  const [violation] = run(seed, bug).violations
+  expect(violation?.property).toBe('a message is settled only by its own acknowledgement')
+  expect(run(seed).verdict).toBe('ok')
+})
+
 describe('the publish schema rejects', () => {
   const message = { exchange: '', routingKey: 'q', messageId: 'm', body: Uint8Array.of(1) }
   const publish = (changed: object): unknown => ({

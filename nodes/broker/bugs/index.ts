@@ -28,7 +28,7 @@ export const brokerBugs: readonly BrokerBug[] = [
   {
     id: 'M03',
     about: 'An acknowledgement also settles all earlier deliveries',
-    violates: 'no confirmed message is lost',
+    violates: 'a message is settled only by its own acknowledgement',
     rarity: 'common',
     rules: {
       settledBy: ({ unacked }, tags) => {

@@ -130,4 +130,30 @@ const flagged: AlwaysProperty<Seen> = always(
   () => ({ deliveries: new Map(), seen: new Set(), nextTags: new Map() }),
 )
 
-export const brokerInvariants: readonly AlwaysProperty[] = [inOrder, prefetchHeld, oneActive, staysSettled, flagged]
+/** As long as a worker holds a delivery and its connection lasts, the broker waits for the outcome of that delivery. */
+const settledByOwnAck: AlwaysProperty = always(
+  'a message is settled only by its own acknowledgement',
+  (view, _memory, changed) => {
+    const connections = brokerState(changed)?.connections
+    if (connections === undefined) return undefined
+    for (const node of view.nodes) {
+      const held = workerState(node)?.held
+      if (held === undefined || held.length === 0) continue
+      const open = connections.get(node.id)
+      for (const { queue, delivery } of held) {
+        if (open?.connection !== delivery.connection || open.unacked.has(delivery.tag)) continue
+        return `the broker has settled ${delivery.messageId} of ${queue}, on which ${node.id} is still working`
+      }
+    }
+    return undefined
+  },
+)
+
+export const brokerInvariants: readonly AlwaysProperty[] = [
+  inOrder,
+  prefetchHeld,
+  oneActive,
+  staysSettled,
+  flagged,
+  settledByOwnAck,
+]

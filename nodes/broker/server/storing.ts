@@ -62,6 +62,8 @@ export function letGo(broker: Broker, queue: QueueState, numbers: readonly numbe
     queue,
     numbers.filter((number) => !stuck.includes(number)),
   )
+  // A consumer has seen what it rejects, so the next delivery is a redelivery.
+  if (reason === 'rejected') for (const number of stuck) queue.returns.set(number, (queue.returns.get(number) ?? 0) + 1)
   putBack(broker, queue, stuck)
   return stuck.length === 0
 }

@@ -17,7 +17,7 @@ export const trialTopology: BrokerTopology = {
   ],
 }
 
-/** Workers always requeue this queue's messages, so they reach the delivery limit and are dead-lettered. */
+/** Workers never process this queue's messages. They reach the delivery limit or are rejected, and so are dead-lettered. */
 export const FRAGILE = 'fragile'
 
 export const trialQueues = ['tasks', 'audit', 'narrow', FRAGILE, 'dead'] as const

@@ -16,8 +16,10 @@ export interface WorkerState {
   readonly journal: Journal
   /** The processed messages, as `queue/messageId`. Also persisted in the journal. */
   readonly done: Set<string>
-  /** The unacknowledged deliveries. */
+  /** The unacknowledged deliveries of the current connection. */
   held: HeldMessage[]
+  /** Those of earlier connections, on which it is still working. The broker delivers them again meanwhile. */
+  late: HeldMessage[]
   readonly prefetch: number
 }
 
@@ -30,6 +32,8 @@ export interface WorkerOptions extends TrialTimings {
   readonly prefetch: number
   /** The maximum delay before it processes some of its deliveries. */
   readonly thinksMs: Millis
+  /** Creates its broker client. Planted bugs replace this. */
+  readonly createClient?: typeof brokerClient | undefined
 }
 
 type WorkerContext = Context<BrokerMessage, BrokerClientTimer | 'work'>
@@ -38,31 +42,48 @@ const JOURNAL_PATH = 'done'
 /** The probability of picking a delivery in each round, and of then requeueing it instead of processing it. */
 const PICK_PROBABILITY = 0.7
 const REQUEUE_PROBABILITY = 0.1
+/** Most deliveries of an earlier connection wait until their tag is in use again, when a mix-up would do harm. */
+const LATE_PICK_PROBABILITY = 0.01
+/** The probability of rejecting a round's fragile messages for good, which dead-letters them at once. */
+const REJECT_PROBABILITY = 0.1
 
 /**
  * A consumer of all queues that persists each result before acknowledging it. It processes messages in random order and
- * requeues some.
+ * requeues some. It finishes its work even if the connection breaks, and then settles that work late.
  */
 export function worker(
   broker: NodeId,
   options: WorkerOptions,
 ): Machine<WorkerState, BrokerMessage, BrokerClientTimer | 'work'> {
-  const { prefetch, thinksMs, ...timings } = options
+  const { prefetch, thinksMs, createClient = brokerClient, ...timings } = options
   const consumers = trialQueues.map((queue) => ({ consumer: queue, queue, prefetch }))
-  const client = brokerClient({ broker, topology: trialTopology, consumers, ...timings })
+  const client = createClient({ broker, topology: trialTopology, consumers, ...timings })
 
   const onBrokerEvent = (state: WorkerState, ctx: WorkerContext, event: BrokerEvent | undefined): void => {
-    if (event?.event === 'disconnected' || event?.event === 'refused') state.held = []
+    if (event?.event === 'disconnected' || event?.event === 'refused') {
+      state.late.push(...state.held)
+      state.held = []
+    }
     if (event?.event !== 'delivered') return
     for (const delivery of event.deliveries) state.held.push({ queue: event.consumer, delivery })
     ctx.setTimer('work', [0, thinksMs])
   }
 
   const work = (state: WorkerState, ctx: WorkerContext): void => {
-    const chosen = state.held.filter(() => ctx.random.chance(PICK_PROBABILITY))
-    const requeued = chosen.filter(({ queue }) => queue === FRAGILE || ctx.random.chance(REQUEUE_PROBABILITY))
-    const processed = chosen.filter((held) => !requeued.includes(held))
+    const picked = state.held.filter(() => ctx.random.chance(PICK_PROBABILITY))
+    const isTagInUse = ({ delivery }: HeldMessage): boolean =>
+      state.held.some((held) => held.delivery.tag === delivery.tag && !picked.includes(held))
+    const chosen = [
+      ...picked,
+      ...state.late.filter((late) => isTagInUse(late) || ctx.random.chance(LATE_PICK_PROBABILITY)),
+    ]
+    const refused = chosen.filter(({ queue }) => queue === FRAGILE || ctx.random.chance(REQUEUE_PROBABILITY))
+    const fragile = refused.filter(({ queue }) => queue === FRAGILE)
+    const rejected = fragile.length > 0 && ctx.random.chance(REJECT_PROBABILITY) ? fragile : []
+    const requeued = refused.filter((held) => !rejected.includes(held))
+    const processed = chosen.filter((held) => !refused.includes(held))
     state.held = state.held.filter((held) => !chosen.includes(held))
+    state.late = state.late.filter((held) => !chosen.includes(held))
     for (const { queue, delivery } of processed) {
       const name = `${queue}/${delivery.messageId}`
       if (state.done.has(name)) continue
@@ -72,13 +93,15 @@ export function worker(
     syncJournal(state.journal, ctx.disk)
     client.ack(state.broker, ctx, processed.map(deliveryOf))
     client.nack(state.broker, ctx, requeued.map(deliveryOf), true)
+    client.nack(state.broker, ctx, rejected.map(deliveryOf), false)
     if (state.held.length > 0) ctx.setTimer('work', [0, thinksMs])
   }
 
   return {
     start: (ctx) => {
       const { journal, records } = openJournal(ctx.disk, JOURNAL_PATH)
-      return { broker: client.start(ctx), journal, done: new Set(records as readonly string[]), held: [], prefetch }
+      const done = new Set(records as readonly string[])
+      return { broker: client.start(ctx), journal, done, held: [], late: [], prefetch }
     },
     onMessage: (state, ctx, from, message) => {
       if (client.isMessage(message)) onBrokerEvent(state, ctx, client.onMessage(state.broker, ctx, from, message))
@@ -88,6 +111,10 @@ export function worker(
       else onBrokerEvent(state, ctx, client.onTimer(state.broker, ctx, timer))
     },
     onPeer: (state, ctx, peer, status) => onBrokerEvent(state, ctx, client.onPeer(state.broker, ctx, peer, status)),
+    onStop: (state, ctx) => {
+      client.close(state.broker, ctx)
+      ctx.exit('stopped')
+    },
   }
 }
 

@@ -240,6 +240,16 @@ describe('a broker whose disk is full', () => {
     expect(idsIn(bench.consume('q', 'c'))).toBe('cdefghi')
   })
 
+  test('marks a rejected message as redelivered if there was no room to dead-letter it', () => {
+    const bench = new Bench()
+    bench.declare({ queue: 'q', deadLetterExchange: '', deadLetterRoutingKey: 'dead' }, { queue: 'dead' })
+    bench.publish('q', 'a')
+    expect(bench.consume('q', 'c')).toMatchObject([{ messageId: 'a', redelivered: false }])
+    bench.fill(true)
+    const again = deliveredIn(bench.say('c', { type: 'basic.nack', tags: [1], requeue: false }))
+    expect(again).toMatchObject([{ messageId: 'a', redelivered: true }])
+  })
+
   test('marks every message as redelivered after a restart, since it could not log deliveries', () => {
     const bench = new Bench()
     bench.declare({ queue: 'q' })
