@@ -180,6 +180,14 @@ export function recordAt(bytes: Uint8Array, offset: number, path: string): Plain
   return decodeBetween(bytes, start, start + view.getUint32(offset))
 }
 
+/** Decodes the last intact record of a damaged journal, for one in which each record replaces those before it. */
+export function lastIntactRecord(bytes: Uint8Array, path: string): PlainData {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+  for (let offset = bytes.length - HEADER_BYTES; offset >= 0; offset--)
+    if (isWholeRecord(bytes, view, offset)) return recordAt(bytes, offset, path)
+  return undefined
+}
+
 /** Encodes into a shared buffer that the next call overwrites. */
 function encodeTransient(record: AnyPlainData): EncodedRecord {
   const bytes = encodeForNow(record, HEADER_BYTES)

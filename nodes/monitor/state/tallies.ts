@@ -1,9 +1,11 @@
-import type { AnyPlainData, NodeId } from '../../../sim/machine/machine.ts'
+import type { AnyPlainData, Disk, NodeId } from '../../../sim/machine/machine.ts'
 import { prepareFile, publishFile } from '../../storage/atomic-file.ts'
 import {
   appendRecord,
+  type Journal,
   JournalDamaged,
   journalImage,
+  lastIntactRecord,
   openJournal,
   type Recovered,
   syncJournal,
@@ -79,17 +81,26 @@ const REPLACE_AT_BYTES = 64 * 1024
  */
 export function saveTallies({ state, ctx }: Monitor): void {
   const tallies = [...state.tallies.values()] as AnyPlainData
-  if (state.journal.length < REPLACE_AT_BYTES) {
-    appendRecord(state.journal, ctx.disk, tallies)
-    syncJournal(state.journal, ctx.disk)
+  if (state.journal.length >= REPLACE_AT_BYTES) {
+    state.journal = replaceJournal(ctx.disk, tallies)
     return
   }
-  const image = journalImage([tallies])
-  prepareFile(ctx.disk, PATH, image)
-  ctx.disk.sync()
-  publishFile(ctx.disk, PATH)
-  ctx.disk.sync()
-  state.journal = { path: PATH, length: image.length, syncedLength: image.length }
+  for (const copy of copiesOf(tallies)) appendRecord(state.journal, ctx.disk, copy)
+  syncJournal(state.journal, ctx.disk)
+}
+
+/** A monitor that had to forget a damaged record would restart a crash-looping node too often, so each is stored twice. */
+function copiesOf(tallies: AnyPlainData): readonly AnyPlainData[] {
+  return [tallies, tallies]
+}
+
+function replaceJournal(disk: Disk, tallies: AnyPlainData): Journal {
+  const image = journalImage(copiesOf(tallies))
+  prepareFile(disk, PATH, image)
+  disk.sync()
+  publishFile(disk, PATH)
+  disk.sync()
+  return { path: PATH, length: image.length, syncedLength: image.length }
 }
 
 /** Opens the journal and recovers the tallies of the nodes that are still watched. */
@@ -97,20 +108,21 @@ export function readTallies({
   options,
   ctx,
 }: Pick<Monitor, 'options' | 'ctx'>): Pick<MonitorState, 'journal' | 'tallies'> {
-  const { journal, records } = openOrReset(ctx)
+  const { journal, records } = openOrSalvage(ctx)
   const tallies = (records.at(-1) ?? []) as unknown as readonly Tally[]
   const watched = new Set(options.nodes.map(({ node }) => node))
   return { journal, tallies: talliesOf(tallies.filter(({ node }) => watched.has(node))) }
 }
 
-/** Discards a corrupt journal instead of exiting, since the other monitors have the same counts. */
-function openOrReset(ctx: MonitorContext): Recovered {
+/** Continues with what is left of a damaged journal. A monitor that exited could not restart the others. */
+function openOrSalvage(ctx: MonitorContext): Pick<Recovered, 'journal' | 'records'> {
   try {
     return openJournal(ctx.disk, PATH)
   } catch (error) {
     if (!(error instanceof JournalDamaged)) throw error
-    ctx.note('revivals forgotten', { why: error.message })
-    ctx.disk.remove(PATH)
-    return openJournal(ctx.disk, PATH)
+    const latest = lastIntactRecord(ctx.disk.read(PATH)!, PATH)
+    ctx.note(latest === undefined ? 'revivals forgotten' : 'revivals salvaged', { why: error.message })
+    const tallies = latest ?? []
+    return { journal: replaceJournal(ctx.disk, tallies), records: [tallies] }
   }
 }

@@ -4,6 +4,7 @@ import {
   appendRecord,
   JournalDamaged,
   journalImage,
+  lastIntactRecord,
   recoverJournal,
   syncJournal,
   type Journal,
@@ -167,6 +168,17 @@ describe('a journal', () => {
     expect(recover(image)).toEqual(records)
     for (let length = 0; length < image.length; length++)
       expect(isDamaged(image.slice(0, length)), `${length} bytes`).toBe(length >= HEADER_BYTES)
+  })
+
+  test('still has a last intact record when it is damaged, unless all are', () => {
+    const { disk, starts } = written([['first', 'second'], ['third'], []])
+    const bytes = disk.read(PATH)!
+    const after = (...places: readonly number[]) =>
+      lastIntactRecord(
+        places.reduce((rotten, place) => changed(rotten, starts[place]!, 1), bytes),
+        PATH,
+      )
+    expect([after(0), after(2), after(0, 1, 2)]).toEqual(['third', 'second', undefined])
   })
 
   test('detects a hole in synced data and a misdirected record', () => {
