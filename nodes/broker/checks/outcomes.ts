@@ -7,7 +7,7 @@ import {
   type EventuallyProperty,
   type HistoryProperty,
 } from '../../../checks/property.ts'
-import { messageIds, type PublishInput } from '../trial/producer.ts'
+import { extrasOf, messageIds, type PublishInput } from '../trial/producer.ts'
 import { trialTargets } from '../trial/routes.ts'
 import { producerState, workerState } from './looking.ts'
 
@@ -45,7 +45,7 @@ export const nothingLost: EventuallyProperty = eventually('no confirmed message 
   return undefined
 })
 
-/** An unroutable message is returned to its publisher before it is confirmed, and no other message is returned. */
+/** An unroutable, mandatory message is returned to its publisher before it is confirmed, and no other one is returned. */
 export const unroutableReturned: HistoryProperty = {
   ...afterwards('what has no queue is returned', findWrongReply),
   clientVisible: true,
@@ -57,6 +57,12 @@ function findWrongReply(history: History, view: ClusterView): Breach | undefined
     const expected = trialTargets[route].length === 0 ? 'returned' : 'confirmed'
     const wrong = [...repliesTo(call, view).values()].find((reply) => reply !== expected)
     if (wrong !== undefined) return { summary: `what was published for ${route} was ${wrong}`, operations: [call.id] }
+    const returned = extrasOf(call.id).find(({ messageId }) => isReturned(messageId, view))
+    if (returned !== undefined) return { summary: `message ${returned.messageId} was returned`, operations: [call.id] }
   }
   return undefined
+}
+
+function isReturned(messageId: string, view: ClusterView): boolean {
+  return view.nodes.some((node) => producerState(node)?.replies.get(messageId) === 'returned')
 }

@@ -1,6 +1,6 @@
 import type { ClientContext, ClientMachine, Millis, NodeId } from '../../../sim/machine/machine.ts'
 import { brokerClient, type BrokerClientState, type BrokerClientTimer, type BrokerEvent } from '../client/client.ts'
-import type { BrokerMessage } from '../messages.ts'
+import type { BrokerMessage, Published } from '../messages.ts'
 import { type Route, trialRoutes, trialTopology } from './routes.ts'
 
 export interface PublishOperation {
@@ -40,6 +40,8 @@ type ProducerContext = ClientContext<BrokerMessage, ProducerTimer>
 /** An operation times out after this many heartbeat intervals. The broker client keeps retrying its messages. */
 const TIMEOUT_HEARTBEATS = 5
 
+const OPERATIONS_PER_EXTRAS = 10
+
 /** Publishes the messages of a workload, one operation after the other. */
 export function producer(
   broker: NodeId,
@@ -58,7 +60,7 @@ export function producer(
     const body = new Uint8Array(input.bytes).fill(id)
     const messages = messageIds(id, input).map((messageId) => ({ ...trialRoutes[input.route], messageId, body }))
     for (const { messageId } of messages) state.open.add(messageId)
-    client.publish(state.broker, ctx, messages)
+    client.publish(state.broker, ctx, [...messages, ...extrasOf(id)])
     ctx.setTimer('go on', TIMEOUT_HEARTBEATS * timings.heartbeatMs)
   }
   const advance = (state: ProducerState, ctx: ProducerContext): void => {
@@ -104,4 +106,14 @@ export function producer(
 /** Returns the ids of an operation's messages. */
 export function messageIds(operation: number, { messages }: PublishInput): readonly string[] {
   return Array.from({ length: messages }, (_, place) => `${operation}.${place}`)
+}
+
+/** Messages that some operations also publish, without waiting for them. The broker may lose both, and returns neither. */
+export function extrasOf(operation: number): readonly Published[] {
+  if (operation % OPERATIONS_PER_EXTRAS !== 0) return []
+  const body = Uint8Array.of(operation)
+  return [
+    { ...trialRoutes.task, messageId: `${operation}.transient`, body, transient: true },
+    { ...trialRoutes.nowhere, messageId: `${operation}.optional`, body, mandatory: false },
+  ]
 }
