@@ -47,9 +47,7 @@ function findMissingNumber(history: History): Breach | undefined {
   const additions = done.filter(({ input }) => input.action === 'add')
   for (const list of done.filter(({ input }) => input.action === 'list')) {
     const listed = new Set(list.output)
-    const missing = additions.find(
-      ({ id, returnedAtEvent }) => returnedAtEvent! < list.invokedAtEvent && !listed.has(id),
-    )
+    const missing = additions.find(({ id, returnedAtMs }) => returnedAtMs! < list.invokedAtMs && !listed.has(id))
     if (missing !== undefined)
       return { summary: `${missing.id} was added, and a later list lacks it`, operations: [missing.id, list.id] }
   }

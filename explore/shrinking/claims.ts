@@ -2,7 +2,7 @@ import { type Fault, harmsForGood, isFileDamage } from '../../sim/faults/faults.
 import type { NodeId } from '../../sim/machine/machine.ts'
 import { subjectOf } from '../plan/plan-run.ts'
 import type { RunPlan } from '../result.ts'
-import type { Scenario } from '../scenario/scenario.ts'
+import type { NodeSpec, Scenario } from '../scenario/scenario.ts'
 
 /**
  * Whether a plan stays within what the system claims to tolerate. Generated plans always do, but shrinking the cluster
@@ -16,9 +16,19 @@ export function isSurvivable(scenario: Scenario, plan: RunPlan): boolean {
   if (servers.filter((id) => lost.has(id)).length > (menu.lostForGood ?? (servers.length - 1) >> 1)) return false
   if (menu.partialCutsForGood !== true && plan.faults.some((fault) => isPermanentPartialCut(fault, servers)))
     return false
+  if (menu.rollbacks === 'unfinished' && undoesFinishedRollout(plan.faults, nodes)) return false
   const untrusted = new Set(plan.faults.flatMap((fault) => (losesSyncedData(fault) ? [fault.node] : [])))
   const stops = plan.faults.filter((fault) => isCrash(fault) || fault.kind === 'deploy')
   return stops.every((fault) => !untrusted.has(fault.node) || fault.forGood === true)
+}
+
+/** Removing the servers that a rollout has not reached makes it a finished one. */
+function undoesFinishedRollout(faults: readonly Fault[], nodes: readonly NodeSpec[]): boolean {
+  const upgraded = new Set(
+    faults.flatMap((fault) => ('upgrade' in fault && fault.upgrade === true ? [fault.node] : [])),
+  )
+  const isFinished = nodes.every((node) => node.upgraded === undefined || upgraded.has(node.id))
+  return isFinished && faults.some((fault) => 'rollback' in fault && fault.rollback === true)
 }
 
 /** The servers that a fault permanently stops, isolates or deprives of durable data. */

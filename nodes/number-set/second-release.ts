@@ -4,7 +4,14 @@
  */
 import type { Context, Disk, Machine, NodeId } from '../../sim/machine/machine.ts'
 import { prepareFile, publishFile } from '../storage/atomic-file.ts'
-import { appendRecord, type Journal, journalImage, recoverJournal, syncJournal } from '../storage/journal.ts'
+import {
+  appendRecord,
+  type Journal,
+  JournalDamaged,
+  journalImage,
+  recoverJournal,
+  syncJournal,
+} from '../storage/journal.ts'
 import { begin, type FirstState, handleFirst, JOURNAL_PATH, recoverFirst } from './first-release.ts'
 import type { FirstMessage, Message } from './messages.ts'
 import { numbersIn, type Range, rangesOf } from './ranges.ts'
@@ -74,6 +81,8 @@ export function secondRelease(
 
 function recoverSecond(disk: Disk): SecondState {
   const converted = recoverJournal(disk, RANGES_PATH)
+  // The file has a record before it gets its name.
+  if (converted?.records.length === 0) throw new JournalDamaged(RANGES_PATH, 0)
   // A crash during the conversion may have left the old journal, whose numbers the new one has.
   if (converted !== undefined) removeJournal(disk)
   const state = recoverFirst(disk)

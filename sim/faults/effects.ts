@@ -33,6 +33,7 @@ export function includesAll(kinds: readonly string[], needed: readonly string[])
 }
 
 /** How many faults have taken effect. */
-export function countFaults({ [COMPLETED_UPGRADE]: _, ...faults }: { readonly [effect: string]: number }): number {
-  return Object.values(faults).reduce((sum, times) => sum + times, 0)
+export function countFaults(effects: { readonly [effect: string]: number }): number {
+  const total = Object.values(effects).reduce((sum, times) => sum + times, 0)
+  return total - (effects[COMPLETED_UPGRADE] ?? 0)
 }

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { afterwards } from '../../../checks/property.ts'
 import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
-import { defineScenario, type ScenarioDefinition } from '../../../explore/scenario/define-scenario.ts'
+import { defineScenario, type ScenarioDefinition, type ServerSetup } from '../../../explore/scenario/define-scenario.ts'
 import { readAtomically, writeAtomically } from '../../../nodes/storage/atomic-file.ts'
 import { workloadClient } from '../../../nodes/workload-client.ts'
 import type { Disk, Machine, NodeId } from '../../../sim/machine/machine.ts'
@@ -112,7 +112,7 @@ const PASSING_RUNS = sized(40, 1000)
 
 describe.each([1, 100_001, 200_001])('from seed %i, the default plans find', (seed) => {
   test('a bug that needs all five servers to be upgraded', () => {
-    const upgradedServer = ({ servers }) => migrating(servers, (state) => (state.count = 0))
+    const upgradedServer = ({ servers }: ServerSetup) => migrating(servers, (state) => (state.count = 0))
     expect(search({ defaults: { nodes: 5 }, upgradedServer }, seed, 50)).toBe(unique.name)
   })
 
@@ -127,7 +127,7 @@ describe.each([1, 100_001, 200_001])('from seed %i, the default plans find', (se
 })
 
 test('an upgrade of five servers that keeps the count passes', () => {
-  const upgradedServer = ({ servers }) => migrating(servers, () => {})
+  const upgradedServer = ({ servers }: ServerSetup) => migrating(servers, () => {})
   expect(search({ defaults: { nodes: 5 }, upgradedServer }, 1, PASSING_RUNS)).toBeUndefined()
 })
 

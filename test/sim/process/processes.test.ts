@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { bytes, events, filesOf, heard, logOf, node, worldOf } from '../support/world.ts'
+import { bytes, events, filesOf, heard, node, worldOf } from '../support/world.ts'
 
 describe('a restarting node', () => {
   const writes = node('n1', {
