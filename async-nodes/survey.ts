@@ -18,6 +18,12 @@ const IDLE_PERIODS_MS = [62 * 60_000, 16 * 60_000] as const
 const MAX_IDLE_EVENTS = 5000
 /** An ordinary fault outlasts timers in this range. Shorter ones only yield, and longer ones get long outages. */
 const TIMEOUT_RANGE_MS = { min: 20, max: 30_000, maxWithoutOutages: 3000 }
+/** The actions of a busy run are this share of a timer apart, which leaves room for their jitter and for latency. */
+const BUSY_GAP_SHARE = 0.7
+/** Shorter timers are pauses and debounces rather than heartbeats. */
+const MIN_BUSY_TIMER_MS = 500
+/** A timer that would take more actions than this to postpone for a whole outage is left out. */
+const MAX_BUSY_ACTIONS = 400
 
 /** Turns the run without faults into what the planners need. */
 export function createSurvey(definition: Definition, baseline: Baseline): Survey {
@@ -32,9 +38,17 @@ export function createSurvey(definition: Definition, baseline: Baseline): Survey
     kinds,
     timeoutsMs: thin([...baseline.timerLengthsMs].filter((ms) => ms >= TIMEOUT_RANGE_MS.min && ms <= maxTimeoutMs)),
     outagesMs: hasOutages ? [outageMs, ...(outlastsLeases ? [LEASE_OUTAGE_MS] : [])] : [],
+    busyActions: countBusyActions(outageMs, [...baseline.timerLengthsMs]),
     idlePeriodsMs: maxIdleMs === 0 ? [] : IDLE_PERIODS_MS.map((ms) => Math.min(ms, maxIdleMs)),
     affordableMs,
   }
+}
+
+function countBusyActions(lengthMs: number, timersMs: readonly number[]): number {
+  const counts = timersMs
+    .filter((ms) => ms >= MIN_BUSY_TIMER_MS)
+    .map((ms) => Math.ceil(lengthMs / (BUSY_GAP_SHARE * ms)))
+  return Math.max(0, ...counts.filter((count) => count <= MAX_BUSY_ACTIONS))
 }
 
 export function describeActing(definition: Definition, clients: readonly Member[], { readyMs }: Baseline): Acting {

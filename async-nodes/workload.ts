@@ -1,4 +1,5 @@
 import type { PlannedOperation, Scenario } from '../explore/scenario/scenario.ts'
+import { MAX_ACTION_SEED } from '../explore/scenario/survey.ts'
 import { UsageError } from '../sim/validation/usage-error.ts'
 import { ARRIVAL, type Layout, type PlannedAction } from './layout.ts'
 
@@ -11,7 +12,6 @@ const BURST_WIDTHS_MS = [10, 50, 300] as const
 const ARRIVAL_SHARE = 0.9
 /** Most actions on a page, such as typing a word and saving it, end within this time. */
 const PAGE_ACTION_MS = 400
-const MAX_SEED = 2 ** 30
 
 export function createWorkload(layout: Layout): Scenario['workload'] {
   const workload: Scenario['workload'] = (client, count, random, settings, choose) => {
@@ -39,7 +39,7 @@ export function createWorkload(layout: Layout): Scenario['workload'] {
         const input: PlannedAction = {
           role: role.name,
           action: random.pick(offered),
-          seed: random.integer(1, MAX_SEED),
+          seed: random.integer(1, MAX_ACTION_SEED),
         }
         return { atMs, input }
       },

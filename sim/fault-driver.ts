@@ -11,6 +11,7 @@ import { Tabs } from './process/tabs.ts'
 import { FaultApplier } from './fault-applier.ts'
 import type { FaultHost } from './fault-host.ts'
 import { AimedFaults } from './traffic/aimed-faults.ts'
+import { HeldRequests } from './traffic/held-requests.ts'
 import type { Step } from './traffic/step.ts'
 
 /** The delay before a node that is down restarts in the recovery phase. */
@@ -26,6 +27,7 @@ export class FaultDriver {
   private readonly applier: FaultApplier
   private readonly moments: Moments
   private readonly aimed: AimedFaults
+  private readonly heldRequests = new HeldRequests()
   /** The step of each aimed fault that is about to begin. */
   private readonly struckSteps = new Map<Fault, Step>()
   private readonly limiter: DownLimiter | undefined
@@ -120,8 +122,9 @@ export class FaultDriver {
     }
   }
 
-  /** Starts the faults that are aimed at this step. */
+  /** Starts the faults that are aimed at this step, and ends the delays that have waited for it. */
   reached(step: Step): void {
+    for (const { held, behind } of this.heldRequests.reached(step)) this.host.kernels.connections.release(held, behind)
     for (const { fault, pinned, isImmediate } of this.aimed.reached(step, this.host.nowUs)) {
       if (fault.atMs >= this.calmAtMs) continue
       this.cameAbout.push(pinned)
@@ -156,6 +159,7 @@ export class FaultDriver {
     }
     const step = this.struckSteps.get(fault)
     for (const observer of this.host.traffic?.observers ?? []) observer.faultBegan?.(fault, step)
+    if (step !== undefined) this.heldRequests.hold(fault, step)
     this.applier.apply(fault, node!, true, step)
   }
 

@@ -20,7 +20,7 @@ export interface FaultHost extends TabHost {
   readonly nodes: readonly SimulatedNode[]
   readonly network: Network
   readonly streams: { reset(from: SimulatedNode, to: SimulatedNode): boolean; linksChanged(): void }
-  readonly kernels: { readonly connections: Pick<Connections, 'reset' | 'cut' | 'dropIdle'> }
+  readonly kernels: { readonly connections: Pick<Connections, 'reset' | 'cut' | 'dropIdle' | 'release'> }
   readonly traffic?: Pick<Traffic, 'apply' | 'observers'> | undefined
   readonly delivery: { unclogged(): void; onSend: ((from: SimulatedNode, type: string) => void) | undefined }
   readonly options: {

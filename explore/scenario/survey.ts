@@ -26,11 +26,16 @@ export interface Survey {
   readonly timeoutsMs: readonly Millis[]
   /** The lengths of long outages, shortest first. Empty if they are turned off. */
   readonly outagesMs: readonly Millis[]
+  /** How many actions a busy run needs during the shortest long outage, so that no timer can fire between two. */
+  readonly busyActions: number
   /** The lengths of the periods in which no user acts. */
   readonly idlePeriodsMs: readonly Millis[]
   /** The longest time through which all nodes can run at an acceptable cost. */
   readonly affordableMs: Millis
 }
+
+/** Each action has a seed for its own random choices, from 1 to this. */
+export const MAX_ACTION_SEED = 0x4000_0000
 
 /** A node that has actions. */
 export interface Actor {

@@ -5,6 +5,7 @@ export function* simplerFaults(fault: Fault): Generator<Fault> {
   if ('upgrade' in fault && fault.upgrade === true) yield without(fault, 'upgrade')
   if ('rollback' in fault && fault.rollback === true) yield without(fault, 'rollback')
   if ('disk' in fault && fault.disk !== undefined) yield without(fault, 'disk')
+  if (fault.kind === 'delay' && fault.until !== undefined) yield without(fault, 'until')
   if (fault.kind === 'pause' && fault.timersLast === true) yield without(fault, 'timersLast')
   if (fault.kind === 'close' && fault.abrupt === true) yield without(fault, 'abrupt')
   if ('skip' in fault && fault.skip !== 0) yield { ...fault, skip: 0 }
@@ -49,6 +50,6 @@ function* fewerMembers(fault: Extract<Fault, { readonly kind: 'partition' }>): G
   }
 }
 
-function without(fault: Fault, field: 'upgrade' | 'rollback' | 'disk' | 'timersLast' | 'abrupt'): Fault {
+function without(fault: Fault, field: 'upgrade' | 'rollback' | 'disk' | 'timersLast' | 'abrupt' | 'until'): Fault {
   return Object.fromEntries(Object.entries(fault).filter(([name]) => name !== field)) as unknown as Fault
 }

@@ -138,6 +138,7 @@ export interface Table {
 export type ConnectionTask =
   | { readonly task: 'handshake'; readonly attempt: Attempt }
   | { readonly task: 'arrive'; readonly flow: Flow }
+  | { readonly task: 'release'; readonly held: Flow; readonly behind: Flow | undefined }
   | { readonly task: 'probe'; readonly socket: Socket; readonly keepAlive: KeepAlive }
   | { readonly task: 'tell'; readonly socket: Socket; readonly peer: Endpoint; readonly event: KernelEvent }
 

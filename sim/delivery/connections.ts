@@ -65,6 +65,7 @@ export class Connections {
   carryOut(task: ConnectionTask, number: number, cause: number): void {
     if (task.task === 'handshake') this.handshake(task.attempt, cause)
     else if (task.task === 'arrive') this.arrive(task.flow, number)
+    else if (task.task === 'release') this.endDelay(task.held, task.behind)
     else if (task.task === 'probe') this.probe(task.socket, task.keepAlive, cause)
     else if (task.socket.isOpen) this.notify(task, number, cause)
   }
@@ -222,6 +223,18 @@ export class Connections {
   schedule(flow: Flow): void {
     const next = flow.segments[0]
     if (next !== undefined && flow.stalledSinceUs < 0) this.wake(flow, Math.max(next.atUs, this.host.nowUs), next.cause)
+  }
+
+  /** Lets delayed data arrive once the running handler has finished, and what it has written to `behind` has arrived. */
+  release(held: Flow, behind: Flow | undefined): void {
+    this.push(this.host.nowUs + 1, held.from.node, undefined, { task: 'release', held, behind }, 0)
+  }
+
+  private endDelay(held: Flow, behind: Flow | undefined): void {
+    const atUs = Math.max(this.host.nowUs, behind?.lastArrivalUs ?? 0) + 1
+    held.segments = held.segments.map((segment) => ({ ...segment, atUs: Math.min(segment.atUs, atUs) }))
+    held.lastArrivalUs = Math.min(held.lastArrivalUs, atUs)
+    this.schedule(held)
   }
 
   private wake(flow: Flow, atUs: number, cause: number): void {

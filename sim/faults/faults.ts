@@ -2,7 +2,7 @@ import type { ChoiceType } from '../machine/choices.ts'
 import type { Millis, NodeId } from '../machine/machine.ts'
 import { CONNECTION_FAULT_KINDS, type ConnectionFault } from './connection-faults.ts'
 import { DATABASE_FAULT_KINDS, type DatabaseFault } from './database-faults.ts'
-import type { StepAim } from './step-aims.ts'
+import type { LaterStep, StepAim } from './step-aims.ts'
 import { TAB_FAULT_KINDS, type TabFault } from './tab-faults.ts'
 
 /**
@@ -52,7 +52,15 @@ export type Delay =
 export type LinkFault =
   | ({ readonly kind: 'loss'; readonly probability: number } & Selective & Links & Lasting)
   | ({ readonly kind: 'duplication'; readonly probability: number } & Selective & Links & Lasting)
-  | ({ readonly kind: 'delay'; readonly probability: number; readonly delay: Delay } & Selective & Links & Lasting)
+  | ({
+      readonly kind: 'delay'
+      readonly probability: number
+      readonly delay: Delay
+      /** Ends the delay of the request at which the fault is aimed, just after this step. */
+      readonly until?: LaterStep
+    } & Selective &
+      Links &
+      Lasting)
   /** Delays each message by a random time, so that later ones can overtake it. */
   | ({ readonly kind: 'reordering'; readonly probability: number; readonly withinMs: Millis } & Links & Lasting)
   /** Blocks traffic between groups. A node in no group reaches all nodes, and a node in two groups is a bridge. */

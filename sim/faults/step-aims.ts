@@ -44,6 +44,14 @@ export interface StepAim {
   readonly delayMs?: Millis
 }
 
+/** A step that a held request's sender takes, or a response that it is sent, once it has given that request up. */
+export interface LaterStep {
+  readonly type: StepType
+  readonly name: string
+  /** The id of an operation that must have begun before steps count. By default, they count once the connection is closed. */
+  readonly afterOperation?: number
+}
+
 const WORDS: Readonly<Record<StepType, (name: string) => string>> = {
   connect: () => 'a connection',
   request: (name) => name,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { outsidePromises, planRun, role } from '../../index.ts'
+import { executeRun, outsidePromises, planRun, role } from '../../index.ts'
 import { describePass } from '../../reports/step-coverage.ts'
 import { PLAIN } from '../../reports/text/style.ts'
 import { define, runWith, sweep } from './support.ts'
@@ -10,6 +10,7 @@ const createCache = () => RECOVERIES['a cache keeps a fill that has outlasted a 
 const createRegistry = () => RECOVERIES['an instance registers again only once'][1](false)
 /** Seeds of the first pass whose runs are children. */
 const CHILD_SEEDS = [12, 18, 19, 32, 99, 112]
+const BUSY_SEED = 14
 
 async function plansOf(scenario, seeds, choice = {}) {
   await scenario.prepare()
@@ -24,8 +25,8 @@ describe('the plan of a seed', () => {
     expect(inOrder.every(({ seed, luck }) => seed !== luck)).toBe(true)
   })
 
-  test("keeps the scenario's number of actions", async () => {
-    const seeds = Array.from({ length: 20 }, (_, index) => index + 1)
+  test("keeps the scenario's number of actions, unless the run is busy", async () => {
+    const seeds = Array.from({ length: 20 }, (_, index) => index + 1).filter((seed) => seed !== BUSY_SEED)
     for (const { operations } of await plansOf(createCache(), seeds)) expect(operations).toHaveLength(30)
   })
 
@@ -63,6 +64,14 @@ describe('a connection that ends under steady traffic', () => {
     expect(violations[0].summary).toMatch(
       /reader loses its connection \(GET \/ of feed\) at 60\.\d+ s without any fault/,
     )
+  })
+
+  test.each([true, false])('a busy run has the actions to postpone a short heartbeat (bug: %s)', async (hasBug) => {
+    const scenario = heartbeat(hasBug, undefined, 2000)
+    const [plan] = await plansOf(scenario, [BUSY_SEED])
+    expect(plan.operations.length).toBeGreaterThan(scenario.defaults.operations)
+    const { violations } = await outsidePromises(() => executeRun(scenario, plan))
+    expect(violations.map(({ summary }) => /loses its connection/.test(summary))).toEqual(hasBug ? [true] : [])
   })
 
   const closeAtFifth = (socket) => (socket.count = (socket.count ?? 0) + 1) === 5 && socket.close()

@@ -106,8 +106,8 @@ export const planHold: AimedPlanner = ({ aimer, quiet, block, turn, random }) =>
 }
 
 /**
- * One node repeats one action for longer than the program's timers, as a chatty user or a busy feed does. In every
- * second run, the connections of the clients die at the start.
+ * One node repeats one action for longer than the program's timers, as a chatty user or a busy feed does. It gets
+ * as many actions as that takes. In every second run, the connections of the clients die at the start.
  */
 export const planBusy: AimedPlanner = ({ aimer, quiet, index, turn, random }) => {
   const [lengthMs] = aimer.survey.outagesMs
@@ -124,7 +124,7 @@ export const planBusy: AimedPlanner = ({ aimer, quiet, index, turn, random }) =>
   const mainWishes = wishes.filter(({ actor, action }) => action === actor.actions[0])
   const wish =
     mainWishes[Math.floor(turn / variants.length)] ?? wishes[Math.floor(index / variants.length) % wishes.length]!
-  const idle = Sketch.of(aimer, quiet).cutAfter(-1)
+  const idle = Sketch.of(aimer, quiet).cutAfter(-1).withSpares(aimer.survey.busyActions, random)
   const gapMs = lengthMs / idle.spare.length
   const timesMs = idle.spare.map((_, number) => startMs + (number + 0.5 + random.float() / 4) * gapMs)
   const faults = variants[turn % variants.length]!

@@ -9,6 +9,7 @@ import { planBusy, planHold, planMinorities, planOutage } from './aimed-actions.
 import { type AimedPlanner, planAbsence, planCombination, planSingle } from './aimed-plans.ts'
 import { Aimer } from './aimer.ts'
 import { withFinalActions } from './final-actions.ts'
+import { planLateRequests } from './late-requests.ts'
 import { Lineage } from './lineage.ts'
 
 /** `drawn` leaves a seed to the general strategies, and `child` to the search in generations. */
@@ -21,6 +22,7 @@ const PLANNERS = {
   combination: planCombination,
   outage: planOutage,
   hold: planHold,
+  late: planLateRequests,
   busy: planBusy,
   minorities: planMinorities,
   absence: planAbsence,
@@ -29,7 +31,7 @@ const PLANNERS = {
 /** Any twenty consecutive seeds have every kind of run. */
 const FIRST_PASS: Rotation = [
   ...(['single', 'minorities', 'single', 'drawn', 'single', 'outage', 'single', 'hold', 'single', 'absence'] as const),
-  ...(['single', 'child', 'single', 'busy', 'single', 'outage', 'single', 'child', 'child', 'drawn'] as const),
+  ...(['single', 'child', 'single', 'busy', 'single', 'outage', 'single', 'child', 'child', 'late'] as const),
 ]
 const SECOND_PASS: Rotation = [
   ...(['single', 'child', 'single', 'hold', 'child', 'outage', 'single', 'child', 'single', 'minorities'] as const),
@@ -82,7 +84,10 @@ function planPass(pass: number): Planner {
     const random = independentStream(seed, 'aims', choice.strategy ?? 'default')
     const input = { aimer, quiet: withFinalActions(planQuietRun(request)), index, block, turn, random }
     const planner = kind === 'drawn' || kind === 'child' ? planCombination : PLANNERS[kind]
-    const plan = planner(input) ?? planCombination(input)
+    const aimed = planner(input)
+    // A scenario without writes to hold has other protocols, which the general strategies suit.
+    if (aimed === undefined && kind === 'late' && hasServers) return undefined
+    const plan = aimed ?? planCombination(input)
     return plan && adjusted(scenario, plan)
   }
 }

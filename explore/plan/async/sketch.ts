@@ -4,7 +4,7 @@ import type { Millis, Random } from '../../../sim/machine/machine.ts'
 import { toMicros } from '../../faults/draft.ts'
 import type { RunPlan } from '../../result.ts'
 import type { PlannedOperation } from '../../scenario/scenario.ts'
-import type { Actor } from '../../scenario/survey.ts'
+import { type Actor, MAX_ACTION_SEED } from '../../scenario/survey.ts'
 import { lastEffectMs, moveRecovery } from '../recovery-time.ts'
 import { type Aimer, lastStartMs, type Occurrence, type Target } from './aimer.ts'
 import { listTimedActions } from './final-actions.ts'
@@ -24,7 +24,7 @@ interface Parts {
   readonly endMs: Millis
 }
 
-/** It only moves and renames actions. Their number stays the scenario's, because an invariant may rely on it. */
+/** It moves and renames the scenario's actions. Only `withSpares` adds any. */
 export class Sketch implements Parts {
   readonly timed: Parts['timed']
   readonly spare: Parts['spare']
@@ -53,6 +53,19 @@ export class Sketch implements Parts {
   cutAfter(atMs: Millis): Sketch {
     const later = this.timed.filter((one) => one.atMs > atMs)
     return this.with({ timed: this.timed.filter((one) => one.atMs <= atMs), spare: [...later, ...this.spare] })
+  }
+
+  /** Makes further actions like those that were kept back, until there are `count` to place. */
+  withSpares(count: number, random: Random): Sketch {
+    const { quiet, spare } = this
+    const lastId = Math.max(...quiet.operations.map(({ id }) => id))
+    const added = Array.from({ length: spare.length === 0 ? 0 : count - spare.length }, (_, index) => {
+      const model = spare[index % spare.length]!
+      const input = { ...(model.input as object), seed: random.integer(1, MAX_ACTION_SEED) }
+      return { ...model, id: lastId + 1 + index, input }
+    })
+    const longer = { ...quiet, operations: [...quiet.operations, ...added] }
+    return new Sketch(this.aimer, longer, { ...this.parts, spare: [...spare, ...added] })
   }
 
   /** Places one of the actions that were kept back. Without any, the sketch stays as it is. */
@@ -99,9 +112,13 @@ export class Sketch implements Parts {
     return { ...plan, operations, faults: [...this.faults].sort((a, b) => a.atMs - b.atMs) }
   }
 
-  private with(changes: Partial<Parts>): Sketch {
+  private get parts(): Parts {
     const { timed, spare, faults, endMs } = this
-    return new Sketch(this.aimer, this.quiet, { timed, spare, faults, endMs, ...changes })
+    return { timed, spare, faults, endMs }
+  }
+
+  private with(changes: Partial<Parts>): Sketch {
+    return new Sketch(this.aimer, this.quiet, { ...this.parts, ...changes })
   }
 }
 

@@ -206,7 +206,7 @@ function backOff(hasBug) {
 }
 
 /** A server that closes a socket after 60 s without a message. `onPublish` gets each of its sockets at each action. */
-export function heartbeat(hasBug, onPublish = ignore) {
+export function heartbeat(hasBug, onPublish = ignore, beatMs = 30_000) {
   const feed = role({
     start(node) {
       const sockets = new Set()
@@ -227,7 +227,7 @@ export function heartbeat(hasBug, onPublish = ignore) {
   })
   const connect = () => {
     const socket = new WebSocket('ws://feed')
-    const beats = setInterval(() => socket.readyState === WebSocket.OPEN && socket.send('beat'), 30_000)
+    const beats = setInterval(() => socket.readyState === WebSocket.OPEN && socket.send('beat'), beatMs)
     socket.onmessage = () => hasBug && beats.refresh()
     socket.onclose = () => {
       clearInterval(beats)
