@@ -17,7 +17,8 @@ interface Turn {
   readonly change: 'upgrade' | 'rollback'
 }
 
-const CHANCE_OF_ROLLOUT = 1 / 3
+/** Seeds take turns, so that even a short sweep has rollouts, and begins with runs of the old version alone. */
+const SEEDS_PER_ROLLOUT = 3
 /** Repeated entries are drawn more often. */
 const COURSES: readonly Course[] = [
   { isFinished: true, isUndone: false },
@@ -35,10 +36,11 @@ const OLD_VERSION_SHARE = 0.1
 const MAX_DOWN_SHARE = 0.5
 
 export function drawRollout(seed: number, subject: PlanSubject, others: readonly Unnumbered[]): readonly Unnumbered[] {
+  if (seed % SEEDS_PER_ROLLOUT !== 0 || !allowsRollouts(subject)) return []
   const upgradable = subject.nodes.filter(({ upgraded }) => upgraded !== undefined).map(({ id }) => id)
   const servers = upgradable.filter((node) => mayRestart(node, others))
+  if (servers.length === 0) return []
   const random = independentStream(seed, 'rollout')
-  if (servers.length === 0 || !allowsRollouts(subject) || !random.chance(CHANCE_OF_ROLLOUT)) return []
   const turns = drawTurns(servers, subject, random)
   const lengthMs = random.pick(LENGTH_SHARES) * subject.calmAtMs
   const earliestMs = OLD_VERSION_SHARE * subject.calmAtMs
