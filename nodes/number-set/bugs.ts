@@ -7,7 +7,7 @@ export const upgradeBugs: readonly Bug<Rules>[] = [
     id: 'ranges-for-all',
     about: 'An upgraded server sends the new message to servers that cannot read it',
     violates: 'clients are served in the calm',
-    rarity: 'common',
+    rarity: 'rare',
     rules: { sendsRanges: () => true },
   },
   {

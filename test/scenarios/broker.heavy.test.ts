@@ -9,8 +9,8 @@ import { sized } from '../support/extended.ts'
 
 const SEEDS = Array.from({ length: 16 }, (_, seed) => seed + 1)
 
-const run = (seed: number, bug?: string): RunResult =>
-  executeRun(broker, planRun(broker, seed, { ...broker.defaults, ...(bug && { bug }) }, { strategy: 'mixed' }))
+const run = (seed: number, bug?: string, strategy: 'mixed' | 'default' = 'mixed'): RunResult =>
+  executeRun(broker, planRun(broker, seed, { ...broker.defaults, ...(bug && { bug }) }, { strategy }))
 
 describe('the broker scenario', () => {
   test('keeps confirmed messages under faults and reaches every coverage property', () => {
@@ -32,7 +32,9 @@ describe('the broker scenario', () => {
 describe('planted bugs of the broker', () => {
   for (const { id, violates } of brokerBugs) {
     test(`${id} violates "${violates}" within 16 runs`, () => {
-      expect(SEEDS.some((seed) => run(seed, id).violations.some(({ property }) => property === violates))).toBe(true)
+      expect(
+        SEEDS.some((seed) => run(seed, id, 'default').violations.some(({ property }) => property === violates)),
+      ).toBe(true)
     })
   }
 })

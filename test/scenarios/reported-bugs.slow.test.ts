@@ -7,6 +7,7 @@ import { raftKv } from '../../scenarios/raft-kv.ts'
 import { reportedBrokerBugs } from '../../scenarios/reported-bugs/broker.ts'
 import { reportedDhtBugs } from '../../scenarios/reported-bugs/dht.ts'
 import { reportedRaftBugs } from '../../scenarios/reported-bugs/raft.ts'
+import { withOneVersion } from './support/one-version.ts'
 import { planWitness, type Witness, WITNESSES } from './support/reported-bug-plans.ts'
 
 test.each([...reportedRaftBugs, ...reportedDhtBugs, ...reportedBrokerBugs])(
@@ -42,8 +43,8 @@ describe('a leader that refuses writes after an interrupted transfer', () => {
     ['whose clients fail only a few times', 2_003, 'default'],
     ['in which a late transfer moves the role', 435, 'churn'],
   ] as const)('fails a run %s', (_what, seed, strategy) => {
-    // These seeds show the rare situation only without the further restarts of a deploy.
-    const withoutDeploys: Scenario = { ...raftKv, faults: { ...raftKv.faults, without: ['deploy'] } }
+    // These seeds show the rare situation only without the further restarts of a deploy or a rollout.
+    const withoutDeploys: Scenario = { ...withOneVersion(raftKv), faults: { ...raftKv.faults, without: ['deploy'] } }
     const request = { scenario: withoutDeploys, seed, settings }
     const plan =
       strategy === 'default'

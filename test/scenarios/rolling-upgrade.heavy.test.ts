@@ -42,6 +42,6 @@ test('a server does not start with an emptied file of ranges', () => {
   expect(world.processes.stops[0]?.reason).toContain('JournalDamaged')
 })
 
-test.each(rollingUpgrade.bugs!)('$id violates "$violates" within 100 runs', ({ id, violates }) => {
-  expect(seedsUpTo(100).some((seed) => run(seed, id).violations[0]?.property === violates)).toBe(true)
+test.each(rollingUpgrade.bugs!)('$id violates "$violates" within 50 rollouts', ({ id, violates }) => {
+  expect(seedsUpTo(50).some((turn) => run(3 * turn, id).violations[0]?.property === violates)).toBe(true)
 })

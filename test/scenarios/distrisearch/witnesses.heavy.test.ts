@@ -3,6 +3,7 @@ import { planRun } from '../../../explore/plan/plan-run.ts'
 import { executeRun } from '../../../explore/run/run.ts'
 import { distriSearch } from '../../../scenarios/distrisearch.ts'
 import { EXTENDED, sample } from '../../support/extended.ts'
+import { withOneVersion } from '../support/one-version.ts'
 
 /** For each planted bug: a seed that exposes it, and the violated property. Without the bug, the same seed passes. */
 const WITNESSES = [
@@ -24,7 +25,7 @@ describe('planted bugs of DistriSearch', () => {
   for (const [bug, seed, property] of sample(WITNESSES, 3)) {
     test(`${bug} violates "${property}"`, () => {
       const run = (settings: object) =>
-        executeRun(distriSearch, planRun(distriSearch, seed, { ...distriSearch.defaults, ...settings }))
+        executeRun(distriSearch, planRun(withOneVersion(distriSearch), seed, { ...distriSearch.defaults, ...settings }))
       expect(run({ bug }).violations.map((violation) => violation.property)).toContain(property)
       if (EXTENDED) expect(run({}).verdict).toBe('ok')
     })
