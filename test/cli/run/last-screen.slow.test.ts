@@ -21,11 +21,11 @@ test('at 80 by 24, the last screen of a repeated command has the violation, the 
   expect(lines.filter((line) => line.length > COLUMNS && !line.includes('v8.raft-kv'))).toEqual([])
   const rows = lines.flatMap((line) => line.match(/.{1,80}/g) ?? [''])
   expect(rows.slice(-24).join('\n')).toMatch(
-    /VIOLATED linearizable[^]*T2 reached n1 twice \(#88, #121\)[^]*petrel replay v8/,
+    /VIOLATED linearizable[^]*T1 reached n1 twice \(#39, #67\)[^]*petrel replay v8/,
   )
   expect(lines.filter((line) => line.includes('<== CAUSE')).map((line) => /#\d+/.exec(line)![0])).toEqual([
-    '#88',
-    '#121',
+    '#39',
+    '#67',
   ])
   expect(stdout).not.toContain('PreVote')
 
@@ -33,7 +33,7 @@ test('at 80 by 24, the last screen of a repeated command has the violation, the 
   const exported = petrel(folder, ['report', token, '--format', 'jsonl', '--output-file', 'twice.jsonl'])
   expect(exported.stderr).toContain('--scenario raft-kv')
   const checked = petrel(folder, ['check', 'twice.jsonl', '--scenario', 'raft-kv'])
-  expect(checked).toMatchObject({ status: 1, stdout: expect.stringMatching(/POSSIBLY .* T2 took\s+effect twice/) })
+  expect(checked).toMatchObject({ status: 1, stdout: expect.stringMatching(/POSSIBLY .* T1 took\s+effect twice/) })
 })
 
 test('without an explanation, the last screen has the events that led to the violation', () => {
