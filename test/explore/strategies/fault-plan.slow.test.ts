@@ -145,7 +145,8 @@ describe('a drawn plan', () => {
       expect(plan.length).toBeGreaterThan(0)
       expect(plan.every(({ kind }) => kind === 'partition' || kind === 'kill')).toBe(true)
       const offered = drawSwarm(seed, { ...subject, menu: { ...subject.menu, kinds: ['loss'] } })
-      expect(offered.every(({ kind }) => kind === 'loss')).toBe(true)
+      // A scenario asks for rollouts by having upgraded code.
+      expect(offered.every((fault) => fault.kind === 'loss' || 'upgrade' in fault)).toBe(true)
     }
   })
 
