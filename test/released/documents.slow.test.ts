@@ -11,15 +11,18 @@ import { missingIn } from './support/shape.ts'
 /** The changelog has an upgrade step for each. Four runs do not reach every `sometimes`. */
 const UPGRADED_EXITS = { 'run raft-kv --runs 4 --jobs 1 --json': 2 }
 
+/** A shrunk failure of the bug R14 that needs one exponential delay. Other faults have fewer fields. */
+const DELAYED_R14 =
+  'v8.raft-kv.3.7LRdOS1PS47DIBS7y1ujERRI2txhNrOtuuCXKSqFKKHSRFHuPiYtC-RnGz-zkaOBrL0ILRQxumPqvVLyonnXSemV60E_aLh26sZohO56F7TkFvxCw0a5-AAgGbkUQ67AglGZwmxqLLlJnDPyr_f83XSOw8i-fpH3g807o9yykqkhu7V5roIJjpWpLJiOgClFd2RgxgsPE_86sRNcBnijR8wgyYdkVtSb5mKNjSnW9ej05rFmuZspwBj-ppJROZoE-zOYox3qIn2cyxOhlAUhv5YPRtFTu2RjTW1-dBvL3FCngSMqCLlDxnswoLBLS42_QBH8rMSZa4wt87b_Aw'
+
 const fresh = sharedFolder()
 const known = new Map<string, Ended>()
 
 // Some fields need a run that still fails, or a recording that still replays. An old one need not do either.
 beforeAll(async () => {
   await makeRecording(present, fresh)
-  const { stdout } = await present.call(fresh, 'run raft-kv --bug R14 --bail --jobs 1 --json'.split(' '))
   mkdirSync(join(fresh, 'tokens'))
-  writeFileSync(join(fresh, 'tokens', 'R14.token'), JSON.parse(stdout).failures[0].token)
+  writeFileSync(join(fresh, 'tokens', 'R14.token'), DELAYED_R14)
 }, 240_000)
 
 test.each(releasesWithFile('documents.json'))(
