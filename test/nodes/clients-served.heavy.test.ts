@@ -8,6 +8,7 @@ import { dhtKv } from '../../scenarios/dht-kv.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
 import type { Fault } from '../../sim/faults/faults.ts'
 import { firstViolation, mishearing } from './support/altered.ts'
+import { withOneVersion } from '../scenarios/support/one-version.ts'
 import { sample } from '../support/extended.ts'
 
 const SERVED = 'clients are served in the calm'
@@ -33,11 +34,16 @@ function whereAllDie(scenario: Scenario, seed: number, afterMs: number) {
 }
 
 describe('the property that clients are served during recovery', () => {
-  test.each(sample(serving, 3))('is violated in $name when only the clients survive the fault phase', (scenario) => {
-    const isViolated = (seed: number) => whereAllDie(scenario, seed, -1) !== undefined
-    // Chord is checked only in the last tenth of a run, during which a waiting client may start no operation.
-    expect((scenario.name === 'chord' ? [1, 2, 3, 4, 5] : [1]).some(isViolated)).toBe(true)
-  })
+  // A client of rolling-upgrade stays with one server, and expects no answer if that one has lost its majority.
+  const alwaysServing = serving.filter(({ name }) => name !== 'rolling-upgrade')
+  test.each(sample(alwaysServing, 3))(
+    'is violated in $name when only the clients survive the fault phase',
+    (scenario) => {
+      const isViolated = (seed: number) => whereAllDie(scenario, seed, -1) !== undefined
+      // Chord is checked only in the last tenth of a run, during which a waiting client may start no operation.
+      expect((scenario.name === 'chord' ? [1, 2, 3, 4, 5] : [1]).some(isViolated)).toBe(true)
+    },
+  )
 
   test.each(sample(['raft-kv', 'dht-kv', 'distrisearch', 'broker'], 1))(
     'is violated in %s when the service recovers and then stops',
@@ -60,7 +66,7 @@ describe('the property that clients are served during recovery', () => {
   })
 
   test('is the only property violated by a Raft leader that receives nothing but stays leader', () => {
-    const plan = planRun(raftKv, 30, { ...raftKv.defaults, bug: 'R24' }, { strategy: 'default' })
+    const plan = planRun(withOneVersion(raftKv), 30, { ...raftKv.defaults, bug: 'R24' }, { strategy: 'default' })
     expect(executeRun(raftKv, plan).violations.map(({ property }) => property)).toEqual([SERVED])
   })
 

@@ -132,7 +132,7 @@ describe('a node with a small disk', () => {
 
 test('a pipeline remembers only its latest sessions', () => {
   const uploads = Array.from({ length: 110 }, (_, place) => upload(place, { shops: [], sales: [] }))
-  const world = worldOf([uploads], { options })
+  const world = worldOf([uploads], { options: { ...options, maxEndedSessions: 100 } })
   world.run(60_000)
   expect(resultOf(world, 'c1', 109)).toEqual({ best: [], refused: [] })
   expect(gatewayOf(world).keeper.ended.size).toBe(100)
