@@ -8,7 +8,6 @@ import { dhtKv } from '../../scenarios/dht-kv.ts'
 import { raftKv } from '../../scenarios/raft-kv.ts'
 import type { Fault } from '../../sim/faults/faults.ts'
 import { firstViolation, mishearing } from './support/altered.ts'
-import { withOneVersion } from '../scenarios/support/one-version.ts'
 import { sample } from '../support/extended.ts'
 
 const SERVED = 'clients are served in the calm'
@@ -66,7 +65,7 @@ describe('the property that clients are served during recovery', () => {
   })
 
   test('is the only property violated by a Raft leader that receives nothing but stays leader', () => {
-    const plan = planRun(withOneVersion(raftKv), 30, { ...raftKv.defaults, bug: 'R24' }, { strategy: 'default' })
+    const plan = planRun(raftKv, 24, { ...raftKv.defaults, bug: 'R24' }, { strategy: 'default' })
     expect(executeRun(raftKv, plan).violations.map(({ property }) => property)).toEqual([SERVED])
   })
 
