@@ -38,9 +38,9 @@ describe('planted bugs of the DHT', () => {
   }
 
   test.runIf(EXTENDED).each([
-    ['D01', 14, 'an answer holds every acknowledged write'],
+    ['D01', 40, 'an answer holds every acknowledged write'],
     ['D06', 4, 'all replicas are equal'],
-    ['as-published-migration', 55, 'an answer holds every acknowledged write'],
+    ['as-published-migration', 40, 'an answer holds every acknowledged write'],
   ])('%s also causes lost or divergent data if the run continues past the first violation', (bug, seed, property) => {
     const plan = planRun(unaimed, seed, { ...dhtKv.defaults, bug }, { strategy: 'mixed' })
     const { violations } = executeRun(dhtKv, plan, { keepGoing: true })
