@@ -10,7 +10,7 @@ const FIRST_STRIKE_ID = 1001
 
 /** A plan to which faults are added while it runs, as far as the scenario's `adjustPlan` agrees. */
 export class GrowingPlan {
-  /** Its list of faults grows in place. */
+  /** The plan's list of faults grows in place. */
   readonly plan: RunPlan
   private readonly scenario: Scenario
   private readonly faults: Fault[]

@@ -66,7 +66,7 @@ const CHANCE_OF_STRANDING = 0.3
 export interface Target {
   readonly node: NodeId
   readonly nowMs: Millis
-  /** By then the step's messages have arrived, counted from now. */
+  /** The time from now until the step's messages have arrived. */
   readonly outputMs: Millis
   /** The client whose request the step has handled, if any. */
   readonly requesters: readonly NodeId[]

@@ -18,7 +18,7 @@ const EXPECTED_STRIKES = [2, 4, 8]
 const MAX_STRIKES = 12
 const CHANCE_OF_RULES = 0.3
 const MAX_RULES = 4
-/** These faults are permanent too, but they cost the cluster no server. */
+/** The permanent faults that cost the cluster no server. */
 const LASTING_CONDITIONS: ReadonlySet<FaultKind> = new Set(['small-disk', 'fragment-loss'])
 
 /** The same move at each step with a trait, such as "isolate whoever becomes leader". */
@@ -104,7 +104,7 @@ export class Striker {
   private strike(step: Step, move: Move): void {
     const { world } = this
     const { growing, subject } = this.options
-    // These include the nodes that have joined, and none that the fault model spares.
+    // The targets include the nodes that have joined, and none that the fault model spares.
     const nodes = world.nodes.filter(({ role }) => subject.nodes.some((first) => first.role === role))
     const drawn = drawFaultsOfMove(this.arena, move, this.describeTarget(step, nodes))
     const allowed = applyFaultModel(drawn, { ...subject, nodes })

@@ -10,7 +10,7 @@ import { CHECKSUM_AT, checksumOf, HEADER_BYTES, OFFSET_AT, UNSYNCED_AT } from '.
 const SECTOR_BYTES = 512
 /** More zeros than this are a hole. Its checksum is random, and would now and then point at an innocent byte. */
 const MAX_BLANK_BYTES = 8
-/** For the same reason, only single bits count in a larger record, which has more bytes to point at. */
+/** A larger record counts as decayed only for a single bit, since a random checksum would often point at some byte. */
 const MAX_BYTES_FOR_SEVERAL_BITS = 4096
 const SINGLE_BITS: readonly number[] = [1, 2, 4, 8, 16, 32, 64, 128]
 const BYTES_OF_A_FIELD: readonly number[] = [0, 1, 2, 3]

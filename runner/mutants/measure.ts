@@ -26,8 +26,8 @@ const SLICE_MS = 1000
 const FIRST_SLICE_RUNS = 8
 
 /**
- * Runs trials in parallel, in slices. Each trial stops at exactly the run that decides it, so
- * the result does not depend on the number of workers or the slice size.
+ * Runs trials in parallel, in slices. Each trial stops at exactly the run that decides it, so the result does not
+ * depend on the number of workers or the slice size.
  */
 export async function measure(job: MeasureJob): Promise<ReadonlyMap<string, TrialProgress>> {
   const progress = new Map(job.kept)

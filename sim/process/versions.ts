@@ -36,7 +36,7 @@ export class Versions {
     this.host.count(COMPLETED_UPGRADE)
   }
 
-  /** A server that is gone for good holds up no upgrade. */
+  /** A server that is permanently lost holds up no upgrade. */
   private areOthersUpgraded(node: SimulatedNode): boolean {
     const others = this.host.nodes.filter((other) => other !== node && other.spec.upgraded !== undefined)
     return others.every(({ upgraded, lost, ended }) => upgraded || lost || ended)

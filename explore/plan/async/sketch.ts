@@ -24,7 +24,7 @@ interface Parts {
   readonly endMs: Millis
 }
 
-/** It moves and renames the scenario's actions. Only `withSpares` adds any. */
+/** A sketch moves and renames the scenario's actions. Only `withSpares` adds any. */
 export class Sketch implements Parts {
   readonly timed: Parts['timed']
   readonly spare: Parts['spare']

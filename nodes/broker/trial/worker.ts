@@ -18,7 +18,7 @@ export interface WorkerState {
   readonly done: Set<string>
   /** The unacknowledged deliveries of the current connection. */
   held: HeldMessage[]
-  /** Those of earlier connections, on which it is still working. The broker delivers them again meanwhile. */
+  /** The deliveries of earlier connections on which the worker is still working. The broker redelivers them meanwhile. */
   late: HeldMessage[]
   readonly prefetch: number
 }
@@ -44,7 +44,7 @@ const PICK_PROBABILITY = 0.7
 const REQUEUE_PROBABILITY = 0.1
 /** Most deliveries of an earlier connection wait until their tag is in use again, when a mix-up would do harm. */
 const LATE_PICK_PROBABILITY = 0.01
-/** The probability of rejecting a round's fragile messages for good, which dead-letters them at once. */
+/** The probability of rejecting a round's fragile messages without requeueing, which dead-letters them at once. */
 const REJECT_PROBABILITY = 0.1
 
 /**

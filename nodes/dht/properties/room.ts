@@ -8,6 +8,7 @@ import type { DhtInput } from '../client.ts'
 const NOTICED_WITHIN_MS = 2_000
 /** The smallest disk has room for the usual values, and for a long one of this size with a copy from each retry. */
 const MAX_OTHER_BYTES = 2_048
+/** The workload's ordinary keys and values together are shorter than this. */
 const USUAL_WRITE_BYTES = 64
 
 /** A full ring takes writes again once a client has deleted the key that has filled it, unless other data fills it too. */

@@ -59,7 +59,7 @@ test('a cut that spares logs hits only a file that is always replaced whole', ()
   expect([textOf(disk.read('count')), textOf(disk.read('log'))]).toEqual(['1', ''])
 })
 
-test('a file is lost for good, but only once it is durable', () => {
+test('a file is lost permanently, but only once it is durable', () => {
   const disk = emptyDisk()
   disk.append('log', bytes('a'))
   expect(loseFile(disk, first)).toBe(false)
