@@ -40,6 +40,7 @@ export function buildWorld(
     recordFates: mode.recordFates === true,
     wire: mode.wire === true || decodesMessages(scenario, plan, topology),
   })
+  world.handlers.stateHashes.isSampling = mode.samplesStates === true
   world.faultDriver.rejectUnknownNodes(knownNames(scenario, plan.seed, plan.settings))
   world.director = path === undefined ? topology.direct?.(world, plan.script) : new PathDirector(world, path)
   return { world, topology }

@@ -5,6 +5,8 @@ import type { World } from '../../sim/world.ts'
 export interface RunMode {
   readonly trace?: boolean
   readonly verify?: boolean
+  /** @internal With `verify`: hashes a large state after only some events. */
+  readonly samplesStates?: boolean
   /** Records the effects of probabilistic faults on individual messages, for shrinking. */
   readonly recordFates?: boolean
   readonly wire?: boolean

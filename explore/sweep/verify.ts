@@ -1,5 +1,6 @@
 import type { TraceEvent } from '../../sim/events/trace.ts'
 import { executeRun } from '../run/run.ts'
+import type { RunMode } from '../run/mode.ts'
 import { planRun } from '../plan/plan-run.ts'
 import type { Scenario } from '../scenario/scenario.ts'
 import type { SweepRequest, SweepPart } from './sweep.ts'
@@ -35,6 +36,16 @@ export function printSeeds(
     prints.push(printOf(seed, result))
   }
   return { part: tally.part(firstSeed), prints }
+}
+
+/** Runs one seed with its contents hashed. Large states are only sampled, so a difference in one may show late. */
+export function printQuickly(scenario: Scenario, request: SweepRequest, seed: number): RunPrint {
+  const { result } = runSeed(scenario, request, seed, quickModeOf(request))
+  return printOf(seed, result)
+}
+
+export function quickModeOf(request: SweepRequest): RunMode {
+  return { ...modeOf(request), verify: true, samplesStates: true }
 }
 
 /** The first event at which two runs of one seed differ, counted from 1; undefined if they are the same. */

@@ -5,11 +5,21 @@ import type { RunPlan, RunResult } from '../../explore/result.ts'
 import { type RunMode, runInTurns } from '../../explore/run/run.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { modeOf, partOf, type SweepRequest } from '../../explore/sweep/sweep.ts'
-import { printOf, type RunPrint } from '../../explore/sweep/verify.ts'
+import { printOf, quickModeOf, type RunPrint } from '../../explore/sweep/verify.ts'
 import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { seedText } from '../../reports/text/words.ts'
 import { TestProgress } from '../terminal/progress.ts'
-import { compareRuns, type Runner, shrink, type Task, type TaskKind, type TaskResults, type Tasks } from './task.ts'
+import {
+  compareQuickRuns,
+  compareRuns,
+  type Repetition,
+  type Runner,
+  shrink,
+  type Task,
+  type TaskKind,
+  type TaskResults,
+  type Tasks,
+} from './task.ts'
 
 /** Yield to the event loop this often, so that vitest's timeout, reporter and other tests can run. */
 const TURN_MS = 50
@@ -62,12 +72,7 @@ export class InProcessRunner implements Runner {
       return partOf(result, firstSeed, plan)
     },
     print: (request, { firstSeed }) => this.print(request, firstSeed),
-    repeat: async (request, { seed, earlier }) => {
-      const print = async (): Promise<RunPrint> => (await this.print(request, seed)).prints[0]!
-      const first = earlier ?? (await print())
-      const second = await print()
-      return await this.turns.take(() => compareRuns(this.scenario, request, first, second))
-    },
+    repeat: (request, input) => this.repeat(request, input),
     shrink: (request, input) => this.turns.take(() => this.shrink(request, input)),
   }
 
@@ -103,6 +108,20 @@ export class InProcessRunner implements Runner {
   private async print(request: SweepRequest, seed: number): Promise<TaskResults['print']> {
     const { plan, result } = await this.runSeed(request, seed, { ...modeOf(request), verify: true })
     return { part: partOf(result, seed, plan), prints: [printOf(seed, result)] }
+  }
+
+  private async repeat(request: SweepRequest, { seed, earlier }: Tasks['repeat']): Promise<Repetition> {
+    if (earlier !== undefined) {
+      const { prints } = await this.print(request, seed)
+      return await this.turns.take(() => compareRuns(this.scenario, request, earlier, prints[0]!))
+    }
+    const printQuickly = async (): Promise<RunPrint> => {
+      const { result } = await this.runSeed(request, seed, quickModeOf(request))
+      return printOf(seed, result)
+    }
+    const first = await printQuickly()
+    const second = await printQuickly()
+    return await this.turns.take(() => compareQuickRuns(this.scenario, request, first, second))
   }
 
   /** A test runner shows nothing until the test ends, so slow shrinking says which seed it is working on. */

@@ -329,7 +329,7 @@ class SweepDriver {
 
   /** Every pass checks that its first seed repeats, because a failure of other code could not be replayed. */
   private async checkedPart(input: Tasks['sweep']): Promise<SweepPart> {
-    // The check hashes a node's whole state after each event, which a long run cannot afford.
+    // The check costs two more runs, and a pass of long runs has only a few.
     if (this.job.request.strategy === 'long') return await this.part(input)
     const diverged = await this.repeat(this.job.request, { seed: input.firstSeed })
     const part = await this.part(input)

@@ -5,7 +5,7 @@ import { shrinkAmong, shrinkFailure } from '../../explore/shrinking/shrink.ts'
 import { modeOf, plansOf, type RawFailure, type SweepRequest, type SweepPart } from '../../explore/sweep/sweep.ts'
 import type { TrialProgress } from '../../explore/mutants/trial.ts'
 import type { TrialSlice } from '../../explore/mutants/trial-slice.ts'
-import { firstDifference, handlerAt, printSeeds, type RunPrint } from '../../explore/sweep/verify.ts'
+import { firstDifference, handlerAt, printQuickly, printSeeds, type RunPrint } from '../../explore/sweep/verify.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { redactorOf } from '../../reports/activity/readable.ts'
@@ -80,8 +80,30 @@ export interface Runner {
 export type OpenRunner = (mostTasks: number) => Runner
 
 export function repeat(scenario: Scenario, request: SweepRequest, { seed, earlier }: Tasks['repeat']): Repetition {
-  const print = (): RunPrint => printSeeds(scenario, request, seed, 1).prints[0]!
-  return compareRuns(scenario, request, earlier ?? print(), print())
+  if (earlier !== undefined) return compareRuns(scenario, request, earlier, printFully(scenario, request, seed))
+  const first = printQuickly(scenario, request, seed)
+  const second = printQuickly(scenario, request, seed)
+  return compareQuickRuns(scenario, request, first, second)
+}
+
+function printFully(scenario: Scenario, request: SweepRequest, seed: number): RunPrint {
+  return printSeeds(scenario, request, seed, 1).prints[0]!
+}
+
+/** If two runs with sampled states differ, two further runs with all their states may name an earlier event. */
+export function compareQuickRuns(
+  scenario: Scenario,
+  request: SweepRequest,
+  first: RunPrint,
+  second: RunPrint,
+): Repetition {
+  const sampledEvent = firstDifference(first, second)
+  if (sampledEvent === undefined) return {}
+  const third = printFully(scenario, request, first.seed)
+  const fourth = printFully(scenario, request, first.seed)
+  const exactEvent = firstDifference(third, fourth) ?? Infinity
+  if (exactEvent < sampledEvent) return compareRuns(scenario, request, third, fourth)
+  return compareRuns(scenario, request, first, second)
 }
 
 export function compareRuns(scenario: Scenario, request: SweepRequest, first: RunPrint, second: RunPrint): Repetition {

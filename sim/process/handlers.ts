@@ -1,11 +1,11 @@
 import type { AnyMachine, PlainData, Tagged } from '../machine/machine.ts'
 import { hashPlain } from '../encoding/hash.ts'
-import { orTooDeep } from '../encoding/nesting.ts'
 import type { TypeInfo } from '../network/network.ts'
 import type { ArmedTimer, SimulatedNode } from '../node/node.ts'
 import { refusePromise } from '../machine/promise.ts'
 import type { TraceHash } from '../events/run-record.ts'
 import { Kind } from '../events/trace.ts'
+import { StateHashes } from './state-hashes.ts'
 import type { StepObserver } from './step-observer.ts'
 
 /** The parts of the world needed to run handlers. */
@@ -39,6 +39,7 @@ export class Handlers {
   /** The peer whose message or connection status is being handled, and that input. Properties read them. */
   peer: SimulatedNode | undefined
   input: Tagged | 'up' | 'down' | undefined
+  readonly stateHashes: StateHashes = new StateHashes()
   private readonly host: HandlerHost
 
   constructor(host: HandlerHost) {
@@ -115,14 +116,6 @@ export class Handlers {
     this.run(node, (machine, context) => machine.onPeer!(node.state, context, peer.id, status), 'onPeer')
   }
 
-  private hashState(node: SimulatedNode): void {
-    try {
-      this.host.hash.addContent(hashPlain(node.state as PlainData, 0))
-    } catch (error) {
-      throw orTooDeep(error, node.state, `the state of ${node.id}`)
-    }
-  }
-
   private finish(node: SimulatedNode, trigger: string, threw: boolean, thrown: unknown): void {
     const { host } = this
     this.handling = undefined
@@ -133,7 +126,7 @@ export class Handlers {
       host.processes.stopAfter(node, thrown)
     } else host.outputs.carryOut(node)
     this.finishing = undefined
-    if (host.hash.contents !== undefined) this.hashState(node)
+    if (host.hash.contents !== undefined) this.stateHashes.add(node, host.hash)
     if (host.observe !== undefined) host.observe(node)
     this.peer = undefined
   }

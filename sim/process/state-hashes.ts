@@ -1,0 +1,41 @@
+import { hashPlain } from '../encoding/hash.ts'
+import { orTooDeep } from '../encoding/nesting.ts'
+import type { TraceHash } from '../events/run-record.ts'
+import type { SimulatedNode } from '../node/node.ts'
+
+/** Hashing this many values costs less than a usual event. */
+const VALUES_PER_EVENT = 100
+/** Hashing this many characters or bytes costs about as much as one other value. */
+const BYTES_PER_VALUE = 8
+
+/** Adds the states of nodes to the hashes by which two runs are compared. */
+export class StateHashes {
+  /** If set, a large state is hashed after only some of its events, so that an event's cost does not grow with it. */
+  isSampling = false
+  /** For each node, how many of its next events leave its state unhashed. */
+  private readonly eventsToSkip: number[] = []
+
+  add(node: SimulatedNode, hash: TraceHash): void {
+    const eventsToSkip = this.eventsToSkip[node.index] ?? 0
+    if (eventsToSkip > 0) {
+      this.eventsToSkip[node.index] = eventsToSkip - 1
+      return
+    }
+    try {
+      hash.addContent(hashPlain(node.state as object, 0))
+      if (this.isSampling) this.eventsToSkip[node.index] = Math.floor(countValues(node.state) / VALUES_PER_EVENT)
+    } catch (error) {
+      throw orTooDeep(error, node.state, `the state of ${node.id}`)
+    }
+  }
+}
+
+function countValues(value: unknown): number {
+  if (typeof value === 'string') return 1 + value.length / BYTES_PER_VALUE
+  if (typeof value !== 'object' || value === null) return 1
+  if (ArrayBuffer.isView(value)) return 1 + value.byteLength / BYTES_PER_VALUE
+  const isCollection = Array.isArray(value) || value instanceof Map || value instanceof Set
+  let count = 1
+  for (const item of isCollection ? value : Object.values(value)) count += countValues(item)
+  return count
+}
