@@ -1,6 +1,7 @@
 import type { BrokerMessage } from '../../nodes/broker/messages.ts'
 import type { BrokerState } from '../../nodes/broker/state/state.ts'
 import type { Disk } from '../../sim/machine/machine.ts'
+import { reportedLogBugs } from './broker-log.ts'
 import type { ReportedBug } from './reported-bug.ts'
 import { ForwardingContext } from '../../nodes/forwarding-context.ts'
 
@@ -62,4 +63,5 @@ export const reportedBrokerBugs: readonly ReportedBug<BrokerState, BrokerMessage
       handle()
     },
   },
+  ...reportedLogBugs,
 ]

@@ -1,5 +1,6 @@
 import type { DhtMessage } from '../../nodes/dht/messages/messages.ts'
 import type { DhtState } from '../../nodes/dht/state/state.ts'
+import { reportedExchangeBugs } from './dht-exchanges.ts'
 import type { ReportedBug } from './reported-bug.ts'
 import { isSuspected } from '../../nodes/failure-detection/heartbeats.ts'
 
@@ -38,4 +39,5 @@ export const reportedDhtBugs: readonly ReportedBug<DhtState, DhtMessage>[] = [
       state.collected.clear()
     },
   },
+  ...reportedExchangeBugs,
 ]

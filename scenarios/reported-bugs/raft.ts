@@ -2,6 +2,8 @@ import type { RaftMessage } from '../../nodes/raft/messages/messages.ts'
 import { lastIndex } from '../../nodes/raft/state/log.ts'
 import { refuseAsBusy } from '../../nodes/raft/state/replies.ts'
 import type { RaftState } from '../../nodes/raft/state/state.ts'
+import { reportedQuorumBugs } from './raft-quorums.ts'
+import { reportedReplicationBugs } from './raft-replication.ts'
 import type { ReportedBug } from './reported-bug.ts'
 
 interface BuggyState extends RaftState {
@@ -132,4 +134,6 @@ export const reportedRaftBugs: readonly ReportedBug<BuggyState, RaftMessage>[] =
       if (message?.type !== 'RequestVote' || state.configuration.servers.includes(ctx.self)) handle()
     },
   },
+  ...reportedQuorumBugs,
+  ...reportedReplicationBugs,
 ]

@@ -7,10 +7,14 @@ import { raftKv } from '../../scenarios/raft-kv.ts'
 import { reportedBrokerBugs } from '../../scenarios/reported-bugs/broker.ts'
 import { reportedDhtBugs } from '../../scenarios/reported-bugs/dht.ts'
 import { reportedRaftBugs } from '../../scenarios/reported-bugs/raft.ts'
+import { MORE_WITNESSES } from './support/more-reported-bug-plans.ts'
 import { withOneVersion } from './support/one-version.ts'
 import { planWitness, type Witness, WITNESSES } from './support/reported-bug-plans.ts'
 
-test.each([...reportedRaftBugs, ...reportedDhtBugs, ...reportedBrokerBugs])(
+const reportedBugs = [...reportedRaftBugs, ...reportedDhtBugs, ...reportedBrokerBugs]
+
+// The others are in more-reported-bugs.heavy.test.ts.
+test.each(reportedBugs.filter(({ id }) => !(id in MORE_WITNESSES)))(
   '$id violates $violates under a plan that the correct code passes',
   ({ id, violates }) => {
     const witness = WITNESSES[id]!

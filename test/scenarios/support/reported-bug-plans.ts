@@ -8,7 +8,7 @@ import { raftKv, raftKvTopology } from '../../../scenarios/raft-kv.ts'
 import type { Fault } from '../../../sim/faults/faults.ts'
 import type { PlainData } from '../../../sim/machine/machine.ts'
 
-type Timed = readonly [atMs: number, input: PlainData]
+export type Timed = readonly [atMs: number, input: PlainData]
 
 export interface Witness {
   readonly scenario: Scenario
@@ -22,7 +22,7 @@ export function planWitness({ scenario, faults, operations }: Witness, bug?: str
     ...planRun(scenario, 1, { ...scenario.defaults, clients: 1, ...(bug && { bug }) }, { nemesis: [] }),
     network: { latencyMs: [5, 5], loss: 0, duplication: 0 },
     syncMs: [1, 1],
-    faults: faults.map((fault, index) => ({ ...fault, id: index + 1 }) as Fault),
+    faults: faults.map((fault, index) => ({ id: index + 1, ...fault }) as Fault),
     operations: [...operations].sort(([a], [b]) => a - b).map(([atMs, input], id) => ({ id, client: 0, atMs, input })),
   }
 }
@@ -61,7 +61,7 @@ function fourServers(members: number): Scenario {
   return { ...threeServers(choices), defaults: { ...raftKv.defaults, nodes: 4, durationMs: 14_000 } }
 }
 
-function ring(nodes: number): Scenario {
+export function ring(nodes: number): Scenario {
   const fixed = {
     quorums: [{ replicas: 3, writeQuorum: 2, readQuorum: 2, ownWrites: 1 }],
     'first members': [nodes],
@@ -74,18 +74,23 @@ function ring(nodes: number): Scenario {
   }
 }
 
-const repeat = (count: number, everyMs: number, input: (index: number) => PlainData, firstAtMs = 400): Timed[] =>
+export const repeat = (count: number, everyMs: number, input: (index: number) => PlainData, firstAtMs = 400): Timed[] =>
   Array.from({ length: count }, (_, index) => [firstAtMs + index * everyMs, input(index)])
-const set = (index: number) => ({ action: 'set', key: 'x', value: `${index}` })
+export const set = (index: number) => ({ action: 'set', key: 'x', value: `${index}` })
 const put = (index: number) => ({ action: 'put', key: `key ${index}`, value: `${index}`, isBlind: false })
-const restart = (node: string, atMs: number, restartAfterMs = 5) => ({ kind: 'kill', node, atMs, restartAfterMs })
-const cut = (node: string, others: string[], atMs: number, forMs: number) => ({
+export const restart = (node: string, atMs: number, restartAfterMs = 5) => ({
+  kind: 'kill',
+  node,
+  atMs,
+  restartAfterMs,
+})
+export const cut = (node: string, others: string[], atMs: number, forMs: number) => ({
   kind: 'partition',
   groups: [[node], others],
   atMs,
   forMs,
 })
-const split = (one: string[], other: string[], atMs: number, untilMs: number) => ({
+export const split = (one: string[], other: string[], atMs: number, untilMs: number) => ({
   kind: 'partition',
   groups: [one, other],
   atMs,
