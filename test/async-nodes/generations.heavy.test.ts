@@ -25,6 +25,21 @@ describe('the plan of a seed', () => {
     expect(inOrder.every(({ seed, luck }) => seed !== luck)).toBe(true)
   })
 
+  test('gives a node only actions of its own role, also if two roles act at the same moment', async () => {
+    const server = role({
+      start: (node) => node.serve(() => new Response('ok')),
+      actions: { announce: () => {} },
+    })
+    const client = role({
+      start: () => ({}),
+      actions: { save: () => fetch('http://server/', { method: 'POST', signal: AbortSignal.timeout(500) }) },
+    })
+    const seedsOfHolds = Array.from({ length: 100 }, (_, turn) => 8 + 20 * turn)
+    const plans = await plansOf(define({ client, server }, { actions: 300 }), seedsOfHolds)
+    const inputs = plans.flatMap(({ operations }) => operations.map(({ input }) => `${input.role} ${input.action}`))
+    expect(new Set(inputs)).toEqual(new Set(['client save', 'server announce']))
+  })
+
   test("keeps the scenario's number of actions, unless the run is busy", async () => {
     const seeds = Array.from({ length: 20 }, (_, index) => index + 1).filter((seed) => seed !== BUSY_SEED)
     for (const { operations } of await plansOf(createCache(), seeds)) expect(operations).toHaveLength(30)

@@ -29,6 +29,8 @@ export interface Strike {
   readonly atMs: Millis
   /** The node whose action leads to the step. */
   readonly actor: Actor | undefined
+  /** The name of that action. */
+  readonly action: string | undefined
 }
 
 /** Aims a move at one step, and keeps the actions after it back. */
@@ -49,7 +51,9 @@ export function strike(
   const skip = action === undefined && kind.actions.length === 0 ? kind.timesMs.indexOf(atMs) : 0
   const occurrence = { fromMs: action?.atMs ?? 0, skip, dueMs: atMs + kind.lagMs + SLACK_MS }
   const sketch = quiet.cutAfter(atMs).aim(target, occurrence, forMs, random)
-  return { sketch, atMs, actor: aimer.actors.find(({ client }) => client === action?.client) }
+  const actor = aimer.actors.find(({ client }) => client === action?.client)
+  const input = action?.input as { readonly action: string } | undefined
+  return { sketch, atMs, actor, action: input?.action }
 }
 
 /** Takes one node away for longer than the program's timers, while the users act. */
@@ -94,15 +98,14 @@ export const planHold: AimedPlanner = ({ aimer, quiet, block, turn, random }) =>
   const longMs = aimer.survey.outagesMs[0] ?? SHORT_OUTAGE_MS
   const forMs = aimer.boundMs(isWrite ? longMs : Math.min(longMs, 2 * aimer.acting.timeoutMs))
   const when = random.pick(['early', 'late'] as const)
-  const { sketch, atMs, actor } = strike(aimer, Sketch.of(aimer, quiet), target, { forMs, when }, random)
+  const { sketch, atMs, actor, action } = strike(aimer, Sketch.of(aimer, quiet), target, { forMs, when }, random)
   // Each further action can repair the damage, so the first round has as few as the race needs.
   const neededCount = list === ofDisks ? 0 : 1
   const count = neededCount + (round < list.length ? 0 : random.integer(0, 1))
   const timesMs = drawTimes(random, count, atMs + SLACK_MS, forMs / 4)
-  const action = sketch.timed.at(-1)?.input as { action: string } | undefined
   if (!isWrite || actor === undefined) return sketch.actAt(timesMs, { actor }).toPlan()
   const successor = random.pick(aimer.actors.filter(({ role }) => role === actor.role))
-  return sketch.actAt(timesMs, { actor: successor, action: action?.action }).toPlan()
+  return sketch.actAt(timesMs, { actor: successor, action }).toPlan()
 }
 
 /**
