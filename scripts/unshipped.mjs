@@ -1,9 +1,9 @@
 /**
- * Keeps the compiled files that nothing loads out of the package, by listing them in `dist/.npmignore`. Most only
+ * Keeps the compiled files that nothing loads out of the package, by listing them in `.npmignore` files. Most only
  * re-export from a chunk (see bundle.mjs). They stay in a clone, whose tests and tools import them.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join, posix, sep } from 'node:path'
+import { dirname, join, posix, sep } from 'node:path'
 import picomatch from 'picomatch'
 
 const ROOT = join(import.meta.dirname, '..')
@@ -25,7 +25,11 @@ export function markUnshipped(dist) {
     for (const target of [...named, ...computed]) loaded.add(target)
   }
   const unshipped = paths.filter((path) => !loaded.has(path))
-  writeFileSync(join(dist, '.npmignore'), unshipped.map((path) => `${path.slice('dist'.length)}\n`).join(''))
+  // npm tries every rule of a list on every file below it, so one long list would make packing twice as slow.
+  for (const [folder, inFolder] of Map.groupBy(unshipped, (path) => dirname(files.get(path)))) {
+    const rules = inFolder.map((path) => `/${posix.basename(path)}\n`)
+    writeFileSync(join(folder, '.npmignore'), rules.join(''))
+  }
 }
 
 /** Pairs the path that each script has in the package with its place on disk. */

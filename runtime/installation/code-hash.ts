@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readdirSync, readFileSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { OWN_FOLDERS } from '../../sim/process/own-folders.ts'
 
@@ -26,21 +26,19 @@ export function codeHash(extraFiles: readonly string[] = [], databases = ''): st
 /** The code files in some of Petrel's folders. Throws if a folder is missing, so a move cannot drop it from a hash. */
 export function shippedFiles(folders: readonly string[]): readonly string[] {
   const root = fileURLToPath(new URL('../..', import.meta.url))
-  const unshipped = unshippedFiles(root)
-  return folders.flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-      .filter((path) => /\.[jt]s$/.test(path) && !path.endsWith('.d.ts'))
-      .map((path) => join(root, folder, path))
-      .filter((path) => !unshipped.has(path))
-      .sort(),
-  )
+  return folders.flatMap((folder) => {
+    const names = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+    const paths = names.map((name) => join(root, folder, name))
+    const unshipped = new Set(paths.filter((path) => basename(path) === '.npmignore').flatMap(listIgnoredFiles))
+    const codeFiles = paths.filter((path) => /\.[jt]s$/.test(path) && !path.endsWith('.d.ts'))
+    return codeFiles.filter((path) => !unshipped.has(path)).sort()
+  })
 }
 
-/** The files of a clone's build that the package leaves out. Skipping them gives both the same hash. */
-function unshippedFiles(root: string): ReadonlySet<string> {
-  const list = join(root, '.npmignore')
-  const paths = existsSync(list) ? readFileSync(list, 'utf8').split('\n') : []
-  return new Set(paths.map((path) => join(root, path)))
+/** The files of a clone's build that the package leaves out of one folder. Skipping them gives both the same hash. */
+function listIgnoredFiles(listPath: string): readonly string[] {
+  const rules = readFileSync(listPath, 'utf8').split('\n')
+  return rules.map((rule) => join(dirname(listPath), rule))
 }
 
 /** Hashes the length-prefixed contents, normalizing line endings. */
