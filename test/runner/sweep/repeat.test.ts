@@ -1,0 +1,48 @@
+import { expect, test } from 'vitest'
+import { repeat } from '../../../runner/sweep/task.ts'
+import { dice } from '../../explore/support/dice.ts'
+
+const TICKS = 200
+
+/** One node with 5,000 entries ticks every millisecond. `onTick` may change its state. */
+function repeatTicks(onTick) {
+  const machine = () => ({
+    start: (ctx) => {
+      ctx.setTimer('tick', 1)
+      return { ticks: 0, mark: 0, entries: Array.from({ length: 5_000 }, () => 0) }
+    },
+    onTimer: (state, ctx) => {
+      if (++state.ticks < TICKS) ctx.setTimer('tick', 1)
+      onTick(state)
+    },
+    onMessage: () => {},
+  })
+  const settings = { nodes: 1, clients: 0, operations: 0, durationMs: 2 * TICKS }
+  const scenario = {
+    ...dice(1, 1),
+    defaults: settings,
+    topology: () => ({ protocol: {}, nodes: [{ id: 'n1', role: 'server', machine }] }),
+  }
+  return repeat(scenario, { settings, nemesis: [] }, { seed: 1 })
+}
+
+test('a seed with a large state repeats', () => {
+  expect(repeatTicks((state) => state.mark++)).toEqual({})
+})
+
+test('a difference in a large state is named by its first event, although that state is only sampled', () => {
+  let runs = 0
+  const { diverged } = repeatTicks((state) => {
+    if (state.ticks === 7) state.mark = ++runs
+  })
+  // The node's start is the first event.
+  expect(diverged).toMatchObject({ event: 8, handler: 'n1 handling timer tick' })
+})
+
+test('a difference that only the first run has is reported too', () => {
+  let runs = 0
+  const { diverged } = repeatTicks((state) => {
+    if (state.ticks === 7 && ++runs === 1) state.mark = 1
+  })
+  expect(diverged?.event).toBeGreaterThanOrEqual(8)
+})
