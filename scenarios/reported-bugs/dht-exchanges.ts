@@ -71,7 +71,7 @@ export const reportedExchangeBugs: readonly ReportedBug<BuggyState, DhtMessage>[
     source: 'https://github.com/ferrosadb/ferrosa/pull/47',
     about: 'Anti-entropy compares keys and not their contents, so it never repairs a replica that has an older value',
     violates: 'all replicas are equal',
-    rarity: 'rare',
+    rarity: 'very rare',
     intercept: ({ state, message, handle }) => {
       if (message?.type !== 'Compare') return handle()
       handle({ message: { ...message, parts: message.parts.map((part) => withoutContents(state, part)) } })

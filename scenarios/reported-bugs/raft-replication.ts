@@ -66,7 +66,7 @@ export const reportedReplicationBugs: readonly ReportedBug<RaftState, RaftMessag
     source: 'https://github.com/camunda/camunda/issues/6092',
     about: 'A follower that installs a snapshot of a prefix of its log removes the entries after that prefix',
     violates: 'linearizable',
-    rarity: 'rare',
+    rarity: 'very rare',
     intercept: ({ state, ctx, message, handle }) => {
       const { snapshot } = state
       handle()

@@ -11,13 +11,10 @@ import { MORE_WITNESSES } from './support/more-reported-bug-plans.ts'
 import { withOneVersion } from './support/one-version.ts'
 import { planWitness, type Witness, WITNESSES } from './support/reported-bug-plans.ts'
 
-const reportedBugs = [...reportedRaftBugs, ...reportedDhtBugs, ...reportedBrokerBugs]
-
-// The others are in more-reported-bugs.heavy.test.ts.
-test.each(reportedBugs.filter(({ id }) => !(id in MORE_WITNESSES)))(
+test.each([...reportedRaftBugs, ...reportedDhtBugs, ...reportedBrokerBugs])(
   '$id violates $violates under a plan that the correct code passes',
   ({ id, violates }) => {
-    const witness = WITNESSES[id]!
+    const witness = WITNESSES[id] ?? MORE_WITNESSES[id]!
     const { scenario } = witness
     // An internal invariant could end the run before the harm is done.
     const properties: Scenario['properties'] = (settings) =>
