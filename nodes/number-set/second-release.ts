@@ -3,13 +3,12 @@
  * for them. It converts its disk only once it has seen every server run release 2, so an unfinished rollout can be undone.
  */
 import type { Context, Disk, Machine, NodeId } from '../../sim/machine/machine.ts'
-import { prepareFile, publishFile } from '../storage/atomic-file.ts'
 import {
   appendRecord,
   type Journal,
   JournalDamaged,
-  journalImage,
   recoverJournal,
+  replaceJournal,
   syncJournal,
 } from '../storage/journal.ts'
 import { begin, type FirstState, handleFirst, JOURNAL_PATH, recoverFirst } from './first-release.ts'
@@ -93,12 +92,7 @@ function recoverSecond(disk: Disk): SecondState {
 
 /** Creates the new journal atomically. */
 export function saveRanges(disk: Disk, numbers: ReadonlySet<number>): Journal {
-  const image = journalImage([rangesOf(numbers)])
-  prepareFile(disk, RANGES_PATH, image)
-  disk.sync()
-  publishFile(disk, RANGES_PATH)
-  disk.sync()
-  return { path: RANGES_PATH, length: image.length, syncedLength: image.length }
+  return replaceJournal(disk, RANGES_PATH, [rangesOf(numbers)])
 }
 
 export function removeJournal(disk: Disk): void {

@@ -3,6 +3,7 @@ import { CorruptDataError } from '../../sim/machine/corrupt-data.ts'
 import { crc32 } from '../../sim/encoding/checksum.ts'
 import { decodeBetween, encodeForNow } from '../../sim/encoding/encoding.ts'
 import { slabCopy } from '../../sim/encoding/slab.ts'
+import { prepareFile, publishFile } from './atomic-file.ts'
 import { hasDecayed } from './journal-damage.ts'
 import { CHECKSUM_AT, checksumOf, HEADER_BYTES, isWholeRecord, OFFSET_AT, UNSYNCED_AT } from './journal-format.ts'
 
@@ -96,6 +97,16 @@ export function syncJournal(journal: Journal, disk: Disk): void {
 export function journalImage(records: readonly AnyPlainData[], offset = 0): Uint8Array {
   const image = journalImageForNow(records, offset)
   return image.buffer === scratch.buffer ? image.slice() : image
+}
+
+/** Creates or replaces a whole journal, atomically and durably. */
+export function replaceJournal(disk: Disk, path: string, records: readonly AnyPlainData[]): Journal {
+  const image = journalImage(records)
+  prepareFile(disk, path, image)
+  disk.sync()
+  publishFile(disk, path)
+  disk.sync()
+  return { path, length: image.length, syncedLength: image.length }
 }
 
 /** Like `journalImage`, but may return a shared buffer that the next call overwrites. */

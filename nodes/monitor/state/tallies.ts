@@ -1,13 +1,11 @@
-import type { AnyPlainData, Disk, NodeId } from '../../../sim/machine/machine.ts'
-import { prepareFile, publishFile } from '../../storage/atomic-file.ts'
+import type { AnyPlainData, NodeId } from '../../../sim/machine/machine.ts'
 import {
   appendRecord,
-  type Journal,
   JournalDamaged,
-  journalImage,
   lastIntactRecord,
   openJournal,
   type Recovered,
+  replaceJournal,
   syncJournal,
 } from '../../storage/journal.ts'
 import type { Tally } from '../messages/messages.ts'
@@ -82,7 +80,7 @@ const REPLACE_AT_BYTES = 64 * 1024
 export function saveTallies({ state, ctx }: Monitor): void {
   const tallies = [...state.tallies.values()] as AnyPlainData
   if (state.journal.length >= REPLACE_AT_BYTES) {
-    state.journal = replaceJournal(ctx.disk, tallies)
+    state.journal = replaceJournal(ctx.disk, PATH, copiesOf(tallies))
     return
   }
   for (const copy of copiesOf(tallies)) appendRecord(state.journal, ctx.disk, copy)
@@ -92,15 +90,6 @@ export function saveTallies({ state, ctx }: Monitor): void {
 /** A monitor that had to forget a damaged record would restart a crash-looping node too often, so each is stored twice. */
 function copiesOf(tallies: AnyPlainData): readonly AnyPlainData[] {
   return [tallies, tallies]
-}
-
-function replaceJournal(disk: Disk, tallies: AnyPlainData): Journal {
-  const image = journalImage(copiesOf(tallies))
-  prepareFile(disk, PATH, image)
-  disk.sync()
-  publishFile(disk, PATH)
-  disk.sync()
-  return { path: PATH, length: image.length, syncedLength: image.length }
 }
 
 /** Opens the journal and recovers the tallies of the nodes that are still watched. */
@@ -123,6 +112,6 @@ function openOrSalvage(ctx: MonitorContext): Pick<Recovered, 'journal' | 'record
     const latest = lastIntactRecord(ctx.disk.read(PATH)!, PATH)
     ctx.note(latest === undefined ? 'revivals forgotten' : 'revivals salvaged', { why: error.message })
     const tallies = latest ?? []
-    return { journal: replaceJournal(ctx.disk, tallies), records: [tallies] }
+    return { journal: replaceJournal(ctx.disk, PATH, copiesOf(tallies)), records: [tallies] }
   }
 }
