@@ -28,6 +28,7 @@ test.each([...reportedRaftBugs, ...reportedDhtBugs, ...reportedBrokerBugs])(
 
 test.each([
   ['hashicorp-raft-696', 17],
+  ['etcd-21399', 103],
   ['stale-members', 228],
   ['silent-newcomer', 62],
 ])('strikes at rare steps find %s with seed %i, in a plan that the correct code passes', (bug, seed) => {
