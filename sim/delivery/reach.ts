@@ -18,6 +18,8 @@ export class Reach {
   private readonly maxOutsiders: number
   /** What each process has learned since its start, by node index. */
   private readonly learned: (Acquaintances<Place> | undefined)[] = []
+  /** Whether a node is configured with another, by their indexes. Each message asks this several times. */
+  private readonly configured: boolean[][] = []
 
   constructor(host: ReachHost, deployment: Deployment, maxOutsiders: number) {
     this.host = host
@@ -74,7 +76,8 @@ export class Reach {
   private isConfigured(node: SimulatedNode, other: SimulatedNode): boolean {
     // Saved state does not say whom a process had introduced or heard from.
     if (node === other || node.spec.past !== undefined || other.spec.past !== undefined) return true
-    return isConfiguredPeer(node.spec, other.spec, this.deployment)
+    const ofNode = (this.configured[node.index] ??= [])
+    return (ofNode[other.index] ??= isConfiguredPeer(node.spec, other.spec, this.deployment))
   }
 
   private learnedBy(node: SimulatedNode): Acquaintances<Place> {
