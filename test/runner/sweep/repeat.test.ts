@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { repeat } from '../../../runner/sweep/task.ts'
-import type { Machine } from '../../../sim/machine/machine.ts'
+import type { Machine, Tagged } from '../../../sim/machine/machine.ts'
 import { dice } from '../../explore/support/dice.ts'
 
 const TICKS = 200
@@ -13,7 +13,7 @@ interface State {
 
 /** One node with 5,000 entries ticks every millisecond. `onTick` may change its state. */
 function repeatTicks(onTick: (state: State) => void) {
-  const machine = (): Machine<State, never, 'tick'> => ({
+  const machine = (): Machine<State, Tagged, 'tick'> => ({
     start: (ctx) => {
       ctx.setTimer('tick', 1)
       return { ticks: 0, mark: 0, entries: Array.from({ length: 5_000 }, () => 0) }
