@@ -35,6 +35,7 @@ export function summariseWorld(world: World, scenario: Scenario, plan: RunPlan, 
   const report = world.director?.report?.()
   const operations = { ok: 0, fail: 0, info: 0 }
   for (const { id, outcome } of world.history.operations) if (id >= 0) operations[outcome]++
+  world.handlers.stateHashes.addFinal(world.nodes, world.hash)
   return {
     traceHash: world.hash.hex,
     contents: world.hash.contents,

@@ -12,7 +12,7 @@ const BYTES_PER_VALUE = 8
 export class StateHashes {
   /** If set, a large state is hashed after only some of its events, so that an event's cost does not grow with it. */
   isSampling = false
-  /** For each node, how many of its next events leave its state unhashed. */
+  /** The number of events to skip before a node's state is hashed again, by the node's index. */
   private readonly eventsToSkip: number[] = []
 
   add(node: SimulatedNode, hash: TraceHash): void {
@@ -21,12 +21,21 @@ export class StateHashes {
       this.eventsToSkip[node.index] = eventsToSkip - 1
       return
     }
-    try {
-      hash.addContent(hashPlain(node.state as object, 0))
-      if (this.isSampling) this.eventsToSkip[node.index] = Math.floor(countValues(node.state) / VALUES_PER_EVENT)
-    } catch (error) {
-      throw orTooDeep(error, node.state, `the state of ${node.id}`)
-    }
+    addState(node, hash)
+    if (this.isSampling) this.eventsToSkip[node.index] = Math.floor(countValues(node.state) / VALUES_PER_EVENT)
+  }
+
+  /** Call this at the end of a run, because the sampling may have skipped the last events of a node. */
+  addFinal(nodes: readonly SimulatedNode[], hash: TraceHash): void {
+    for (const node of nodes) if (this.eventsToSkip[node.index] !== undefined) addState(node, hash)
+  }
+}
+
+function addState(node: SimulatedNode, hash: TraceHash): void {
+  try {
+    hash.addContent(hashPlain(node.state as object, 0))
+  } catch (error) {
+    throw orTooDeep(error, node.state, `the state of ${node.id}`)
   }
 }
 

@@ -46,6 +46,15 @@ test('a difference in a large state is named by its first event, although that s
   expect(diverged).toMatchObject({ event: 8, handler: 'n1 handling timer tick' })
 })
 
+test('a difference in the last event of a large state is found', () => {
+  let runs = 0
+  const { diverged } = repeatTicks((state) => {
+    if (state.ticks === TICKS) state.mark = ++runs
+  })
+  // The node's start and the end of the fault phase are events too.
+  expect(diverged).toMatchObject({ event: TICKS + 2, handler: 'n1 handling timer tick' })
+})
+
 test('a difference that only the first run has is reported too', () => {
   let runs = 0
   const { diverged } = repeatTicks((state) => {
