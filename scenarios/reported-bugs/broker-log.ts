@@ -23,7 +23,7 @@ function seekToEndOfFile(state: BuggyState, disk: Disk): void {
   state.isAtEndOfFile = true
 }
 
-/** For one event, skips the sync between moving the last message out of the oldest segment and deleting that segment. */
+/** This context skips one sync: the one after compaction has emptied the oldest segment, and before it deletes it. */
 class DeletingBeforeSync extends ForwardingContext<BrokerMessage, never> {
   readonly #state: BrokerState
   readonly #movedBefore: number
