@@ -1,6 +1,7 @@
 /** The options that the commands for testing take in each of their modes. */
 import { existsSync, statSync } from 'node:fs'
 import { type CommandLine, type Exception, type Flag, flags, type OptionRules, type Request } from './check-options.ts'
+import { BOUNDS as ORDER_BOUNDS } from '../run/exhaustive-options.ts'
 
 /** The options that select one run. */
 const ONE_RUN = flags('--config --seed --nemesis --strategy --nodes --clients --operations --duration --bug')
@@ -9,7 +10,7 @@ const SWEEP = [...REPORT, ...flags('--runs --time-limit --bail --all-failures --
 const COVERAGE = flags('--coverage --coverage-include --coverage-exclude')
 const MODEL = flags(`
   --exhaustive --config --seed --nodes --clients --operations --duration --bug
-  --time-limit --expect-fail --json --no-shrink`)
+  --time-limit --expect-fail --json --output-file --no-shrink`)
 const COMMON_BOUNDS = flags('--workload --max-states --drops --duplicates --kills --power-losses')
 const STEP_BOUNDS = flags('--depth --timeouts --timers --network --syncs --symmetry --partial-order')
 const BOUNDS: readonly Flag[] = ['--deviations', ...COMMON_BOUNDS, ...STEP_BOUNDS]
@@ -23,18 +24,24 @@ function adviceFor(options: readonly Flag[], advice: string): Record<Flag, strin
 }
 
 const ADD_EXHAUSTIVE = adviceFor(BOUNDS, 'It only applies to model checking. Add --exhaustive.')
+const WITH_WORKLOAD: Exception = { flags: ['--operations'], circumstance: 'with --workload', applies: has('workload') }
+
+function isOnlyEveryOrder(line: CommandLine): boolean {
+  return !has('deviations')(line) && ORDER_BOUNDS.some((option) => has(option)(line))
+}
 
 export const RUN_RULES: OptionRules = {
   requests: [
     {
       name: 'model checking with --deviations',
       matches: (line) => has('exhaustive')(line) && has('deviations')(line),
-      takes: [...MODEL, ...COMMON_BOUNDS, '--deviations'],
+      takes: [...MODEL, ...COMMON_BOUNDS, '--deviations', '--jobs', '--shard'],
     },
     {
       name: 'model checking',
       matches: has('exhaustive'),
-      takes: [...MODEL, ...COMMON_BOUNDS, ...STEP_BOUNDS],
+      takes: [...MODEL, ...COMMON_BOUNDS, ...STEP_BOUNDS, '--jobs'],
+      advice: { '--shard': 'Add --deviations.' },
     },
     {
       name: 'a run in the viewer',
@@ -54,7 +61,30 @@ export const RUN_RULES: OptionRules = {
       advice: ADD_EXHAUSTIVE,
     },
   ],
-  exceptions: [{ flags: ['--operations'], circumstance: 'with --workload', applies: has('workload') }],
+  exceptions: [
+    WITH_WORKLOAD,
+    { flags: ['--jobs'], circumstance: 'on the pass over every order of steps', applies: isOnlyEveryOrder },
+  ],
+}
+
+const FLEET = flags('--redis --chunk --lost-after --patience')
+
+export const FLEET_RUN_RULES: OptionRules = {
+  requests: [
+    {
+      name: 'model checking',
+      matches: has('exhaustive'),
+      takes: [...FLEET, ...MODEL, ...COMMON_BOUNDS, '--deviations'],
+    },
+    {
+      name: 'a sweep',
+      matches: () => true,
+      takes: [...FLEET, ...ONE_RUN, ...SWEEP].filter((flag) => !['--jobs', '--verbose', '--html'].includes(flag)),
+      advice: ADD_EXHAUSTIVE,
+    },
+  ],
+  needs: { '--exhaustive': '--deviations' },
+  exceptions: [WITH_WORKLOAD],
 }
 
 const REPLAY = flags('--config --full --json')

@@ -42,16 +42,19 @@ const MAX_COUNT = 1_000_000_000
 /** Each deviation multiplies the runs by tens or hundreds, so no search gets further. */
 const MAX_DEVIATIONS = 20
 
-export function addExhaustiveOptions(run: Command): void {
-  const bound = (flags: string, about: string, most = MAX_COUNT): Option =>
-    new Option(flags, about).argParser(parseCount(flags.split(' ')[0]!, 0, most))
+function bound(flags: string, about: string, most = MAX_COUNT): Option {
+  return new Option(flags, about).argParser(parseCount(flags.split(' ')[0]!, 0, most))
+}
+
+/** Adds the options of a search by deviations, which a fleet can make too. */
+export function addDeviationOptions(run: Command): void {
   run
     .optionsGroup('Model checking options (require --exhaustive):')
     .addOption(
       new Option(
         '--exhaustive',
         'Explore every state within the bounds below instead of sampling random runs',
-      ).conflicts(['runs', 'shard', 'jobs', 'bail', 'verify', 'nemesis', 'wire', 'reporter', 'outputFile', 'html']),
+      ).conflicts(['runs', 'bail', 'verify', 'nemesis', 'wire', 'reporter', 'html']),
     )
     .addOption(
       bound(
@@ -65,14 +68,23 @@ export function addExhaustiveOptions(run: Command): void {
       'The inputs of the operations to check, as a JSON array or the path of a file with one',
     )
     .addOption(
-      bound('--depth <steps>', 'Maximum steps (deliveries, timeouts, faults) in one explored path (default: 10)'),
-    )
-    .addOption(
       bound(
         '--max-states <count>',
         'Maximum states to explore (default: 1000000, and no limit with --deviations)',
         1e8,
-      ),
+      ).conflicts('shard'),
+    )
+    .addOption(bound('--drops <count>', 'Maximum dropped datagrams in one explored path (default: 0)'))
+    .addOption(bound('--duplicates <count>', 'Maximum duplicated datagrams in one explored path (default: 0)'))
+    .addOption(bound('--kills <count>', 'Maximum process kills in one explored path (default: 0)'))
+    .addOption(bound('--power-losses <count>', 'Maximum power losses in one explored path (default: 0)'))
+}
+
+export function addExhaustiveOptions(run: Command): void {
+  addDeviationOptions(run)
+  run
+    .addOption(
+      bound('--depth <steps>', 'Maximum steps (deliveries, timeouts, faults) in one explored path (default: 10)'),
     )
     .addOption(
       new Option(
@@ -85,10 +97,6 @@ export function addExhaustiveOptions(run: Command): void {
         (text) => text.split(','),
       ),
     )
-    .addOption(bound('--drops <count>', 'Maximum dropped datagrams in one explored path (default: 0)'))
-    .addOption(bound('--duplicates <count>', 'Maximum duplicated datagrams in one explored path (default: 0)'))
-    .addOption(bound('--kills <count>', 'Maximum process kills in one explored path (default: 0)'))
-    .addOption(bound('--power-losses <count>', 'Maximum power losses in one explored path (default: 0)'))
     .addOption(
       new Option(
         '--network <kind>',

@@ -3,6 +3,7 @@ import { parseCount } from '../../runner/terminal/arguments.ts'
 import { parseDuration } from '../../sim/validation/duration.ts'
 import { addReportOptions, addSweepOptions, configOption, end, examples, HOUR_MS } from '../shared-options.ts'
 import { DEFAULT_SCENARIO } from '../catalogue/help.ts'
+import { addDeviationOptions } from './exhaustive-options.ts'
 
 export function addFleet(program: Command): void {
   const fleet = program
@@ -32,7 +33,7 @@ export function addFleet(program: Command): void {
     .option(...redis)
     .option(
       '--chunk <count>',
-      'Number of runs in each job that a worker takes from the queue (default: up to 50)',
+      'Number of runs in each job that a worker takes from the queue (default: up to 50, and about 500 in a model check)',
       parseCount('--chunk', 1, 100_000),
     )
     .addOption(
@@ -41,9 +42,13 @@ export function addFleet(program: Command): void {
         .default(30_000, '30s'),
     )
     .addOption(redisTimeout)
-    .action(async (scenarios, options) => end((await import('./fleet.ts')).fleetRunCommand(scenarios, options)))
+    .action(async (scenarios, options) => {
+      const { fleetModelCheckCommand, fleetRunCommand } = await import('./fleet.ts')
+      return end((options.exhaustive === true ? fleetModelCheckCommand : fleetRunCommand)(scenarios, options))
+    })
   addSweepOptions(run)
   addReportOptions(run)
+  addDeviationOptions(run)
   fleet
     .command('work')
     .description('Start a worker that processes queued runs')

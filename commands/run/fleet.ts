@@ -1,5 +1,6 @@
 import { availableParallelism, hostname } from 'node:os'
-import { codeOf, loadCatalogue } from '../../runner/project/catalogue.ts'
+import type { Scenario } from '../../explore/scenario/scenario.ts'
+import { type Catalogue, codeOf, loadCatalogue } from '../../runner/project/catalogue.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
 import { FleetRun } from '../../runner/fleet/fleet-run.ts'
 import { FleetWorker } from '../../runner/fleet/fleet-worker.ts'
@@ -8,6 +9,11 @@ import { redisAddress } from '../../runner/fleet/redis-address.ts'
 import { listenForInterruption } from '../../runner/terminal/interruption.ts'
 import { sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
 import { WorkerPool } from '../../runner/sweep/worker-pool.ts'
+import type { OpenRunner } from '../../runner/sweep/task.ts'
+import { loadModelChecks } from './exhaustive.ts'
+import { checkDeviations } from './exhaustive-deviations.ts'
+import type { ExhaustiveOptions } from './exhaustive-options.ts'
+import { reportModelChecks } from './exhaustive-reports.ts'
 import type { RunOptions } from './run-options.ts'
 import { chooseScenarios, rangeOf } from './run-request.ts'
 import { checkOutputFile } from '../../runner/terminal/output-file.ts'
@@ -30,6 +36,8 @@ export interface FleetRunCommandOptions extends FleetOptions, Omit<RunOptions, '
 
 /** A chunk of this size takes about a second. */
 const MAX_CHUNK_RUNS = 50
+/** The runs of a model check are much shorter than those of a sweep. */
+const MODEL_CHECK_CHUNK_RUNS = 500
 /** Under verification each chunk starts a thread. */
 const VERIFIED_CHUNK_RUNS = 8
 /** A short sweep is split into about this many chunks, so that every worker gets some. */
@@ -41,25 +49,62 @@ export async function fleetRunCommand(names: readonly string[], options: FleetRu
   const scenarios = chooseScenarios(catalogue, names, options.bug)
   const range = rangeOf(options)
   checkOutputFile(options.outputFile)
+  const taskRuns = options.chunk ?? chunkRuns(range.runs, options.verify === true)
+  const { result: outcomes, interrupted } = await withFleet({ catalogue, scenarios, options, taskRuns }, (workers) =>
+    runScenarios(scenarios, { ...workers, catalogue, range, options }),
+  )
+  return reportRun(catalogue, outcomes, { ...options, interrupted })
+}
+
+/** Gives the same result as `petrel run --exhaustive --deviations`. */
+export async function fleetModelCheckCommand(
+  names: readonly string[],
+  options: FleetRunCommandOptions & ExhaustiveOptions,
+): Promise<number> {
+  const { catalogue, checks } = await loadModelChecks(names, options)
+  const scenarios = checks.map(({ scenario }) => scenario)
+  const taskRuns = options.chunk ?? MODEL_CHECK_CHUNK_RUNS
+  const { result: reports, interrupted } = await withFleet({ catalogue, scenarios, options, taskRuns }, (workers) => {
+    const untilInterrupted = checks.values().filter((_, index) => index === 0 || !workers.signal.aborted)
+    return Array.fromAsync(untilInterrupted, (check) =>
+      checkDeviations({ ...check, ...workers, timeLimitMs: options.timeLimit }),
+    )
+  })
+  if (interrupted) warn('interrupted; the results are partial.')
+  const code = await reportModelChecks(catalogue, reports, options)
+  return interrupted ? ExitCode.interrupted : code
+}
+
+interface FleetJob {
+  readonly catalogue: Catalogue
+  readonly scenarios: readonly Scenario[]
+  readonly options: FleetRunCommandOptions
+  readonly taskRuns: number
+}
+
+/** Keeps a run open to the workers of the fleet for as long as `work` takes. */
+async function withFleet<Result>(
+  { catalogue, scenarios, options, taskRuns }: FleetJob,
+  work: (workers: { readonly openRunner: OpenRunner; readonly signal: AbortSignal }) => Promise<Result>,
+): Promise<{ readonly result: Result; readonly interrupted: boolean }> {
   const link = await openLink(redisAddress(options.redis), options.patience)
   const { signal } = listenForInterruption()
   sendConsoleToStderr()
   const fleet = new FleetRun(link, catalogue, {
     scenarios: scenarios.map((scenario) => ({ scenario: scenario.name, code: codeOf(catalogue, scenario) })),
-    taskRuns: options.chunk ?? chunkRuns(range.runs, options.verify === true),
+    taskRuns,
     lostAfterMs: options.lostAfter,
   })
-  let outcomes
+  let result
   try {
     await fleet.begin()
     warn(`run ${fleet.id} is open to workers at ${link.address.shown}.`)
-    const { openRunner } = fleet
-    outcomes = await runScenarios(scenarios, { catalogue, range, openRunner, signal, options })
+    result = await work({ openRunner: fleet.openRunner, signal })
   } finally {
     await fleet.end()
     link.close()
   }
-  return reportRun(catalogue, outcomes, { ...options, interrupted: signal.aborted })
+  return { result, interrupted: signal.aborted }
 }
 
 function chunkRuns(runs: number, verify: boolean): number {

@@ -25,7 +25,9 @@ export type MergeOptions = Pick<
 
 /** Merges the shards of a sweep into the report that a single process would have produced. */
 export async function mergeCommand(paths: readonly string[], options: MergeOptions): Promise<number> {
-  if (Object(parseShardFile(paths[0]!)).command === 'test') {
+  const { command, exhaustive } = Object(parseShardFile(paths[0]!))
+  if (exhaustive === true) return (await import('./exhaustive-merge.ts')).mergeModelChecks(paths, options)
+  if (command === 'test') {
     warnOfSweepOptions(options)
     const { mergeTestShards } = await import('../test/merge-shards.ts')
     return mergeTestShards(paths, options)

@@ -72,7 +72,7 @@ export function addRun(program: Command): Command {
   )
   run.option(
     '--shard <part>',
-    'Run only part of the seeds, e.g. 2/16 for the second of 16 parts (see petrel merge)',
+    'Run only part of the seeds or of a model check, e.g. 2/16 for the second of 16 parts (see petrel merge)',
     parseShard,
   )
   run.option(

@@ -1,88 +1,80 @@
 import type { Property } from '../../checks/property.ts'
 import { isDecisive, NOTHING_BREAKABLE } from '../deviations/breakable.ts'
-import type { Model } from '../deviations/model.ts'
-import { type Counterexample, ModelSearch } from '../deviations/model-search.ts'
+import { type BoundedModel, DeviationSearch, type ExploredModel } from '../deviations/search/search.ts'
+import { restOf, type Turn } from '../deviations/search/level.ts'
+import { exploreShare, NOT_REPEATED, planOfRun } from '../deviations/search/share.ts'
+import { addTally, emptyTally, workOf } from '../deviations/search/tally.ts'
 import { executeRun } from '../run/run.ts'
 import type { SearchLimit } from './bounds.ts'
-import type { CheckedWorkload, ExhaustiveResult, SearchMonitor, SearchStop } from './result.ts'
+import type { CheckedWorkload, ExhaustiveResult, SearchMonitor, SearchProgress, SearchStop } from './result.ts'
 import { stepsOfTrace } from './steps/step.ts'
-import { addCounts } from '../sweep/known.ts'
-
-/** A model, and the most deviations with which it is explored. */
-export interface BoundedModel {
-  readonly model: Model
-  readonly deviations: number
-}
 
 export interface DeviationLimits {
   readonly maxStates?: number | undefined
-  /** The search ends after this much `work`. That is no failure: its result is what was complete by then. */
+  /** The search ends after this much work. That is no failure: its result is what was complete by then. */
   readonly maxWork?: number | undefined
 }
 
-/** The monitor is called after this many runs. */
-const RUNS_PER_POLL = 16
+/** Why a search by deviations ends before it has explored all its runs. */
+export type EarlyEnd = SearchStop | 'effort' | 'violation'
 
 /**
  * Explores every run that deviates from the natural schedule at most a given number of times (delay bounding: Emmi,
- * Qadeer and Rakamarić 2011). All models finish one number of deviations before any begins the next.
+ * Qadeer and Rakamarić 2011). All models finish one number of deviations before any begins the next. This drives the
+ * search in the calling thread.
  */
 export function exploreDeviations(
   models: readonly BoundedModel[],
-  { maxStates = Infinity, maxWork = Infinity }: DeviationLimits = {},
+  limits: DeviationLimits = {},
   monitor?: SearchMonitor,
 ): ExhaustiveResult {
-  const seen = new Set<string>()
-  const searches = models.map(({ model, deviations }) => new ModelSearch(model, deviations, seen))
-  for (;;) {
-    const search = pickNext(searches)
-    if (search === undefined) return resultOf(searches, seen, undefined)
-    const states = sumOf(searches, 'states')
-    if (sumOf(searches, 'work') > maxWork) return resultOf(searches, seen, 'effort')
-    const progress = { states, steps: sumOf(searches, 'events'), completeDepth: 0, queuedStates: 0, growthBytes: 0 }
-    const stop =
-      states > maxStates
-        ? tooManyStates(maxStates)
-        : monitor?.({ ...progress, completeDeviations: search.completeDeviations })
-    if (stop !== undefined) return resultOf(searches, seen, stop)
-    const level = search.completeDeviations
-    for (let runs = 0; runs < RUNS_PER_POLL && search.completeDeviations === level; runs++) {
-      search.proceed()
-      if (search.counterexample !== undefined) return failureOf(searches, search, search.counterexample)
+  const search = new DeviationSearch(models)
+  for (const level of search.levels()) {
+    for (const first of level) {
+      for (let turn: Turn | undefined = first; turn !== undefined;) {
+        const end = checkLimits(search, limits) ?? monitor?.(progressOf(search))
+        if (end !== undefined) return resultOf(search.models, end)
+        const result = exploreShare(models[turn.share.model]!.model, turn.share)
+        search.add(turn, result)
+        if (result.tally.counterexample !== undefined) return resultOf(search.models, 'violation')
+        turn = restOf(turn, result)
+      }
     }
   }
+  return resultOf(search.models, undefined)
 }
 
-function tooManyStates(maxStates: number): SearchStop {
-  return {
-    limit: 'maxStates',
-    reason: `there are more than ${maxStates} states; raise --max-states or lower --deviations`,
-  }
+/** Drivers ask this before they add a result, so a limit ends the search at the same share on every host. */
+export function checkLimits(
+  { total }: DeviationSearch,
+  { maxStates = Infinity, maxWork = Infinity }: DeviationLimits,
+): EarlyEnd | undefined {
+  if (workOf(total) > maxWork) return 'effort'
+  if (total.states <= maxStates) return undefined
+  const reason = `there are more than ${maxStates} states; raise --max-states or lower --deviations`
+  return { limit: 'maxStates', reason }
 }
 
-function pickNext(searches: readonly ModelSearch[]): ModelSearch | undefined {
-  let next: ModelSearch | undefined
-  for (const search of searches) {
-    if (search.isDone) continue
-    const lead = next && (search.completeDeviations - next.completeDeviations || search.work - next.work)
-    if (lead === undefined || lead < 0) next = search
-  }
-  return next
+export function progressOf({ total: { states, events }, level }: DeviationSearch): SearchProgress {
+  return { states, steps: events, completeDepth: 0, completeDeviations: level - 1, queuedStates: 0, growthBytes: 0 }
 }
 
-function sumOf(searches: readonly ModelSearch[], total: 'states' | 'events' | 'runs' | 'work'): number {
-  return searches.reduce((sum, search) => sum + search[total], 0)
+export function resultOf(models: readonly ExploredModel[], end: EarlyEnd | undefined): ExhaustiveResult {
+  const failed = models.find(({ tally }) => tally.counterexample !== undefined)
+  if (failed === undefined) return resultWithoutViolation(models, end)
+  return failureOf(models, failed) ?? resultWithoutViolation(models, 'violation')
 }
 
 function totalsOf(
-  searches: readonly ModelSearch[],
+  models: readonly ExploredModel[],
 ): Pick<ExhaustiveResult, 'states' | 'steps' | 'runs' | 'terminalStates' | 'known'> {
-  const runs = sumOf(searches, 'runs')
-  const known = addCounts(...searches.map((search) => search.known))
-  return { states: sumOf(searches, 'states'), steps: sumOf(searches, 'events'), runs, terminalStates: runs, known }
+  const total = emptyTally()
+  for (const { tally } of models) addTally(total, tally)
+  const { states, events, runs, known } = total
+  return { states, steps: events, runs, terminalStates: runs, known }
 }
 
-function workloadOf({ model, completeDeviations }: ModelSearch): CheckedWorkload {
+function workloadOf({ model, completeDeviations }: ExploredModel): CheckedWorkload {
   const { plan, operations, finalOperations, allowed, settledUs } = model
   const { seed, luck, settings } = plan
   return {
@@ -97,13 +89,13 @@ function workloadOf({ model, completeDeviations }: ModelSearch): CheckedWorkload
   }
 }
 
-function failureOf(
-  searches: readonly ModelSearch[],
-  search: ModelSearch,
-  { plan, result, deviations }: Counterexample,
-): ExhaustiveResult {
-  const violation = result.violations[0]!
-  const { trace } = executeRun(search.model.scenario, plan, { trace: true })
+/** Undefined if the run does not fail again. */
+function failureOf(models: readonly ExploredModel[], failed: ExploredModel): ExhaustiveResult | undefined {
+  const counterexample = failed.tally.counterexample!
+  const plan = planOfRun(failed.model, counterexample)
+  const [violation] = executeRun(failed.model.scenario, plan).violations
+  if (violation === undefined) return undefined
+  const { trace } = executeRun(failed.model.scenario, plan, { trace: true })
   const { events } = trace!
   // A violation at the end of the run follows thousands of idle steps, which explain nothing.
   const lastDecision = [...events].reverse().find(({ kind }) => kind === 'calm' || kind === 'return')
@@ -114,53 +106,51 @@ function failureOf(
     violation,
     path,
     plan,
-    deviations,
+    deviations: counterexample.schedule.deviations,
     reason: undefined,
     explored: 'a part',
-    ...totalsOf(searches),
+    ...totalsOf(models),
     depth: path.length,
-    workloads: [workloadOf(search)],
+    workloads: [workloadOf(failed)],
     cutBy: ['depth'],
     leftOut: [],
     neverSeen: [],
   }
 }
 
-function resultOf(
-  searches: readonly ModelSearch[],
-  seen: ReadonlySet<string>,
-  stop: SearchStop | 'effort' | undefined,
-): ExhaustiveResult {
-  const listed = searches.flatMap(listProperties).filter(({ kind }) => kind !== 'bounded')
+function resultWithoutViolation(models: readonly ExploredModel[], end: EarlyEnd | undefined): ExhaustiveResult {
+  const tallies = models.map(({ tally }) => tally)
+  const listed = models.flatMap(listProperties).filter(({ kind }) => kind !== 'bounded')
   const properties = new Map(listed.map((property) => [property.name, property]))
-  const isUnbreakable = (name: string): boolean => searches.every(({ breakable }) => !breakable.has(name))
+  const isUnbreakable = (name: string): boolean => tallies.every(({ breakable }) => !breakable.includes(name))
   const unbreakable = [...properties.values()].filter(({ kind, name }) => kind !== 'sometimes' && isUnbreakable(name))
   const goals = [...properties.values()].filter(({ kind }) => kind === 'sometimes')
-  const completeDeviations = Math.min(...searches.map((search) => search.completeDeviations))
+  const completeDeviations = Math.min(...models.map((one) => one.completeDeviations))
   const isEmpty =
     unbreakable.length > 0 && unbreakable.length + goals.length === properties.size && unbreakable.every(isDecisive)
-  const undecided = searches.find((search) => search.undecided !== undefined)?.undecided
-  const doubt = typeof stop === 'object' ? stop.reason : undecided
+  const undecided =
+    end === 'violation' ? NOT_REPEATED : tallies.find((tally) => tally.undecided !== undefined)?.undecided
+  const doubt = typeof end === 'object' ? end.reason : undecided
   const reason = doubt ?? (isEmpty ? NOTHING_BREAKABLE : undefined)
-  const limits: readonly SearchLimit[] = typeof stop === 'object' ? [stop.limit] : []
+  const limits: readonly SearchLimit[] = typeof end === 'object' ? [end.limit] : []
   return {
     verdict: reason === undefined ? 'ok' : 'unknown',
     violation: undefined,
     path: [],
     reason,
     ...(reason !== doubt && { isEmpty: true }),
-    explored: stop === undefined ? 'all' : 'a part',
-    ...totalsOf(searches),
-    depth: Math.max(...searches.map(({ longestRunEvents }) => longestRunEvents)),
+    explored: end === undefined ? 'all' : 'a part',
+    ...totalsOf(models),
+    depth: Math.max(...tallies.map(({ longestRunEvents }) => longestRunEvents)),
     completeDeviations,
-    workloads: searches.map(workloadOf),
+    workloads: models.map(workloadOf),
     cutBy: ['depth', ...limits],
     leftOut: unbreakable.map(({ name }) => name),
     unbreakable: unbreakable.map(({ name }) => name),
-    neverSeen: goals.map(({ name }) => name).filter((name) => !seen.has(name)),
+    neverSeen: goals.map(({ name }) => name).filter((name) => tallies.every(({ seen }) => !seen.includes(name))),
   }
 }
 
-function listProperties({ model: { scenario, plan } }: ModelSearch): readonly Property[] {
+function listProperties({ model: { scenario, plan } }: ExploredModel): readonly Property[] {
   return scenario.properties(plan.settings)
 }

@@ -1,4 +1,5 @@
 import type { FaultLimits } from '../../explore/deviations/allowed.ts'
+import type { SearchShard } from '../../explore/deviations/search/search.ts'
 import type { Bounds } from '../../explore/exhaustive/bounds.ts'
 import type { ExhaustiveResult } from '../../explore/exhaustive/result.ts'
 import type { PlannedOperation, Settings } from '../../explore/scenario/scenario.ts'
@@ -19,6 +20,8 @@ export interface OrderPass {
 /** The search of whole runs with a few deviations. */
 export interface DeviationPass {
   readonly bounds: FaultLimits & { readonly deviations: number; readonly maxStates?: number | undefined }
+  /** Set if only this part of the runs was explored. */
+  readonly shard?: SearchShard | undefined
   readonly result: ExhaustiveResult
   readonly wallMs: number
 }

@@ -3,7 +3,7 @@ import { colours, columnsOf, heading, type Style } from '../text/style.ts'
 import { safe, wrap } from '../text/text.ts'
 import { describeDeviations, deviationFigures } from './by-deviations.ts'
 import { describeOrders, orderFigures, pathLines } from './every-order.ts'
-import { type Conclusion, conclusionOf, type ExhaustiveReport } from './report.ts'
+import { type Conclusion, conclusionOf, type DeviationPass, type ExhaustiveReport } from './report.ts'
 import { plural } from '../text/words.ts'
 
 const WORDS = { ok: 'PASS', violated: 'FAIL', unknown: 'UNKNOWN' } as const
@@ -63,11 +63,15 @@ function headLines(
 }
 
 function listCoverage({ everyOrder, byDeviations }: ExhaustiveReport): readonly string[] {
-  const ofRuns =
-    byDeviations === undefined ? [] : [`no violation in whole runs with ${describeDeviations(byDeviations.result)}`]
+  const ofRuns = byDeviations === undefined ? [] : [describeRuns(byDeviations)]
   // A first pass that has judged nothing covers nothing.
   const isReplaced = everyOrder?.result.isEmpty === true && byDeviations !== undefined
   return everyOrder === undefined || isReplaced ? ofRuns : [describeOrders(everyOrder), ...ofRuns]
+}
+
+function describeRuns({ result, shard }: DeviationPass): string {
+  const part = shard === undefined ? '' : `shard ${shard.index}/${shard.of} of the `
+  return `no violation in ${part}whole runs with ${describeDeviations(result)}`
 }
 
 function describeKnown(known: Conclusion['known']): readonly string[] {

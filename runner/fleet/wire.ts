@@ -4,6 +4,7 @@ import { executeRun } from '../../explore/run/run.ts'
 import type { RunPlan, Shrunk } from '../../explore/result.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { rawFailureSchema, settingsSchema, sweepRequestSchema, sweepPartSchema } from '../sweep/part-schema.ts'
+import { shareResultSchema, sharesTaskSchema } from '../sweep/share-schema.ts'
 import type { Task, TaskKind, TaskResults } from '../sweep/task.ts'
 
 /**
@@ -38,6 +39,7 @@ const INPUTS: { readonly [Kind in TaskKind]: z.ZodType } = {
   repeat: z.object({ seed: count, earlier: printSchema.optional() }),
   handler: z.object({ seed: count, event: count }),
   trial: loose,
+  deviations: sharesTaskSchema,
 }
 
 const workSchema = z.object({
@@ -82,6 +84,7 @@ const RESULTS = {
   }),
   handler: z.string(),
   trial: loose,
+  deviations: z.array(shareResultSchema).min(1),
 } as const satisfies { readonly [Kind in TaskKind]: z.ZodType }
 
 export function writeWork(work: Work): string {

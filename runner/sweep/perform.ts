@@ -1,4 +1,5 @@
 /** Carries out the tasks that a worker gets. */
+import { exploreShares } from '../../explore/deviations/search/task.ts'
 import { continueTrial } from '../../explore/mutants/trial-slice.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { type SweepRequest, sweepSeeds } from '../../explore/sweep/sweep.ts'
@@ -14,6 +15,7 @@ const PERFORM: {
   repeat,
   handler: (scenario, request, { seed, event }) => sourceOfDifference(scenario, request, seed, event),
   trial: continueTrial,
+  deviations: (scenario, _request, input) => exploreShares(scenario, input),
 }
 
 export function perform<Kind extends TaskKind>(scenario: Scenario, task: Task<Kind>): TaskResults[Kind] {

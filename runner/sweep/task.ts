@@ -1,4 +1,6 @@
 import type { DivergedSeed, RunPlan, Shrunk } from '../../explore/result.ts'
+import type { ShareResult } from '../../explore/deviations/search/share.ts'
+import type { SharesTask } from '../../explore/deviations/search/task.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { understood } from '../../explore/causes/understand.ts'
 import { shrinkAmong, shrinkFailure } from '../../explore/shrinking/shrink.ts'
@@ -29,6 +31,8 @@ export interface Tasks {
   repeat: { readonly seed: number; readonly earlier?: RunPrint }
   handler: { readonly seed: number; readonly event: number }
   trial: TrialSlice
+  /** A part of a model check. Each model has its own settings, so the task's `order` is ignored. */
+  deviations: SharesTask
 }
 
 export interface TaskResults {
@@ -39,6 +43,7 @@ export interface TaskResults {
   repeat: Repetition
   handler: string
   trial: TrialProgress
+  deviations: readonly ShareResult[]
 }
 
 /** How two runs of one seed have differed. It is empty if they have not. */

@@ -122,6 +122,7 @@ export class WorkerPool implements Runner {
       this.workers.delete(worker)
       void worker.terminate()
       reject(error)
+      this.dispatch()
     }
     ask(worker, task).then(answered, failed)
   }

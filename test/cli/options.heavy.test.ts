@@ -36,6 +36,7 @@ const SYSTEMS = [...STORES, ...PIPELINES]
 /** Arguments that select each request of the table. */
 const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   run: ['--exhaustive --deviations 1', '--exhaustive', '--watch', '--deployed', 'raft-kv'],
+  'fleet run': ['--exhaustive --deviations 1', 'raft-kv'],
   replay: ['. --branch end', '.', 'raft-kv', 'failure.token'],
   chaos: ['distrisearch --https', 'raft-kv'],
   record: ['--from api.har', 'npm test'],
