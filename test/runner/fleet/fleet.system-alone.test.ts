@@ -30,11 +30,11 @@ async function idOf(run: Running): Promise<string> {
   return id
 }
 
-/** The JSON output of a run, without the wall times of its passes. */
+/** The JSON output of a run, without the wall times of its passes and their speed. */
 async function documentOf(run: Running): Promise<object> {
   const { stdout, stderr } = await run.ended
   if (stdout === '') throw new Error(stderr)
-  return JSON.parse(stdout, (key, value) => (key === 'wallMs' ? undefined : value))
+  return JSON.parse(stdout, (key, value) => (key === 'wallMs' || key === 'statesPerSecond' ? undefined : value))
 }
 
 /** Opens the queue of a run and subscribes to its events. */
@@ -86,6 +86,17 @@ describe.skipIf(!hasRedis)('a fleet', { timeout: 180_000 }, () => {
     const fleet = await documentOf(run)
     expect(JSON.stringify(fleet)).toContain('repeated: pay')
     expect(fleet).toEqual(await documentOf(start(folder, ['run', '--json', '--jobs', '1'])))
+  })
+
+  test('finds the same counterexample in a model check as a single process', async () => {
+    const check = 'raft-kv --exhaustive --deviations 1 --bug R15 --nodes 2 --operations 0 --seed 1 --no-shrink --json'
+    const folder = temporaryFolder()
+    worker(folder)
+    const run = start(folder, ['fleet', 'run', ...check.split(' '), '--redis', REDIS_URL])
+    await idOf(run)
+    const fleet = await documentOf(run)
+    expect(fleet).toMatchObject({ verdict: 'violated', token: expect.any(String) })
+    expect(fleet).toEqual(await documentOf(start(folder, ['run', ...check.split(' '), '--jobs', '1'])))
   })
 
   test('gives the same result as a single process when one of three workers is killed mid-run', async () => {
