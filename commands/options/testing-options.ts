@@ -1,7 +1,6 @@
 /** The options that the commands for testing take in each of their modes. */
 import { existsSync, statSync } from 'node:fs'
 import { type CommandLine, type Exception, type Flag, flags, type OptionRules, type Request } from './check-options.ts'
-import { BOUNDS as ORDER_BOUNDS } from '../run/exhaustive-options.ts'
 
 /** The options that select one run. */
 const ONE_RUN = flags('--config --seed --nemesis --strategy --nodes --clients --operations --duration --bug')
@@ -25,10 +24,6 @@ function adviceFor(options: readonly Flag[], advice: string): Record<Flag, strin
 
 const ADD_EXHAUSTIVE = adviceFor(BOUNDS, 'It only applies to model checking. Add --exhaustive.')
 const WITH_WORKLOAD: Exception = { flags: ['--operations'], circumstance: 'with --workload', applies: has('workload') }
-
-function isOnlyEveryOrder(line: CommandLine): boolean {
-  return !has('deviations')(line) && ORDER_BOUNDS.some((option) => has(option)(line))
-}
 
 export const RUN_RULES: OptionRules = {
   requests: [
@@ -61,10 +56,7 @@ export const RUN_RULES: OptionRules = {
       advice: ADD_EXHAUSTIVE,
     },
   ],
-  exceptions: [
-    WITH_WORKLOAD,
-    { flags: ['--jobs'], circumstance: 'on the pass over every order of steps', applies: isOnlyEveryOrder },
-  ],
+  exceptions: [WITH_WORKLOAD],
 }
 
 const FLEET = flags('--redis --chunk --lost-after --patience')

@@ -5,6 +5,7 @@ import type { OrderPass } from '../../reports/exhaustive/report.ts'
 import { type Catalogue, configOf, loadCatalogue } from '../../runner/project/catalogue.ts'
 import { sendConsoleToStderr, warn } from '../../runner/terminal/output.ts'
 import { checkOutputFile } from '../../runner/terminal/output-file.ts'
+import { warnOfNoEffect } from '../options/check-options.ts'
 import { BOUNDS, type ExhaustiveOptions } from './exhaustive-options.ts'
 import { checkEveryOrder, type ModelCheck } from './exhaustive-orders.ts'
 import { type ModelCheckReport, reportModelChecks } from './exhaustive-reports.ts'
@@ -15,6 +16,8 @@ import { chooseScenarios } from './run-request.ts'
 /** Model checks a bounded version of each scenario and reports the results. Returns the exit code. */
 export async function exhaustiveCommand(names: readonly string[], options: ModelCheck['options']): Promise<number> {
   const { catalogue, checks } = await loadModelChecks(names, options)
+  if (options.jobs !== undefined && options.deviations === undefined && hasBounds(options))
+    warnOfNoEffect('--jobs', 'on the pass over every order of steps')
   sendConsoleToStderr()
   const reports = await Array.fromAsync(checks, (check) => search(catalogue, check))
   return reportModelChecks(catalogue, reports, options)

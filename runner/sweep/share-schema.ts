@@ -1,14 +1,13 @@
 /** Schemas for the parts of a model check that come from shard files and fleet queues. */
 import { z } from 'zod'
-import { FAULT_KINDS } from '../../sim/faults/faults.ts'
 import { settingsSchema } from './part-schema.ts'
 
 const count = z.int().min(0)
 const names = z.array(z.string())
 
-/** Faults are validated only loosely: the same code generated them, and they are only simulated. */
+/** The simulator validates faults in full when it builds their run. */
 const scheduleSchema = z.object({
-  faults: z.array(z.looseObject({ id: count, kind: z.enum(FAULT_KINDS), atMs: z.number() })),
+  faults: z.array(z.looseObject({ id: count, kind: z.string(), atMs: z.number() })),
   open: z.array(z.object({ index: count, sinceUs: z.number(), latestEndUs: z.number(), mustEnd: z.boolean() })),
   startsUs: z.array(z.number()),
   deviations: count,

@@ -43,7 +43,7 @@ export function deviatingLane(common: Omit<Share, 'runs'>, parents: readonly Sch
 /** The lane that has cost least goes next, so a model with long runs cannot use up the effort of the others. */
 export function* takeTurns(lanes: readonly Lane[]): Generator<Turn, void> {
   const wholeCost = lanes.reduce((sum, { shares, cost }) => sum + shares * cost, 0)
-  const open = lanes.map((lane) => ({ lane, taken: 0 }))
+  const open = lanes.filter(({ shares }) => shares > 0).map((lane) => ({ lane, taken: 0 }))
   const spentBy = ({ lane, taken }: (typeof open)[number]): number => taken * lane.cost
   let spent = 0
   while (open.length > 0) {

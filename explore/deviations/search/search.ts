@@ -55,6 +55,9 @@ export class DeviationSearch {
     const lastLevel = Math.max(...this.models.map(({ deviations }) => deviations))
     while (this.level < lastLevel) {
       this.level++
+      // A model whose last level was empty has nothing to deviate from.
+      for (const [index, one] of this.models.entries())
+        if (this.checked[index]?.length === 0) one.completeDeviations = Math.min(one.deviations, this.level)
       const lanes = this.listLanes()
       this.checked = this.models.map(() => [])
       this.ownTallies.push(this.models.map(emptyTally))
@@ -94,7 +97,8 @@ export class DeviationSearch {
 
 /** A longer run has more deviations, and each of them takes longer. */
 function estimateShareCost(tally: Tally): number {
-  return Math.round(workOf(tally) / tally.runs) ** 2
+  const runWork = Math.round(workOf(tally) / tally.runs)
+  return runWork * runWork
 }
 
 function unexplored(model: BoundedModel): ExploredModel {

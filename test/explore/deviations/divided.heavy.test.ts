@@ -14,6 +14,7 @@ import { perform } from '../../../runner/sweep/perform.ts'
 import type { Runner, Task, TaskKind } from '../../../runner/sweep/task.ts'
 import type { ClientContext } from '../../../sim/machine/machine.ts'
 import { independentStream } from '../../../sim/random/random.ts'
+import { commit } from './systems/commit.ts'
 import { mirror } from './systems/mirror.ts'
 
 const ORIGIN = { limits: {} }
@@ -82,6 +83,16 @@ const CHECKS = [
     name: 'a known failure',
     models: () => modelsOf(mirror({ known: ['cannot be ordered'] }), 1, { bug: 'ack-before-sync' }),
     expected: { verdict: 'ok', known: { 'cannot be ordered': expect.any(Number) } },
+  },
+  {
+    name: 'a system that allows no deviation',
+    models: () => modelsOf(unanswered, 3, { operations: 0 }),
+    expected: { verdict: 'ok', completeDeviations: 3, runs: 1 },
+  },
+  {
+    name: 'lost and late datagrams',
+    models: () => modelsOf(commit, 2, { bug: 'forgets-to-ask', operations: 1 }),
+    expected: { verdict: 'violated' },
   },
   {
     name: 'more alternatives than fit into a share',
