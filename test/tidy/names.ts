@@ -118,8 +118,12 @@ function asynchronous(node: SyntaxNode): string | undefined {
   return node.type === 'AwaitExpression' || node['await'] === true ? 'await' : undefined
 }
 
+/** Such a loop also visits inherited fields, unless it begins by skipping them. */
 function forIn(node: SyntaxNode): string | undefined {
-  return node.type === 'ForInStatement' ? 'for…in' : undefined
+  if (node.type !== 'ForInStatement') return undefined
+  const [first] = (node['body'] as { readonly body?: readonly SyntaxNode[] }).body ?? []
+  const isSkip = first?.type === 'IfStatement' && (first['consequent'] as SyntaxNode).type === 'ContinueStatement'
+  return isSkip && JSON.stringify(first['test']).includes('"hasOwnProperty"') ? undefined : 'for…in'
 }
 
 function unicodeProperty(node: SyntaxNode): string | undefined {

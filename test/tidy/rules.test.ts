@@ -86,6 +86,7 @@ describe('forbidden names', () => {
     "'a'.localeCompare('b')",
     'new Intl.Collator()',
     'for (const key in {}) key',
+    'for (const key in a) { if (key === b) continue }',
     '/\\p{L}/u',
     '/[\\P{Lu}]/u',
     "'a'.normalize()",
@@ -112,6 +113,7 @@ describe('forbidden names', () => {
     'function f() { let count = 0; return count }',
     "const a = { '01': 1, b1: 2 }",
     'for (const key of []) key',
+    'for (const key in a) { if (!Object.prototype.hasOwnProperty.call(a, key)) continue }',
     '/\\\\p/',
     'interface A { readonly Promise: number }',
   ])('allows %s', (text) => {
