@@ -2,6 +2,7 @@ import type { PlainData, Tagged } from '../machine/machine.ts'
 import type { Protocol } from '../machine/protocol.ts'
 import { hashPlain } from '../encoding/hash.ts'
 import { CHECKSUM_BYTES, decodeFrame, encodeFrame } from '../encoding/wire.ts'
+import type { Broadcast } from '../network/broadcast.ts'
 
 /** A message together with its encoding, or with a hash that detects mutation. */
 export class Parcel {
@@ -41,10 +42,9 @@ export class Parcels {
     this.watched = watched
   }
 
-  pack(message: Tagged): Parcel {
-    const plain = message as unknown as PlainData
-    const bytes = this.wire ? encodeFrame(plain) : undefined
-    return new Parcel(message, bytes, this.watched ? hashPlain(plain, 0) : 0)
+  pack(message: Tagged, broadcast: Broadcast): Parcel {
+    const bytes = this.wire ? encodeFrame(message as unknown as PlainData) : undefined
+    return new Parcel(message, bytes, this.watched ? broadcast.hashOf(message) : 0)
   }
 
   /** Encodes the message regardless of `wire`, and flips the bit that `drawn` selects. */

@@ -77,6 +77,10 @@ function foldEntries(hash: number, entries: ReadonlyMap<unknown, unknown>): numb
 /** Field hashes are summed, so that their order does not matter. */
 function foldFields(hash: number, value: Record<string, unknown>): number {
   let sum = 0
-  for (const field of Object.keys(value)) sum = (sum + finish(fold(mixText(13, field), value[field]))) | 0
+  // V8 compiles exactly this form of loop to direct loads, without a list of the names.
+  for (const field in value) {
+    if (!Object.prototype.hasOwnProperty.call(value, field)) continue
+    sum = (sum + finish(fold(mixText(13, field), value[field]))) | 0
+  }
   return mix(mix(hash, 13), sum)
 }

@@ -9,6 +9,7 @@ import type { Tagged } from '../machine/machine.ts'
 import { MessageEffects } from '../faults/message-effects.ts'
 import type { MessageType, Protocol } from '../machine/protocol.ts'
 import { draw, mix, UNIT, within } from '../random/mix.ts'
+import { Broadcast } from './broadcast.ts'
 import { maxDatagramPayloadBytes } from '../sockets/sizes.ts'
 import { NarrowLinks } from './narrow-links.ts'
 import { Occurrences } from './occurrences.ts'
@@ -35,6 +36,7 @@ export interface FateRecord {
  * identity and occurrence rather than a sequential draw, so removing one fault does not change the others.
  */
 export class Network {
+  readonly broadcast: Broadcast = new Broadcast()
   /** The run's random key. A fork may change it. */
   seed: number
   private readonly everywhere: Distance
@@ -123,7 +125,7 @@ export class Network {
    * Decides what happens to a datagram and stores the result in this object. Returns true if it arrives once, intact.
    */
   decide(from: Endpoint, to: Endpoint, type: TypeInfo, message: Tagged, nowUs: number): boolean {
-    const identity = type.identity(message)
+    const identity = this.identityOf(type, message)
     const key = mix(mix(mix(from.key, to.key), type.key), identity)
     const occurrence = this.occurrences.next(key)
     const randomKey = mix(mix(this.seed, key), occurrence)
@@ -262,9 +264,13 @@ export class Network {
     return this.narrowings > 0 || this.bytesPerSecond < Infinity
   }
 
+  private identityOf(type: TypeInfo, message: Tagged): number {
+    return type.identity === hashOf ? this.broadcast.hashOf(message) : type.identity(message)
+  }
+
   /** The random key for one stream message. */
   streamLuck(from: Endpoint, to: Endpoint, type: TypeInfo, message: Tagged): number {
-    const identity = type.identity(message) | 0
+    const identity = this.identityOf(type, message) | 0
     const key = mix(mix(mix(from.key, to.key), type.key), identity)
     const occurrence = this.occurrences.next(key)
     this.onName?.(nameOf(from, to, type, identity, occurrence))

@@ -1,4 +1,5 @@
 import type { Tagged } from '../machine/machine.ts'
+import type { Broadcast } from '../network/broadcast.ts'
 import type { EventQueue } from '../events/event-queue.ts'
 import { FILE_RENAMED } from '../faults/faults.ts'
 import { diskWriteBy } from '../faults/moments.ts'
@@ -31,6 +32,7 @@ export interface OutputHost {
     perform(node: SimulatedNode, call: KernelCall, cause: number): void
     endSync(node: SimulatedNode, sync: FileSync, failed: boolean, cause: number): void
   }
+  readonly network: { readonly broadcast: Broadcast }
   readonly delivery: {
     dispatch(node: SimulatedNode, to: number, message: Tagged, cause: number): void
   }
@@ -80,6 +82,7 @@ export class Outputs {
     const cause = this.host.hash.events
     const crashes = node.armedCrash !== undefined && this.isDue(node, count)
     const limit = crashes ? this.prefixOf(node, count) : count
+    this.host.network.broadcast.setOpen(true)
     for (let index = 0; index < limit && node.up; index++) {
       const kind = this.kinds[index]!
       const to = this.targets[index]!
@@ -89,6 +92,7 @@ export class Outputs {
       else if (kind === OutputKind.send) this.host.delivery.dispatch(node, to, body as Tagged, cause)
       else this.perform(node, kind, to, body, cause)
     }
+    this.host.network.broadcast.setOpen(false)
     if (crashes && node.up) this.host.processes.crashArmed(node)
   }
 
@@ -139,11 +143,13 @@ export class Outputs {
     const crashes = node.armedCrash !== undefined
     const limit = crashes ? this.prefixOf(node, backlog.length) : backlog.length
     let done = 0
+    this.host.network.broadcast.setOpen(true)
     while (done < limit && node.up && !node.syncing) {
       const { kind, to, body, cause } = backlog[done++]!
       if (kind === OutputKind.sync && node.disk.dirty && node.blockedBy === undefined) this.shareSync(node, done)
       if (kind !== OutputKind.done) this.perform(node, kind, to, body, cause)
     }
+    this.host.network.broadcast.setOpen(false)
     if (!node.up) return
     removeFirst(backlog, done)
     if (crashes && done === limit && !node.syncing) this.host.processes.crashArmed(node)

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import * as fc from 'fast-check'
 import { decodeBetween, decodePlain, DecodeError, encodePlain } from '../../../sim/encoding/encoding.ts'
+import { encodedLength } from '../../../sim/encoding/encoded-length.ts'
 import { hashPlain } from '../../../sim/encoding/hash.ts'
 import { readUtf8, utf8Length, writeUtf8 } from '../../../sim/encoding/utf8.ts'
 import type { PlainData } from '../../../sim/machine/machine.ts'
@@ -35,6 +36,16 @@ describe('encoding plain data', () => {
     await fc.assert(
       fc.property(anyPlain, (value) => {
         expect(decodePlain(encodePlain(value))).toStrictEqual(value)
+      }),
+      { numRuns: 500 },
+    )
+  })
+
+  test('has the length that is counted without encoding', async () => {
+    const long = fc.array(fc.constant('x'.repeat(70)), { minLength: 120, maxLength: 140 })
+    await fc.assert(
+      fc.property(fc.oneof(anyPlain, anyPlain, long), (value) => {
+        expect(encodedLength(value)).toBe(encodePlain(value).length)
       }),
       { numRuns: 500 },
     )
