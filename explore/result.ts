@@ -102,6 +102,8 @@ export interface RunResult {
   readonly traceHash: string
   /** With `--verify`: a hash of each event's contents and effects, indexed by event number minus one. */
   readonly contents?: readonly number[] | undefined
+  /** @internal If states were sampled: by how many events `contents` may show a change of a state too late. */
+  readonly stateLagEvents?: number
   /** The trace hash's first half after every 64 events. */
   readonly checkpoints: readonly number[]
   readonly events: number

@@ -1,6 +1,8 @@
 import { differenceOf, isSame, type ComparedRun } from '../../explore/causes/difference.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
+import { findExactSampling, printOf, type RunPrint } from '../../explore/sweep/verify.ts'
+import type { StateSampling } from '../../sim/process/state-hashes.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { differenceDocument, differenceReport } from '../../reports/difference.ts'
 import { ExitCode } from '../../runner/terminal/exit-code.ts'
@@ -36,8 +38,15 @@ export async function diffCommand(first: string, second: string | undefined, opt
     )
   sendConsoleToStderr()
   for (const run of [one, ...(other === undefined ? [] : [other])]) warnOfOtherCode(run)
-  const a = await outsidePromises(() => runOf(one))
-  const b = await outsidePromises(() => (other === undefined ? runOfSeed(one, options.seed!) : runOf(other)))
+  const runBoth = async (sampling: StateSampling): Promise<readonly [OpenRun, OpenRun]> => [
+    await outsidePromises(() => runOf(one, sampling)),
+    await outsidePromises(() =>
+      other === undefined ? runOfSeed(one, options.seed!, sampling) : runOf(other, sampling),
+    ),
+  ]
+  const sampled = await runBoth({})
+  const exactSampling = findExactSampling(printOfRun(sampled[0]), printOfRun(sampled[1]))
+  const [a, b] = exactSampling === undefined ? sampled : await runBoth(exactSampling)
   const difference = differenceOf(a, b)
   const [traceA, traceB] = [a.result.trace, b.result.trace]
   // Decode and mask the events, because those of programs contain raw bytes, which may include credentials.
@@ -52,6 +61,10 @@ export async function diffCommand(first: string, second: string | undefined, opt
   return isSame(difference) ? ExitCode.pass : ExitCode.violated
 }
 
+function printOfRun({ result }: OpenRun): RunPrint {
+  return printOf(result.seed, result)
+}
+
 function nameOf({ token, result }: OpenRun): { readonly token: string; readonly traceHash: string } {
   return { token, traceHash: result.traceHash }
 }
@@ -62,17 +75,17 @@ function warnOfOtherCode({ change }: TokenRun): void {
 
 const MODE = { trace: true, verify: true, nodesAtEnd: true } as const
 
-function runOf({ scenario, content, token }: TokenRun): OpenRun {
+function runOf({ scenario, content, token }: TokenRun, stateSampling: StateSampling): OpenRun {
   return {
     token,
     plan: content.plan,
-    result: executeRun(scenario, content.plan, { ...MODE, wire: content.wire === true }),
+    result: executeRun(scenario, content.plan, { ...MODE, stateSampling, wire: content.wire === true }),
   }
 }
 
 /** The unshrunk run of a seed, as `petrel run` would execute it with these settings. */
-function runOfSeed({ scenario, catalogue, content }: TokenRun, seed: number): OpenRun {
+function runOfSeed({ scenario, catalogue, content }: TokenRun, seed: number, stateSampling: StateSampling): OpenRun {
   const plan = planRun(scenario, seed, content.plan.settings)
-  const result = executeRun(scenario, plan, { ...MODE, wire: content.wire === true })
+  const result = executeRun(scenario, plan, { ...MODE, stateSampling, wire: content.wire === true })
   return { token: tokenOf(catalogue, scenario, { plan, result, wire: content.wire }), plan, result }
 }

@@ -31,6 +31,7 @@ export function buildWorld(
     path === undefined
       ? topologyOf(scenario, plan.seed, settings, operations)
       : followingPath(timelessTopology(scenario, settings, operations), path.draws)
+  const needsDecoding = mode.skipsDecoding !== true || topology.decodesMessages === true
   const world = new World({
     ...createWorldOptions(scenario, plan, topology),
     ...watch,
@@ -38,9 +39,9 @@ export function buildWorld(
     trace: mode.trace === true || plan.script?.role === 'locate' || plan.script?.cached !== undefined,
     verify: mode.verify === true,
     recordFates: mode.recordFates === true,
-    wire: mode.wire === true || decodesMessages(scenario, plan, topology),
+    wire: mode.wire === true || (needsDecoding && decodesMessages(scenario, plan, topology)),
   })
-  world.handlers.stateHashes.isSampling = mode.samplesStates === true
+  world.handlers.stateHashes.sampling = mode.stateSampling
   world.faultDriver.rejectUnknownNodes(knownNames(scenario, plan.seed, plan.settings))
   world.director = path === undefined ? topology.direct?.(world, plan.script) : new PathDirector(world, path)
   return { world, topology }

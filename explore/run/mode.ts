@@ -1,4 +1,5 @@
 import type { SimulatedNode } from '../../sim/node/node.ts'
+import type { StateSampling } from '../../sim/process/state-hashes.ts'
 import type { World } from '../../sim/world.ts'
 
 /** Options for what a run records in addition to its verdict. */
@@ -6,7 +7,9 @@ export interface RunMode {
   readonly trace?: boolean
   readonly verify?: boolean
   /** @internal With `verify`: hashes a large state after only some events. */
-  readonly samplesStates?: boolean
+  readonly stateSampling?: StateSampling | undefined
+  /** @internal Passes messages by reference also if the seed is one of those that decode them as a check. */
+  readonly skipsDecoding?: boolean
   /** Records the effects of probabilistic faults on individual messages, for shrinking. */
   readonly recordFates?: boolean
   readonly wire?: boolean

@@ -10,6 +10,7 @@ type WorldSummary = Pick<
   RunResult,
   | 'traceHash'
   | 'contents'
+  | 'stateLagEvents'
   | 'checkpoints'
   | 'events'
   | 'messages'
@@ -39,6 +40,7 @@ export function summariseWorld(world: World, scenario: Scenario, plan: RunPlan, 
   return {
     traceHash: world.hash.hex,
     contents: world.hash.contents,
+    ...(mode.stateSampling && { stateLagEvents: world.handlers.stateHashes.longestLagEvents }),
     checkpoints: world.hash.checkpoints,
     events: world.hash.events,
     messages: world.messages,

@@ -1,4 +1,5 @@
 import type { TraceEvent } from '../../sim/events/trace.ts'
+import type { StateSampling } from '../../sim/process/state-hashes.ts'
 import { executeRun } from '../run/run.ts'
 import type { RunMode } from '../run/mode.ts'
 import { planRun } from '../plan/plan-run.ts'
@@ -14,11 +15,12 @@ export interface RunPrint {
   readonly traceHash: string
   readonly contents: readonly number[]
   readonly verdict?: VerdictName | undefined
+  readonly stateLagEvents?: number | undefined
 }
 
 /** The run must have been made with `verify`. */
-export function printOf(seed: number, { traceHash, contents, verdict }: RunResult): RunPrint {
-  return { seed, traceHash, contents: contents!, verdict }
+export function printOf(seed: number, { traceHash, contents, verdict, stateLagEvents }: RunResult): RunPrint {
+  return { seed, traceHash, contents: contents!, verdict, ...(stateLagEvents !== undefined && { stateLagEvents }) }
 }
 
 /** Runs consecutive seeds with their contents hashed. */
@@ -38,14 +40,19 @@ export function printSeeds(
   return { part: tally.part(firstSeed), prints }
 }
 
-/** Runs one seed with its contents hashed. Large states are only sampled, so a difference in one may show late. */
-export function printQuickly(scenario: Scenario, request: SweepRequest, seed: number): RunPrint {
-  const { result } = runSeed(scenario, request, seed, quickModeOf(request))
-  return printOf(seed, result)
+/** The mode in which a sweep repeats its first seed. That seed also has its usual run, which checks what decoding does. */
+export function modeOfRepetition(request: SweepRequest, stateSampling: StateSampling = {}): RunMode {
+  return { ...modeOf(request), verify: true, stateSampling, skipsDecoding: true }
 }
 
-export function quickModeOf(request: SweepRequest): RunMode {
-  return { ...modeOf(request), verify: true, samplesStates: true }
+/**
+ * Two runs with sampled states may show a difference late. This returns the sampling with which their replays show its
+ * first event, or undefined if they need no replay.
+ */
+export function findExactSampling(one: RunPrint, other: RunPrint): StateSampling | undefined {
+  const event = firstDifference(one, other) ?? 0
+  const lagEvents = Math.max(one.stateLagEvents ?? 0, other.stateLagEvents ?? 0)
+  return event > 1 && lagEvents > 0 ? { exactEvents: [event - lagEvents, event] } : undefined
 }
 
 /** The first event at which two runs of one seed differ, counted from 1; undefined if they are the same. */

@@ -1,17 +1,17 @@
-/** Runs the tasks of a sweep in this thread, for a scenario that no worker could load, such as that of a test. */
+/** Runs the tasks of a sweep in this thread, as for the scenario of a test, which no worker could load. */
 import { performance } from 'node:perf_hooks'
 import { draftRun } from '../../explore/plan/plan-run.ts'
 import type { RunPlan, RunResult } from '../../explore/result.ts'
 import { type RunMode, runInTurns } from '../../explore/run/run.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { modeOf, partOf, type SweepRequest } from '../../explore/sweep/sweep.ts'
-import { printOf, quickModeOf, type RunPrint } from '../../explore/sweep/verify.ts'
+import { modeOfRepetition, printOf, type RunPrint } from '../../explore/sweep/verify.ts'
 import { outsidePromises } from '../../nodejs/host/microtasks.ts'
 import { seedText } from '../../reports/text/words.ts'
 import { TestProgress } from '../terminal/progress.ts'
 import {
-  compareQuickRuns,
   compareRuns,
+  compareSampledRuns,
   type Repetition,
   type Runner,
   shrink,
@@ -60,11 +60,15 @@ type Performers = {
   readonly [Kind in TaskKind]?: (request: SweepRequest, input: Tasks[Kind]) => Promise<TaskResults[Kind]>
 }
 
+/** Called after each replay of a shrinking, which never yields to the event loop. */
+export type OnReplay = (replays: number, input: Tasks['shrink']) => void
+
 export class InProcessRunner implements Runner {
   readonly parallel = 1
   readonly taskRuns = 1
   private readonly scenario: Scenario
   private readonly turns: Turns
+  private readonly onReplay: OnReplay
   /** Unlike those of a worker, these yield during their runs and show their progress. */
   private readonly performers: Performers = {
     sweep: async (request, { firstSeed }) => {
@@ -77,8 +81,9 @@ export class InProcessRunner implements Runner {
   }
 
   /** Once `signal` has aborted, each task throws its reason. */
-  constructor(scenario: Scenario, signal: AbortSignal | undefined) {
+  constructor(scenario: Scenario, signal: AbortSignal | undefined, onReplay: OnReplay = reportToTest(scenario)) {
     this.scenario = scenario
+    this.onReplay = onReplay
     this.turns = new Turns(signal)
   }
 
@@ -115,21 +120,25 @@ export class InProcessRunner implements Runner {
       const { prints } = await this.print(request, seed)
       return await this.turns.take(() => compareRuns(this.scenario, request, earlier, prints[0]!))
     }
-    const printQuickly = async (): Promise<RunPrint> => {
-      const { result } = await this.runSeed(request, seed, quickModeOf(request))
+    const printSampled = async (): Promise<RunPrint> => {
+      const { result } = await this.runSeed(request, seed, modeOfRepetition(request))
       return printOf(seed, result)
     }
-    const first = await printQuickly()
-    const second = await printQuickly()
-    return await this.turns.take(() => compareQuickRuns(this.scenario, request, first, second))
+    const first = await printSampled()
+    const second = await printSampled()
+    return await this.turns.take(() => compareSampledRuns(this.scenario, request, first, second))
   }
 
-  /** A test runner shows nothing until the test ends, so slow shrinking says which seed it is working on. */
   private shrink(request: SweepRequest, input: Tasks['shrink']): TaskResults['shrink'] {
-    const { seed, violation } = input.failure
-    const progress = new TestProgress(this.scenario.name)
-    return shrink(this.scenario, request, input, (replays) =>
-      progress.show(() => `seed ${seedText(seed)} violates "${violation.property}"; shrinking, ${replays} replays`),
-    )
+    return shrink(this.scenario, request, input, (replays) => this.onReplay(replays, input))
+  }
+}
+
+/** A test runner shows nothing until the test ends, so slow shrinking says which seed it is working on. */
+function reportToTest(scenario: Scenario): OnReplay {
+  let progress: TestProgress | undefined
+  return (replays, { failure: { seed, violation } }) => {
+    progress ??= new TestProgress(scenario.name)
+    progress.show(() => `seed ${seedText(seed)} violates "${violation.property}"; shrinking, ${replays} replays`)
   }
 }

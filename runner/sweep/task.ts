@@ -4,14 +4,30 @@ import type { SharesTask } from '../../explore/deviations/search/task.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
 import { understood } from '../../explore/causes/understand.ts'
 import { shrinkAmong, shrinkFailure } from '../../explore/shrinking/shrink.ts'
-import { modeOf, plansOf, type RawFailure, type SweepRequest, type SweepPart } from '../../explore/sweep/sweep.ts'
+import {
+  modeOf,
+  plansOf,
+  type RawFailure,
+  runSeed,
+  type SweepRequest,
+  type SweepPart,
+} from '../../explore/sweep/sweep.ts'
 import type { TrialProgress } from '../../explore/mutants/trial.ts'
 import type { TrialSlice } from '../../explore/mutants/trial-slice.ts'
-import { firstDifference, handlerAt, printQuickly, printSeeds, type RunPrint } from '../../explore/sweep/verify.ts'
+import {
+  findExactSampling,
+  firstDifference,
+  handlerAt,
+  modeOfRepetition,
+  printOf,
+  printSeeds,
+  type RunPrint,
+} from '../../explore/sweep/verify.ts'
 import { executeRun } from '../../explore/run/run.ts'
 import { planRun } from '../../explore/plan/plan-run.ts'
 import { redactorOf } from '../../reports/activity/readable.ts'
 import { firstDifferentCall } from '../../nodejs/host/calls.ts'
+import type { StateSampling } from '../../sim/process/state-hashes.ts'
 import { ShrinkControl } from './shrink-control.ts'
 
 /** The input of each kind of worker task, as plain data. */
@@ -85,30 +101,30 @@ export interface Runner {
 export type OpenRunner = (mostTasks: number) => Runner
 
 export function repeat(scenario: Scenario, request: SweepRequest, { seed, earlier }: Tasks['repeat']): Repetition {
-  if (earlier !== undefined) return compareRuns(scenario, request, earlier, printFully(scenario, request, seed))
-  const first = printQuickly(scenario, request, seed)
-  const second = printQuickly(scenario, request, seed)
-  return compareQuickRuns(scenario, request, first, second)
+  if (earlier !== undefined)
+    return compareRuns(scenario, request, earlier, printSeeds(scenario, request, seed, 1).prints[0]!)
+  const first = printSampled(scenario, request, seed)
+  const second = printSampled(scenario, request, seed)
+  return compareSampledRuns(scenario, request, first, second)
 }
 
-function printFully(scenario: Scenario, request: SweepRequest, seed: number): RunPrint {
-  return printSeeds(scenario, request, seed, 1).prints[0]!
+function printSampled(scenario: Scenario, request: SweepRequest, seed: number, sampling?: StateSampling): RunPrint {
+  return printOf(seed, runSeed(scenario, request, seed, modeOfRepetition(request, sampling)).result)
 }
 
-/** If two runs with sampled states differ, two further runs with all their states may name an earlier event. */
-export function compareQuickRuns(
+/** If two runs with sampled states differ, two further runs may name an earlier event. They need not differ at all. */
+export function compareSampledRuns(
   scenario: Scenario,
   request: SweepRequest,
   first: RunPrint,
   second: RunPrint,
 ): Repetition {
-  const sampledEvent = firstDifference(first, second)
-  if (sampledEvent === undefined) return {}
-  const third = printFully(scenario, request, first.seed)
-  const fourth = printFully(scenario, request, first.seed)
-  const exactEvent = firstDifference(third, fourth) ?? Infinity
-  if (exactEvent < sampledEvent) return compareRuns(scenario, request, third, fourth)
-  return compareRuns(scenario, request, first, second)
+  const sampling = findExactSampling(first, second)
+  if (sampling === undefined) return compareRuns(scenario, request, first, second)
+  const third = printSampled(scenario, request, first.seed, sampling)
+  const fourth = printSampled(scenario, request, first.seed, sampling)
+  const isEarlier = (firstDifference(third, fourth) ?? Infinity) < firstDifference(first, second)!
+  return isEarlier ? compareRuns(scenario, request, third, fourth) : compareRuns(scenario, request, first, second)
 }
 
 export function compareRuns(scenario: Scenario, request: SweepRequest, first: RunPrint, second: RunPrint): Repetition {

@@ -8,26 +8,49 @@ const VALUES_PER_EVENT = 100
 /** Hashing this many characters or bytes costs about as much as one other value. */
 const BYTES_PER_VALUE = 8
 
+/** A large state is hashed after only some of its events, so that an event's cost does not grow with it. */
+export interface StateSampling {
+  /** The first and the last number of the events after which every state is hashed all the same. */
+  readonly exactEvents?: readonly [first: number, last: number]
+}
+
 /** Adds the states of nodes to the hashes by which two runs are compared. */
 export class StateHashes {
-  /** If set, a large state is hashed after only some of its events, so that an event's cost does not grow with it. */
-  isSampling = false
+  /** Undefined hashes every state. */
+  sampling: StateSampling | undefined
+  /** The most events that have passed between a change of a state and the next hash of it. */
+  longestLagEvents = 0
   /** The number of events to skip before a node's state is hashed again, by the node's index. */
   private readonly eventsToSkip: number[] = []
+  /** The number of the first event that a node's last hash does not cover, by the node's index. */
+  private readonly firstSkipped: (number | undefined)[] = []
 
   add(node: SimulatedNode, hash: TraceHash): void {
+    const { sampling } = this
+    if (sampling === undefined) return addState(node, hash)
+    const [firstExact, lastExact] = sampling.exactEvents ?? [0, 0]
+    const isExact = hash.events >= firstExact && hash.events <= lastExact
     const eventsToSkip = this.eventsToSkip[node.index] ?? 0
-    if (eventsToSkip > 0) {
+    if (isExact) this.addSample(node, hash)
+    else if (eventsToSkip > 0) {
       this.eventsToSkip[node.index] = eventsToSkip - 1
-      return
+      this.firstSkipped[node.index] ??= hash.events
+    } else {
+      this.addSample(node, hash)
+      this.eventsToSkip[node.index] = Math.floor(countValues(node.state) / VALUES_PER_EVENT)
     }
-    addState(node, hash)
-    if (this.isSampling) this.eventsToSkip[node.index] = Math.floor(countValues(node.state) / VALUES_PER_EVENT)
   }
 
   /** Call this at the end of a run, because the sampling may have skipped the last events of a node. */
   addFinal(nodes: readonly SimulatedNode[], hash: TraceHash): void {
-    for (const node of nodes) if (this.eventsToSkip[node.index] !== undefined) addState(node, hash)
+    for (const node of nodes) if (this.firstSkipped[node.index] !== undefined) this.addSample(node, hash)
+  }
+
+  private addSample(node: SimulatedNode, hash: TraceHash): void {
+    addState(node, hash)
+    const lagEvents = hash.events - (this.firstSkipped[node.index] ?? hash.events)
+    this.longestLagEvents = Math.max(this.longestLagEvents, lagEvents)
+    this.firstSkipped[node.index] = undefined
   }
 }
 
