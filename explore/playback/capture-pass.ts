@@ -125,7 +125,8 @@ function isHandling({ kind, node }: TraceEvent, id: string): boolean {
 
 const DEEPEST_LIST = 4
 
-function itemsIn(value: unknown, depth = 0): number {
+/** The number of collection items in a state, not counting nested ones. */
+export function itemsIn(value: unknown, depth = 0): number {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return 0
   if (Array.isArray(value)) return value.length
   if (value instanceof Map || value instanceof Set) return value.size

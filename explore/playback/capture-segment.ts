@@ -6,6 +6,7 @@ import type { Segment } from './segment.ts'
 /** The budget of state items to compare, summed over all events. It takes about a second. */
 const MAX_ITEMS = 10_000_000
 const MIN_EVENTS = 2_000
+const MEASURES_EVERY_EVENTS = 100
 
 /** A run that has already been executed. `length` is its number of events. */
 export interface KnownRun {
@@ -20,19 +21,21 @@ export function captureFrom(run: KnownRun, fromEvent = 0): Segment {
   return capture(run, (pass) => pass.capture([{ place: 0, from: fromEvent, to: run.length }]))
 }
 
-/** Captures the events shortly before `end` and all later ones. It starts later if node states are large. */
+/** Captures up to `maxEvents` on each side of the event `end`, and fewer if the states of the nodes are large. */
 export function captureEnd(run: KnownRun, end: number, maxEvents: number): Segment {
-  if (end <= maxEvents) return captureFrom(run)
   return capture(run, (pass) => {
     let events = maxEvents
+    const around = () => ({ place: 0, from: Math.max(0, end - events), to: Math.min(run.length, end + events) })
+    let range = around()
+    pass.capture([range])
     pass.hear = ({ number }) => {
-      if (number < end - events) return
-      if (events > MIN_EVENTS && pass.itemsOfStates * events > MAX_ITEMS) {
-        events /= 2
-        return
-      }
-      pass.capture([{ place: 0, from: number, to: run.length }])
-      pass.hear = undefined
+      if (number % MEASURES_EVERY_EVENTS !== 0) return
+      const { itemsOfStates } = pass
+      while (events > MIN_EVENTS && itemsOfStates * events > MAX_ITEMS) events = Math.floor(events / 2)
+      const shorter = around()
+      // A capture that has begun can end sooner, but can begin later only by starting again.
+      if (shorter.from > number) pass.capture([(range = shorter)])
+      else range.to = shorter.to
     }
   })
 }

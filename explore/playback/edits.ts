@@ -22,6 +22,8 @@ type Keyed = Map<PlainData, PlainData> | Set<PlainData>
 /** Deeper data is omitted, so that cyclic states terminate. */
 const MAX_DEPTH = 50
 const MAX_MESSAGE_DEPTH = 40
+/** A failed quick comparison is repeated at each level below it, so it must not go deep. */
+const MAX_QUICK_DEPTH = 6
 
 // ── Computing edits ────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -122,6 +124,7 @@ export class Follower {
 
   /** Updates a Map or Set. Returns false if its keys were reordered. */
   private keys(copy: Keyed, now: ReadonlyMap<unknown, unknown> | ReadonlySet<unknown>): boolean {
+    if (this.isUnchanged(copy, now)) return true
     for (const key of now.keys()) if (typeof key === 'object' && key !== null) return samePlain(copy, now)
     for (const key of copy.keys()) {
       if (now.has(key)) continue
@@ -133,13 +136,25 @@ export class Follower {
       const key = name as PlainData
       if (copy instanceof Map) {
         const old = copy.get(key)
-        if (old !== value || !copy.has(key)) copy.set(key, this.next(old, copy.has(key), value, key))
+        const isKept = copy.has(key) && (old === value || (!this.sent.has(value) && isSurelyEqual(old, value, 0)))
+        if (!isKept) copy.set(key, this.next(old, copy.has(key), value, key))
       } else if (!copy.has(key)) {
         copy.add(key)
         this.edits.push([SET, [...this.place, key], undefined])
       }
       if (!Object.is(order.next().value, key)) return false
     }
+    return true
+  }
+
+  /** Most events leave a large table alone. Walking both in step needs no lookup, and so is several times as fast. */
+  private isUnchanged(copy: Keyed, now: ReadonlyMap<unknown, unknown> | ReadonlySet<unknown>): boolean {
+    if (copy.size !== now.size) return false
+    const copiedKeys = copy.keys()
+    for (const key of now.keys()) if (copiedKeys.next().value !== key) return false
+    if (copy instanceof Set) return true
+    const copiedValues = copy.values()
+    for (const value of now.values()) if (!isSurelyEqual(copiedValues.next().value, value, 0)) return false
     return true
   }
 
@@ -169,6 +184,29 @@ export class Follower {
     if (value instanceof Set) return new Set([...value].map(inner))
     return Object.fromEntries(Object.entries(value).map(([field, item]) => [field, inner(item)]))
   }
+}
+
+/** Compares arrays and records without noting places. False also for any other object, which needs the full comparison. */
+function isSurelyEqual(copy: unknown, now: unknown, depth: number): boolean {
+  if (Object.is(copy, now)) return true
+  if (typeof copy !== 'object' || typeof now !== 'object' || copy === null || now === null) return false
+  if (depth >= MAX_QUICK_DEPTH) return false
+  if (Array.isArray(now)) {
+    if (!Array.isArray(copy) || copy.length !== now.length) return false
+    for (let index = 0; index < now.length; index++)
+      if (!isSurelyEqual(copy[index], now[index], depth + 1)) return false
+    return true
+  }
+  if (now.constructor !== Object || copy.constructor !== Object) return false
+  let fields = 0
+  for (const field in now) {
+    if (!Object.prototype.hasOwnProperty.call(now, field)) continue
+    const item = (now as PlainRecord)[field]
+    if (item === undefined && !(field in copy)) return false
+    if (!isSurelyEqual((copy as PlainRecord)[field], item, depth + 1)) return false
+    fields++
+  }
+  return fields === Object.keys(copy).length
 }
 
 function leaf(value: unknown): PlainData {

@@ -8,11 +8,13 @@ import { otlpTraces } from './otlp.ts'
 import { perfettoTrace } from './perfetto.ts'
 import { shivizLog } from './shiviz.ts'
 
-interface ExportForm {
+export interface ExportForm {
   /** The file extension. */
   readonly ending: string
   /** Which tool reads it. */
   readonly reader: string
+  /** Whether it repeats the run to capture the states of the nodes. */
+  readonly capturesStates?: boolean
   readonly write: (run: ExportedRun) => Exported
 }
 
@@ -25,7 +27,7 @@ export const EXPORTS = {
   otlp: { ending: 'json', reader: 'OpenTelemetry', write: otlpTraces },
   edn: { ending: 'edn', reader: 'Jepsen, Elle, petrel check', write: jepsenHistory },
   jsonl: { ending: 'jsonl', reader: 'petrel check', write: jsonLines },
-  asciicast: { ending: 'cast', reader: 'asciinema', write: asciicast },
+  asciicast: { ending: 'cast', reader: 'asciinema', capturesStates: true, write: asciicast },
 } as const satisfies { readonly [name: string]: ExportForm }
 
 export type ExportName = keyof typeof EXPORTS

@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../sim/events/trace.ts'
+import type { Trace, TraceEvent } from '../../sim/events/trace.ts'
 import { TRACE_KINDS } from '../../sim/events/trace.ts'
 import type { NodeId, PlainData } from '../../sim/machine/machine.ts'
 import type { BakedIn, Cause, Shrunk } from '../../explore/result.ts'
@@ -157,7 +157,7 @@ export function runPageData(
   const end = Math.min(story?.violation.atEvent ?? trace.events.length, trace.events.length)
   const bodiesFrom = Math.max(0, end - MAX_BODIES)
   const events = eventColumns(run, nodes, texts, bodiesFrom)
-  const { columns, parts, isWhole } = stateColumns(captured, nodes.names, texts, redactorOf(trace))
+  const { columns, parts, isWhole } = stateColumns(captured, nodes.names, texts, trace)
   const decoded = activityOf(trace)
   const finding = story?.violation.finding
   const focus = story?.findingView?.focus
@@ -178,9 +178,7 @@ export function runPageData(
     ...(texts.isFull ? ['Some payloads are omitted to limit the size of this report.'] : []),
     ...(bodiesFrom === 0 ? [] : [`Payloads are available from event #${bodiesFrom} on.`]),
     ...(isWhole ? [] : ['Some node states are omitted to limit the size of this report.']),
-    ...(captured === undefined || captured.from === 0
-      ? []
-      : [`Node states are available from event #${captured.from} on.`]),
+    ...(captured === undefined ? [] : describeCapturedRange(captured, trace)),
   ]
   const data: RunPageData = {
     ...headOf(run),
@@ -360,13 +358,14 @@ function eventColumns({ trace, story }: ExportedRun, nodes: Numbering, texts: Te
   }
 }
 
+function describeCapturedRange({ from, to }: Segment, trace: Trace): readonly string[] {
+  if (to < trace.events.length) return [`Node states are available from event #${from} to event #${to}.`]
+  return from === 0 ? [] : [`Node states are available from event #${from} on.`]
+}
+
 /** A row for each field that changed, node by node. */
-function stateColumns(
-  segment: Segment | undefined,
-  nodes: readonly NodeId[],
-  texts: Texts,
-  redact: (state: PlainData) => PlainData,
-) {
+function stateColumns(segment: Segment | undefined, nodes: readonly NodeId[], texts: Texts, trace: Trace) {
+  const redact = redactorOf(trace)
   const columns = {
     stateNode: [] as number[],
     stateEvent: [] as number[],
@@ -403,6 +402,8 @@ function stateColumns(
       }
       known = now
     }
+    // The last captured values must not stand for those of later events.
+    if (segment.to < trace.events.length) for (const field of shown.keys()) add(number, segment.to + 1, field, -1)
   }
   return { columns, parts, isWhole: true }
 }

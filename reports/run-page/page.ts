@@ -1,6 +1,8 @@
+import { itemsIn } from '../../explore/playback/capture-pass.ts'
 import { captureEnd } from '../../explore/playback/capture-segment.ts'
+import type { Segment } from '../../explore/playback/segment.ts'
 import { type ExportedRun, readableRun } from '../exports/exported-run.ts'
-import { EXPORTS } from '../exports/exports.ts'
+import { type ExportForm, EXPORTS } from '../exports/exports.ts'
 import { type Insight, type PageExport, runPageData } from './data.ts'
 import { runPageDocument } from './document.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
@@ -10,6 +12,7 @@ import { isTcp } from '../../sim/events/trace.ts'
 
 /** Above these sizes, the page offers the export command instead of embedding the file. */
 const MAX_EVENTS = 5000
+const MAX_ITEMS_OF_A_STATE = 2000
 const LONGEST_EXPORT = 500_000
 
 /** Capturing node states is the slowest step, so a long run captures only this many events before the failure. */
@@ -36,15 +39,17 @@ export function pageOf(original: ExportedRun, insight: Insight): Iterable<string
     : captureEnd({ scenario, plan, wire, length: run.trace.events.length }, end, MAX_CAPTURED_EVENTS)
   const view = run.story?.findingView
   const findingHtml = run.story && view?.html(run.story.violation)
-  return runPageDocument(runPageData(run, insight, segment, exportsOf(run)), findingHtml, view?.style)
+  return runPageDocument(runPageData(run, insight, segment, exportsOf(run, segment)), findingHtml, view?.style)
 }
 
-function exportsOf(run: ExportedRun): readonly PageExport[] {
+function exportsOf(run: ExportedRun, segment: Segment | undefined): readonly PageExport[] {
   const isShort = run.trace.events.length <= MAX_EVENTS
-  return Object.entries(EXPORTS).map(([name, { ending, reader, write }]) => {
-    const exported = isShort ? write(run) : undefined
+  const hasLargeState = segment?.nodesAt(segment.to).some(({ state }) => itemsIn(state) > MAX_ITEMS_OF_A_STATE) === true
+  return Object.entries<ExportForm>(EXPORTS).map(([name, { ending, reader, capturesStates = false, write }]) => {
+    const isCheap = isShort && !(capturesStates && hasLargeState)
+    const exported = isCheap ? write(run) : undefined
     const text = [...(exported?.text ?? [])].join('')
-    const fits = isShort && text.length <= LONGEST_EXPORT
+    const fits = isCheap && text.length <= LONGEST_EXPORT
     return { name, file: fileNameOf(run, ending), reader, text: fits ? text : undefined, remark: exported?.remark }
   })
 }
