@@ -30,6 +30,7 @@ export function benchmarks(histories: string | undefined): readonly Benchmark[] 
     { name: 'gossip-1000', run: async () => (await import('./simulation/messages.ts')).gossip(1000) },
     { name: 'raft-5', run: async () => (await import('./simulation/raft.ts')).raft5() },
     { name: 'raft-kv-runs', run: async () => (await import('./simulation/raft.ts')).raftKvRuns() },
+    { name: 'defaults', run: async () => (await import('./simulation/defaults.ts')).defaults() },
     { name: 'programs', run: async () => (await import('./programs/programs.ts')).programs() },
     { name: 'service-express', run: async () => (await import('./programs/services.ts')).service('express') },
     { name: 'service-nestjs', run: async () => (await import('./programs/services.ts')).service('nestjs') },
