@@ -1,15 +1,11 @@
 /** The `petrel` command line. Each command loads its options and implementation only when it runs, to keep start-up fast. */
 import { enableCompileCache } from 'node:module'
 import { Command, CommanderError } from 'commander'
-import { UsageError } from './sim/validation/usage-error.ts'
 import { ExitCode } from './runner/terminal/exit-code.ts'
-import { systemRefusal } from './runner/terminal/system-refusal.ts'
-import { UnavailableError } from './runner/terminal/unavailable-error.ts'
+import { reportError } from './runner/terminal/report-error.ts'
 import { petrelVersion } from './runtime/installation/version.ts'
 import { checkCommand } from './commands/catalogue/all-options.ts'
 import { end, examples } from './commands/shared-options.ts'
-
-const BUG_REPORT = 'This is a bug in Petrel or in a scenario. Set PETREL_STACK=1 to see the stack trace.'
 
 const FIRST_STEPS = `Deterministic simulation testing for JavaScript and TypeScript.
 
@@ -83,7 +79,9 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, (program: Comman
         enableCompileCache()
         if (options.exhaustive === true)
           return end((await import('./commands/run/exhaustive.ts')).exhaustiveCommand(scenarios, options))
-        return end((await import('./commands/run/run.ts')).runCommand(scenarios, options))
+        // Watching a run needs the keyboard, which only the main thread has.
+        if (options.watch === true) return end((await import('./commands/run/run.ts')).runCommand(scenarios, options))
+        return end((await import('./commands/run/start-thread.ts')).startRunThread({ names: scenarios, options }))
       })
     },
     replay: async (program) => {
@@ -221,23 +219,8 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, (program: Comman
   },
 }
 
-function exitCodeFor(error: unknown): number {
-  if (error instanceof UsageError && error.code === 'not-deterministic') return ExitCode.diverged
-  if (error instanceof UsageError) return error.code === 'unavailable' ? ExitCode.unavailable : ExitCode.usage
-  return error instanceof UnavailableError || systemRefusal(error) !== undefined
-    ? ExitCode.unavailable
-    : ExitCode.internal
-}
-
 /** Prints an error and sets the matching exit code. */
 export function fail(error: unknown): void {
-  if (error instanceof CommanderError) {
-    process.exitCode = error.exitCode === 0 ? ExitCode.pass : ExitCode.usage
-    return
-  }
-  const code = exitCodeFor(error)
-  process.exitCode = code
-  const message = systemRefusal(error) ?? (error instanceof Error ? error.message : String(error))
-  process.stderr.write(`petrel: ${message}\n${code === ExitCode.internal ? `${BUG_REPORT}\n` : ''}`)
-  if (process.env['PETREL_STACK'] && error instanceof Error) process.stderr.write(`${error.stack}\n`)
+  if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? ExitCode.pass : ExitCode.usage
+  else process.exitCode = reportError(error)
 }

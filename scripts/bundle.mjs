@@ -29,7 +29,7 @@ const NOT_MERGED = [
 ]
 /** What a process may load on its own. Modules share a chunk only if the same entry points load them. */
 const ENTRY_POINTS =
-  /^(?:api\/(?:simulator|nodejs|system|replicated)|nodejs\/host\/(?:calls|microtasks|stop-gate)|nodejs\/modules\/user-files|checks\/index|runner\/runtime\/index|(?:systems|commands)\/[\w-]+\/(?:system|node))\.js$/
+  /^(?:api\/(?:simulator|nodejs|system|replicated)|nodejs\/host\/(?:calls|inlining|microtasks|stop-gate)|nodejs\/modules\/user-files|checks\/index|runner\/runtime\/index|(?:systems|commands)\/[\w-]+\/(?:system|node))\.js$/
 /** The command line, which counts as one entry point with the files that declare its commands. */
 const COMMAND_LINE = /^(?:cli|bench\/options|commands\/(?:[\w-]+\/)?(?!tls-)[\w-]+-options)\.js$/
 /** Further entry points, which divide only the modules that `import 'petrel'` does not load. A pattern counts as one. */

@@ -34,6 +34,11 @@ test('the CLI loads only its argument parser and option definitions at startup',
   expect(others.length).toBeLessThanOrEqual(31)
 })
 
+test('the main thread of petrel run loads no simulator', () => {
+  const { files } = loadedBy('commands/run/start-thread.js')
+  expect([...files].filter((path) => /^(?:sim|explore|checks|nodes|reports)\//.test(path))).toEqual([])
+})
+
 test('petrel test does not load the simulated Node.js', () => {
   const relays = ['postgres', 'mysql', 'mongodb', 'redis'].map((store) => `stores/databases/${store}/relay/server.js`)
   const files = ['commands/test/test.js', ...relays].flatMap((entry) => [...loadedBy(entry).files])

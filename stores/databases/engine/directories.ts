@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { isMainThread } from 'node:worker_threads'
+import { isLeadingThread } from '../../../nodejs/helpers/command-thread.ts'
 
 /** The named pipe that a directory's supervisor reads. If nobody reads it, the directory is abandoned. */
 export const REQUESTS = 'requests'
@@ -79,7 +79,7 @@ export function createDirectory(): string {
 
 /** Supervisors clean up by themselves after this process. This makes a normal exit wait for them, workers' included. */
 export function cleanUpAtExit(): void {
-  if (isMainThread && process.platform === 'linux' && !process.listeners('exit').includes(stopSupervisors))
+  if (isLeadingThread() && process.platform === 'linux' && !process.listeners('exit').includes(stopSupervisors))
     process.once('exit', stopSupervisors)
 }
 

@@ -124,6 +124,22 @@ test.each([
   expect(status).toBe(130)
 })
 
+test('a signal ends a handler that never returns, with exit code 130', async () => {
+  const folder = freshProject()
+  editMachine(folder, 'const recovered =', "console.log('start')\n      for (;;);\n      const recovered =")
+  const { status, stderr } = await interrupted(folder, ['run', '--jobs', '1'], ['SIGTERM'])
+  expect(stderr).toContain('petrel: interrupted. There is no report')
+  expect(status).toBe(130)
+})
+
+test('a handler that calls process.exit(0) gives no pass', () => {
+  const folder = freshProject()
+  editMachine(folder, 'const recovered =', 'process.exit(0)\n      const recovered =')
+  const { status, stderr } = petrel(folder, ['run', '--runs', '1'])
+  expect(stderr).toContain('ended without a result')
+  expect(status).toBe(70)
+})
+
 test('the time limit stops a handler that never returns, with exit code 2', () => {
   const folder = freshProject()
   editMachine(folder, 'const recovered =', 'for (;;);\n      const recovered =')
