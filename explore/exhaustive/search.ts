@@ -39,7 +39,7 @@ function validateBounds({ nodes, role = 'server' }: SmallSystem, { symmetry, par
     )
 }
 
-/** The columns of an edge: the number of the state that it leaves, and the indexes of its action and its branch. */
+/** The columns of an edge: the number of the state that it leaves, the id of its action, and the index of its branch. */
 const PARENT = 0
 const ACTION = 1
 const BRANCH = 2
@@ -125,7 +125,7 @@ class Search {
     const count = actions.list(row)
     for (let index = 0; index < count; index++) {
       const action = actions.enabled[index]!
-      edge[ACTION] = index
+      edge[ACTION] = action.id
       if (sleepSets?.isAsleep(action) === true || this.take(action)) isTerminal = false
       if (this.violation !== undefined) return
     }

@@ -9,7 +9,7 @@ import { RowHasher } from './row-hasher.ts'
 import type { Envelope } from './state/network.ts'
 import { type Spent, unstartedCell } from './state/state.ts'
 import type { Action } from './steps/action.ts'
-import { Actions, firstStart } from './steps/actions.ts'
+import { Actions, firstStart, type IgnoredTest } from './steps/actions.ts'
 import { NodeStepper, type Transition } from './steps/node-stepper.ts'
 import { type Step, stepOf } from './steps/step.ts'
 import { sendsSame, Transitions } from './steps/transitions.ts'
@@ -55,9 +55,9 @@ export class SmallWorld {
     this.includesAllDisks = includesAllDisks
     this.parts = createParts(system, bounds)
     this.watch = new Watch(system, this.parts)
-    this.actions = new Actions(bounds, this.parts, system.role ?? 'server')
     this.stepper = new NodeStepper(system, bounds, this.parts, this.watch.stateful.length > 0)
     this.transitions = new Transitions(this.stepper, this.parts.keys)
+    this.actions = new Actions(bounds, this.parts, system.role ?? 'server', this.createIgnoredTest(bounds))
     this.width = this.parts.columns.memories + this.watch.stateful.length
     this.outcome = { row: new Int32Array(this.width), violation: undefined, unknown: undefined }
     this.hasher = new RowHasher(this.parts, this.watch.stateful, includesAllDisks)
@@ -91,7 +91,6 @@ export class SmallWorld {
     const { outcome } = this
     const { row } = outcome
     const canBeIgnored = action.envelope !== undefined && !action.envelope.queued
-    // Ignored datagrams stay in flight, so they are most of the actions of some models.
     if (canBeIgnored && branch?.isIdle === true && this.watch.acceptsIdleStep(from, action.node)) return false
     row.set(from)
     outcome.violation = undefined
@@ -128,9 +127,8 @@ export class SmallWorld {
    * Advances `row` by a step of a counterexample, and adds to `draws`. Its handler runs again, because transitions keep
    * neither notes nor draws.
    */
-  replay(row: Row, actionIndex: number, branchIndex: number, draws: number[]): Step {
-    this.actions.list(row)
-    const action = this.actions.enabled[actionIndex]!
+  replay(row: Row, actionId: number, branchIndex: number, draws: number[]): Step {
+    const action = this.actions.all[actionId]!
     const branch = this.branches(row, action)[branchIndex]
     const repeated =
       branch && this.stepper.executeAll(this.nodeAt(row, action.node), action, this.historyOf(row))[branchIndex]
@@ -143,6 +141,13 @@ export class SmallWorld {
     row.set(this.outcome.row)
     draws.push(...(repeated?.draws ?? []))
     return stepOf(action, this.parts.names, repeated?.notes ?? [])
+  }
+
+  /** Ignored datagrams stay in flight, so they are most of the actions of some models. Sleep sets need to see them all. */
+  private createIgnoredTest({ partialOrder }: Bounds): IgnoredTest {
+    if (partialOrder || !this.watch.acceptsEveryIdleStep) return () => false
+    return (node, arrival) =>
+      arrival.kind === 'deliver' && !arrival.envelope.queued && this.transitions.isKnownIdle(node, arrival)
   }
 
   private start(before: Start, place: number): readonly Start[] {

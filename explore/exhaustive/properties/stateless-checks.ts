@@ -1,10 +1,13 @@
 import type { AlwaysProperty, ClusterView, NodeView, SometimesProperty } from '../../../checks/property.ts'
 import { sentenceOf } from '../../run/asked.ts'
 import type { Parts, Row } from '../parts/parts.ts'
+import { mayReadArgument } from './arguments.ts'
 import type { Views } from './views.ts'
 
 /** At 8 bytes each, the cache fits into a processor's second-level cache. */
 const CACHE_SLOTS = 1 << 16
+/** The index of `changed` among the arguments of a check. */
+const CHANGED_ARGUMENT = 2
 
 export interface BrokenInvariant {
   readonly property: AlwaysProperty
@@ -18,6 +21,8 @@ export interface BrokenInvariant {
 export class StatelessChecks {
   /** The `sometimes` properties that have not held yet. */
   readonly unseen: SometimesProperty[]
+  /** If not, nodes that have passed after one step pass after any other. */
+  readonly readsChangedNode: boolean
   private readonly invariants: readonly AlwaysProperty[]
   private readonly passed = new Int32Array(2 * CACHE_SLOTS)
   /** The sum of the identities of the nodes in `summedNodes`. */
@@ -29,6 +34,7 @@ export class StatelessChecks {
   constructor(invariants: readonly AlwaysProperty[], goals: readonly SometimesProperty[], parts: Parts, views: Views) {
     this.invariants = invariants
     this.unseen = [...goals]
+    this.readsChangedNode = [...invariants, ...goals].some(({ check }) => mayReadArgument(check, CHANGED_ARGUMENT))
     this.summedNodes = new Int32Array(parts.names.length).fill(-1)
     this.parts = parts
     this.views = views
@@ -39,7 +45,7 @@ export class StatelessChecks {
     if (this.invariants.length === 0 && this.unseen.length === 0) return undefined
     const { nodes } = this.parts
     this.updateSum(row)
-    const a = (this.sum[0]! + changed) | 0
+    const a = (this.sum[0]! + (this.readsChangedNode ? changed : 0)) | 0
     const b = this.sum[1]!
     const offset = 2 * (a & (CACHE_SLOTS - 1))
     if (this.passed[offset] === a && this.passed[offset + 1] === b) return undefined

@@ -54,6 +54,11 @@ export class Watch {
     return this.describe(isStatelessFirst ? stateless : stateful, place)
   }
 
+  /** True if no property can tell a step that changes nothing from the step before it, which has passed. */
+  get acceptsEveryIdleStep(): boolean {
+    return this.stateful.length === 0 && !this.stateless.readsChangedNode
+  }
+
   /** Whether a step that changes nothing is known to violate no invariant, and to change no memory. */
   acceptsIdleStep(row: Row, place: number): boolean {
     return this.stateful.length === 0 && this.stateless.check(row, place) === undefined

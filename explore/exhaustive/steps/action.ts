@@ -2,6 +2,8 @@ import type { ArmedTimer } from '../state/state.ts'
 import type { Envelope } from '../state/network.ts'
 
 interface ActionFields {
+  /** Its index in `Actions.all`. */
+  readonly id: number
   /** Identifies the same action across all states. */
   readonly key: number
   /** Identifies what the node handles. A delivery and its duplicate have the same input. */

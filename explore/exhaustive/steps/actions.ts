@@ -9,10 +9,25 @@ import type { Action } from './action.ts'
 const KEY_OFFSETS = { deliver: 0, duplicate: 1, drop: 2, other: 3 } as const
 const KINDS = 4
 
+/** The actions at one node, and the ids of the parts from which they were listed. */
+interface NodeActions {
+  node: number
+  inbox: number
+  budget: number
+  /** It is reused, so only the first `count` are valid. */
+  readonly actions: Action[]
+  count: number
+}
+
+/** Whether an arrival is known to be no step at the node with this id of its part. */
+export type IgnoredTest = (node: number, arrival: Action) => boolean
+
 /** Enumerates the actions that are enabled in a state and allowed by the bounds. */
 export class Actions {
   /** The result of the last `list`. It is reused, so it may have stale actions at its end. */
   readonly enabled: Action[] = []
+  /** By id. */
+  readonly all: Action[] = []
   /** The bounds that have ruled out an action. */
   readonly cutBy = new Set<SearchLimit>()
   private readonly bounds: Bounds
@@ -25,8 +40,13 @@ export class Actions {
   private readonly ofNodes = new PairMap<readonly Action[]>()
   private readonly ofInboxesWhileUp = new PairMap<readonly Action[]>()
   private readonly ofInboxesWhileDown = new PairMap<readonly Action[]>()
+  /** By the index of the node. Successive states share most of their parts. */
+  private readonly latest: readonly NodeActions[]
+  private readonly isIgnored: IgnoredTest
 
-  constructor(bounds: Bounds, parts: Parts, role: string) {
+  constructor(bounds: Bounds, parts: Parts, role: string, isIgnored: IgnoredTest) {
+    this.latest = parts.names.map(() => ({ node: -1, inbox: -1, budget: -1, actions: [], count: 0 }))
+    this.isIgnored = isIgnored
     this.bounds = bounds
     this.parts = parts
     this.role = role
@@ -34,34 +54,47 @@ export class Actions {
 
   /** Fills `enabled` and returns its length. It is sorted by key, so the order is consistent across states. */
   list(row: Row): number {
-    const { nodes, inboxes, budgets, columns, names } = this.parts
-    const { id: budget, spent } = budgets.all[row[columns.budget]!]!
+    const { columns, names } = this.parts
+    const budget = row[columns.budget]!
     let count = 0
     for (let place = 0; place < names.length; place++) {
-      const { id, cell } = nodes.all[row[place]!]!
-      const own = this.ofNodes.get(id, budget) ?? this.ofNodes.add(id, budget, this.listOfNode(cell, spent))
-      count = this.insert(own, count)
-
+      const listed = this.latest[place]!
+      const node = row[place]!
       const inbox = row[columns.inboxes + place]!
-      const cache = cell.up ? this.ofInboxesWhileUp : this.ofInboxesWhileDown
-      const arrivals =
-        cache.get(inbox, budget) ??
-        cache.add(inbox, budget, this.listOfInbox(inboxes.all[inbox]!.inFlight, cell.up, spent))
-      count = this.insert(arrivals, count)
+      const isCurrent = listed.node === node && listed.inbox === inbox && listed.budget === budget
+      if (!isCurrent) this.relist(listed, node, inbox, budget)
+      count = this.insert(listed, count)
     }
     return count
   }
 
+  private relist(listed: NodeActions, node: number, inbox: number, budget: number): void {
+    const { nodes, inboxes, budgets } = this.parts
+    const { spent } = budgets.all[budget]!
+    const { cell } = nodes.all[node]!
+    const own = this.ofNodes.get(node, budget) ?? this.ofNodes.add(node, budget, this.listOfNode(cell, spent))
+    const cache = cell.up ? this.ofInboxesWhileUp : this.ofInboxesWhileDown
+    const arrivals =
+      cache.get(inbox, budget) ??
+      cache.add(inbox, budget, this.listOfInbox(inboxes.all[inbox]!.inFlight, cell.up, spent))
+    listed.node = node
+    listed.inbox = inbox
+    listed.budget = budget
+    listed.count = 0
+    for (const action of own) listed.actions[listed.count++] = action
+    for (const action of arrivals) if (!this.isIgnored(node, action)) listed.actions[listed.count++] = action
+  }
+
   /** An insertion sort, which beats `Array.prototype.sort` on such short lists. */
-  private insert(actions: readonly Action[], count: number): number {
+  private insert(listed: NodeActions, count: number): number {
     const { enabled } = this
-    for (let index = 0; index < actions.length; index++) {
-      const action = actions[index]!
+    for (let index = 0; index < listed.count; index++) {
+      const action = listed.actions[index]!
       let at = count + index
       for (; at > 0 && enabled[at - 1]!.key > action.key; at--) enabled[at] = enabled[at - 1]!
       enabled[at] = action
     }
-    return count + actions.length
+    return count + listed.count
   }
 
   private listOfInbox(inFlight: InFlight, isUp: boolean, spent: Spent): readonly Action[] {
@@ -109,7 +142,9 @@ export class Actions {
     const known = this.messageActions.get(envelope.id, offset)
     if (known !== undefined) return known
     const key = envelope.number * KINDS + offset
-    const action = { kind, key, input: envelope.id * KINDS, node: envelope.to, envelope, timer: undefined, kept: 0 }
+    const input = envelope.id * KINDS
+    const action = { id: this.all.length, kind, key, input, node: envelope.to, envelope, timer: undefined, kept: 0 }
+    this.all.push(action)
     return this.messageActions.add(envelope.id, offset, action)
   }
 
@@ -118,11 +153,13 @@ export class Actions {
     const event = JSON.stringify([kind, node, timer?.key, kept])
     if (!this.eventNumbers.has(event)) this.eventNumbers.set(event, this.eventNumbers.size)
     const key = this.eventNumbers.get(event)! * KINDS + KEY_OFFSETS.other
-    return { kind, key, input: key, node, envelope: undefined, timer, kept } as Action
+    const action = { id: this.all.length, kind, key, input: key, node, envelope: undefined, timer, kept } as Action
+    this.all.push(action)
+    return action
   }
 }
 
 /** The first start of a node. It is no step of a path, so its key is outside the range of the others. */
 export function firstStart(node: number): Action {
-  return { kind: 'restart', key: -1, input: -1, node, envelope: undefined, timer: undefined, kept: 0 }
+  return { id: -1, kind: 'restart', key: -1, input: -1, node, envelope: undefined, timer: undefined, kept: 0 }
 }

@@ -41,6 +41,12 @@ export class Transitions {
     return call.transitions
   }
 
+  /** Whether the handler has already run for this input, and has had no effect. */
+  isKnownIdle(node: number, { input }: Action): boolean {
+    const call = this.firstCalls.get(node, input)
+    return call !== undefined && !call.usedHistory && call.transitions.length === 1 && call.transitions[0]!.isIdle
+  }
+
   /** Repeats a sample of the calls, and returns the name of a node whose handler then has another result. */
   findUnrepeatableNode(): string | undefined {
     const sample = this.firstCalls.values.filter(
