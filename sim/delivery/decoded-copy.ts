@@ -16,9 +16,14 @@ export interface DecodedCopy {
   readonly problem: ContentProblem | undefined
 }
 
-export function examineDecodedCopy(message: Tagged, protocol: Protocol): DecodedCopy {
+/** A caller that may already have the message's encoding passes `encode`. */
+export function examineDecodedCopy(
+  message: Tagged,
+  protocol: Protocol,
+  encode: () => Uint8Array = () => encodePlain(message as unknown as PlainData),
+): DecodedCopy {
   try {
-    const encoded = encodePlain(message as unknown as PlainData)
+    const encoded = encode()
     const decoded = decodeMessage(encoded, (name) => protocol[name]?.schema)
     if (!decoded.ok) return { bytes: encoded.length, problem: { rule: 'invalid', detail: decoded.reason } }
     return { bytes: encoded.length, problem: findChange(message, decoded.message) }

@@ -1,12 +1,13 @@
 import type { PlainData, Tagged } from '../machine/machine.ts'
 import type { Protocol } from '../machine/protocol.ts'
 import { hashPlain } from '../encoding/hash.ts'
-import { CHECKSUM_BYTES, decodeFrame, encodeFrame } from '../encoding/wire.ts'
+import { CHECKSUM_BYTES, decodeFrame, decodeMessage, encodeFrame } from '../encoding/wire.ts'
 import type { Broadcast } from '../network/broadcast.ts'
 
 /** A message together with its encoding, or with a hash that detects mutation. */
 export class Parcel {
   readonly message: Tagged
+  /** The encoding. Only that of a corrupted message has the checksum of a frame, since no other could fail it. */
   readonly bytes: Uint8Array | undefined
   /** The hash of the message when it was sent. */
   readonly content: number
@@ -21,7 +22,8 @@ export class Parcel {
 
   /** The size of the encoded message, or 0 if it was not encoded. */
   get encodedBytes(): number {
-    return this.bytes === undefined ? 0 : this.bytes.length - CHECKSUM_BYTES
+    if (this.bytes === undefined) return 0
+    return this.isCorrupted ? this.bytes.length - CHECKSUM_BYTES : this.bytes.length
   }
 }
 
@@ -43,7 +45,7 @@ export class Parcels {
   }
 
   pack(message: Tagged, broadcast: Broadcast): Parcel {
-    const bytes = this.wire ? encodeFrame(message as unknown as PlainData) : undefined
+    const bytes = this.wire ? broadcast.encodingOf(message) : undefined
     return new Parcel(message, bytes, this.watched ? broadcast.hashOf(message) : 0)
   }
 
@@ -63,7 +65,8 @@ export class Parcels {
   /** Returns the message, or the reason why it could not be decoded. `protocol` is the receiver's, if it has its own. */
   open(parcel: Parcel, protocol: Protocol = this.protocol): Tagged | string {
     if (parcel.bytes === undefined) return parcel.message
-    const decoded = decodeFrame(parcel.bytes, (name) => protocol[name]?.schema)
+    const decode = parcel.isCorrupted ? decodeFrame : decodeMessage
+    const decoded = decode(parcel.bytes, (name) => protocol[name]?.schema)
     return decoded.ok ? decoded.message : decoded.reason
   }
 }

@@ -6,6 +6,7 @@ import type { TypeInfo } from '../network/type-info.ts'
 import type { SimulatedNode } from '../node/node.ts'
 import { type Carrier, carrierOf, findRejection, undeclaredError } from '../sockets/acceptance.ts'
 import type { Deployment, SimulatedLimits } from '../sockets/deployment.ts'
+import type { Broadcast } from '../network/broadcast.ts'
 import { describeBadName, maxDatagramPayloadBytes } from '../sockets/sizes.ts'
 import { UsageError } from '../validation/usage-error.ts'
 import { examineDecodedCopy } from './decoded-copy.ts'
@@ -97,9 +98,9 @@ export class SocketRules {
   }
 
   /** Records what encoding and the receiver's schema would do to a message. */
-  checkContent(from: SimulatedNode, to: SimulatedNode, type: TypeInfo, message: Tagged): void {
+  checkContent(from: SimulatedNode, to: SimulatedNode, type: TypeInfo, message: Tagged, broadcast: Broadcast): void {
     const protocol = (to.upgraded ? to.spec.upgradedProtocol : to.spec.protocol) ?? this.protocol
-    const { bytes, problem } = examineDecodedCopy(message, protocol)
+    const { bytes, problem } = examineDecodedCopy(message, protocol, () => broadcast.encodingOf(message))
     if (problem !== undefined) this.record(problem.rule, from, to, type.name, problem.detail)
     if (from !== to && bytes > this.maxBytes(from, type))
       this.record('too large', from, to, type.name, this.carrierOf(type))

@@ -1,5 +1,6 @@
+import { encodePlain } from '../encoding/encoding.ts'
 import { hashPlain } from '../encoding/hash.ts'
-import type { Tagged } from '../machine/machine.ts'
+import type { PlainData, Tagged } from '../machine/machine.ts'
 
 /**
  * Remembers what is known about the message that a node has just sent, so that its copies for other receivers need no
@@ -10,6 +11,7 @@ export class Broadcast {
   private message: Tagged | undefined
   private hash: number | undefined
   private bytes: number | undefined
+  private encoding: Uint8Array | undefined
 
   /** Call this with true before a node's output is carried out, and with false afterwards. */
   setOpen(isOpen: boolean): void {
@@ -20,6 +22,12 @@ export class Broadcast {
   hashOf(message: Tagged): number {
     this.turnTo(message)
     return (this.hash ??= hashPlain(message, 0))
+  }
+
+  /** Throws a TypeError if the message is not plain data. Its receivers share the result, and must not change it. */
+  encodingOf(message: Tagged): Uint8Array {
+    this.turnTo(message)
+    return (this.encoding ??= encodePlain(message as unknown as PlainData))
   }
 
   /** `measure` must give the same result for each copy. */
@@ -33,6 +41,7 @@ export class Broadcast {
     this.message = this.isOpen ? message : undefined
     this.hash = undefined
     this.bytes = undefined
+    this.encoding = undefined
   }
 }
 
