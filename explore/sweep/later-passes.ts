@@ -93,7 +93,7 @@ export function chooseLaterPasses(scenario: Scenario, request: SweepRequest, fir
   if (first.verdict === 'unknown' && settings.operations > 0 && first.operations.ok === 0) return []
   const kind = kindOf(scenario, 1, settings)
   const strategies = first.messages === 0 ? [] : [...LATER_STRATEGIES_OF[kind](scenario, request)]
-  // Verification hashes a node's whole state after each event, which a long run cannot afford.
+  // Verification hashes each message several times, which a long run cannot afford.
   if (kind === 'machines' && request.verify !== true && findBounded(scenario, settings) !== undefined)
     strategies.push('long')
   return LATER_PASSES.filter(({ strategy }) => strategies.includes(strategy))

@@ -29,11 +29,12 @@ export function printSeeds(
   request: SweepRequest,
   firstSeed: number,
   count: number,
+  stateSampling?: StateSampling,
 ): { readonly part: SweepPart; readonly prints: readonly RunPrint[] } {
   const tally = new Tally()
   const prints: RunPrint[] = []
   for (let seed = firstSeed; seed < firstSeed + count && !tally.cutsShort(request); seed++) {
-    const { plan, result } = runSeed(scenario, request, seed, { ...modeOf(request), verify: true })
+    const { plan, result } = runSeed(scenario, request, seed, { ...modeOf(request), verify: true, stateSampling })
     tally.add(result, seed, plan)
     prints.push(printOf(seed, result))
   }

@@ -10,7 +10,8 @@ const PERFORM: {
   readonly [Kind in TaskKind]: (scenario: Scenario, request: SweepRequest, input: Tasks[Kind]) => TaskResults[Kind]
 } = {
   sweep: (scenario, request, { firstSeed, count }) => sweepSeeds(scenario, request, firstSeed, count),
-  print: (scenario, request, { firstSeed, count }) => printSeeds(scenario, request, firstSeed, count),
+  print: (scenario, request, { firstSeed, count, stateSampling }) =>
+    printSeeds(scenario, request, firstSeed, count, stateSampling),
   shrink,
   repeat,
   handler: (scenario, request, { seed, event }) => sourceOfDifference(scenario, request, seed, event),

@@ -33,7 +33,7 @@ import { ShrinkControl } from './shrink-control.ts'
 /** The input of each kind of worker task, as plain data. */
 export interface Tasks {
   sweep: { readonly firstSeed: number; readonly count: number }
-  print: { readonly firstSeed: number; readonly count: number }
+  print: { readonly firstSeed: number; readonly count: number; readonly stateSampling?: StateSampling }
   shrink: {
     readonly failure: RawFailure
     /** Replaces the plans of the failure's seeds. */

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
-import { repeat } from '../../../runner/sweep/task.ts'
+import { perform } from '../../../runner/sweep/perform.ts'
+import { repeat, type Runner } from '../../../runner/sweep/task.ts'
+import { verify } from '../../../runner/sweep/verify.ts'
 import type { Machine, Tagged } from '../../../sim/machine/machine.ts'
 import { dice } from '../../explore/support/dice.ts'
 
@@ -12,7 +14,7 @@ interface State {
 }
 
 /** One node with 5,000 entries ticks every millisecond. `onTick` may change its state. */
-function repeatTicks(onTick: (state: State) => void) {
+function ticking(onTick: (state: State) => void) {
   const machine = (): Machine<State, Tagged, 'tick'> => ({
     start: (ctx) => {
       ctx.setTimer('tick', 1)
@@ -30,7 +32,12 @@ function repeatTicks(onTick: (state: State) => void) {
     defaults: settings,
     topology: () => ({ protocol: {}, nodes: [{ id: 'n1', role: 'server', machine }] }),
   }
-  return repeat(scenario, { settings, nemesis: [] }, { seed: 1 })
+  return { scenario, request: { settings, nemesis: [] } }
+}
+
+function repeatTicks(onTick: (state: State) => void) {
+  const { scenario, request } = ticking(onTick)
+  return repeat(scenario, request, { seed: 1 })
 }
 
 test('a seed with a large state repeats', () => {
@@ -61,4 +68,15 @@ test('a difference that only the first run has is reported too', () => {
     if (state.ticks === 7 && ++runs === 1) state.mark = 1
   })
   expect(diverged?.event).toBeGreaterThanOrEqual(8)
+})
+
+test('verification also names the first event of a difference in a large state', async () => {
+  let runs = 0
+  const { scenario, request } = ticking((state) => {
+    if (state.ticks === 7) state.mark = ++runs
+  })
+  const run: Runner['run'] = (task) => Promise.resolve(perform(scenario, task))
+  const task = { kind: 'print', scenario: scenario.name, order: request, input: { firstSeed: 1, count: 1 } } as const
+  const { diverged } = await verify(task, { run }, run)
+  expect(diverged).toEqual([{ seed: 1, event: 8, handler: 'n1 handling timer tick' }])
 })
