@@ -32,6 +32,11 @@ export interface Model<State = any, Input = any, Output = any> {
    */
   readonly register?: (input: Input, output: Output | undefined) => RegisterView
   /**
+   * Describes the operation as an atomic access to several registers, or returns undefined. The state must be an object
+   * with the value of each register. A register that it lacks holds null.
+   */
+  readonly registers?: (input: Input, output: Output | undefined) => RegistersView | undefined
+  /**
    * Describes the operation as a string operation, or returns undefined. The initial text is `init()` if that is a
    * string, otherwise "".
    */
@@ -67,6 +72,14 @@ export interface RegisterView {
   readonly foundNot?: unknown
   /** The value written, or possibly written if the result is unknown. */
   readonly wrote?: unknown
+}
+
+/** What an operation read from and wrote to several registers. Each list names a register at most once. */
+export interface RegistersView {
+  /** The values held before the operation. Empty if the result is unknown. */
+  readonly found: readonly (readonly [register: string, value: unknown])[]
+  /** The values that it left. */
+  readonly wrote: readonly (readonly [register: string, value: unknown])[]
 }
 
 /** The amount that an operation adds, and the resulting sum if it returns one. */

@@ -22,7 +22,9 @@ export interface CheckOptions {
   readonly orders?: boolean
 }
 
+/** The default budget is the larger of a constant and an amount for each operation. */
 const BUDGET_STEPS = 5_000_000
+const STEPS_PER_OPERATION = 250
 /** The maximum budget of each key's first turn, so that a hard key does not hide a violation in an easy one. */
 const FIRST_SLICE_STEPS = 5000
 /** The factor by which the budget grows with each round. */
@@ -47,8 +49,9 @@ export function check<Input, Output>(
   model: Model<any, Input, Output>,
   options: CheckOptions = {},
 ): Verdict {
-  const { name = 'linearizable', budgetSteps = BUDGET_STEPS, concerns, orders = true } = options
+  const { name = 'linearizable', concerns, orders = true } = options
   const concerned = concerns === undefined ? history : history.filter(({ input }) => concerns(input))
+  const { budgetSteps = Math.max(BUDGET_STEPS, STEPS_PER_OPERATION * concerned.length) } = options
   const prepared = asObserved(concerned, model)
   const entries = entriesOf(prepared.history)
   if (entries[0] !== undefined) refuseAsync(prepared.model, entries[0])
@@ -102,7 +105,7 @@ function violated(steps: number, find: () => Violation[]): Verdict {
 
 /**
  * Creates a property that checks linearizability for every key. Violations are named `linearizable(KEY)`. The default
- * budget is 5 million model steps.
+ * budget is 5 million model steps, or 250 per operation if that is more.
  */
 export function linearizable(model: Model, options: CheckOptions = {}): HistoryProperty {
   assertModel(model)
@@ -123,8 +126,8 @@ export function linearizable(model: Model, options: CheckOptions = {}): HistoryP
 }
 
 export function findLinearizingRepairs(history: History, model: Model, violation: Violation): readonly Repair[] {
-  return findRepairs(history, model, violation, (some, budgetSteps) =>
-    check(some, model, { budgetSteps, orders: false }),
+  return findRepairs(history, model, violation, (some, metered, budgetSteps) =>
+    check(some, metered, { budgetSteps, orders: false }),
   )
 }
 

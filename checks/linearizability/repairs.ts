@@ -1,42 +1,65 @@
 import { hasAnswer, type History, type Operation } from '../history.ts'
 import type { Model } from '../model.ts'
 import { samePlain } from '../plain.ts'
-import type { Repair, Verdict, Violation } from '../verdict.ts'
+import type { Repair, VerdictName, Violation } from '../verdict.ts'
+import { WorkMeter, type Check } from './work-meter.ts'
 
 /** The operations that are tried: those in conflict, then the latest. A shrunk history has far fewer. */
 const MAX_SUSPECTS = 40
 /** Each try checks all earlier operations on the key again, so a longer history gets no explanation. */
 const MAX_OPERATIONS = 2_000
-/** The budget of one try. All tries together then take fewer steps than the default check. */
+/** The steps of one try. */
 const STEPS_PER_TRY = 20_000
 /** A group that is not refuted quickly is split instead. */
 const STEPS_PER_GROUP = 500
 
-type Check = (history: History, budgetSteps: number) => Verdict
+/** The work of all tries, and of each: a constant, plus a multiple of the work that finding the violation takes. */
+const TOTAL = { work: 1_000_000, factor: 2 }
+const EACH = { work: 100_000, factor: 1.5 }
+
+type Judge = (history: History, budgetSteps: number) => VerdictName
 
 /**
  * Finds the single changes that make a history linearizable up to its violation. Several usually fit, so none of them
- * is proof of what happened.
+ * is proof of what happened. Those that the budget does not reach are left out.
  */
 export function findRepairs(history: History, model: Model, violation: Violation, check: Check): readonly Repair[] {
   const conflicting = history.filter(({ id }) => violation.operations.includes(id))
-  const relevant = untilViolation(ofSameKey(history, model, conflicting), conflicting)
-  if (relevant.length > MAX_OPERATIONS || check(relevant, STEPS_PER_TRY).verdict !== 'violated') return []
+  const ofKey = ofSameKey(history, model, conflicting)
+  const relevant = untilViolation(ofKey, conflicting)
+  if (relevant.length > MAX_OPERATIONS) return []
+  const judge = withinBudgetOf(ofKey, new WorkMeter(model, check))
+  if (judge(relevant, STEPS_PER_TRY) !== 'violated') return []
   const latestFirst = [...relevant].reverse()
   const inConflict = latestFirst.filter(({ id }) => violation.operations.includes(id))
   const suspects = new Set([...new Set([...inConflict, ...latestFirst])].slice(0, MAX_SUSPECTS))
   const proposals = new Map([...suspects].map((suspect) => [suspect, proposeRepairs(suspect, history, model)]))
   const candidates = [...suspects].filter((suspect) => proposals.get(suspect)!.length > 0)
-  const promising = findPromising({ relevant, conflicting: new Set(inConflict), model, check }, candidates)
-  return relevant
-    .filter((operation) => promising.has(operation))
-    .flatMap((suspect) => proposals.get(suspect)!.filter((repair) => fits(repair, suspect, relevant, check)))
+  const promising = findPromising({ relevant, conflicting: new Set(inConflict), model, judge }, candidates)
+  // The likeliest suspects are tried first, in case the budget runs out.
+  const fitting = new Map<Operation, readonly Repair[]>()
+  for (const suspect of candidates) {
+    if (!promising.has(suspect)) continue
+    fitting.set(
+      suspect,
+      proposals.get(suspect)!.filter((repair) => fits(repair, suspect, relevant, judge)),
+    )
+  }
+  return relevant.flatMap((operation) => fitting.get(operation) ?? [])
 }
 
-function fits(repair: Repair, suspect: Operation, relevant: History, check: Check): boolean {
+/** Checks the history again to learn what that costs, and limits further checks accordingly. */
+function withinBudgetOf(history: History, meter: WorkMeter): Judge {
+  meter.judge(history, STEPS_PER_TRY, Infinity)
+  const checkWork = meter.spent
+  const endWork = checkWork + TOTAL.work + TOTAL.factor * checkWork
+  const workEach = EACH.work + EACH.factor * checkWork
+  return (changed, budgetSteps) => meter.judge(changed, budgetSteps, Math.min(workEach, endWork - meter.spent))
+}
+
+function fits(repair: Repair, suspect: Operation, relevant: History, judge: Judge): boolean {
   const others = relevant.filter((operation) => operation !== suspect)
-  const isValidWith = (replacement: History): boolean =>
-    check([...others, ...replacement], STEPS_PER_TRY).verdict === 'ok'
+  const isValidWith = (replacement: History): boolean => judge([...others, ...replacement], STEPS_PER_TRY) === 'ok'
   if (!isValidWith(applyRepair(repair, suspect, relevant[0]!))) return false
   // An operation whose own result is impossible, such as a compare-and-set on a value never written, was not lost.
   return repair.kind !== 'lost' || isValidWith([{ ...suspect, outcome: 'fail', observed: true }])
@@ -47,7 +70,7 @@ interface Conflict {
   readonly relevant: History
   readonly conflicting: ReadonlySet<Operation>
   readonly model: Model
-  readonly check: Check
+  readonly judge: Judge
 }
 
 /**
@@ -55,7 +78,7 @@ interface Conflict {
  * stays invalid when a whole group is unconstrained has no repair in that group.
  */
 function findPromising(conflict: Conflict, candidates: History): ReadonlySet<Operation> {
-  const { relevant, conflicting, model, check } = conflict
+  const { relevant, conflicting, model, judge } = conflict
   const isIdle = (operation: Operation): boolean => isReadOnly(operation, model) === true && !conflicting.has(operation)
   // Reads outside the conflict only add constraints, and no repair needs a failed operation other than its own.
   const essential = relevant.filter(
@@ -64,7 +87,7 @@ function findPromising(conflict: Conflict, candidates: History): ReadonlySet<Ope
   const isStillViolated = (group: History): boolean => {
     const constrained = essential.filter((operation) => !group.includes(operation))
     const free = group.flatMap((operation) => unconstrained(operation, relevant[0]!, model))
-    return check([...constrained, ...free], STEPS_PER_GROUP).verdict === 'violated'
+    return judge([...constrained, ...free], STEPS_PER_GROUP) === 'violated'
   }
   if (!isStillViolated([])) return new Set(candidates)
   const narrow = (group: History): History => {

@@ -1,4 +1,5 @@
 import type { Entry } from './calls/entry.ts'
+import type { Evidence } from './evidence/evidence.ts'
 import type { Model } from '../model.ts'
 
 /**
@@ -35,4 +36,6 @@ export type SpecialistVerdict<Input = unknown, Output = unknown> =
        * fails. They may be weakened copies, with `output: undefined` or `returned: Infinity`.
        */
       readonly core: () => readonly Entry<Input, Output>[]
+      /** Explains the violation, if the checker can do that better than a search of the core. */
+      readonly evidence?: () => Evidence
     }

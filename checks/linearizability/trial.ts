@@ -7,15 +7,21 @@ import type { Model } from '../model.ts'
 import type { Budget } from './search/moves.ts'
 import { Operations } from './calls/operations.ts'
 import { refuters } from './refuters/index.ts'
+import { impossibleSumsNear } from './refuters/sums-near.ts'
 import { Search } from './search/search.ts'
 import type { SearchResult } from './search/search.ts'
 import type { Specialist, SpecialistVerdict } from './specialist.ts'
+import { uniqueWriteGroups } from './specialists/groups/register-groups.ts'
 import { specialists } from './specialists/index.ts'
 import type { Order, Verdict, Violation } from '../verdict.ts'
 
 /** The budget for minimizing a violation: a constant, plus a multiple of the steps that the verdict took. */
 const EVIDENCE_STEPS = 50_000
 const EVIDENCE_FACTOR = 10
+/** If the model's steps are expensive, the constant is as many of them as this much work pays for. */
+const EVIDENCE_WORK = 1_000_000
+/** What is tried if the first turn of the search is inconclusive. */
+const SECOND_CHECKERS = [...refuters, uniqueWriteGroups]
 
 /**
  * The check of one key. It tries the type-specific checkers, then a search that takes turns with other keys. If the
@@ -51,7 +57,7 @@ export class KeyCheck<Input = unknown, Output = unknown> {
     if (!this.search) this.special = firstAnswer(specialists, this.entries, this.simpler)
     else if (!this.isExamined) {
       this.isExamined = true
-      this.special = firstAnswer(refuters, this.entries, this.simpler)
+      this.special = firstAnswer(SECOND_CHECKERS, this.entries, this.simpler)
     }
     if (this.special) {
       budget.stepsLeft = Math.max(0, before - this.special.steps)
@@ -61,6 +67,7 @@ export class KeyCheck<Input = unknown, Output = unknown> {
       budget.stepsLeft -= slice.stepsLeft
       this.found = this.search.run(slice)
       budget.stepsLeft += slice.stepsLeft
+      if (this.isExamined && this.verdict === 'unknown') this.examineFrontier(this.search, budget, sliceSteps)
     }
     this.steps += before - budget.stepsLeft
     // Release the search's memory. The result retains whatever it still needs.
@@ -76,9 +83,10 @@ export class KeyCheck<Input = unknown, Output = unknown> {
   /** Undefined unless the verdict is `violated`. */
   violation(name: string, budgetSteps: number): Violation | undefined {
     if (this.verdict !== 'violated') return undefined
-    const budget = { stepsLeft: Math.min(budgetSteps, EVIDENCE_STEPS + EVIDENCE_FACTOR * this.steps) }
-    const core = this.core(budget)
     const property = this.key === undefined ? name : `${name}(${this.key})`
+    if (this.special?.verdict === 'violated' && this.special.evidence) return { property, ...this.special.evidence() }
+    const budget = { stepsLeft: Math.min(budgetSteps, this.baseEvidenceSteps() + EVIDENCE_FACTOR * this.steps) }
+    const core = this.core(budget)
     const calls = this.simpler === this.model ? this.laidOut().calls : callsOf(this.model)
     return { property, ...violationOf(core, this.entries, calls, this.found?.blocked) }
   }
@@ -86,6 +94,19 @@ export class KeyCheck<Input = unknown, Output = unknown> {
   /** The progress of the search, for an `unknown` verdict. */
   reached() {
     return { key: this.key, ordered: this.found?.ordered ?? 0, of: this.found?.of ?? this.entries.length }
+  }
+
+  private baseEvidenceSteps(): number {
+    const workPerStep = (this.operations?.calls.modelWork ?? 0) / Math.max(1, this.steps)
+    return Math.min(EVIDENCE_STEPS, Math.ceil(EVIDENCE_WORK / workPerStep))
+  }
+
+  /** A search would have to exhaust everything before the place where it is stuck, which a refuter can skip. */
+  private examineFrontier(search: Search<Input, Output>, budget: Budget, sliceSteps: number): void {
+    const slice = { stepsLeft: Math.min(sliceSteps, budget.stepsLeft) }
+    budget.stepsLeft -= slice.stepsLeft
+    this.special = impossibleSumsNear(search.frontierRank, this.entries, this.simpler, slice)
+    budget.stepsLeft += slice.stepsLeft
   }
 
   /** A type-specific checker's core is already minimal, but the results of its writes may still be dropped. */

@@ -1,4 +1,4 @@
-import type { Model } from '../model.ts'
+import type { Model, RegistersView } from '../model.ts'
 import { inWords, samePlain } from '../plain.ts'
 
 /** `['r', key, null]` reads a register, `['w', key, value]` writes one. */
@@ -34,6 +34,7 @@ export const multiRegister: Model<Registers, MultiRegisterInput, readonly Regist
   },
   key: ({ key }) => key,
   readOnly: ({ accesses }) => accesses.every(([action]) => action === 'r'),
+  registers: viewOf,
   describe: ({ accesses }, output) =>
     (output ?? accesses)
       .map(([action, register, value]) => {
@@ -41,4 +42,22 @@ export const multiRegister: Model<Registers, MultiRegisterInput, readonly Regist
         return output ? `read ${register} -> ${inWords(value ?? null)}` : `read ${register}`
       })
       .join(', '),
+}
+
+/** Undefined if the transaction contradicts itself, which only `step` can express. */
+function viewOf(
+  { accesses }: MultiRegisterInput,
+  output: readonly RegisterAccess[] | null | undefined,
+): RegistersView | undefined {
+  const found = new Map<string, unknown>()
+  const wrote = new Map<string, unknown>()
+  for (const [place, [action, register, value]] of accesses.entries()) {
+    if (action === 'w') wrote.set(register, value ?? null)
+    if (action === 'w' || !output) continue
+    const read = output[place]?.[2] ?? null
+    const known = wrote.has(register) ? wrote : found
+    if (!known.has(register)) found.set(register, read)
+    else if (!samePlain(known.get(register), read)) return undefined
+  }
+  return { found: [...found], wrote: [...wrote] }
 }

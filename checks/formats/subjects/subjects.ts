@@ -59,9 +59,10 @@ function linearizable(model: Model, dialect: Dialect, about: string): Subject {
     stateOf: (value) => stateIn(model, value),
     judge: (history, options) => {
       const asked = weaker.find(({ name }) => name === options.consistency)
-      const budget = options.budgetSteps === undefined ? {} : { budgetSteps: options.budgetSteps }
-      const judge: Checker = (some, begun) =>
-        asked === undefined ? check(some, begun, budget) : asked.judge(some, begun, budget)
+      const judge: Checker = (some, begun, budgetSteps = options.budgetSteps) => {
+        const budget = budgetSteps === undefined ? {} : { budgetSteps }
+        return asked === undefined ? check(some, begun, budget) : asked.judge(some, begun, budget)
+      }
       return checkFromInitialStates(history, model, options.initial, judge)
     },
     findRepairs: (history, violation, { consistency, initial }) => {
@@ -72,7 +73,12 @@ function linearizable(model: Model, dialect: Dialect, about: string): Subject {
   }
 }
 
-type Checker = (history: History<any, any>, model: Model) => Verdict
+type Checker = (history: History<any, any>, model: Model, budgetSteps?: number) => Verdict
+
+/** The budget of an initial state that does not remove the violations, and so is probably wrong. */
+const UNLIKELY_STATE_STEPS = 20_000
+/** Up to this many operations, every initial state gets the whole budget. */
+const SHORT_HISTORY = 1000
 
 /**
  * Histories do not record the initial state, so if the default one fails, this tries others inferred from the history.
@@ -84,15 +90,21 @@ function checkFromInitialStates(history: History<any, any>, model: Model, initia
   if (verdict.verdict !== 'violated') return verdict
   const states = initialStatesOf(history, model)
   const ofWrongKey = states.length > 1 ? operationsOfKey(verdict.violations[0]!, history, model) : undefined
+  // No fast algorithm applies to a collection that begins with members, and its states are large.
+  const trialSteps = model.collection !== undefined && history.length > SHORT_HISTORY ? UNLIKELY_STATE_STEPS : undefined
   let open: Verdict | undefined
   for (const state of states) {
     const begun = startingAs(model, state)
     if (ofWrongKey !== undefined && judge(ofWrongKey, begun).verdict === 'violated') continue
-    const other = judge(history, begun)
+    const removesViolations = (): boolean =>
+      verdict.violations.every(
+        (violation) => judge(operationsOf(violation, history), begun, trialSteps).verdict === 'ok',
+      )
+    const other = judge(history, begun, trialSteps === undefined || removesViolations() ? undefined : trialSteps)
     if (other.verdict === 'ok') return validOnlyFrom(state, other.steps)
     if (other.verdict !== 'unknown' || open !== undefined) continue
     // A violation that depends on the default initial state proves nothing while another state is undecided.
-    if (verdict.violations.every((violation) => judge(operationsOf(violation, history), begun).verdict === 'ok')) {
+    if (removesViolations()) {
       const reason = `the history is invalid from the default initial state, and could not be checked from ${inWords(state)}: ${other.reason}`
       open = { ...other, reason }
     }

@@ -27,6 +27,8 @@ export interface CallFacts {
 export interface Calls<State = unknown, Input = unknown, Output = unknown> {
   readonly model: Model<State, Input, Output>
   readonly initial: number
+  /** The work of the model so far, in steps that need no model. Absent if its steps are always cheap. */
+  readonly modelWork?: number
   readonly numberOf: (entry: Entry<Input, Output>) => number
   readonly factsAt: (call: number) => CallFacts
   /** The id of a value. Equal values have the same id. */

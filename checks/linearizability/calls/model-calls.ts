@@ -3,7 +3,7 @@ import type { CallFacts, Calls } from './calls.ts'
 import type { Entry } from './entry.ts'
 import { canonical } from '../../plain.ts'
 import type { Model } from '../../model.ts'
-import { States } from './states.ts'
+import { CHARACTERS_PER_STEP, States } from './states.ts'
 
 /** The call table for any model. Calls with equal inputs and outputs share an id, and model steps are memoized. */
 export class ModelCalls<State = unknown, Input = unknown, Output = unknown> implements Calls<State, Input, Output> {
@@ -24,6 +24,10 @@ export class ModelCalls<State = unknown, Input = unknown, Output = unknown> impl
     this.model = model
     this.states = new States(model.identity)
     this.initial = this.states.numberOf(model.init())
+  }
+
+  get modelWork(): number {
+    return this.states.characters / CHARACTERS_PER_STEP
   }
 
   numberOf(entry: Entry<Input, Output>): number {

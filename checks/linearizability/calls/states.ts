@@ -1,7 +1,12 @@
 import { canonical } from '../../plain.ts'
 
+/** Making and identifying a state of this many characters takes about as long as a step that needs no model. */
+export const CHARACTERS_PER_STEP = 10
+
 /** The states of a model, numbered from 0 in the order of their first appearance; equal contents are one state. */
 export class States<State> {
+  /** The total size of the states that have been identified. */
+  characters = 0
   private readonly list: State[] = []
   private readonly primitives = new Map<unknown, number>()
   private readonly objects = new Map<string | number, number>()
@@ -16,8 +21,10 @@ export class States<State> {
   }
 
   numberOf(state: State): number {
-    if (typeof state === 'object' && state !== null) return this.numberIn(this.objects, this.identity(state), state)
-    return this.numberIn(this.primitives, state, state)
+    if (typeof state !== 'object' || state === null) return this.numberIn(this.primitives, state, state)
+    const identity = this.identity(state)
+    if (typeof identity === 'string') this.characters += identity.length
+    return this.numberIn(this.objects, identity, state)
   }
 
   private numberIn<Key>(numbers: Map<Key, number>, key: Key, state: State): number {

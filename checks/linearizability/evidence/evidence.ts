@@ -4,6 +4,8 @@ import type { Entry } from '../calls/entry.ts'
 import { explain } from './explain.ts'
 import type { Violation } from '../../verdict.ts'
 
+export type Evidence = Omit<Violation, 'property'>
+
 /** The search budget per operation of a core, which is enough to find useful partial orders. */
 const STEPS_EACH = 10
 
@@ -18,7 +20,7 @@ export function violationOf<Input, Output>(
   all: readonly Entry<Input, Output>[],
   calls: Calls<any, Input, Output>,
   blocked: Entry<Input, Output> | undefined,
-): Omit<Violation, 'property'> {
+): Evidence {
   const { ends, blocked: stuckInCore } = deadEndsOf(core, calls, { stepsLeft: STEPS_EACH * core.length })
   const { shape, summary, because, entries } = explain(core, all, calls.model, ends[0]?.order ?? [])
   const last = core

@@ -103,9 +103,11 @@ function unordered<Input, Output>(
   model: Model<any, Input, Output>,
   order: readonly Entry<Input, Output>[],
 ): Explanation {
-  const name = (entry: Entry<Input, Output>) => `T${core.indexOf(entry) + 1}`
+  const numbers = new Map(core.map((entry, index) => [entry, index + 1]))
+  const name = (entry: Entry<Input, Output>) => `T${numbers.get(entry)}`
+  const ordered = new Set(order)
   const misfit = core
-    .filter((entry) => entry.returned !== Infinity && !order.includes(entry))
+    .filter((entry) => entry.returned !== Infinity && !ordered.has(entry))
     .reduce((left, right) => (left.returned < right.returned ? left : right))
   const words = `${name(misfit)} (${describeCall(model, misfit.input, misfit.output)})`
   const returned = returnTime(misfit.operation)

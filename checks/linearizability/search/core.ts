@@ -11,6 +11,8 @@ import { isSmall, SmallSearch } from './small.ts'
 /** The budget of each removal attempt: a multiple of the steps needed to refute the prefix, with a minimum. */
 const ATTEMPT_FACTOR = 2
 const ATTEMPT_STEPS = 2000
+/** Deciding what may be removed compares pairs of operations, which is much cheaper than a step. */
+const PAIRS_PER_STEP = 2000
 
 /**
  * Finds a core: a minimal subset of the history that is not linearizable. It takes the shortest failing prefix, then
@@ -56,6 +58,16 @@ class Attempts {
     this.steps = steps
   }
 
+  get isSpent(): boolean {
+    return this.budget.stepsLeft <= 0
+  }
+
+  /** Charges for looking at this many pairs of operations. False if the budget does not cover it. */
+  payForScans(pairs: number): boolean {
+    this.budget.stepsLeft -= Math.floor(pairs / PAIRS_PER_STEP)
+    return !this.isSpent
+  }
+
   condemn(operations: Operations, some: readonly number[]): boolean {
     const attempt = { stepsLeft: Math.min(this.steps, this.budget.stepsLeft) }
     this.budget.stepsLeft -= attempt.stepsLeft
@@ -73,6 +85,7 @@ class Attempts {
  * failure-inducing input", 2002.
  */
 function leaveOut<Input, Output>(failing: Operations<Input, Output>, attempts: Attempts): Operations<Input, Output> {
+  if (attempts.isSpent) return failing
   const rest = new Rest(failing as Operations)
   /** 1 if the rest is linearizable without this operation, which then also holds for any smaller subset. */
   const needed = new Uint8Array(failing.count)
@@ -80,8 +93,10 @@ function leaveOut<Input, Output>(failing: Operations<Input, Output>, attempts: A
   for (let length = Infinity; left.length < length;) {
     length = left.length
     let size = Math.max(1, length >> 1)
-    for (let at = 0; at < left.length;) {
-      const dropped = rest.leaveOut(candidatesOf(left, at, at + size, needed))
+    for (let at = 0; at < left.length && !attempts.isSpent;) {
+      const candidates = candidatesOf(left, at, at + size, needed)
+      if (!attempts.payForScans((candidates.length + 1) * left.length)) break
+      const dropped = rest.leaveOut(candidates)
       const less = dropped.length === 0 ? left : rest.present()
       if (dropped.length > 0 && attempts.condemn(failing as Operations, less)) {
         at = keptBefore(left, at + size, rest)
@@ -126,7 +141,7 @@ function forgetAnswers<Input, Output>(
   if (!model.register) return operations
   let core = operations
   const all = operations.entries.map((_, index) => index)
-  for (let index = 0; index < operations.count; index++) {
+  for (let index = 0; index < operations.count && !attempts.isSpent; index++) {
     const { input, output } = operations.entries[index]!
     const { found, wrote } = operations.calls.factsAt(operations.callAt(index))
     if (output === undefined || found === NOTHING || wrote === NOTHING) continue

@@ -1,4 +1,4 @@
-import { OWN, STATE, USED } from './moves.ts'
+import { FIRST, OWN, STATE, USED } from './moves.ts'
 import type { Budget, Moves } from './moves.ts'
 import { Visited } from './visited.ts'
 
@@ -12,7 +12,7 @@ export type Ending = 'ok' | 'violated' | undefined
  */
 export class DepthFirst {
   private readonly moves: Moves
-  private readonly visited: Visited
+  private visited: Visited
   private readonly onDeadEnd: ((path: () => number[], ordered: number, state: number) => void) | undefined
   /** The stack of configurations, each with the next move to try from it. */
   private rows: Int32Array
@@ -23,18 +23,20 @@ export class DepthFirst {
   constructor(moves: Moves, onDeadEnd?: (path: () => number[], ordered: number, state: number) => void) {
     this.moves = moves
     this.onDeadEnd = onDeadEnd
-    this.visited = new Visited(moves.stride - USED, moves.used)
+    this.visited = this.nothingVisited()
     this.rows = new Int32Array(FIRST_DEPTH * moves.stride)
     moves.begin(this.rows, 0)
     this.visited.add(this.rows, USED)
   }
 
-  run(budget: Budget): Ending {
+  /** @param patienceReturns the search ends as `violated` once it has backtracked over more returns than this. */
+  run(budget: Budget, patienceReturns = Infinity): Ending {
     const { moves } = this
     moves.budget = budget
     while (this.at >= 0) {
       if (moves.isDone(this.rows, this.at)) return 'ok'
       if (budget.stepsLeft <= 0) return undefined
+      if (!this.deeper && moves.furthest - this.rows[this.at + FIRST]! > patienceReturns) break
       if (this.tryNext()) {
         this.at += moves.stride
         this.deeper = true
@@ -45,6 +47,14 @@ export class DepthFirst {
       }
     }
     return 'violated'
+  }
+
+  /** Continues a search that has ended, by trying everything again from the configuration that it went back to. */
+  tryAgain(): void {
+    this.at = Math.max(0, this.at)
+    this.rows[this.at + OWN] = 0
+    this.deeper = true
+    this.visited = this.nothingVisited()
   }
 
   /** The moves that led to the current configuration. */
@@ -66,6 +76,12 @@ export class DepthFirst {
       if (moves.make(rows, at, move, to) && visited.add(rows, to + USED)) return true
     }
     return false
+  }
+
+  /** A search that is incomplete anyway does not return to a state with other crashed operations used. */
+  private nothingVisited(): Visited {
+    const { stride, isComplete, used } = this.moves
+    return new Visited(stride - USED, isComplete ? used : { isWithin: () => true })
   }
 
   private reportDeadEnd(onDeadEnd: NonNullable<typeof this.onDeadEnd>): void {

@@ -3,12 +3,16 @@ import type { Calls } from '../calls/calls.ts'
 import { Demand } from './demand.ts'
 import type { Entry } from '../calls/entry.ts'
 import type { CrashedKind, Problem } from './problem.ts'
+import { Targets } from './targets.ts'
 import { Used } from './used.ts'
 
 /** The remaining search steps, shared by all the work for one verdict. */
 export interface Budget {
   stepsLeft: number
 }
+
+/** Whether a crashed operation of this kind may take effect before the return of the operation `first`. */
+export type AdmitsCrashed = (kind: CrashedKind, first: number) => boolean
 
 /*
  * The layout of a row. `OWN` is for the search's own use. `UNOBSERVED` is 1 if the last move was a crashed operation
@@ -45,23 +49,32 @@ export class Moves<Input = unknown, Output = unknown> {
   private readonly calls: Calls<any, Input, Output>
   private log: Entry<Input, Output>[] | undefined
   private demand: Demand | undefined
+  private targets: Targets | undefined
+  private readonly admits: AdmitsCrashed | undefined
 
-  constructor(problem: Problem<Input, Output>) {
+  constructor(problem: Problem<Input, Output>, admits?: AdmitsCrashed) {
+    this.admits = admits
     this.problem = problem
     this.calls = problem.operations.calls
     this.stride = BITS + Math.ceil(problem.seatCount / 32)
   }
 
   /**
-   * For a register, starts pruning moves that make a later result impossible. {@link furthest} then no longer gives the
+   * For a register or a counter, starts pruning moves that make a later result impossible. {@link furthest} then no longer gives the
    * longest partial order.
    */
   lookAhead(): void {
     if (this.calls.model.register !== undefined) this.demand ??= new Demand(this.problem as Problem, this.used)
+    else this.targets ??= Targets.of(this.problem as Problem, this.used)
   }
 
   get looksAhead(): boolean {
-    return this.demand !== undefined
+    return this.demand !== undefined || this.targets !== undefined
+  }
+
+  /** Whether these moves lead to an order whenever there is one. */
+  get isComplete(): boolean {
+    return this.admits === undefined
   }
 
   /** Writes the configuration in which a search begins. */
@@ -80,12 +93,14 @@ export class Moves<Input = unknown, Output = unknown> {
 
   /** Writes the configuration that a move leads to; false if the move is impossible, or not worth making. */
   make(rows: Int32Array, from: number, move: number, to: number): boolean {
-    const { openFrom } = this.problem
+    const { openFrom, kindsAt } = this.problem
     const first = rows[from + FIRST]!
     const openCount = openFrom[first + 1]! - openFrom[first]!
-    return move < openCount
-      ? this.useOpen(rows, from, this.problem.open[openFrom[first]! + move]!, to)
-      : this.useCrashed(rows, from, move - openCount, to)
+    const isCrashedFirst = this.targets?.wantsCrashed(rows[from + USED]!, first) === true
+    const place = isCrashedFirst ? (move + openCount) % (openCount + kindsAt[first]!) : move
+    return place < openCount
+      ? this.useOpen(rows, from, this.problem.open[openFrom[first]! + place]!, to)
+      : this.useCrashed(rows, from, place - openCount, to)
   }
 
   /** Whether every completed operation has been linearized. */
@@ -127,6 +142,7 @@ export class Moves<Input = unknown, Output = unknown> {
     if (state === REFUSED) return false
     this.copy(rows, from, to, state)
     this.setOrdered(rows, to, operation)
+    if (this.hasPassedTarget(rows, to)) return false
     this.settle(rows, to)
     return !this.isHopeless(rows, from, to)
   }
@@ -134,6 +150,8 @@ export class Moves<Input = unknown, Output = unknown> {
   private useCrashed(rows: Int32Array, from: number, number: number, to: number): boolean {
     const { crashed, operations, returned } = this.problem
     const kind = crashed[number]!
+    if (this.admits?.(kind, rows[from + FIRST]!) === false) return false
+    if (this.targets !== undefined && !this.isHelpful(this.targets, rows, from, kind)) return false
     const collection = rows[from + USED]!
     const used = collection === 0 ? 0 : this.used.count(collection, number)
     if (used === kind.members.length) return false
@@ -145,10 +163,24 @@ export class Moves<Input = unknown, Output = unknown> {
     if (state === REFUSED || state === before) return false
     if (this.hasRival(rows, from, kind, state)) return false
     this.copy(rows, from, to, state)
+    if (this.hasPassedTarget(rows, to)) return false
     rows[to + USED] = this.used.with(collection, number)
     this.log?.push(operations.entries[index]!)
     rows[to + UNOBSERVED] = this.settle(rows, to) ? 0 : 1
     return !this.isHopeless(rows, from, to)
+  }
+
+  private isHelpful(targets: Targets, rows: Int32Array, at: number, { call }: CrashedKind): boolean {
+    if (targets.isTooMuch(call, rows[at + USED]!, rows[at + FIRST]!)) return false
+    const value = this.calls.stateAt(rows[at + STATE]!)
+    return targets.isHelpful(call, value, rows[at + FIRST]!, (operation) => this.isOrdered(rows, at, operation))
+  }
+
+  private hasPassedTarget(rows: Int32Array, at: number): boolean {
+    const { targets } = this
+    if (targets === undefined) return false
+    const value = this.calls.stateAt(rows[at + STATE]!)
+    return targets.isPassed(value, rows[at + FIRST]!, (operation) => this.isOrdered(rows, at, operation))
   }
 
   /** Whether the overwritten value must still be read and cannot be written again in time. */

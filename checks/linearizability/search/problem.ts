@@ -84,6 +84,11 @@ export class Problem<Input = unknown, Output = unknown> {
     return this.operations.entries[this.byReturn[operation]!]!
   }
 
+  /** An operation's index in invocation order. */
+  indexAt(operation: number): number {
+    return this.byReturn[operation]!
+  }
+
   /** Returns an operation's call id, even if it has not been laid out yet. */
   callOf(operation: number): number {
     return this.operations.callAt(this.byReturn[operation]!)

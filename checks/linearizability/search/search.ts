@@ -6,6 +6,7 @@ import { Moves } from './moves.ts'
 import type { Budget } from './moves.ts'
 import { Operations } from '../calls/operations.ts'
 import { Problem } from './problem.ts'
+import { PromptSearch } from './prompt.ts'
 
 export interface SearchResult<Input = unknown, Output = unknown> {
   readonly verdict: 'ok' | 'violated' | 'unknown'
@@ -21,15 +22,20 @@ export interface SearchResult<Input = unknown, Output = unknown> {
 /** In a `race`, the depth-first search gets the whole first turn, which is enough for most histories. */
 export type Strategy = 'race' | 'depth first' | 'just in time' | 'with foresight'
 
+/** The share of a turn that the prompt search gets while it is ahead of the others. */
+const LEADER_SHARE = 0.9
+
 /**
  * Searches for a linearization of one object's operations. Two algorithms take turns: depth-first search is fast when
- * many orders exist, and just-in-time linearization does not get stuck behind an early wrong choice.
+ * many orders exist, and just-in-time linearization does not get stuck behind an early wrong choice. If crashed
+ * operations hold them up, a {@link PromptSearch} joins them.
  */
 export class Search<Input = unknown, Output = unknown> {
   private readonly moves: Moves<Input, Output>
   private readonly strategy: Strategy
   private depthFirst: DepthFirst | undefined
   private justInTime: JustInTime | undefined
+  private prompt: PromptSearch | undefined
   private turns = 0
 
   constructor(operations: Operations<Input, Output>, strategy: Strategy = 'race') {
@@ -42,6 +48,8 @@ export class Search<Input = unknown, Output = unknown> {
   run(budget: Budget): SearchResult<Input, Output> {
     const alone = this.strategy !== 'race' || this.turns++ === 0
     if (!alone && !this.moves.looksAhead) this.lookAhead()
+    const promptly = alone ? undefined : this.tryPromptly(budget)
+    if (promptly) return promptly
     if (this.strategy !== 'just in time') {
       this.depthFirst ??= new DepthFirst(this.moves as Moves)
       const ending = this.turn(this.depthFirst, budget, alone)
@@ -53,6 +61,27 @@ export class Search<Input = unknown, Output = unknown> {
       if (ending) return ending
     }
     return { verdict: 'unknown', ...this.progress() }
+  }
+
+  /** The rank of the first return that no order has got past so far. */
+  get frontierRank(): number {
+    return this.moves.problem.returned[this.progress().ordered]!
+  }
+
+  /** Gives the prompt search its share of the budget. A register needs none, since its look-ahead does as well. */
+  private tryPromptly(budget: Budget): SearchResult<Input, Output> | undefined {
+    const { problem } = this.moves
+    const { count, calls } = problem.operations
+    if (problem.required === count || calls.model.register !== undefined) return undefined
+    const prompt = (this.prompt ??= new PromptSearch(problem as Problem))
+    const share = prompt.moves.furthest > this.moves.furthest ? LEADER_SHARE : 0.5
+    const turn = { stepsLeft: Math.floor(share * budget.stepsLeft) }
+    budget.stepsLeft -= turn.stepsLeft
+    const ending = prompt.run(turn)
+    budget.stepsLeft += turn.stepsLeft
+    if (ending === undefined) return undefined
+    const order = () => prompt.moves.follow(prompt.way()).order as readonly Entry<Input, Output>[]
+    return { verdict: 'ok', order, ...this.progress() }
   }
 
   /** Restarts with look-ahead pruning. Few histories need it, but for those it repays the restart. */
@@ -74,7 +103,7 @@ export class Search<Input = unknown, Output = unknown> {
   }
 
   private progress() {
-    return { ordered: this.moves.furthest, of: this.moves.problem.required }
+    return { ordered: Math.max(this.moves.furthest, this.prompt?.moves.furthest ?? 0), of: this.moves.problem.required }
   }
 }
 

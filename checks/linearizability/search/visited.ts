@@ -5,7 +5,7 @@ import type { Used } from './used.ts'
  * with the same key, one that has used a subset of another's crashed operations subsumes it.
  */
 export class Visited {
-  private readonly used: Used
+  private readonly used: Pick<Used, 'isWithin'>
   private readonly words: number
   private rows: Int32Array
   private next: Int32Array
@@ -13,7 +13,7 @@ export class Visited {
   private count = 0
 
   /** @param words the length of a row. */
-  constructor(words: number, used: Used) {
+  constructor(words: number, used: Pick<Used, 'isWithin'>) {
     this.words = words
     this.used = used
     this.rows = new Int32Array(FIRST_CAPACITY * this.words)

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import type { History } from '../../../checks/history.ts'
 import { check, findLinearizingRepairs } from '../../../checks/linearizability/linearizable.ts'
 import { casRegister } from '../../../checks/models/cas-register.ts'
+import { nondeterministic } from '../../../checks/models/nondeterministic.ts'
 
 type Call = readonly [input: object, output?: unknown]
 
@@ -60,4 +61,25 @@ test('ruling out suspects in groups keeps every write whose repetition explains 
     expect(repeated).toEqual(values.flatMap((written, index) => (written === found ? [2 * index] : [])))
   })
   await fc.assert(property, { seed: 1, numRuns: 100 })
+})
+
+test('an expensive model gets a search for repairs in proportion to its check', () => {
+  let stateCount = 0
+  // Each toss whose result is unknown doubles the number of possible states.
+  const coins = nondeterministic<string, { readonly toss?: number }, string>({
+    name: 'coins',
+    init: () => [''],
+    steps: (tossed, { toss }, output) => {
+      stateCount += 1
+      if (toss === undefined) return output === undefined || output === tossed ? [tossed] : []
+      return (output === undefined ? ['heads', 'tails'] : [output]).map((side) => `${tossed} ${toss} ${side}`)
+    },
+    describe: () => '',
+  })
+  const tosses = Array.from({ length: 14 }, (_, toss): Call => [{ toss }, 'heads'])
+  const history = sequence([...tosses, [{}, 'edge']])
+  const verdict = check(history as never, coins)
+  if (verdict.verdict !== 'violated') throw new Error('the history is valid')
+  findLinearizingRepairs(history, coins, verdict.violations[0]!)
+  expect(stateCount).toBeLessThan(50_000)
 })

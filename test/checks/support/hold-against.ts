@@ -49,6 +49,7 @@ export function holdAgainstBruteForce<Input, State>(
       if (!isSound || hasOrderRemembering(core, play.model)) {
         throw wrong(`a core that is none:\n${inLines(core, play.model)}`)
       }
+      if (verdict.evidence?.().operations.length === 0) throw wrong('evidence without operations')
     }
   }
   return tally
@@ -62,10 +63,11 @@ function someHistory<Input, State>(play: Play<Input, State>, dice: Dice, maxLeng
   return kind <= 2 ? history : brokenHistory(play, history, dice)
 }
 
-/** Whether `part` is `whole`, or a copy of it that is still pending. */
+/** Whether `part` is `whole`, or a copy of it that is still pending or has no result. */
 function isOpened(whole: Entry, part: Entry): boolean {
   if (whole === part) return true
-  return whole.operation === part.operation && part.returned === Infinity && part.output === undefined
+  const isNoShorter = part.returned === Infinity || part.returned === whole.returned
+  return whole.operation === part.operation && isNoShorter && part.output === undefined
 }
 
 export function inLines(entries: readonly Entry[], model: Model): string {
