@@ -25,6 +25,8 @@ export interface JsonLine {
 const MANY_LINES = /^\s*(?:\[|\{[ \t\r]*\n)/
 const REVEALS_LAYOUT = /^\s*(?:[^\s{]|\{[ \t\r]*(?:\n|\S))/
 
+const REQUIRED_FIELDS = ['type', 'process']
+
 const ANY = () => true
 const isNumber = (value: unknown) => typeof value === 'number'
 const isText = (value: unknown) => typeof value === 'string'
@@ -153,7 +155,8 @@ function recordOf(content: string, line: number): JsonLine {
   if (mayBeDeep(content) && isDeeper(record, MAX_DEPTH)) {
     throw new FormatError(line, `values are nested more than ${MAX_DEPTH} deep`)
   }
-  for (const [name, value] of Object.entries(record)) {
+  for (const name of Object.keys(record)) {
+    const value = (record as Record<string, unknown>)[name]
     const field = FIELDS.get(name)
     if (field === undefined) {
       rejectMisspelling(name, record, line)
@@ -163,7 +166,7 @@ function recordOf(content: string, line: number): JsonLine {
       throw new FormatError(line, `"${name}" must be ${field.what}, not ${excerpt(JSON.stringify(value))}`)
     }
   }
-  for (const name of ['type', 'process']) {
+  for (const name of REQUIRED_FIELDS) {
     if (!Object.hasOwn(record, name)) throw new FormatError(line, `the field "${name}" is missing`)
   }
   refuseInexact(content, line)

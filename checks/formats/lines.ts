@@ -33,8 +33,11 @@ export class LineReader {
   push(text: string): void {
     let from = 0
     for (let to = text.indexOf('\n'); to !== -1; to = text.indexOf('\n', from)) {
-      this.keep(text.slice(from, to))
-      this.finish()
+      if (this.pending === 0 && to - from <= LONGEST_LINE) this.emit(text.slice(from, to))
+      else {
+        this.keep(text.slice(from, to))
+        this.finish()
+      }
       from = to + 1
     }
     if (from < text.length) this.keep(text.slice(from))
@@ -52,9 +55,14 @@ export class LineReader {
   }
 
   private finish(): void {
-    const content = (this.chunks.length === 1 ? this.chunks[0]! : this.chunks.join('')).trim()
+    const text = this.chunks.join('')
     this.chunks = []
     this.pending = 0
+    this.emit(text)
+  }
+
+  private emit(text: string): void {
+    const content = text.trim()
     if (content !== '') this.visit(content, this.line)
     this.line++
   }

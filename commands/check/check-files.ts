@@ -2,12 +2,12 @@ import { isAbsolute, relative } from 'node:path'
 import type { HistoryFormat } from '../../checks/formats/parse.ts'
 import { FormatError } from '../../checks/formats/lines.ts'
 import { HistoryError } from '../../checks/history-error.ts'
-import type { Subject } from '../../checks/formats/subjects/subject.ts'
+import type { Subject, SubjectOptions } from '../../checks/formats/subjects/subject.ts'
 import { subjects } from '../../checks/formats/subjects/subjects.ts'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import { checkDocument, type CheckedFile } from '../../reports/check/check-document.ts'
 import { checkJunitDocument } from '../../reports/check/check-junit.ts'
-import { checkReport } from '../../reports/check/check-report.ts'
+import { checkReport, verdictsInWords } from '../../reports/check/check-report.ts'
 import type { Style } from '../../reports/text/style.ts'
 import { checkOutputFile, writeReport } from '../../runner/terminal/output-file.ts'
 import { ExitCode, worstExitCode } from '../../runner/terminal/exit-code.ts'
@@ -45,34 +45,91 @@ export interface CheckOutcome {
   readonly remarks: readonly Remark[]
 }
 
+/** Histories that have been read, and are valid input for their model. */
+export interface CheckInput {
+  readonly subject: Subject
+  readonly subjectOptions: SubjectOptions
+  readonly files: readonly ReadFile[]
+  readonly remarks: readonly Remark[]
+}
+
+interface ReadFile extends Pick<CheckedFile, 'name' | 'format' | 'timed' | 'history' | 'ignoredResults'> {
+  /** The line of each operation. */
+  readonly lines: readonly number[]
+}
+
+/** Receives a description of the work that is about to begin. */
+export type OnProgress = (text: string) => void
+
+/** Reads and checks each file, and writes the requested reports. */
+export async function checkFiles(
+  paths: readonly string[],
+  options: CheckOptions,
+  style: Style,
+  onProgress?: OnProgress,
+): Promise<CheckOutcome> {
+  const input = await readFiles(paths, options, onProgress)
+  const checked = judgeFiles(input, onProgress)
+  onProgress?.(`${verdictsInWords(checked)}; preparing the report`)
+  if (options.html !== undefined) {
+    const { timelineDocument } = await import('../../reports/timeline/document.ts')
+    writeReport('--html', options.html, timelineDocument(checked))
+  }
+  return reportOn(checked, input, options, style)
+}
+
 /**
- * Reads and checks each file. An invalid file aborts before anything is reported. Among several files, one without
- * client operations, such as a nemesis log, is skipped with a warning.
+ * An invalid file aborts before anything is checked. Among several files, one without client operations, such as a
+ * nemesis log, is skipped with a warning.
  */
-export async function checkFiles(paths: readonly string[], options: CheckOptions, style: Style): Promise<CheckOutcome> {
+export async function readFiles(
+  paths: readonly string[],
+  options: CheckOptions,
+  onProgress?: OnProgress,
+): Promise<CheckInput> {
   const subject = await chooseSubject(options)
   checkOutputFile(options.html, '--html')
   checkOutputFile(options.outputFile)
-  const checked: CheckedFile[] = []
+  const consistency = consistencyOf(subject, options.consistency)
+  const subjectOptions = { budgetSteps: options.budget, consistency, initial: readInitial(subject, options.initial) }
+  const files: ReadFile[] = []
   const remarks: Remark[] = []
-  for (const path of paths) {
+  for (const [index, path] of paths.entries()) {
+    onProgress?.(`reading ${placeAmong(path, index, paths.length)}`)
     try {
-      checked.push(await checkFile(path, subject, options))
+      files.push(await readFile(path, subject, options.format))
     } catch (error) {
       if (!(error instanceof UsageError) || error.code !== NOTHING_TO_JUDGE || paths.length === 1) throw error
       remarks.push(remark('judged harmless', error.message))
     }
   }
-  if (checked.length === 0) throw new UsageError(NOTHING_TO_JUDGE, remarks.join(' '))
-  if (options.html !== undefined) {
-    const { timelineDocument } = await import('../../reports/timeline/document.ts')
-    writeReport('--html', options.html, timelineDocument(checked))
-  }
+  if (files.length === 0) throw new UsageError(NOTHING_TO_JUDGE, remarks.join(' '))
+  return { subject, subjectOptions, files, remarks }
+}
+
+/** Finds the verdicts. Their explanations are computed when a report asks for them. */
+export function judgeFiles(input: CheckInput, onProgress?: OnProgress): readonly CheckedFile[] {
+  return input.files.map((file, index) => {
+    onProgress?.(`checking ${placeAmong(file.name, index, input.files.length)}`)
+    return judgeFile(file, input)
+  })
+}
+
+export function reportOn(
+  checked: readonly CheckedFile[],
+  { remarks }: CheckInput,
+  options: CheckOptions,
+  style: Style,
+): CheckOutcome {
   const code = worstExitCode(checked.map(({ verdict }) => codeOf(verdict.verdict)))
   const reporter = options.json === true ? 'json' : (options.reporter ?? 'terminal')
   if (options.outputFile === undefined) return { text: rendered(reporter, checked, style), code, remarks }
   writeReport('--output-file', options.outputFile, rendered(reporter, checked, { colour: 0, unicode: true }))
   return { text: rendered(options.json === true ? 'json' : 'terminal', checked, style), code, remarks }
+}
+
+function placeAmong(name: string, index: number, count: number): string {
+  return count === 1 ? name : `${name}, file ${index + 1} of ${count}`
 }
 
 function rendered(reporter: 'terminal' | 'json' | 'junit', checked: readonly CheckedFile[], style: Style): string {
@@ -100,21 +157,28 @@ function consistencyOf(subject: Subject, name: string | undefined): string | und
   return found ?? unknownName('consistency', name, subject.consistencies, { owner: `The model ${subject.name}` })
 }
 
-async function checkFile(path: string, subject: Subject, options: CheckOptions): Promise<CheckedFile> {
-  const consistency = consistencyOf(subject, options.consistency)
-  const initial = readInitial(subject, options.initial)
-  const { name, format, recording } = await readHistoryFile(path, options.format)
+async function readFile(path: string, subject: Subject, asked: HistoryFormat | undefined): Promise<ReadFile> {
+  const { name, format, recording } = await readHistoryFile(path, asked)
   const { timed, lines } = recording
   const history = accepted(name, lines, () => subject.read(recording))
+  return { name, format, timed, lines, history, ignoredResults: findIgnoredResults(recording, history) }
+}
+
+function judgeFile(read: ReadFile, { subject, subjectOptions }: CheckInput): CheckedFile {
+  const { name, format, timed, lines, history, ignoredResults } = read
   const startedMs = performance.now()
-  const verdict = accepted(name, lines, () =>
-    subject.judge(history, { budgetSteps: options.budget, consistency, initial }),
-  )
+  const verdict = accepted(name, lines, () => subject.judge(history, subjectOptions))
   const wallMs = Math.round(performance.now() - startedMs)
   const file = { name: shortest(name), subject, format, timed, history, verdict, wallMs }
-  if (verdict.verdict === 'violated')
-    return { ...file, repairs: subject.findRepairs?.(history, verdict.violations[0]!, { consistency, initial }) }
-  const ignoredResults = findIgnoredResults(recording, history)
+  if (verdict.verdict === 'violated') {
+    let repairs: CheckedFile['repairs']
+    return {
+      ...file,
+      get repairs() {
+        return (repairs ??= subject.findRepairs?.(history, verdict.violations[0]!, subjectOptions))
+      },
+    }
+  }
   if (verdict.verdict === 'unknown') {
     const passingInitial = verdict.initial === undefined ? undefined : writeInitial(verdict.initial)
     return { ...file, ignoredResults, passingInitial }

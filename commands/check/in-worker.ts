@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads'
 import { UsageError } from '../../sim/validation/usage-error.ts'
 import type { Style } from '../../reports/text/style.ts'
-import type { CheckOptions, CheckOutcome } from './check-files.ts'
+import type { CheckOptions, CheckOutcome, OnProgress } from './check-files.ts'
 
 /** The `workerData` of the checking thread. */
 export interface CheckWork {
@@ -18,13 +18,13 @@ export type CheckAnswer =
 const OUT_OF_MEMORY = 'ERR_WORKER_OUT_OF_MEMORY'
 
 /** Checks in a worker thread, so that running out of memory does not crash the process. */
-export async function checkInWorker(work: CheckWork): Promise<CheckOutcome> {
+export async function checkInWorker(work: CheckWork, onProgress: OnProgress): Promise<CheckOutcome> {
   const readsInput = work.paths.includes('-')
   const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: work, stdin: readsInput })
   // The worker cannot read the descriptor itself: Node makes a pipe non-blocking, so a slow writer would cause EAGAIN.
   if (readsInput) process.stdin.pipe(worker.stdin!)
   try {
-    return await answerOf(worker)
+    return await answerOf(worker, onProgress)
   } finally {
     // After a bad line, both threads would go on waiting for the rest.
     if (readsInput) {
@@ -34,10 +34,11 @@ export async function checkInWorker(work: CheckWork): Promise<CheckOutcome> {
   }
 }
 
-function answerOf(worker: Worker): Promise<CheckOutcome> {
+function answerOf(worker: Worker, onProgress: OnProgress): Promise<CheckOutcome> {
   return new Promise((resolve, reject) => {
-    worker.once('message', (answer: CheckAnswer) => {
-      if ('outcome' in answer) resolve(answer.outcome)
+    worker.on('message', (answer: CheckAnswer | { readonly progress: string }) => {
+      if ('progress' in answer) onProgress(answer.progress)
+      else if ('outcome' in answer) resolve(answer.outcome)
       else reject('usage' in answer ? new UsageError(answer.usage.code, answer.usage.message) : answer.error)
     })
     worker.once('error', (error: NodeJS.ErrnoException) => reject(error.code === OUT_OF_MEMORY ? tooLarge() : error))

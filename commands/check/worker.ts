@@ -11,7 +11,7 @@ const { paths, options, style } = workerData as CheckWork
 
 async function answer(): Promise<CheckAnswer> {
   try {
-    return { outcome: await checkFiles(paths, options, style) }
+    return { outcome: await checkFiles(paths, options, style, (progress) => parentPort!.postMessage({ progress })) }
   } catch (error) {
     // The class of an error is lost between threads.
     return error instanceof UsageError ? { usage: { code: error.code, message: error.message } } : { error }

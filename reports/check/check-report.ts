@@ -5,7 +5,7 @@ import { orderInWords } from '../../checks/linearizability/evidence/sentences.ts
 import { worst, type CheckedFile } from './check-document.ts'
 import { dataWords } from '../text/data.ts'
 import { quoted } from '../text/quoted.ts'
-import { columnsOf, colours, glyphsOf, heading } from '../text/style.ts'
+import { columnsOf, colours, glyphsOf, heading, PLAIN } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
 import { clip, leftAndRight, safe, wrap } from '../text/text.ts'
 import { timelineLines, type Bar } from './timeline-terminal.ts'
@@ -13,6 +13,8 @@ import { count, duration, plural } from '../text/words.ts'
 import { describeRepairs, nameOperations } from '../text/repair-words.ts'
 
 const WORDS = { ok: 'PASS', violated: 'FAIL', unknown: 'UNKNOWN' } as const
+/** The number of failing files whose violations are reported. The others get their verdict only. */
+const MAX_FILES_EXPLAINED = 3
 /** The number of violations per file that are reported in full. */
 const MAX_VIOLATIONS_SHOWN = 3
 /** The maximum number of operations that fit in a terminal timeline. */
@@ -22,9 +24,37 @@ const KNOSSOS_REGISTERS: ReadonlySet<string> = new Set(['register', 'cas-registe
 
 /** The text report for each file, with a summary if there are several. Ends with a line break. */
 export function checkReport(checked: readonly CheckedFile[], style: Style): string {
-  const reports = checked.map((file) => `${[...headLines(file, style), ...evidenceLines(file, style)].join('\n')}\n`)
+  const unexplained = new Set(
+    checked.filter(({ verdict }) => verdict.verdict === 'violated').slice(MAX_FILES_EXPLAINED),
+  )
   const isShort = checked.every(({ verdict }) => verdict.verdict === 'ok')
-  return [...reports, ...(checked.length > 1 ? [`${summaryLine(checked, style)}\n`] : [])].join(isShort ? '' : '\n')
+  const parts = checked.map((file) => {
+    const evidence = unexplained.has(file) ? [] : evidenceLines(file, style)
+    return { lines: [...headLines(file, style), ...evidence], standsApart: evidence.length > 0 && !isShort }
+  })
+  if (checked.length > 1)
+    parts.push({
+      lines: [summaryLine(checked, style), ...unexplainedLines(unexplained.size, style)],
+      standsApart: !isShort,
+    })
+  return parts
+    .map(({ lines, standsApart }, index) => {
+      const hasGap = index > 0 && (standsApart || parts[index - 1]!.standsApart)
+      return `${hasGap ? '\n' : ''}${lines.join('\n')}\n`
+    })
+    .join('')
+}
+
+/** The verdicts in one plain line, which needs none of their evidence. */
+export function verdictsInWords(checked: readonly CheckedFile[]): string {
+  const [first] = checked
+  return checked.length === 1 ? `${WORDS[first!.verdict.verdict]} ${first!.name}` : summaryLine(checked, PLAIN)
+}
+
+function unexplainedLines(fileCount: number, style: Style): readonly string[] {
+  if (fileCount === 0) return []
+  const text = `Only the first ${MAX_FILES_EXPLAINED} failing files are explained. To explain another, check it alone; --json explains all of them.`
+  return wrap(text, columnsOf(style), 0)
 }
 
 function headLines({ name, subject, history, verdict, wallMs }: CheckedFile, style: Style): readonly string[] {

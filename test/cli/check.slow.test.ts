@@ -98,6 +98,26 @@ test('Ctrl-C interrupts endless input with exit code 130', async () => {
   expect({ status, stderr }).toEqual({ status: 130, stderr: 'petrel: interrupted; there is no verdict.\n' })
 })
 
+test('a small file that takes long shows progress on a terminal, and Ctrl-C ends it', async () => {
+  // The read is the sum of one subset in 2^40.
+  const clients = Array.from({ length: 40 }, (_, client) => client)
+  const additions = (type: string) =>
+    clients.map((client) => event(client, type, 'add', client % 2 ? 2 ** client : -(2 ** client)))
+  const folder = temporaryFolder({
+    'hard.jsonl': [...additions('invoke'), call(99, 'read', null, 2 ** 39 - 2 ** 20 + 2), ...additions('ok')].join(''),
+  })
+  const asTerminal = ['--import', 'data:text/javascript,process.stderr.isTTY = true']
+  const command = ['check', 'hard.jsonl', '--model', 'counter', '--budget', '1000000000']
+  const child = spawn(process.execPath, [...asTerminal, join(ROOT, 'dist', 'cli.js'), ...command], { cwd: folder })
+  let stderr = ''
+  child.stderr.on('data', (text: Buffer) => {
+    stderr += text.toString()
+    if (!child.killed && stderr.includes('checking hard.jsonl')) child.kill('SIGINT')
+  })
+  expect(await new Promise((resolve) => child.on('close', resolve))).toBe(130)
+  expect(stderr).toMatch(/\[2Kpetrel: interrupted; there is no verdict\.\n$/)
+})
+
 describe('standard input that arrives slowly', () => {
   const startCheck = () => {
     const child = spawn(process.execPath, [join(ROOT, 'dist', 'cli.js'), 'check', '-', '--model', 'register'])

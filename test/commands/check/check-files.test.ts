@@ -28,6 +28,27 @@ function checkText(text: string, options: CheckOptions): Promise<CheckOutcome> {
   return checkFiles([join(temporaryFolder({ history: text }), 'history')], options, PLAIN)
 }
 
+test('of many failing files, the text explains three, and JSON all', async () => {
+  const stale = jsonl(['ok', 'write', 1], ['ok', 'write', 2], ['ok', 'read', 1])
+  const names = ['a', 'b', 'c', 'd', 'e']
+  const folder = temporaryFolder(Object.fromEntries(names.map((name) => [name, stale])))
+  const paths = names.map((name) => join(folder, name))
+  const { text } = await checkFiles(paths, { model: 'register' }, PLAIN)
+  expect(text.match(/^FAIL /gm)).toHaveLength(5)
+  expect(text.match(/VIOLATED/g)).toHaveLength(3)
+  expect(text).toContain('To explain another, check it alone')
+  const { files } = JSON.parse((await checkFiles(paths, { model: 'register', json: true }, PLAIN)).text)
+  expect(files[4]).toEqual({ ...files[0], file: expect.any(String), wallMs: expect.any(Number) })
+  expect(files[4].repairs).toContainEqual({ kind: 'stale', operation: 2 })
+})
+
+test('the verdict is announced before it is explained', async () => {
+  const path = join(temporaryFolder({ stale: jsonl(['ok', 'write', 1], ['ok', 'read', null]) }), 'stale')
+  const stages: string[] = []
+  await checkFiles([path], { model: 'register' }, PLAIN, (stage) => stages.push(stage.replace(/\S*stale/, 'FILE')))
+  expect(stages).toEqual(['reading FILE', 'checking FILE', 'FAIL FILE; preparing the report'])
+})
+
 test('a history whose reads all timed out is unknown', async () => {
   const [write, lostRead] = [
     ['ok', 'write', 1],
