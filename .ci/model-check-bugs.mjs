@@ -45,6 +45,6 @@ function listBugs() {
 
 for (const name of names.length > 0 ? names : listBugs()) {
   const [scenario, bug] = name.split(':')
-  const { result, cpuSeconds } = petrel(['run', scenario, '--exhaustive', '--bug', bug])
+  const { result, cpuSeconds } = petrel(['run', scenario, '--exhaustive', '--jobs', '1', '--bug', bug])
   process.stdout.write(`${name}: ${describe(result)}, ${cpuSeconds.toFixed(1)} CPU s\n`)
 }

@@ -7,7 +7,9 @@ import { petrel, petrelJson } from '../support/petrel.ts'
 
 const SET = { action: 'set', key: 'x', value: '1' }
 const GET = { action: 'get', key: 'x' }
-const RAFT = ['run', 'raft-kv', '--exhaustive']
+/** Each further worker compiles the same code again, and the other test files keep the cores busy. */
+const ONE_WORKER = ['--jobs', '1']
+const RAFT = ['run', 'raft-kv', '--exhaustive', ...ONE_WORKER]
 const ELECTION = [...RAFT, '--operations', '0', '--timers', 'election']
 
 test('without a bound, a second pass finds a lost entry, and the first pass keeps its totals', () => {
@@ -52,7 +54,7 @@ test.each(
     2,
   ),
 )('the default workloads find %s --bug %s with one deviation', (scenario, bug) => {
-  const args = ['run', scenario, '--exhaustive', '--deviations', '1', '--bug', bug, '--no-shrink']
+  const args = ['run', scenario, '--exhaustive', '--deviations', '1', '--bug', bug, '--no-shrink', ...ONE_WORKER]
   expect(petrelJson(temporaryFolder(), args)).toMatchObject({ verdict: 'violated', token: expect.any(String) })
 })
 
