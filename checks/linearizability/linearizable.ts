@@ -51,7 +51,7 @@ export function check<Input, Output>(
 ): Verdict {
   const { name = 'linearizable', concerns, orders = true } = options
   const concerned = concerns === undefined ? history : history.filter(({ input }) => concerns(input))
-  const { budgetSteps = Math.max(BUDGET_STEPS, STEPS_PER_OPERATION * concerned.length) } = options
+  const { budgetSteps = defaultBudgetSteps(concerned, model) } = options
   const prepared = asObserved(concerned, model)
   const entries = entriesOf(prepared.history)
   if (entries[0] !== undefined) refuseAsync(prepared.model, entries[0])
@@ -77,6 +77,11 @@ export function check<Input, Output>(
     return { verdict: 'unknown', steps, reason: outOfBudget(name, reached.key, budgetSteps), reached }
   }
   return orders ? ok(steps, () => trials.flatMap((trial) => trial.order() ?? [])) : { verdict: 'ok', steps }
+}
+
+/** The state of a collection or a text grows with the history, so more steps would only fill the memory. */
+function defaultBudgetSteps(history: History, { collection, text }: Model): number {
+  return (collection ?? text) ? BUDGET_STEPS : Math.max(BUDGET_STEPS, STEPS_PER_OPERATION * history.length)
 }
 
 /* Evidence is computed lazily, so that callers which need only the verdict, such as shrinking, do not pay for it. */
@@ -105,7 +110,7 @@ function violated(steps: number, find: () => Violation[]): Verdict {
 
 /**
  * Creates a property that checks linearizability for every key. Violations are named `linearizable(KEY)`. The default
- * budget is 5 million model steps, or 250 per operation if that is more.
+ * budget is 5 million model steps, or more for a long history.
  */
 export function linearizable(model: Model, options: CheckOptions = {}): HistoryProperty {
   assertModel(model)

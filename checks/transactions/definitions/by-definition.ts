@@ -26,7 +26,7 @@ export interface Undecided {
 /** The levels that strong snapshot isolation implies. */
 const OF_SNAPSHOTS = withWeaker('strong-snapshot-isolation')
 /** The step budget per transaction for finding a real-time order. */
-const STEPS_IN_TIME = 20
+const STEPS_IN_TIME = 200
 /** The step budget for all levels other than the requested one. */
 const EXTRA_STEPS = 250_000
 /** The budget for minimizing a violation, as a multiple of the steps needed to find it. */

@@ -36,6 +36,8 @@ export interface Observed {
   readonly follows: readonly (readonly [key: number, older: ObservedWrite, newer: ObservedWrite])[]
   /** Whether `first` returned before `second` was invoked. For `process`, they must also share a process. */
   readonly isEarlier: (first: number, second: number, time: 'process' | 'realtime') => boolean
+  /** The rank of the invocation. */
+  readonly invoked: (member: number) => number
   /** The rank of the return, or Infinity if the outcome is unknown. */
   readonly returned: (member: number) => number
 }
@@ -87,6 +89,7 @@ export class Observer {
       reads,
       writes,
       follows,
+      invoked: (member) => (this.ends ??= endsOf(table)).invoked[members[member]!]!,
       returned: (member) => (this.ends ??= endsOf(table)).returned[members[member]!]!,
       isEarlier: (first, second, time) => this.isEarlier(members[first]!, members[second]!, time),
     }

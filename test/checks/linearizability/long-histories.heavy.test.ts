@@ -17,10 +17,13 @@ import { validate } from '../../../checks/linearizability/validate.ts'
 import type { CounterInput } from '../../../checks/models/counter.ts'
 import type { LockInput } from '../../../checks/models/lock.ts'
 import type { MultiRegisterInput } from '../../../checks/models/multi-register.ts'
+import { checkTransactions } from '../../../checks/transactions/check-transactions.ts'
+import type { TransactionHistory } from '../../../checks/transactions/history/transaction.ts'
 import { diceOf, playedHistory, type Play } from '../support/dice.ts'
 import { groupsOfFew, groupsOfUnique } from '../support/group-plays.ts'
 import { holdAgainstBruteForce } from '../support/hold-against.ts'
 import { howMany } from '../support/how-many.ts'
+import { stacking } from '../support/plays.ts'
 import { counting, locking, registerOfFew } from '../support/repeated-plays.ts'
 
 const rising: Play<CounterInput, number> = {
@@ -100,6 +103,14 @@ describe('10,000 operations with unknown outcomes', () => {
     expect(verdict.verdict === 'ok' ? validate(history, play.model, verdict.orders!) : verdict).toBeUndefined()
   })
 
+  test('pass as transactions on registers', () => {
+    const history = longHistoryOf(groupsOfUnique).map((operation) => ({
+      ...operation,
+      input: operation.input.accesses,
+    }))
+    expect(checkTransactions(history as TransactionHistory, { workload: 'rw-register' }).verdict).toBe('ok')
+  })
+
   test.each([-25, 25, 1000])('name a read of a counter that is wrong by %i', (error) => {
     const { id, history } = spoiled(longHistoryOf(rising), ({ input, output }) =>
       input.action === 'read' ? Number(output) + error : undefined,
@@ -156,4 +167,13 @@ describe('10,000 operations with unknown outcomes', () => {
     })
     expect(conflictIn([...crashed, ...history] as History<LockInput>, locking)).toEqual([7000, 7001])
   })
+})
+
+test('a long stack passes although hundreds of pops have an unknown outcome', () => {
+  const unique: typeof stacking = {
+    ...stacking,
+    ask: (dice, value) => (dice(2) === 0 ? { action: 'push', value } : { action: 'pop' }),
+  }
+  const history = playedHistory(unique, diceOf(4), 32_000, 30)
+  expect(check(history, unique.model, { budgetSteps: 1 }).verdict).toBe('ok')
 })

@@ -14,6 +14,8 @@ export interface Conflict {
 /** The budget of values examined across all attempts, and the minimum number of attempts allowed. */
 const VALUES = 300_000
 const ATTEMPTS = 20
+/** Up to this many attempts do not count, if each leaves fewer conflicts than all before it. */
+const IMPROVING_ATTEMPTS = 200
 
 /**
  * Searches for an assignment of values to crashed removals under which an order exists.
@@ -37,6 +39,8 @@ export function withCrashedTakes(
   const pending: Levels[] = [staying.map(() => crashedTakes.length)]
   const seen = new Set<string>()
   let attemptsLeft = Math.max(ATTEMPTS, Math.floor(VALUES / (list.length + 1)))
+  let improvementsLeft = IMPROVING_ATTEMPTS
+  let fewestConflicts = Infinity
   while (pending.length > 0) {
     const levels = pending.pop()!
     if (seen.has(levels.join())) continue
@@ -48,6 +52,8 @@ export function withCrashedTakes(
     const { conflicts } = result
     const settled = conflicts.find((conflict) => !choices.matterFor(conflict))
     if (settled !== undefined) return settled
+    if (conflicts.length < fewestConflicts && improvementsLeft-- > 0) attemptsLeft += 1
+    fewestConflicts = Math.min(fewestConflicts, conflicts.length)
     involved.push(conflicts[0]!)
     pending.push(...choices.alternatives(levels, conflicts[0]!), choices.leap(levels, conflicts))
   }

@@ -1,7 +1,7 @@
 import { withoutAnswer, type Entry } from '../../calls/entry.ts'
 import type { Model } from '../../../model.ts'
 import type { Specialist } from '../../specialist.ts'
-import { Ordering } from './ordering.ts'
+import { VersionOrdering } from '../../../version-ordering.ts'
 import { accessesOf } from './versions.ts'
 
 /** The search is exponential in the number of concurrent writes, so it gives up after this much work. */
@@ -17,19 +17,24 @@ export const uniqueWriteGroups: Specialist = <Input, Output>(
   entries: readonly Entry<Input, Output>[],
   model: Model<any, Input, Output>,
 ) => {
-  const { verdict, ordering } = decide(entries, model) ?? {}
-  if (ordering === undefined || verdict === 'unknown') return undefined
+  const decided = decide(entries, model)
+  if (decided === undefined || decided.verdict === 'unknown') return undefined
+  const { verdict, ordering, accesses } = decided
   const { steps, furthestRank } = ordering
   if (verdict === 'violated')
     return { verdict, steps, core: () => coreNear(furthestRank, entries, model) as Entry<Input, Output>[] }
-  return { verdict: 'ok', steps, order: () => ordering.order().map(({ entry }) => entry as Entry<Input, Output>) }
+  return {
+    verdict: 'ok',
+    steps,
+    order: () => ordering.order().map((index) => accesses[index]!.entry as Entry<Input, Output>),
+  }
 }
 
 function decide(entries: readonly Entry[], model: Model) {
   const accesses = accessesOf(entries, model)
   if (accesses === undefined) return undefined
-  const ordering = new Ordering(accesses)
-  return { verdict: ordering.run(MIN_STEPS + STEPS_PER_OPERATION * entries.length), ordering }
+  const ordering = new VersionOrdering(accesses)
+  return { verdict: ordering.run(MIN_STEPS + STEPS_PER_OPERATION * entries.length), ordering, accesses }
 }
 
 /** Finds a few operations around the rank that fail by themselves, together with the writes that they read. */
@@ -62,5 +67,5 @@ function coreNear(rank: number, entries: readonly Entry[], model: Model): readon
 /** For each operation, those that wrote the values that it read. */
 function sourcesOf(entries: readonly Entry[], model: Model): ReadonlyMap<Entry, readonly Entry[]> {
   const accesses = accessesOf(entries, model)!
-  return new Map(accesses.map(({ entry, reads }) => [entry, reads.flatMap(({ writer }) => writer?.entry ?? [])]))
+  return new Map(accesses.map(({ entry, reads }) => [entry, reads.flatMap(({ writer }) => writer ?? [])]))
 }

@@ -1,4 +1,26 @@
-import type { Access, Version } from './versions.ts'
+/** A value of one register. */
+export interface Version {
+  readonly register: Register
+  /** The number of its readers that have not been ordered. */
+  readersLeft: number
+  /** The rank of the first return of a reader. */
+  firstRead: number
+}
+
+export interface Register {
+  current: Version
+}
+
+/** An atomic access to several registers. Its lists name no version twice. */
+export interface Access {
+  /** The ranks of its invocation and return. The latter is Infinity if its outcome is unknown. */
+  readonly invoked: number
+  readonly returned: number
+  readonly reads: readonly Version[]
+  readonly writes: readonly Version[]
+  /** True if nothing else can write its registers first, so that it need never wait. */
+  readonly isExclusive?: boolean
+}
 
 /** A point at which several operations could come next. */
 interface Choice {
@@ -11,7 +33,7 @@ interface Choice {
  * its readers have been ordered. The set of ordered operations therefore determines every value that still matters, and
  * only a write that has readers is a choice: anything else goes as soon as it fits.
  */
-export class Ordering {
+export class VersionOrdering {
   steps = 0
   /** The latest deadline that the search has been held up by. */
   furthestRank = 0
@@ -19,12 +41,16 @@ export class Ordering {
   private readonly placed: number[] = []
   private readonly replaced: Version[] = []
   private readonly accesses: readonly Access[]
+  /** The rank by which each has taken effect. */
+  private readonly deadlines: readonly number[]
   /** A doubly linked ring of the other operations in invocation order. Its head is `accesses.length`. */
   private readonly next: Int32Array
   private readonly previous: Int32Array
 
+  /** @param accesses in invocation order, with versions whose readers have been counted by {@link countReads}. */
   constructor(accesses: readonly Access[]) {
     this.accesses = accesses
+    this.deadlines = accesses.map(deadlineOf)
     const size = accesses.length + 1
     this.next = Int32Array.from({ length: size }, (_, index) => (index + 1) % size)
     this.previous = Int32Array.from({ length: size }, (_, index) => (index + size - 1) % size)
@@ -49,8 +75,9 @@ export class Ordering {
     return 'unknown'
   }
 
-  order(): readonly Access[] {
-    return this.placed.map((index) => this.accesses[index]!)
+  /** The indexes of the operations in the order that was found. */
+  order(): readonly number[] {
+    return this.placed
   }
 
   /** Orders the operations that are no choice, and returns those that real time then allows to come next. */
@@ -60,7 +87,8 @@ export class Ordering {
       const countBefore = this.placed.length
       for (const index of pending) {
         const access = this.accesses[index]!
-        if (access.writes.every(({ readersLeft }) => readersLeft === 0) && fits(access)) this.place(index)
+        const isChoice = access.isExclusive !== true && access.writes.some(({ readersLeft }) => readersLeft > 0)
+        if (!isChoice && fits(access)) this.place(index)
       }
       if (this.placed.length === countBefore) return pending
     }
@@ -71,9 +99,8 @@ export class Ordering {
     const pending: number[] = []
     let deadline = Infinity
     for (let index = next[accesses.length]!; index < accesses.length; index = next[index]!) {
-      const access = accesses[index]!
-      if (access.entry.invoked > deadline) break
-      deadline = Math.min(deadline, access.deadline)
+      if (accesses[index]!.invoked > deadline) break
+      deadline = Math.min(deadline, this.deadlines[index]!)
       pending.push(index)
     }
     this.steps += pending.length
@@ -116,6 +143,21 @@ function fits({ reads, writes }: Access): boolean {
   return writes.every(({ register: { current } }) => current.readersLeft === (reads.includes(current) ? 1 : 0))
 }
 
-function urgencyRank({ deadline, writes }: Access): number {
-  return writes.reduce((rank, { firstRead }) => Math.min(rank, firstRead), deadline)
+/** The first return of the operation, or of a reader of its writes. */
+export function urgencyRank({ returned, writes }: Pick<Access, 'returned' | 'writes'>): number {
+  return writes.reduce((rank, { firstRead }) => Math.min(rank, firstRead), returned)
+}
+
+/** An operation with an unknown outcome has taken effect once one of its writes has been read. */
+function deadlineOf(access: Access): number {
+  const rank = access.returned === Infinity ? urgencyRank(access) : access.returned
+  // A reader that returned before the write began is stuck in any case.
+  return rank > access.invoked ? rank : Infinity
+}
+
+export function countReads({ reads, returned }: Pick<Access, 'reads' | 'returned'>): void {
+  for (const version of reads) {
+    version.readersLeft += 1
+    version.firstRead = Math.min(version.firstRead, returned)
+  }
 }
