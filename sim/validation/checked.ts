@@ -107,7 +107,11 @@ export interface Shape {
 export function record({ required = {}, optional = {}, open = false }: Shape): Check {
   const checks = new Map(Object.entries({ ...optional, ...required }))
   const names = [...checks.keys()]
+  /** Every run checks its options, and comparing names is slow. */
+  const unrelatedNames = new Set<string>()
   const checkUnknownField = (name: string, given: Readonly<Record<string, unknown>>): Mistake | undefined => {
+    if (unrelatedNames.has(name)) return undefined
+    if (open && nearest(name, names, 1) === undefined) unrelatedNames.add(name)
     const free = names.filter((known) => given[known] === undefined)
     const meant = open ? nearest(name, free, 1) : nearest(name, names)
     if (open && meant === undefined) return undefined
