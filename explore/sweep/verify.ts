@@ -19,7 +19,8 @@ export interface RunPrint {
 }
 
 /** The run must have been made with `verify`. */
-export function printOf(seed: number, { traceHash, contents, verdict, stateLagEvents }: RunResult): RunPrint {
+export function printOf(seed: number, result: RunResult): RunPrint {
+  const { traceHash, contents, verdict, stateLagEvents } = result
   return { seed, traceHash, contents: contents!, verdict, ...(stateLagEvents !== undefined && { stateLagEvents }) }
 }
 
