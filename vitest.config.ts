@@ -33,13 +33,22 @@ const TIERS = {
   extended: { maxWorkers: 1 },
 }
 
-const LONGEST = /\/test\/(?:docs\/docs|(?:released|examples)\/[\w-]+)\.slow\.test\.ts$/
+/** These files are short, but take minutes. */
+const LONGEST = [
+  /\/test\/(?:docs\/docs|(?:released|examples)\/[\w-]+)\.slow\.test\.ts$/,
+  /\/test\/async-nodes\/(?:recoveries|twins)\.slow\.test\.ts$/,
+  /\/test\/runner\/deployed\/[\w-]+\.heavy\.test\.ts$/,
+]
+
+function isLong({ moduleId }: TestSpecification): boolean {
+  return LONGEST.some((pattern) => pattern.test(moduleId))
+}
 
 /** In a fresh clone vitest starts the largest files first, which would leave one core idle during these at the end. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files)
-    return sorted.sort((a, b) => Number(LONGEST.test(b.moduleId)) - Number(LONGEST.test(a.moduleId)))
+    return sorted.sort((a, b) => Number(isLong(b)) - Number(isLong(a)))
   }
 }
 
