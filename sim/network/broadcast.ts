@@ -48,6 +48,8 @@ export class Broadcast {
 function isCopy(message: Tagged, earlier: Tagged): boolean {
   if (message === earlier) return true
   if (message.type !== earlier.type) return false
+  // An instance of a class cannot be encoded, whatever its fields.
+  if (Object.getPrototypeOf(message) !== Object.getPrototypeOf(earlier)) return false
   const [fields, earlierFields] = [message, earlier] as unknown as readonly Record<string, unknown>[]
   const names = Object.keys(message)
   const hasSameValue = (name: string): boolean => name in earlier && Object.is(fields![name], earlierFields![name])

@@ -40,3 +40,12 @@ test('a value that a later handler has changed is hashed again', () => {
   message.items.push(3)
   expect(broadcast.hashOf(message)).toBe(hashPlain(message, 0))
 })
+
+test('an instance of a class is refused even after a plain message with the same fields', () => {
+  class Beat {
+    readonly type = 'beat'
+  }
+  const broadcast = openBroadcast()
+  broadcast.encodingOf({ type: 'beat' })
+  expect(() => broadcast.encodingOf(new Beat())).toThrow(TypeError)
+})
