@@ -2,6 +2,7 @@ import { statSync } from 'node:fs'
 import { enableCompileCache } from 'node:module'
 import { setImmediate } from 'node:timers/promises'
 import { Script } from 'node:vm'
+import { isGzipFile } from '../../runtime/text/file-bytes.ts'
 import type { CheckOutcome } from './check-files.ts'
 import type { CheckWork } from './in-worker.ts'
 
@@ -29,10 +30,10 @@ export async function checkQuickly({ paths, options, style }: CheckWork): Promis
 
 /** Infinity unless the path names an uncompressed file, which can be read twice. */
 function plainBytesOf(path: string): number {
-  if (path === '-' || path.endsWith('.gz')) return Infinity
+  if (path === '-') return Infinity
   try {
     const stats = statSync(path)
-    return stats.isFile() ? stats.size : Infinity
+    return stats.isFile() && !isGzipFile(path) ? stats.size : Infinity
   } catch {
     // Reading the file reports the problem.
     return Infinity

@@ -1,4 +1,4 @@
-import { createReadStream, readFileSync, statSync } from 'node:fs'
+import { closeSync, createReadStream, openSync, readFileSync, readSync, statSync } from 'node:fs'
 import { Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 
@@ -32,6 +32,18 @@ export async function* fileBytes(path: string | typeof STANDARD_INPUT): AsyncGen
   } finally {
     file.destroy()
   }
+}
+
+/** Whether `fileBytes` would decompress this regular file. Throws if it cannot be read. */
+export function isGzipFile(path: string): boolean {
+  const head = Buffer.alloc(GZIP.length)
+  const descriptor = openSync(path, 'r')
+  try {
+    readSync(descriptor, head)
+  } finally {
+    closeSync(descriptor)
+  }
+  return isGzip(head)
 }
 
 /** A stream costs more than reading a small file does. A pipe has no size. */
