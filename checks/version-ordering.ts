@@ -137,7 +137,7 @@ export class VersionOrdering {
   }
 }
 
-/** Whether it reads current values, and overwrites none that another operation has yet to read. */
+/** Whether the access reads current values, and overwrites none that another operation has yet to read. */
 function fits({ reads, writes }: Access): boolean {
   if (!reads.every((version) => version.register.current === version)) return false
   return writes.every(({ register: { current } }) => current.readersLeft === (reads.includes(current) ? 1 : 0))

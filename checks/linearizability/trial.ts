@@ -18,7 +18,7 @@ import type { Order, Verdict, Violation } from '../verdict.ts'
 /** The budget for minimizing a violation: a constant, plus a multiple of the steps that the verdict took. */
 const EVIDENCE_STEPS = 50_000
 const EVIDENCE_FACTOR = 10
-/** If the model's steps are expensive, the constant is as many of them as this much work pays for. */
+/** A model with expensive steps gets fewer than `EVIDENCE_STEPS`: as many as this much work pays for. */
 const EVIDENCE_WORK = 1_000_000
 /** What is tried if the first turn of the search is inconclusive. */
 const SECOND_CHECKERS = [...refuters, uniqueWriteGroups]

@@ -23,12 +23,12 @@ export interface DeviationCheck extends ModelCheck {
 const DEFAULT_DEVIATIONS = 3
 /** The effort of a second pass, in simulated events. Raft needs this much to finish one deviation. */
 const DEFAULT_WORK = 6_000_000
-/** With more, the dozens of workloads that only add variety would take hours. */
+/** The dozens of workloads that only add variety would take hours with more deviations than this. */
 const MAX_FURTHER_DEVIATIONS = 1
 
 const INTERRUPTED: SearchStop = { limit: 'time', reason: 'the check was interrupted' }
 
-/** Without `--deviations`, their number rises for as long as the default effort lasts. */
+/** The number of deviations rises for as long as the default effort lasts, unless `--deviations` sets it. */
 export async function checkDeviations(check: DeviationCheck): Promise<ModelCheckReport> {
   const { scenario, options, inputs, openRunner, signal } = check
   const { deviations, maxStates, drops, duplicates, kills, powerLosses, shard } = options

@@ -5,7 +5,9 @@ import type { Segment } from './segment.ts'
 
 /** The budget of state items to compare, summed over all events. It takes about a second. */
 const MAX_ITEMS = 10_000_000
+/** The window keeps about this many events however large the states are, so that it still shows what led to the end. */
 const MIN_EVENTS = 2_000
+/** States grow slowly, so their size need not be measured after each event. */
 const MEASURES_EVERY_EVENTS = 100
 
 /** A run that has already been executed. `length` is its number of events. */
@@ -34,8 +36,10 @@ export function captureEnd(run: KnownRun, end: number, maxEvents: number): Segme
       while (events > MIN_EVENTS && itemsOfStates * events > MAX_ITEMS) events = Math.floor(events / 2)
       const shorter = around()
       // A capture that has begun can end sooner, but can begin later only by starting again.
-      if (shorter.from > number) pass.capture([(range = shorter)])
-      else range.to = shorter.to
+      if (shorter.from > number) {
+        range = shorter
+        pass.capture([range])
+      } else range.to = shorter.to
     }
   })
 }

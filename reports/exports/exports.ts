@@ -13,7 +13,7 @@ export interface ExportForm {
   readonly ending: string
   /** Which tool reads it. */
   readonly reader: string
-  /** Whether it repeats the run to capture the states of the nodes. */
+  /** Whether the export repeats the run to capture the states of the nodes. */
   readonly capturesStates?: boolean
   readonly write: (run: ExportedRun) => Exported
 }

@@ -25,7 +25,7 @@ export const overwrittenValue: Specialist = <Input, Output>(
   sources[numbers.numberOf(init())] = { lastReturn: -1, example: undefined }
   const byReturn = entries.filter(({ returned }) => returned !== Infinity).sort((a, b) => a.returned - b.returned)
   const lastWriteBefore = new Map<Entry, Entry | undefined>()
-  /** Of the unconditional writes that have returned, the one that was invoked last. */
+  /** The write that was invoked last, among the unconditional ones that have returned. */
   let lastWrite: Entry | undefined
   let arrived = 0
   for (const entry of byReturn) {

@@ -37,7 +37,7 @@ export const sumOutOfBounds: Specialist = (entries, model) => {
   return undefined
 }
 
-/** In the order of return. */
+/** Yields the shares in the order in which their additions returned. */
 function* sharesOf(additions: readonly Addition[], initial: number): Generator<Share> {
   const ends = additions.flatMap((addition) => [
     { addition, rank: addition.entry.invoked },
@@ -63,7 +63,7 @@ function* sharesOf(additions: readonly Addition[], initial: number): Generator<S
     const max = found - initial - before.up - begun.down
     const share = { entry, min, max, available: { ...crashed }, floor: before.floor }
     yield share
-    // Without its own floor, so that the shares do not form a chain in memory.
+    // The copy drops its own floor, so that the shares do not form a chain in memory.
     if (floor === undefined || min > floor.min) floor = { ...share, floor: undefined }
   }
 }

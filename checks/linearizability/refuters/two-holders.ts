@@ -17,7 +17,7 @@ export const twoHolders: Specialist = (entries, model) => {
   if (model.step !== (lock.step as unknown)) return undefined
   const holds = holdsOf(entries as readonly Entry<any>[])
   holds.sort((left, right) => left.acquisition.returned - right.acquisition.returned)
-  /** For each hold, the one that lasts longest among it and those before. */
+  /** The hold that lasts longest among those up to each index. */
   const longest: Hold[] = []
   for (const hold of holds) {
     let place = longest.length - 1

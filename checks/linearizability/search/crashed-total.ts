@@ -7,9 +7,9 @@ import type { Problem } from './problem.ts'
  * Pending additions can hide a wrong total for a long time, and these bounds reveal it at once.
  */
 export interface CrashedTotal {
-  /** With a higher total, some later result is too low. */
+  /** The highest total that leaves no later result too low. */
   readonly max: Float64Array
-  /** With a lower total, some later result needs another of the crashed additions that have already been invoked. */
+  /** The total below which a later result needs another of the crashed additions that have already been invoked. */
   readonly wanted: Float64Array
 }
 

@@ -3,7 +3,7 @@ import { Moves } from './moves.ts'
 import type { Budget } from './moves.ts'
 import type { CrashedKind, Problem } from './problem.ts'
 
-/** For how many returns a crashed operation counts as recent, per operation that can be pending at once. */
+/** A crashed operation counts as recent for this many returns, times the operations that can be pending at once. */
 const RECENT_RETURNS_PER_SEAT = 8
 const STRETCH_GROWTH = 4
 

@@ -4,10 +4,10 @@ import type { IsOrdered } from './demand.ts'
 import type { Problem } from './problem.ts'
 import type { Used } from './used.ts'
 
-/** For a counter: the values that it must have for the pending operations to get their results. */
+/** The values that a counter must have for the pending operations to get their results. */
 export class Targets {
   private readonly problem: Problem
-  /** By call id: the amount added, and the value needed before the call, which is NaN if any value will do. */
+  /** The amount that each call adds, and the value that it needs beforehand, by call id. NaN means any value. */
   private readonly amounts: number[] = []
   private readonly needed: number[] = []
   /** Undefined if the counter can fall. */

@@ -19,12 +19,12 @@ export interface ExploredModel extends BoundedModel {
 }
 
 export interface SearchShard {
-  /** From 1. */
+  /** The first shard has the index 1. */
   readonly index: number
   readonly of: number
 }
 
-/** For each number of deviations, the tally of each model. */
+/** The tallies, by number of deviations and then by model. */
 export type LevelTallies = readonly (readonly Tally[])[]
 
 /**
@@ -42,7 +42,7 @@ export class DeviationSearch {
   /** The number of deviations of the runs that are being explored. */
   level = -1
   private readonly shard: SearchShard
-  /** For each model, the schedules of this level. */
+  /** The schedules of this level, by model. */
   private checked: Schedule[][] = []
 
   constructor(models: readonly BoundedModel[], shard: SearchShard = { index: 1, of: 1 }) {

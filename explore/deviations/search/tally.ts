@@ -5,7 +5,7 @@ import type { Schedule } from '../schedule.ts'
 /** A run that the simulator has judged in full, and that violates a property. */
 export interface Counterexample {
   readonly schedule: Schedule
-  /** When its recovery phase begins. */
+  /** The time at which the recovery phase of the run begins. */
   readonly calmAtMs: number
 }
 

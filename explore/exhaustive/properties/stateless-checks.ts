@@ -21,7 +21,7 @@ export interface BrokenInvariant {
 export class StatelessChecks {
   /** The `sometimes` properties that have not held yet. */
   readonly unseen: SometimesProperty[]
-  /** If not, nodes that have passed after one step pass after any other. */
+  /** Whether a property may ask which node has changed. If none does, equal states of the nodes get equal verdicts. */
   readonly readsChangedNode: boolean
   private readonly invariants: readonly AlwaysProperty[]
   private readonly passed = new Int32Array(2 * CACHE_SLOTS)

@@ -2,7 +2,7 @@ import type { ArmedTimer } from '../state/state.ts'
 import type { Envelope } from '../state/network.ts'
 
 interface ActionFields {
-  /** Its index in `Actions.all`. */
+  /** The index of the action in `Actions.all`. */
   readonly id: number
   /** Identifies the same action across all states. */
   readonly key: number

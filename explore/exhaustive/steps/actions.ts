@@ -14,7 +14,7 @@ interface NodeActions {
   node: number
   inbox: number
   budget: number
-  /** It is reused, so only the first `count` are valid. */
+  /** This array is reused, so only its first `count` actions are valid. */
   readonly actions: Action[]
   count: number
 }
@@ -26,7 +26,7 @@ export type IgnoredTest = (node: number, arrival: Action) => boolean
 export class Actions {
   /** The result of the last `list`. It is reused, so it may have stale actions at its end. */
   readonly enabled: Action[] = []
-  /** By id. */
+  /** Every action so far, at the index of its id. */
   readonly all: Action[] = []
   /** The bounds that have ruled out an action. */
   readonly cutBy = new Set<SearchLimit>()
@@ -40,7 +40,7 @@ export class Actions {
   private readonly ofNodes = new PairMap<readonly Action[]>()
   private readonly ofInboxesWhileUp = new PairMap<readonly Action[]>()
   private readonly ofInboxesWhileDown = new PairMap<readonly Action[]>()
-  /** By the index of the node. Successive states share most of their parts. */
+  /** The actions last listed for each node. They are kept because successive states share most of their parts. */
   private readonly latest: readonly NodeActions[]
   private readonly isIgnored: IgnoredTest
 

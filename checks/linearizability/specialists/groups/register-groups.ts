@@ -64,7 +64,7 @@ function coreNear(rank: number, entries: readonly Entry[], model: Model): readon
   return entries
 }
 
-/** For each operation, those that wrote the values that it read. */
+/** Maps each operation to those that wrote the values that it read. */
 function sourcesOf(entries: readonly Entry[], model: Model): ReadonlyMap<Entry, readonly Entry[]> {
   const accesses = accessesOf(entries, model)!
   return new Map(accesses.map(({ entry, reads }) => [entry, reads.flatMap(({ writer }) => writer ?? [])]))
