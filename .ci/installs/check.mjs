@@ -4,7 +4,7 @@ import { once } from 'node:events'
 
 /**
  * Runs a shell command, and throws unless it prints `output` and ends with `exitCode`. A command that runs until it is
- * interrupted gets Ctrl+C when it has printed `output` and `meanwhile` has ended.
+ * interrupted gets Ctrl+C when it has printed `output` and `meanwhile`, which gets the text so far, has ended.
  */
 export async function check(command, { exitCode, output, runsUntilInterrupted = false, meanwhile = async () => {} }) {
   const child = spawn(command, { shell: true, detached: true, stdio: ['ignore', 'pipe', 'pipe'] })
@@ -21,7 +21,7 @@ export async function check(command, { exitCode, output, runsUntilInterrupted = 
   assert.ok(await hasPrinted, `${command} did not print ${output}:\n${printed}`)
   if (runsUntilInterrupted) {
     try {
-      await meanwhile()
+      await meanwhile(printed)
     } finally {
       process.kill(-child.pid, 'SIGINT')
     }

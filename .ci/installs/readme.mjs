@@ -4,10 +4,25 @@ import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { check } from './check.mjs'
 
+/** `printed` has the addresses that `petrel up` has chosen. */
+async function takeTicket(printed) {
+  const [url] = /http:\/\/127\.0\.0\.1:\d+/.exec(printed)
+  await check(`curl --silent --fail --retry 5 --retry-connrefused -X POST ${url}/tickets`, {
+    exitCode: 0,
+    output: /^\d+\s*$/,
+  })
+}
+
 /** The README's commands, in its order. */
 const EXPECTED = {
   'npx petrel run': { exitCode: 0, output: /PASS.*1,?000/ },
   'npm test': { exitCode: 0, output: /fail 0/ },
+  'npx petrel run --config tickets.ts': { exitCode: 0, output: /PASS tickets/ },
+  'npx petrel up tickets --config tickets.ts': {
+    output: /leads in term/,
+    runsUntilInterrupted: true,
+    meanwhile: takeTicket,
+  },
   'npx vitest run orders.test.ts': { exitCode: 1, output: /VIOLATED exactly once[^]*PETREL_SEED=/ },
   'npx petrel run raft-kv --bug R19 --bail': { exitCode: 1, output: /VIOLATED linearizable[^]*shrunk: / },
   'npx petrel replay raft-kv --bug R19 --seed 1': { exitCode: 1, output: /FAIL: this seed has a violation/ },
@@ -35,6 +50,7 @@ function saveExample(name) {
   writeFileSync(name, afterFence.slice(0, afterFence.indexOf('```')))
 }
 
+saveExample('tickets.ts')
 saveExample('orders.test.ts')
 saveExample('counter.ts')
 
@@ -52,7 +68,7 @@ const [replayCommand] = /PETREL_SEED=.*/.exec(readme)
 await check(asTyped(replayCommand), { exitCode: 1, output: /VIOLATED exactly once/ })
 
 const compiler = new URL('../../node_modules/typescript/bin/tsc', import.meta.url).pathname
-await check(`node ${compiler} --noEmit --strict --module nodenext --types node counter.ts orders.test.ts`, {
+await check(`node ${compiler} --noEmit --strict --module nodenext --types node tickets.ts counter.ts orders.test.ts`, {
   exitCode: 0,
   output: /^$/,
 })

@@ -48,6 +48,7 @@ const SYSTEMS = {
 }
 
 for (const [name, { ready, use }] of Object.entries(SYSTEMS)) {
-  await petrel(`run ${name} --runs 5`, /PASS/)
+  // A shorter sweep does not reach every `sometimes`, and is UNKNOWN.
+  await petrel(`run ${name} --runs 100`, /PASS/)
   await check(`npx petrel up ${name}`, { output: ready, runsUntilInterrupted: true, meanwhile: () => use(name) })
 }
