@@ -1,5 +1,5 @@
 /** Runs real nodes of the latest release beside today's, and then follows the changelog's upgrade steps. */
-import { writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test, vi } from 'vitest'
 import { OTHER_RELEASE } from '../../runtime/net/header.ts'
@@ -92,3 +92,34 @@ test.runIf(RELEASED_PACKAGE !== '').each([
     await stop(...upgraded)
   },
 )
+
+/** The sample data of 0.9 needs the option that the client's message names, as the changelog says. */
+test.runIf(RELEASED_PACKAGE !== '').each([
+  ['coffee-shop', '--transactions 2000', '--max-rejected 25'],
+  ['bike-rides', '--trips 2000', '--weather-next-day'],
+])('%s of 0.9 gives the same answers after an upgrade', { timeout: 600_000 }, async (system, size, option) => {
+  const [released, current] = [buildAt(RELEASED_PACKAGE), buildAt(ROOT)]
+  const folder = temporaryFolder()
+  mustRun(released, folder, `data ${system} ${size} --out input`)
+  mustRun(released, folder, `compute ${system} --data input --results expected`)
+  const [port] = await reservePorts(1)
+
+  async function answersOf(build: Build, results: string, ...options: readonly string[]): Promise<readonly string[]> {
+    const cluster = running(['up', system, '--base-port', `${port}`], folder, {}, build.root)
+    await cluster.says(/^(?=[^]*gateway +is up)(?=[^]*leads the monitors)/)
+    mustRun(build, folder, ['client', system, '--data input --results', results, ...options].join(' '))
+    cluster.signal('SIGINT')
+    expect(await cluster.closed, `output: ${cluster.text()}`).toBe(0)
+    const [session] = readdirSync(join(folder, results))
+    return textsIn(join(folder, results, session!))
+  }
+
+  const expected = textsIn(join(folder, 'expected'))
+  expect(expected).not.toEqual([])
+  expect(await answersOf(released, 'before')).toEqual(expected)
+  expect(await answersOf(current, 'after', option)).toEqual(expected)
+})
+
+function textsIn(folder: string): readonly string[] {
+  return readdirSync(folder).map((name) => readFileSync(join(folder, name), 'utf8'))
+}
