@@ -111,7 +111,7 @@ function passes(text) {
   if (error !== undefined) console.log('A mutant did not end, and counts as killed.')
   return status === 0
 }
-if (!passes(code)) throw new Error('The tests fail without a mutation.')
+if (!passes(code)) throw new Error(`The tests fail without a mutation. To see why, run ${folder}/mutant.mjs.`)
 
 const random = seedrandom(process.argv[2] ?? '1')
 const total = mutations.length
