@@ -2,7 +2,9 @@
 const assert = require('node:assert/strict')
 const fs = require('node:fs')
 const { setTimeout: sleep } = require('node:timers/promises')
-const { promisify } = require('node:util')
+const util = require('node:util')
+
+const { promisify } = util
 
 const read = () => fs.readFileSync('data', 'utf8')
 
@@ -32,6 +34,8 @@ module.exports = {
   'atomic-directory': atomicStore,
 
   nedb(Datastore) {
+    // Both versions call these functions, which Node.js has removed.
+    Object.assign(util, { isDate: util.types.isDate, isRegExp: util.types.isRegExp })
     const db = new Datastore({ filename: 'data' })
     const run = (method, ...items) => promisify(db[method]).apply(db, items)
     return async (value) => {
