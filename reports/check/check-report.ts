@@ -1,16 +1,22 @@
-import { actionOf, type Operation } from '../../checks/history.ts'
-import type { TransactionVerdict } from '../../checks/transactions/check-transactions.ts'
+import type { Operation } from '../../checks/history.ts'
 import type { Verdict, Violation } from '../../checks/verdict.ts'
 import { orderInWords } from '../../checks/linearizability/evidence/sentences.ts'
 import { worst, type CheckedFile } from './check-document.ts'
 import { dataWords } from '../text/data.ts'
-import { quoted } from '../text/quoted.ts'
 import { columnsOf, colours, glyphsOf, heading, PLAIN } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
 import { clip, leftAndRight, safe, wrap } from '../text/text.ts'
 import { timelineLines, type Bar } from './timeline-terminal.ts'
 import { count, duration, plural } from '../text/words.ts'
-import { describeRepairs, nameOperations } from '../text/repair-words.ts'
+import {
+  ignoredRemarks,
+  knossosRemarks,
+  nextRemarks,
+  type Remark,
+  repairRemarks,
+  standingRemarks,
+  unknownRemarks,
+} from './remarks.ts'
 
 const WORDS = { ok: 'PASS', violated: 'FAIL', unknown: 'UNKNOWN' } as const
 /** The number of failing files whose violations are reported. The others get their verdict only. */
@@ -20,7 +26,6 @@ const MAX_VIOLATIONS_SHOWN = 3
 /** The maximum number of operations that fit in a terminal timeline. */
 const MAX_BARS = 24
 const MAX_ATTEMPTS = 3
-const KNOSSOS_REGISTERS: ReadonlySet<string> = new Set(['register', 'cas-register'])
 
 /** The text report for each file, with a summary if there are several. Ends with a line break. */
 export function checkReport(checked: readonly CheckedFile[], style: Style): string {
@@ -73,9 +78,11 @@ function painted(verdict: Verdict['verdict'], style: Style): (text: string) => s
 
 function evidenceLines(file: CheckedFile, style: Style): readonly string[] {
   const { verdict } = file
-  const standing = [...standingLines(file, style), ...repairLines(file, style), ...ignoredLines(file, style)]
+  const standing = [standingRemarks, repairRemarks, ignoredRemarks].flatMap((remarksOf) =>
+    remarkLines(remarksOf(file), style),
+  )
   if (verdict.verdict === 'ok') return standing
-  if (verdict.verdict === 'unknown') return [...unknownLines(file, verdict, style), ...standing]
+  if (verdict.verdict === 'unknown') return [...unknownLines(file, style), ...standing]
   const told = verdict.violations
     .slice(0, MAX_VIOLATIONS_SHOWN)
     .flatMap((violation) => violationLines(file, violation, style))
@@ -84,7 +91,7 @@ function evidenceLines(file: CheckedFile, style: Style): readonly string[] {
     ...told,
     ...(more > 0 ? ['', `  and ${plural(more, 'more violation')}: --json has all of them`] : []),
     ...standing,
-    ...knossosLines(file, verdict.violations, style),
+    ...remarkLines(knossosRemarks(file), style),
     ...(file.timed ? [] : ['', '  times     the file has no timestamps, so line numbers are used as milliseconds']),
     '',
     ...wrap(
@@ -95,73 +102,19 @@ function evidenceLines(file: CheckedFile, style: Style): readonly string[] {
   ]
 }
 
-/** A history has no trace that could choose among its repairs. */
-function repairLines({ repairs = [], verdict, history }: CheckedFile, style: Style): readonly string[] {
-  if (verdict.verdict !== 'violated' || repairs.length === 0) return []
-  const first = verdict.violations[0]!
-  const text = `  POSSIBLY  ${first.property}: ${describeRepairs(repairs, nameOperations(first, history))}`
-  return ['', ...wrap(safe(text, style), columnsOf(style), 12).map((line) => heading(line, style))]
+/** A paragraph, which is empty without remarks. */
+function remarkLines(remarks: readonly Remark[], style: Style): readonly string[] {
+  const lines = remarks.flatMap((remark) => wrap(remarkLine(remark, style), columnsOf(style), 12))
+  return lines.length === 0 ? [] : ['', ...lines.map((line) => heading(line, style))]
 }
 
-function ignoredLines({ ignoredResults, subject }: CheckedFile, style: Style): readonly string[] {
-  if (ignoredResults === undefined) return []
-  const { count: results, actions, firstLine } = ignoredResults
-  const text = `  unchecked ${plural(results, 'result')} of ${actions.join(', ')}, which ${subject.name} ignores; the first such operation is on line ${firstLine}`
-  return ['', ...wrap(safe(text, style), columnsOf(style), 12)]
+function remarkLine({ title, text }: Remark, style: Style): string {
+  return safe(`  ${title.padEnd(9)} ${text}`, style)
 }
 
-/** Jepsen may call such a history valid, because its registers take `nil` for a result that is not known. */
-function knossosLines(
-  { format, subject, history }: CheckedFile,
-  violations: readonly Violation[],
-  style: Style,
-): readonly string[] {
-  if (format === 'jsonl' || !KNOSSOS_REGISTERS.has(subject.name)) return []
-  const involved = new Set(violations.flatMap(({ operations }) => operations))
-  const isReadOfNil = (operation: Operation): boolean =>
-    actionOf(operation) === 'read' && operation.outcome === 'ok' && (operation.output ?? null) === null
-  if (!history.some((operation) => involved.has(operation.id) && isReadOfNil(operation))) return []
-  const text =
-    '  note      Knossos accepts ":ok :read nil" at any time, but for Petrel such a read has found the register empty. ' +
-    'If nil means that the result is unknown, record the read as :info'
-  return ['', ...wrap(text, columnsOf(style), 12)]
-}
-
-/** For transactions: the anomalies found and the isolation levels that they rule out. */
-function standingLines({ verdict }: CheckedFile, style: Style): readonly string[] {
-  if (!('anomalies' in verdict)) return []
-  const { anomalies, not, alsoNot, mayHold } = verdict as TransactionVerdict
-  const line = (title: string, words: readonly string[]) =>
-    words.length === 0 ? [] : wrap(heading(`  ${title.padEnd(9)} ${words.join(', ')}`, style), columnsOf(style), 12)
-  const found = anomalies.map(({ name, count: times }) => (times === 1 ? name : `${name} (${count(times)} times)`))
-  if (found.length === 0) return []
-  return ['', ...line('FOUND', found), ...line('not', not), ...line('also not', alsoNot), ...line('may hold', mayHold)]
-}
-
-function unknownLines(
-  file: CheckedFile,
-  verdict: Extract<Verdict, { verdict: 'unknown' }>,
-  style: Style,
-): readonly string[] {
-  const { reason, reached } = verdict
-  const key = reached?.key === undefined ? '' : ` of ${reached.key}`
-  const far =
-    reached === undefined
-      ? []
-      : [`  reached   the longest order has ${count(reached.ordered)} of ${plural(reached.of, 'operation')}${key}`]
-  return [
-    '',
-    ...wrap(safe(`  reason    ${reason}`, style), columnsOf(style), 12),
-    ...wrap(safe(far.join(''), style), columnsOf(style), 12).filter((line) => line !== ''),
-    ...nextLines(file, style),
-  ]
-}
-
-/** The option is not wrapped, so that it can be copied. */
-function nextLines({ verdict, passingInitial }: CheckedFile, style: Style): readonly string[] {
-  if (passingInitial !== undefined)
-    return [safe(`  next      it passes with --initial ${quoted(passingInitial)}`, style)]
-  return verdict.steps === 0 ? [] : ['  next      increase --budget to search further']
+/** The next step is not wrapped, so that its option can be copied. */
+function unknownLines(file: CheckedFile, style: Style): readonly string[] {
+  return [...remarkLines(unknownRemarks(file), style), ...nextRemarks(file).map((remark) => remarkLine(remark, style))]
 }
 
 function violationLines(file: CheckedFile, violation: Violation, style: Style): readonly string[] {

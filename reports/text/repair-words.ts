@@ -13,7 +13,9 @@ export function nameOperations({ operations }: Violation, history: History): Nam
   return (id) => {
     if (operations.includes(id)) return `T${operations.indexOf(id) + 1}`
     const { process, input } = history.find((operation) => operation.id === id)!
-    return `"${process} ${inputWords(input)}"`
+    // A bare number would read as a part of the input.
+    const client = /^\d+$/.test(process) ? `process ${process}:` : process
+    return `"${client} ${inputWords(input)}"`
   }
 }
 
