@@ -324,7 +324,7 @@ function timelineOf({ result, story, scenario }: ExportedRun): TimelineFile {
   const rowOf = new Map(history.map(({ id }, row) => [id, row]))
   const core = (story?.violation.operations ?? []).flatMap((id) => rowOf.get(id) ?? [])
   const violations =
-    story === undefined ? [] : [{ core, stuck: -1, attempts: [], property: '', summary: '', because: [] }]
+    story === undefined ? [] : [{ core, stuck: -1, attempts: [], property: '', summary: '', because: [], remarks: [] }]
   return {
     ...timelineColumns(history, (operation) => `${inputWords(operation.input)} ${outcomeWords(operation, '→')}`),
     name: scenario,
@@ -334,6 +334,7 @@ function timelineOf({ result, story, scenario }: ExportedRun): TimelineFile {
     timed: true,
     violations,
     orders: [],
+    remarks: [],
   }
 }
 

@@ -1,6 +1,7 @@
 import type { History, Operation } from '../../checks/history.ts'
 import type { Violation } from '../../checks/verdict.ts'
 import type { CheckedFile } from '../check/check-document.ts'
+import { fileRemarks, type Remark, repairRemarks } from '../check/remarks.ts'
 import { dataWords } from '../text/data.ts'
 import { duration, plural } from '../text/words.ts'
 
@@ -28,6 +29,7 @@ export interface TimelineViolation {
   /** The row of the operation that fits into no valid order, or -1. */
   readonly stuck: number
   readonly attempts: readonly { readonly order: readonly number[]; readonly state: string }[]
+  readonly remarks: readonly Remark[]
 }
 
 export interface TimelineFile {
@@ -42,6 +44,7 @@ export interface TimelineFile {
   readonly violations: readonly TimelineViolation[]
   /** The valid orders found, as lists of rows. */
   readonly orders: readonly (readonly number[])[]
+  readonly remarks: readonly Remark[]
 }
 
 /** What the page shows of a file. */
@@ -50,16 +53,18 @@ export function timelineFile(file: CheckedFile): TimelineFile {
   const rowOf = new Map(history.map(({ id }, row) => [id, row]))
   const rows = (ids: readonly number[]) => ids.flatMap((id) => rowOf.get(id) ?? [])
   const figures = [plural(history.length, 'operation'), plural(verdict.steps, 'step'), duration(wallMs)]
-  const reason = verdict.verdict === 'unknown' ? [verdict.reason] : []
+  const violations = verdict.verdict === 'violated' ? verdict.violations : []
   return {
     name,
     model: subject.name,
     verdict: verdict.verdict,
-    about: [...figures, ...reason].join(', '),
+    about: figures.join(', '),
     timed,
     ...timelineColumns(history, (operation) => wordsOf(operation, file)),
-    violations:
-      verdict.verdict === 'violated' ? verdict.violations.map((violation) => violationOf(violation, rows)) : [],
+    violations: violations.map((violation, index) =>
+      violationOf(violation, rows, index === 0 ? repairRemarks(file) : []),
+    ),
+    remarks: fileRemarks(file),
     orders: verdict.verdict === 'ok' ? (verdict.orders ?? []).map(({ order }) => rows(order)) : [],
   }
 }
@@ -84,12 +89,17 @@ export function timelineColumns(
   return { operations, processes: processes.names, keys: keys.names }
 }
 
-function violationOf(violation: Violation, rows: (ids: readonly number[]) => number[]): TimelineViolation {
+function violationOf(
+  violation: Violation,
+  rows: (ids: readonly number[]) => number[],
+  remarks: readonly Remark[],
+): TimelineViolation {
   const { property, summary, because, operations, blocked, attempts = [] } = violation
   return {
     property,
     summary,
     because,
+    remarks,
     core: rows(operations),
     stuck: blocked === undefined ? -1 : (rows([blocked])[0] ?? -1),
     attempts: attempts.map(({ order, state }) => ({ order: rows(order), state: dataWords(state) })),

@@ -19,10 +19,13 @@ body { margin: 0; padding: 14px 18px; background: var(--paper); color: var(--ink
   height: 100vh; display: grid; gap: 10px 16px; grid-template: auto minmax(0, 1fr) / minmax(260px, 27%) minmax(0, 1fr) }
 header { grid-column: 1 / -1 } aside { overflow: auto; padding: 2px } body.plain { grid-template-columns: minmax(0, 1fr) } .plain aside { display: none }
 main { display: flex; flex-direction: column; gap: 8px; min-width: 0 }
-@media (max-width: 820px) { body { display: flex; flex-direction: column; height: auto } #field { min-height: 70vh } }
 h1 { font-size: 18px; margin: 0; overflow-wrap: anywhere } h2 { font-size: 13px; margin: 6px 0 2px; color: var(--muted) }
 #verdict { margin-right: .5em } .ok { color: var(--good) } .violated { color: var(--bad) } .unknown { color: var(--unsure) }
-#about { color: var(--muted) } ul { margin: 2px 0; padding-left: 20px }
+aside { overflow-wrap: anywhere } #violations { max-height: 24vh; overflow: auto; padding: 3px }
+.remark p { margin: 0; overflow-wrap: anywhere } .remark h2::first-letter { text-transform: uppercase }
+#remarks { max-height: 20vh; overflow: auto } #remarks .remark { display: flex; gap: 8px; align-items: baseline } #remarks h2 { flex: none; margin: 0 }
+button.link { border: 0; background: none; padding: 0; text-decoration: underline; text-underline-offset: 2px }
+#about, #axis { color: var(--muted) } ul { margin: 2px 0; padding-left: 20px }
 .bar { display: flex; flex-wrap: wrap; gap: 6px; align-items: center }
 .list { display: flex; flex-direction: column; gap: 3px; align-items: flex-start }
 button, select, input { font: inherit; color: inherit; background: var(--panel); border: 1px solid var(--grid);
@@ -34,29 +37,31 @@ button.stuck { border-color: var(--stuck) } :focus-visible { outline: 2px solid 
 #tip { position: absolute; pointer-events: none; max-width: 350px; background: var(--panel); color: var(--ink);
   border: 1px solid var(--muted); border-radius: 5px; padding: 4px 8px; overflow-wrap: anywhere; z-index: 1 }
 #selected { min-height: 1.5em; overflow-wrap: anywhere } [hidden] { display: none !important }
-.legend span::before { content: ''; display: inline-block; width: 12px; height: 12px; margin: 0 4px 0 10px;
+.legend span { display: inline-block } .legend span::before { content: ''; display: inline-block; width: 12px; height: 12px; margin: 0 4px 0 10px;
   vertical-align: -1px; background: var(--of) } .legend .dot::before { border-radius: 6px; width: 8px; height: 8px }
+@media (max-width: 820px) { body { display: flex; flex-direction: column; height: auto } #field { min-height: 60vh } #remarks { max-height: none } }
 `
 
 const BODY = `
 <header><h1><span id="verdict"></span><span id="name"></span></h1>
-<div class="bar"><span id="about"></span><select id="file" aria-label="File"></select></div></header>
+<div class="bar"><span id="about"></span><select id="file" aria-label="File"></select></div><div id="remarks"></div></header>
 <aside aria-label="What is wrong"><div id="violations" class="list"></div>
 <h2>Why</h2><ul id="because"></ul>
-<h2>The operations in conflict</h2><div id="core" class="list"></div>
+<h2>The operations in conflict</h2><div id="core" class="list"></div><div id="possibly"></div>
 <div id="attempts-part"><h2>How far orders came; the dots show one of them</h2><div id="attempts" class="list"></div></div>
 </aside>
 <main>
 <div class="bar" role="toolbar" aria-label="View">
 <button id="conflict">The conflict</button><button id="all">All</button>
 <button id="closer" aria-label="Zoom in">+</button><button id="farther" aria-label="Zoom out">−</button>
-<button id="scale">Even out time</button><select id="key" aria-label="Key"></select>
-<input id="search" type="search" placeholder="Search operations, processes" aria-label="Search">
+<button id="scale"></button><select id="key" aria-label="Key"></select>
+<input id="search" type="search" placeholder="Search" aria-label="Search">
 <span id="matches" role="status"></span>
 <span class="legend"><span style="--of: var(--ok)">ok</span><span style="--of: var(--info)">outcome unknown</span><span
  style="--of: var(--fail)">failed</span><span style="--of: var(--core)">in conflict</span><span
- style="--of: var(--stuck)">no place for it</span><span class="dot" style="--of: var(--point)">took effect here</span></span>
+ style="--of: var(--stuck)">no place for it</span><span class="dot" style="--of: var(--point)">can take effect here</span></span>
 </div>
+<div id="axis"></div>
 <div id="field"><canvas id="lanes" tabindex="0" role="application"
  aria-label="Operations as bars, a lane for each process. Arrow keys go from one to the next, plus and minus zoom, Home shows all."></canvas>
 <div id="tip" role="tooltip" hidden></div></div>

@@ -47,6 +47,7 @@ export interface PageElement {
   addEventListener(type: string, listener: (event: PageEvent) => void, options?: { readonly passive: boolean }): void
   getBoundingClientRect(): Box
   setPointerCapture(pointer: number): void
+  contains(other: PageElement | null): boolean
   focus(): void
   scrollIntoView(options: { readonly block: 'nearest' }): void
   select(): void
@@ -102,6 +103,7 @@ export interface PageWindow {
   readonly devicePixelRatio: number
   readonly location: { readonly hash: string }
   readonly history: { replaceState(state: null, title: string, address: string): void }
+  scrollTo(x: number, y: number): void
   setTimeout(work: () => void, afterMs: number): number
   requestAnimationFrame(work: () => void): number
   addEventListener(type: string, listener: () => void): void

@@ -5,9 +5,16 @@ import type { TimelineFile } from './data.ts'
  * other.
  */
 
+export interface Lane {
+  readonly name: string
+  readonly rows: readonly number[]
+  /** True if it has several processes, whose bars overlap. */
+  readonly isShared?: boolean
+}
+
 /** The layout of a history: one lane per process, with positions by time or by event order. */
 export interface Lanes {
-  readonly lanes: readonly { readonly name: string; readonly rows: readonly number[] }[]
+  readonly lanes: readonly Lane[]
   /** The start and end position of each row. Values for hidden rows are meaningless. */
   readonly from: Float64Array
   readonly to: Float64Array
@@ -15,6 +22,8 @@ export interface Lanes {
   readonly laneOf: Int32Array
   readonly first: number
   readonly last: number
+  /** With positions by order: the time of each position. */
+  readonly timesMs?: readonly number[]
 }
 
 /**
@@ -37,7 +46,7 @@ export function lanesOf(file: TimelineFile, key: number, byTime: boolean, core: 
     }
     return number
   }
-  for (const row of core) laneFor(row)
+  for (const row of core) if (isShown(file, row, key)) laneFor(row)
   for (const row of shown) {
     const number = laneFor(row)
     laneOf[row] = number
@@ -81,7 +90,7 @@ export function placesInOrder(file: TimelineFile, shown: readonly number[]) {
     if (end % 2 === 0) from[end >> 1] = place
     else to[end >> 1] = place
   })
-  return { from, to, first: 0, last: Math.max(1, ends.length - 1) }
+  return { from, to, first: 0, last: Math.max(1, ends.length - 1), timesMs: ends.map(time) }
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { Remark } from '../check/remarks.ts'
 import type { TimelineFile } from './data.ts'
 import type { Page, PageElement, PageWindow, Surface } from './dom.ts'
 import { lanesOf, pointsOf } from './lanes.ts'
@@ -45,6 +46,12 @@ export class TimelinePage {
     return this.viewport.lanes
   }
 
+  /** The key that all operations in conflict have, or -1. */
+  get conflictKey(): number {
+    const keys = new Set(this.core.map((row) => this.file.operations.key[row]!))
+    return keys.size === 1 && this.file.keys.length > 1 ? [...keys][0]! : -1
+  }
+
   /** The operations in conflict. */
   get core(): readonly number[] {
     return this.file.violations[this.violation]?.core ?? []
@@ -63,9 +70,7 @@ export class TimelinePage {
 
   open(file: TimelineFile): void {
     this.file = file
-    this.byTime = file.timed
-    this.element('scale').textContent = this.byTime ? 'Even out time' : 'To scale'
-    this.element('scale').hidden = !file.timed
+    this.byTime = true
     this.element('conflict').hidden = file.violations.length === 0
     const name = this.element('name')
     name.textContent = `${file.name} as ${file.model}`
@@ -77,34 +82,55 @@ export class TimelinePage {
     const chooser = this.element('key')
     chooser.hidden = file.keys.length < 2
     chooser.replaceChildren(
-      ...['every key', ...file.keys].map((key, index) => {
+      ...['every key', ...file.keys.map((key) => `key ${key}`)].map((key, index) => {
         const option = this.make('option', key)
         option.setAttribute('value', String(index - 1))
         return option
       }),
     )
     this.show(0)
+    this.element('remarks').replaceChildren(...file.remarks.map((remark) => this.remark(remark)))
   }
 
   /** Selects a violation and shows its operations. */
   show(violation: number): void {
     this.violation = violation
     this.attempt = 0
-    const { core } = this
-    const first = core[0]
-    this.key = first === undefined || this.file.keys.length < 2 ? -1 : this.file.operations.key[first]!
-    this.element('key').value = String(this.key)
     this.selected = -1
     this.tellViolations()
+    this.showKey(this.conflictKey)
+    this.lookAtConflict()
+  }
+
+  /** Shows only the operations of a key, or all for -1. */
+  showKey(key: number): void {
+    this.key = key
+    this.element('key').value = String(key)
     this.layOut()
-    this.look((viewport) => viewport.fit(core))
-    this.tellSelected()
+    this.select(this.isShown(this.selected) ? this.selected : -1)
+  }
+
+  isShown(row: number): boolean {
+    return (this.lanes.laneOf[row] ?? -1) >= 0
   }
 
   layOut(): void {
     this.viewport.lanes = lanesOf(this.file, this.key, this.byTime, this.core)
+    this.tellLayout()
     this.search()
     this.markPoints()
+  }
+
+  /** Says what the axes mean, and how much the choice of a key hides. */
+  tellLayout(): void {
+    const { file, byTime } = this
+    const unit = file.timed ? 'time in seconds' : 'event number, counted by the lines of the file'
+    const across = byTime ? unit : `${unit}, not to scale`
+    const shownCount = this.lanes.lanes.reduce((sum, { rows }) => sum + rows.length, 0)
+    const [shown, all] = [shownCount, file.operations.words.length].map((number) => number.toLocaleString('en'))
+    const hidden = shown === all ? '' : ` Only key ${file.keys[this.key]} is shown: ${shown} of ${all} operations.`
+    this.element('axis').textContent = `Down: processes. Across: ${across}.${hidden}`
+    this.element('scale').textContent = byTime ? 'Space evenly' : 'To scale'
   }
 
   markPoints(): void {
@@ -120,6 +146,7 @@ export class TimelinePage {
   }
 
   lookAtConflict(): void {
+    if (!this.core.every((row) => this.isShown(row))) this.showKey(this.conflictKey)
     this.look((viewport) => viewport.fit(this.core))
   }
 
@@ -136,15 +163,17 @@ export class TimelinePage {
     const violation = violations[this.violation]
     this.element('core').replaceChildren(
       ...(violation?.core ?? []).map((row, index) => {
-        const { process, words } = this.file.operations
+        const { process, words, outcome } = this.file.operations
+        const end = { ok: '', fail: ' (failed)', info: ' (outcome unknown)' }[outcome[row]!]
         const stuck = row === violation!.stuck ? '  (fits into no valid order)' : ''
-        const what = `T${index + 1}  ${this.file.processes[process[row]!]}  ${words[row]}${stuck}`
+        const what = `T${index + 1}  process ${this.file.processes[process[row]!]}: ${words[row]}${end}${stuck}`
         const button = this.make('button', what, stuck === '' ? '' : 'stuck')
         button.addEventListener('click', () => this.goTo(row))
         return button
       }),
     )
-    this.element('because').replaceChildren(...(violation?.because ?? []).map((text) => this.make('li', text)))
+    this.element('because').replaceChildren(...(violation?.because ?? []).map((text) => this.sentence('li', text)))
+    this.element('possibly').replaceChildren(...(violation?.remarks ?? []).map((remark) => this.remark(remark)))
     this.element('attempts').replaceChildren(
       ...(violation?.attempts ?? []).map((attempt, index) => {
         const button = this.make('button', `${attempt.order.length} in order, then the state is ${attempt.state}`)
@@ -160,9 +189,32 @@ export class TimelinePage {
     this.element('attempts-part').hidden = (violation?.attempts ?? []).length === 0
   }
 
-  /** Selects a row and scrolls it into view. */
+  remark({ title, text }: Remark): PageElement {
+    const element = this.make('div', '', 'remark')
+    element.append(this.make('h2', title.toLowerCase()), this.sentence('p', text))
+    return element
+  }
+
+  /** Renders a text in which T1, T2 and so on lead to their operations. */
+  sentence(tag: string, text: string): PageElement {
+    const element = this.make(tag, '')
+    const rows = new Map([...this.labels()].map(([row, label]) => [label, row]))
+    for (const part of text.split(/\b(T\d+)\b/)) {
+      const row = rows.get(part)
+      const piece = row === undefined ? this.make('span', part) : this.make('button', part, 'link')
+      if (row !== undefined) piece.addEventListener('click', () => this.goTo(row))
+      element.append(piece)
+    }
+    return element
+  }
+
+  /** Selects a row and scrolls it into view. If another key is chosen, the row's own key replaces it. */
   goTo(row: number): void {
-    if (this.lanes.laneOf[row]! < 0) return
+    if (!this.isShown(row)) {
+      this.showKey(this.file.operations.key[row]!)
+      this.viewport.fit(this.core.includes(row) ? this.core : [])
+    }
+    this.element('field').scrollIntoView({ block: 'nearest' })
     this.viewport.bring(row)
     this.select(row)
   }
@@ -205,10 +257,13 @@ export class TimelinePage {
     if (this.found !== undefined) {
       const names = this.file.processes.map((name) => name.toLowerCase() === wanted)
       const fits = (text: string, row: number) => names[process[row]!]! || text.toLowerCase().includes(wanted)
-      this.matches = words.flatMap((text, row) => (this.lanes.laneOf[row]! >= 0 && fits(text, row) ? [row] : []))
+      this.matches = words.flatMap((text, row) => (fits(text, row) ? [row] : []))
       for (const row of this.matches) this.found[row] = 1
     }
-    this.element('matches').textContent = wanted === '' ? '' : `${this.matches.length.toLocaleString('en')} found`
+    const hiddenCount = this.matches.filter((row) => !this.isShown(row)).length
+    const hidden = hiddenCount === 0 ? '' : `, ${hiddenCount.toLocaleString('en')} under other keys (Enter goes there)`
+    const found = `${this.matches.length.toLocaleString('en')} found${hidden}`
+    this.element('matches').textContent = wanted === '' ? '' : found
     this.draw()
   }
 
@@ -228,16 +283,14 @@ export class TimelinePage {
     on('farther', () => this.look((viewport) => viewport.zoom(2, 0.5)))
     on('scale', () => {
       this.byTime = !this.byTime
-      this.element('scale').textContent = this.byTime ? 'Even out time' : 'To scale'
       this.layOut()
-      this.lookAtConflict()
+      this.look((viewport) => viewport.fit(this.core))
     })
     const search = this.element('search')
     search.addEventListener('input', () => this.search())
     search.addEventListener('keydown', ({ key, shiftKey }) => key === 'Enter' && this.nextMatch(shiftKey ? -1 : 1))
     this.element('key').addEventListener('change', () => {
-      this.key = Number(this.element('key').value)
-      this.layOut()
+      this.showKey(Number(this.element('key').value))
       this.look((viewport) => viewport.fit([]))
     })
     const chooser = this.element('file')
@@ -278,7 +331,7 @@ export class TimelinePage {
 
   scene(width: number, height: number): Scene {
     const style = this.window.getComputedStyle(this.page.documentElement)
-    const { file, viewport, byTime, points, found, selected, violation } = this
+    const { file, viewport, points, found, selected, violation } = this
     const { lanes, from, to, scroll, nameWidth, scaleHeight, laneHeight } = viewport
     const labels = this.labels()
     const stuck = file.violations[violation]?.stuck ?? -1
@@ -290,6 +343,6 @@ export class TimelinePage {
       points,
       colour: (name: string) => style.getPropertyValue(`--${name}`),
     }
-    return { file, lanes, byTime, from, to, scroll, width, height, nameWidth, scaleHeight, laneHeight, ...look }
+    return { file, lanes, from, to, scroll, width, height, nameWidth, scaleHeight, laneHeight, ...look }
   }
 }

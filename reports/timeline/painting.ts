@@ -12,7 +12,6 @@ import type { Lanes } from './lanes.ts'
 export interface Scene {
   readonly file: TimelineFile
   readonly lanes: Lanes
-  readonly byTime: boolean
   /** The timeline positions at the left and right edges. */
   readonly from: number
   readonly to: number
@@ -53,6 +52,18 @@ export function paint(pen: Pen, scene: Scene): void {
   pen.clip()
   for (let lane = first; lane <= last; lane++) paintName(pen, scene, lane)
   pen.restore()
+  paintLaneRange(pen, scene, first, last)
+}
+
+/** Says which lanes are in view if some are not, because a canvas has no scroll bar. */
+export function paintLaneRange(pen: Pen, scene: Scene, first: number, last: number): void {
+  const { length } = scene.lanes.lanes
+  if (first === 0 && last === length - 1) return
+  pen.fillStyle = scene.colour('ink')
+  pen.font = '11px system-ui, sans-serif'
+  pen.textAlign = 'left'
+  pen.textBaseline = 'middle'
+  pen.fillText(`↕ ${first + 1}–${last + 1} of ${length}`, 4, scene.scaleHeight / 2, scene.nameWidth - 12)
 }
 
 export function topOf({ scaleHeight, laneHeight, scroll }: Scene, lane: number): number {
@@ -69,23 +80,28 @@ export function paintName(pen: Pen, scene: Scene, lane: number): void {
   pen.textBaseline = 'middle'
   pen.textAlign = 'right'
   const middle = topOf(scene, lane) + scene.laneHeight / 2
-  pen.fillText(scene.lanes.lanes[lane]!.name, scene.nameWidth - 8, middle, scene.nameWidth - 12)
+  const { name } = scene.lanes.lanes[lane]!
+  pen.fillText(/^\d+$/.test(name) ? `process ${name}` : name, scene.nameWidth - 8, middle, scene.nameWidth - 12)
 }
 
-/** Draws grid lines at round positions, labelled with times or event numbers. */
+/** Draws grid lines at round positions, labelled with times, or with event numbers if the file has no times. */
 export function paintScale(pen: Pen, scene: Scene): void {
-  const { from, to, width, height, nameWidth, scaleHeight, byTime } = scene
-  const step = roundStep((to - from) / Math.max(1, (width - nameWidth) / 110))
+  const { from, to, width, height, nameWidth, scaleHeight, file } = scene
+  const { timesMs } = scene.lanes
+  const isToScale = file.timed && timesMs === undefined
+  const step = Math.max(isToScale ? 0 : 1, roundStep((to - from) / Math.max(1, (width - nameWidth) / 90)))
   pen.font = '11px system-ui, sans-serif'
   pen.textBaseline = 'middle'
   pen.textAlign = 'center'
   for (let place = Math.ceil(from / step) * step; place <= to; place += step) {
+    const time = timesMs === undefined ? place : timesMs[place]
+    if (time === undefined || (!file.timed && time < 0)) continue
     const pixel = Math.round(pixelOf(scene, place))
     pen.fillStyle = scene.colour('grid')
     pen.fillRect(pixel, scaleHeight, 1, height - scaleHeight)
     pen.fillStyle = scene.colour('muted')
-    const digits = Math.max(0, Math.min(9, Math.ceil(3 - Math.log10(step))))
-    pen.fillText(byTime ? `${(place / 1000).toFixed(digits)} s` : String(place), pixel, scaleHeight / 2)
+    const digits = isToScale ? Math.max(0, Math.min(9, Math.ceil(3 - Math.log10(step)))) : 6
+    pen.fillText(file.timed ? `${(time / 1000).toFixed(digits)} s` : String(time), pixel, scaleHeight / 2)
   }
 }
 
@@ -144,7 +160,8 @@ export function paintBar(pen: Pen, scene: Scene, lane: number, row: number): voi
     pen.lineWidth = 2
     pen.strokeRect(left, top, width, height)
   }
-  paintWords(pen, scene, row, left, width, top + height / 2, label)
+  const hasWords = label !== undefined || lanes.lanes[lane]!.isShared !== true
+  if (hasWords) paintWords(pen, scene, row, left, width, top + height / 2, label)
   paintPoint(pen, scene, row, { left, width, top, height })
   pen.globalAlpha = 1
 }
@@ -197,6 +214,7 @@ export function paintPoint(pen: Pen, scene: Scene, row: number, bar: Box): void 
 /** The functions whose source is embedded in the page. */
 export const PAINTING_FUNCTIONS = [
   paint,
+  paintLaneRange,
   topOf,
   pixelOf,
   paintName,

@@ -10,9 +10,8 @@ import type { Lanes } from './lanes.ts'
 /** The visible part of the timeline. */
 export class Viewport {
   /** In pixels. */
-  readonly nameWidth = 120
   readonly scaleHeight = 28
-  readonly laneHeight = 24
+  readonly laneHeight: number
   readonly surface: PageElement
   lanes: Lanes
   /** The timeline positions at the left and right edges. */
@@ -21,9 +20,14 @@ export class Viewport {
   /** In pixels. */
   scroll = 0
 
-  constructor(surface: PageElement, lanes: Lanes) {
+  constructor(surface: PageElement, lanes: Lanes, laneHeight = 24) {
+    this.laneHeight = laneHeight
     this.surface = surface
     this.lanes = lanes
+  }
+
+  get nameWidth(): number {
+    return this.surface.clientWidth < 500 ? 72 : 120
   }
 
   /** The width without the name column. */
@@ -44,8 +48,10 @@ export class Viewport {
     const ends = shown.map((row) => (to[row] === Infinity ? from[row]! : to[row]!))
     const right = shown.length === 0 ? last : Math.max(...ends, left)
     const margin = Math.max((right - left) * 0.06, (last - first) * 1e-6)
+    // The label of a short bar stands to its right, and needs about 30 pixels.
+    const labelRoom = shown.length === 0 ? 0 : (right - left) * Math.min(0.2, 30 / this.width)
     this.from = left - margin
-    this.to = right + margin
+    this.to = right + Math.max(margin, labelRoom)
     const lanes = shown.map((row) => laneOf[row]!)
     this.scroll = lanes.length === 0 ? 0 : (Math.min(...lanes) - 1) * this.laneHeight
     this.pan(0, 0)

@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { describe, expect, test } from 'vitest'
+import { openPage } from '../support/browser-session.ts'
 import { temporaryFolder } from '../support/temp-folder.ts'
 import { hasBrowser, inBrowser } from './support/browser.ts'
 import { petrelInProcess } from './support/in-process.ts'
@@ -18,6 +20,18 @@ const STALE =
   call('carol', { action: 'get', key: 'x' }, 1, 6000, 7000) +
   call(HOSTILE, { action: 'set', key: HOSTILE, value: HOSTILE }, null, 0, 9000) +
   line({ type: 'info', process: 'dora', input: { action: 'set', key: 'y', value: 3 }, error: HOSTILE, invoked: 500 })
+
+/** A stale read of x in lines 7 and 8, after the operation of another key. */
+const UNTIMED = (
+  [
+    [5, { action: 'set', key: 'y', value: 9 }, null],
+    [2, { action: 'set', key: 'x', value: 1 }, null],
+    [0, { action: 'set', key: 'x', value: 2 }, null],
+    [11, { action: 'get', key: 'x' }, 1],
+  ] as const
+)
+  .map(([process, input, output]) => line({ type: 'invoke', process, input }) + line({ type: 'ok', process, output }))
+  .join('')
 
 async function pageOf(files: Readonly<Record<string, string>>, model: string): Promise<string> {
   const folder = temporaryFolder(files)
@@ -120,6 +134,78 @@ describe.skipIf(!hasBrowser)('the timeline page', { timeout: 120_000 }, () => {
       verdict: 'PASS',
     })
     expect((answer as { points: number }).points).toBeGreaterThan(10)
+  })
+
+  test.each([
+    ['to scale', ''],
+    ['spaced evenly', "click('Space evenly')"],
+  ])('labels the axis of a file without times with the events that the explanation cites, %s', async (_, prepare) => {
+    const page = await pageOf({ 'untimed.jsonl': UNTIMED }, 'dictionary')
+    const answer = (await ask(
+      page,
+      `${prepare}
+       const texts = textsDrawn(() => click('The conflict'))
+       const third = texts.find(({ words }) => words.startsWith('T3'))
+       const ticks = texts.filter(({ words }) => /^\\d+$/.test(words))
+       const tick = ticks.find(({ x }) => Math.abs(x - third.x) < 6)?.words
+       return { tick, because: text('because'), axis: text('axis') }`,
+    )) as { tick: string; because: string; axis: string }
+    expect(answer.because).toContain('T3 was invoked at event 7')
+    expect(answer.tick).toBe('7')
+    expect(answer.axis).toContain('event number')
+  })
+
+  test('names the processes, and has the repairs that the terminal suggests', async () => {
+    const page = await pageOf({ 'untimed.jsonl': UNTIMED }, 'dictionary')
+    const script = `return [text('core'), textsDrawn(() => click('All')).map(({ words }) => words), text('possibly')]`
+    expect(await ask(page, script)).toEqual([
+      expect.stringMatching(/^T1 +process 2: write x=1/),
+      expect.arrayContaining(['process 2']),
+      expect.stringContaining('T3 read stale data'),
+    ])
+  })
+
+  test('goes to the conflict and to search results under a key that is not chosen', async () => {
+    const page = await pageOf({ 'stale.jsonl': STALE }, 'dictionary')
+    const answer = await ask(
+      page,
+      `const key = document.getElementById('key')
+       const chosen = () => key.selectedOptions[0].textContent
+       const chooseY = () => {
+         key.value = [...key.options].find(({ textContent }) => textContent === 'key y').value
+         key.dispatchEvent(new Event('change'))
+       }
+       const hidden = text('axis')
+       type('write y')
+       const matches = text('matches')
+       press('n')
+       const found = [chosen(), text('selected')]
+       type('')
+       chooseY()
+       click('T1')
+       const first = [chosen(), text('selected')]
+       chooseY()
+       const cleared = text('selected')
+       click('The conflict')
+       return { hidden, matches, found, first, cleared, conflict: chosen() }`,
+    )
+    expect(answer).toEqual({
+      hidden: expect.stringContaining('Only key x is shown: 4 of 6 operations'),
+      matches: expect.stringMatching(/^1 found, 1 under other keys/),
+      found: ['key y', expect.stringMatching(/^process dora/)],
+      first: ['key x', expect.stringMatching(/^T1, process alice/)],
+      cleared: expect.stringMatching(/^Nothing is selected/),
+      conflict: 'key x',
+    })
+  })
+
+  test('fits the width of a phone and of a large screen', async () => {
+    const page = await openPage(pathToFileURL(await pageOf({ 'stale.jsonl': STALE }, 'dictionary')).href)
+    for (const width of [390, 1920]) {
+      await page.resize(width, 800)
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(width)
+      expect(await page.evaluate("document.getElementById('lanes').clientHeight")).toBeGreaterThan(400)
+    }
   })
 
   test('draws and searches 30,000 operations', async () => {

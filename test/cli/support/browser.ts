@@ -15,7 +15,7 @@ export const browser = [process.env['PETREL_TEST_BROWSER'], ...NAMES]
   .find((path) => spawnSync(path, ['--version']).status === 0)
 
 /** The existing paths for a command name. */
-function placesOf(name: string): readonly string[] {
+export function placesOf(name: string): readonly string[] {
   const folders = isAbsolute(name) ? [''] : (process.env['PATH'] ?? '').split(delimiter)
   return folders.map((folder) => join(folder, name)).filter(existsSync)
 }
@@ -50,8 +50,8 @@ export async function newPage(): Promise<Page> {
 
 /**
  * Opens a page offline, runs `script` as a function body and returns its result. The script can use `press(key)`,
- * `click(text)`, `type(text)`, `point(x, y, kind)`, `text(id)` and `colours()`, which counts the colours in the lanes.
- * Animation frames run synchronously, so the script never has to wait.
+ * `click(text)`, `type(text)`, `point(x, y, kind)`, `text(id)`, `colours()`, which counts the colours in the lanes, and
+ * `textsDrawn(work)`. Animation frames run synchronously, so the script never has to wait.
  */
 export async function inBrowser(page: string, script: string): Promise<unknown> {
   const folder = mkdtempSync(join(tmpdir(), 'petrel-page-'))
@@ -98,6 +98,14 @@ const colours = () => {
     counts[colour] = (counts[colour] ?? 0) + 1
   }
   return counts
+}
+const textsDrawn = (work) => {
+  const pen = surface.getContext('2d')
+  const texts = []
+  pen.fillText = (words, x) => texts.push({ words, x })
+  work()
+  delete pen.fillText
+  return texts
 }
 const point = (x, y, kind) => {
   const { left, top } = surface.getBoundingClientRect()
