@@ -27,10 +27,9 @@ export function activityData(
   activity: Activity,
   violation: Violation | undefined,
   faults: readonly Fault[] = [],
-  /** Ranks the rows again, with knowledge of what caused the violation. */
-  focus = (rows: readonly Row[]): readonly Row[] => rows,
+  /** The ranked steps, if the caller knows more about what caused the violation. */
+  all: readonly Row[] = rankedRows(activity.steps, violation),
 ): ActivityData {
-  const all = focus(rankedRows(activity.steps, violation))
   const key = keyRows(all, MAX_KEY_ROWS)
   const kept = keyRows(all, MAX_ROWS)
   const rows = all

@@ -46,8 +46,10 @@ export function readableEvent(trace: Trace | undefined, event: TraceEvent): Trac
   return activityOf(trace)?.trace.events[event.number - 1] ?? event
 }
 
+export type Redactor = <Data>(data: Data) => Data
+
 /** Returns a function that masks the credentials of this run in a text or in plain data. */
-export function redactorOf(trace: Trace | undefined): <Data>(data: Data) => Data {
+export function redactorOf(trace: Trace | undefined): Redactor {
   const secrets = activityOf(trace)?.secrets ?? (trace?.secrets?.size ? new Secrets(trace.secrets) : undefined)
   return (data) => (secrets === undefined ? data : secrets.redactData(data))
 }

@@ -21,7 +21,7 @@ export function actionLines(
   const earlier = begun.length - shown.length
   const timeWidth = moment(shown.at(-1)!.atUs / 1000).length
   const indent = ' '.repeat(timeWidth + 8)
-  const about = values.length === 0 ? '' : 'each with the values before the next action, or at the end'
+  const about = describeActionValues(values)
   const lines = shown.flatMap(({ atUs, node, operation }, index) => {
     const call = `    ${moment(atUs / 1000).padStart(timeWidth)}  ${node} ${actions.get(operation!) ?? 'joins'}`
     const state = describeValues(values, shown[index + 1]?.event ?? Infinity, style)
@@ -40,6 +40,10 @@ export function actionLines(
     ...(earlier > 0 ? [`    ... ${plural(earlier, 'earlier action')}`] : []),
     ...lines,
   ]
+}
+
+export function describeActionValues(values: readonly ReplicaValue[]): string {
+  return values.length === 0 ? '' : 'each with the values before the next action, or at the end'
 }
 
 /** One entry for each different value, with the replicas that have it. */

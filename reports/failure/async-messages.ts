@@ -32,7 +32,7 @@ const CODE_PAYLOAD = {
 }
 
 /** Ranks the steps. Messages keep their payloads, and say what value they gave their receiver. */
-export function asyncRows({ steps, trace }: Activity, violation: Violation): readonly Row[] {
+export function asyncRows({ steps, trace }: Activity, violation: Violation | undefined): readonly Row[] {
   const asyncNodes = trace.asyncNodes!
   const ranked = rankedRows(foldWrites(foldHandshakes(steps), trace), violation)
   const changes = attributeChanges(ranked, asyncNodes)
@@ -49,7 +49,7 @@ export function asyncRows({ steps, trace }: Activity, violation: Violation): rea
   for (const note of rows.filter(({ kind }) => kind === 'log').slice(-LAST_NOTES)) note.rank = RANKS.related
   const tabSteps = rows.filter(({ kind, rank }) => kind === 'browser' && rank !== RANKS.hidden)
   for (const step of tabSteps.slice(-LAST_TAB_STEPS)) step.rank = RANKS.related
-  const bystanders = findBystanders(rows, violation)
+  const bystanders = findBystanders(rows, violation?.nodes)
   for (const row of rows) if (bystanders.has(row.node) || bystanders.has(row.to)) row.rank += 2 * rows.length
   return rows
 }
@@ -76,7 +76,7 @@ function rankCopies(copies: readonly Row[], subject: string | undefined, worstRa
 }
 
 /** The nodes that only followed along: the violation does not name them, and they neither acted, failed nor served. */
-function findBystanders(rows: readonly Row[], { nodes = [] }: Violation): ReadonlySet<string | undefined> {
+function findBystanders(rows: readonly Row[], nodes: readonly string[] = []): ReadonlySet<string | undefined> {
   const isCall = ({ kind }: Row): boolean => kind === 'request' || kind === 'connection'
   const callers = new Set(nodes.length === 0 ? [] : rows.filter(isCall).map(({ node }) => node))
   for (const node of nodes) callers.delete(node)

@@ -1,4 +1,4 @@
-import type { Cause } from '../../explore/result.ts'
+import type { Cause, RunResult } from '../../explore/result.ts'
 import type { Story } from './story.ts'
 import { columnsOf, heading } from '../text/style.ts'
 import type { Style } from '../text/style.ts'
@@ -20,12 +20,10 @@ const NEEDS: { readonly [adversity: string]: string } = {
 export function causeLines(story: Story, style: Style, detail: 'brief' | 'full' = 'full'): readonly string[] {
   const explanation = explanationSentence(story)
   const cause = story.shrunk?.cause
-  const hasRarePaths = cause?.adversity === 'none' && (story.result?.faults['buggify'] ?? 0) > 0
-  const rarePaths = hasRarePaths ? '; ctx.buggify or a fake still takes a rare path in this run' : ''
   const lines = explanation === undefined ? [] : [`  CAUSE    ${explanation}`]
   if (cause !== undefined && detail === 'full')
-    lines.push(`  NEEDS    ${cause.fingerprint}  ${causeSentence(cause)}${rarePaths}`)
-  else if (cause !== undefined && lines.length === 0) lines.push(`  NEEDS    ${causeSentence(cause)}${rarePaths}`)
+    lines.push(`  NEEDS    ${cause.fingerprint}  ${needsSentence(cause, story.result)}`)
+  else if (cause !== undefined && lines.length === 0) lines.push(`  NEEDS    ${needsSentence(cause, story.result)}`)
   return lines.flatMap((line) => wrap(safe(line, style), columnsOf(style), 11)).map((text) => heading(text, style))
 }
 
@@ -37,6 +35,12 @@ export function explanationOfStory({ result, violation }: Story): HistoryExplana
 export function explanationSentence(story: Story): string | undefined {
   const explanation = explanationOfStory(story)
   return explanation && describeExplanation(explanation, nameOperations(story.violation, story.result!.history))
+}
+
+export function needsSentence(cause: Cause, result: RunResult | undefined): string {
+  const hasRarePaths = cause.adversity === 'none' && (result?.faults['buggify'] ?? 0) > 0
+  const rarePaths = hasRarePaths ? '; ctx.buggify or a fake still takes a rare path in this run' : ''
+  return `${causeSentence(cause)}${rarePaths}`
 }
 
 export function causeSentence({ adversity, answeredBy }: Cause): string {

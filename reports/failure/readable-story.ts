@@ -26,7 +26,7 @@ export function readableStory(story: Story): Story {
 }
 
 /** Shortens each fault to its actual duration, because the recovery phase ends faults early. */
-function effectiveFaults({ faults, calmAtMs }: RunPlan, trace: Trace | undefined): RunPlan['faults'] {
+export function effectiveFaults({ faults, calmAtMs }: RunPlan, trace: Trace | undefined): RunPlan['faults'] {
   return faults.map((planned) => {
     const leftMs = calmAtMs - planned.atMs
     const fault = withActualDowntime(planned, trace?.events ?? [])

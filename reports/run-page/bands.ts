@@ -13,7 +13,7 @@ export interface Band {
   readonly nodes: readonly number[]
 }
 
-const MAX_BANDS = 2000
+export const MAX_BANDS = 2000
 
 export function bandsOf({ events }: Trace, numberOf: (node: NodeId) => number): readonly Band[] {
   const open = new Map<number, TraceEvent>()

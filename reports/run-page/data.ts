@@ -1,28 +1,32 @@
 import type { Trace, TraceEvent } from '../../sim/events/trace.ts'
 import { TRACE_KINDS } from '../../sim/events/trace.ts'
-import type { NodeId, PlainData } from '../../sim/machine/machine.ts'
+import type { NodeId } from '../../sim/machine/machine.ts'
 import type { BakedIn, Cause, Shrunk } from '../../explore/result.ts'
 import type { Segment } from '../../explore/playback/segment.ts'
-import { causeSentence, explanationSentence } from '../failure/cause.ts'
+import { explanationOfStory, explanationSentence, needsSentence } from '../failure/cause.ts'
 import { operationsInConflict } from '../failure/conflict.ts'
 import type { Story } from '../failure/story.ts'
 import { Numbering, timelineColumns } from '../timeline/data.ts'
 import type { TimelineFile } from '../timeline/data.ts'
 import { dataWords, inputWords, outcomeWords } from '../text/data.ts'
-import { startOf } from '../failure/fault-section.ts'
-import { faultWords } from '../text/fault-words.ts'
-import { describeNetworkNoise } from '../text/network-words.ts'
 import { violationMarker } from '../text/violation-words.ts'
-import { count, duration, moment, plural, seedText } from '../text/words.ts'
+import { count, duration, plural, seedText } from '../text/words.ts'
 import { isLeading, roleChange, roleGlyph, roleWords } from '../trace/roles.ts'
 import { happenedWords, noteWords, rowWords, tellingOf } from '../trace/row-words.ts'
-import { sliceOf } from '../trace/slice.ts'
+import { causeEventsOf, sliceWithEvidence } from '../trace/fold.ts'
 import type { ExportedRun } from '../exports/exported-run.ts'
-import { bandsOf } from './bands.ts'
+import { bandsOf, MAX_BANDS } from './bands.ts'
 import type { Band } from './bands.ts'
-import { activityOf, redactorOf } from '../activity/readable.ts'
-import { type ActivityData, activityData } from '../activity/activity-data.ts'
-import { isRecord } from '../../sim/machine/records.ts'
+import { activityOf, type Redactor } from '../activity/readable.ts'
+import type { ActivityData } from '../activity/activity-data.ts'
+import { withAsyncReasons } from '../failure/async-history.ts'
+import { describeMissingFeatures } from '../failure/missing-features.ts'
+import { effectiveFaults } from '../failure/readable-story.ts'
+import { pageActivityOf } from './activity.ts'
+import { type FaultLine, faultLinesOf } from './fault-lines.ts'
+import { MAX_DEPTH, MAX_ITEMS, MAX_VALUE_LENGTH } from './state-words.ts'
+import { type StateColumns, States } from './states.ts'
+import { Texts } from './texts.ts'
 
 /** The results of analysing a failure with additional runs. */
 export interface Insight {
@@ -40,15 +44,7 @@ export interface ConflictCard {
   readonly name: string
   readonly words: string
   readonly about: string
-  /** The operation's return event, or its invocation if it never returned. */
-  readonly event: number
-}
-
-export interface FaultLine {
-  readonly time: string
-  readonly words: string
-  readonly proof: string
-  /** The event at which the fault began, or 0 if it never did. */
+  /** The operation's return event. It is the invocation for an action of an async node, or if it never returned. */
   readonly event: number
 }
 
@@ -85,7 +81,13 @@ export interface RunPageData {
   readonly figures: readonly string[]
   readonly faults: readonly FaultLine[]
   readonly faultsAbout: string
+  /** What happened to the operations, and the events that decide it. */
   readonly cause: string
+  readonly causeEvents: readonly number[]
+  /** The class of fault that the failure needs. */
+  readonly needs: string
+  /** Names the features that the code looked for and that are not simulated. */
+  readonly missing: string
   readonly odds: { readonly futures: number; readonly instants: readonly (readonly [event: number, failing: number])[] }
   /** The event that is marked as the violation; the last one of a run that passed. */
   readonly end: number
@@ -105,7 +107,7 @@ export interface RunPageData {
 }
 
 /** The events and state changes in columnar form. */
-export interface RunColumns {
+export interface RunColumns extends StateColumns {
   /** Microseconds. */
   readonly at: readonly number[]
   readonly kind: readonly number[]
@@ -118,11 +120,6 @@ export interface RunColumns {
   readonly body: readonly number[]
   readonly reason: readonly number[]
   readonly label: readonly number[]
-  /** For each state change: the node, event, field and new value, which is −1 if the field was removed. */
-  readonly stateNode: readonly number[]
-  readonly stateEvent: readonly number[]
-  readonly stateField: readonly number[]
-  readonly stateValue: readonly number[]
 }
 
 export interface PackedRun {
@@ -131,14 +128,8 @@ export interface PackedRun {
   readonly columns: RunColumns
 }
 
-/** Longer payloads and fields are truncated. `petrel replay` can show them in full. */
-const LONGEST_BODY = 5000
-const MAX_ITEMS = 300
-/** Limits the total text, so that a browser can still open the page. */
-const MAX_CHARACTERS = 100_000_000
 /** In a longer run, only the payloads leading up to the failure are included. */
 const MAX_BODIES = 200_000
-const MAX_STATE_CHANGES = 2_000_000
 const MAX_COLUMNS = 12
 
 /** Collects the data for a run's HTML report. */
@@ -148,27 +139,21 @@ export function runPageData(
   /** The node states, which may cover only the later part of the run. */
   captured: Segment | undefined,
   exports: readonly PageExport[],
+  /** Masks the credentials of the run, which its readable trace no longer lists. */
+  redact: Redactor,
 ): PackedRun {
   const { trace, story } = run
-  const slice = story && sliceOf(trace, story.violation)
+  const explanation = story && explanationOfStory(story)
+  const slice = story && sliceWithEvidence(trace, story.violation, explanation)
   const nodes = new Numbering()
   for (const node of [...(slice?.nodes ?? []), ...trace.nodes]) nodes.of(node)
   const texts = new Texts()
   const end = Math.min(story?.violation.atEvent ?? trace.events.length, trace.events.length)
   const bodiesFrom = Math.max(0, end - MAX_BODIES)
   const events = eventColumns(run, nodes, texts, bodiesFrom)
-  const { columns, parts, isWhole } = stateColumns(captured, nodes.names, texts, trace)
-  const decoded = activityOf(trace)
-  const finding = story?.violation.finding
-  const focus = story?.findingView?.focus
-  const activity =
-    decoded &&
-    activityData(
-      decoded,
-      story?.violation,
-      story?.plan?.faults,
-      finding && focus && ((rows) => focus(rows, decoded, finding)),
-    )
+  const { columns, parts, isWhole } = new States(trace, captured, nodes.names, texts, redact)
+  const activity = pageActivityOf(run)
+  const bands = bandsOf(trace, (node) => nodes.of(node))
   const telling = tellingOf(trace, story?.violation)
   const roles = trace.events.flatMap((event) => rolesOf(event, nodes))
   const left = [
@@ -178,13 +163,16 @@ export function runPageData(
     ...(texts.isFull ? ['Some payloads are omitted to limit the size of this report.'] : []),
     ...(bodiesFrom === 0 ? [] : [`Payloads are available from event #${bodiesFrom} on.`]),
     ...(isWhole ? [] : ['Some node states are omitted to limit the size of this report.']),
+    ...(bands.length < MAX_BANDS ? [] : [`Only the first ${count(MAX_BANDS)} faults and outages are shaded.`]),
     ...(captured === undefined ? [] : describeCapturedRange(captured, trace)),
   ]
   const data: RunPageData = {
     ...headOf(run),
     ...whyOf(story, insight),
+    ...faultsOf(run, insight, redact),
+    causeEvents: causeEventsOf(explanation),
     summary: summaryOf(run),
-    because: [...(story?.violation.because ?? []), ...severalLeaders(roles, end, nodes.names)],
+    because: [...reasonsOf(story), ...severalLeaders(roles, end, nodes.names)],
     end: slice?.rows.find(({ violated }) => violated)?.events.at(-1)?.number ?? end,
     expected: story?.violation.expected,
     actual: story?.violation.actual,
@@ -199,7 +187,7 @@ export function runPageData(
       words: rowWords(row, telling),
       violated: row.violated,
     })),
-    bands: bandsOf(trace, (node) => nodes.of(node)),
+    bands,
     roles,
     timeline: timelineOf(run),
     exports,
@@ -237,19 +225,33 @@ function summaryOf({ story, result }: ExportedRun): string {
   return result.verdict === 'unknown' ? `Inconclusive: ${result.reason ?? 'a checker gave up'}` : 'Every property held.'
 }
 
-function whyOf(story: Story | undefined, { bakedIn, required, cause, faultsBefore }: Insight) {
+function reasonsOf(story: Story | undefined): readonly string[] {
+  if (story === undefined) return []
+  const activity = activityOf(story.result?.trace)
+  const { because } = (activity?.trace.asyncNodes === undefined ? story : withAsyncReasons(story, activity)).violation
+  const unlistedCount = story.violation.operations.length - operationsInConflict(story).length
+  return unlistedCount === 0 ? because : [`The conflict has ${plural(unlistedCount, 'more operation')}.`, ...because]
+}
+
+function faultsOf(
+  { story, played, result, trace }: ExportedRun,
+  { required, faultsBefore }: Insight,
+  redact: Redactor,
+) {
+  const plan = story?.plan ?? { ...played.plan, faults: redact(effectiveFaults(played.plan, trace)) }
+  const { length } = plan.faults
+  return {
+    faults: faultLinesOf(plan, result, required),
+    faultsAbout:
+      faultsBefore === undefined || faultsBefore < length
+        ? `(${count(length)} planned)`
+        : `(${length} of ${count(faultsBefore)} faults)`,
+  }
+}
+
+function whyOf(story: Story | undefined, { bakedIn, cause }: Insight) {
   const { violation, plan, result } = story ?? {}
-  const events = result?.trace?.events ?? []
-  const began = new Map(
-    events.flatMap(({ kind, fault, number }) => (kind === 'fault' && fault !== undefined ? [[fault, number]] : [])),
-  )
-  const faults = [...(plan?.faults ?? [])].sort((a, b) => a.atMs - b.atMs || a.id - b.id)
-  const noise = describeNetworkNoise(plan, result).map((words): FaultLine => ({
-    time: 'always',
-    words,
-    proof: '',
-    event: 0,
-  }))
+  const isUndisturbed = plan?.faults.length === 0 && plan.scheduling === 'fixed'
   return {
     shape:
       violation === undefined
@@ -258,29 +260,9 @@ function whyOf(story: Story | undefined, { bakedIn, required, cause, faultsBefor
           ? violationMarker(violation)
           : violation.property,
     conflict: story === undefined ? [] : operationsInConflict(story).map((parts, index) => cardOf(story, parts, index)),
-    faults: noise.concat(
-      faults.map((fault): FaultLine => {
-        const proven = required?.find((one) => one.fault === fault.id)
-        const proof = proven === undefined ? '' : `without it ${proven.pass} of ${proven.of} runs pass`
-        // A script test's fault has another id in the trace than in the plan.
-        const event =
-          (fault.kind === 'choice'
-            ? events.find(({ atUs }) => atUs >= Math.round(fault.atMs * 1000))?.number
-            : began.get(fault.id)) ?? 0
-        return { time: moment(startOf(fault, { result })), words: faultWords(fault, '→'), proof, event }
-      }),
-    ),
-    faultsAbout:
-      faultsBefore === undefined || faultsBefore < faults.length
-        ? ''
-        : `(${faults.length} of ${count(faultsBefore)} faults)`,
-    cause:
-      (story && explanationSentence(story)) ??
-      (cause === undefined
-        ? plan?.faults.length === 0 && plan.scheduling === 'fixed'
-          ? 'no fault was injected'
-          : ''
-        : causeSentence(cause)),
+    cause: (story && explanationSentence(story)) ?? '',
+    needs: cause === undefined ? (isUndisturbed ? 'no fault was injected' : '') : needsSentence(cause, result),
+    missing: (story && describeMissingFeatures(story)) ?? '',
     odds: {
       futures: bakedIn?.futures ?? 0,
       instants: (bakedIn?.instants ?? []).map(({ atEvent, failing }) => [atEvent, failing] as const),
@@ -291,11 +273,13 @@ function whyOf(story: Story | undefined, { bakedIn, required, cause, faultsBefor
 function cardOf({ violation, result }: Story, parts: readonly string[], index: number): ConflictCard {
   const [head = '', times = '', events = '', served = ''] = parts
   const operation = result?.history.find(({ id }) => id === violation.operations[index])
+  // The steps of async nodes show no end for an action that returns nothing.
+  const end = result?.trace?.asyncNodes === undefined ? operation?.returnedAtEvent : undefined
   return {
     name: `T${index + 1}`,
     words: head.replace(/^T\d+ +/, '').replace('->', '→'),
     about: [`${times.replace('..', ' to ')} s`, events.replace('..', ' to '), served].filter(Boolean).join(' · '),
-    event: operation?.returnedAtEvent ?? operation?.invokedAtEvent ?? 0,
+    event: end ?? operation?.invokedAtEvent ?? 0,
   }
 }
 
@@ -353,7 +337,9 @@ function eventColumns({ trace, story }: ExportedRun, nodes: Numbering, texts: Te
       const notes = noteWords(event)
       return texts.of(`${happenedWords(event, telling)}${notes === '' ? '' : `; ${notes}`}`)
     }),
-    body: events.map(({ body, number }) => (body === undefined || number < bodiesFrom ? -1 : texts.of(long(body)))),
+    body: events.map(({ body, number }) =>
+      body === undefined || number < bodiesFrom ? -1 : texts.of(payloadWords(body)),
+    ),
     reason: events.map(({ reason }) => (reason === undefined ? -1 : texts.of(reason))),
     label: events.map(({ label }) => texts.of(label)),
   }
@@ -364,76 +350,9 @@ function describeCapturedRange({ from, to }: Segment, trace: Trace): readonly st
   return from === 0 ? [] : [`Node states are available from event #${from} on.`]
 }
 
-/** A row for each field that changed, node by node. */
-function stateColumns(segment: Segment | undefined, nodes: readonly NodeId[], texts: Texts, trace: Trace) {
-  const redact = redactorOf(trace)
-  const columns = {
-    stateNode: [] as number[],
-    stateEvent: [] as number[],
-    stateField: [] as number[],
-    stateValue: [] as number[],
-  }
-  const add = (node: number, event: number, field: string, value: number): void => {
-    columns.stateNode.push(node)
-    columns.stateEvent.push(event)
-    columns.stateField.push(texts.of(field))
-    columns.stateValue.push(value)
-  }
-  const parts = nodes.map(() => '')
-  if (segment === undefined) return { columns, parts, isWhole: true }
-  for (const [number, node] of nodes.entries()) {
-    let known: { readonly [field: string]: PlainData } = {}
-    const shown = new Map<string, number>()
-    for (const event of segment.changesOf(node)) {
-      if (columns.stateNode.length > MAX_STATE_CHANGES) return { columns, parts, isWhole: false }
-      const frame = segment.nodeAt(node, event)
-      if (frame === undefined) continue
-      parts[number] = frame.role
-      const now = frame.up ? fieldsOf(redact(frame.state)) : {}
-      for (const [field, value] of Object.entries(now)) {
-        if (known[field] === value && shown.has(field)) continue
-        const text = texts.of(long(value))
-        if (shown.get(field) !== text) add(number, event, field, text)
-        shown.set(field, text)
-      }
-      for (const field of shown.keys()) {
-        if (field in now) continue
-        shown.delete(field)
-        add(number, event, field, -1)
-      }
-      known = now
-    }
-    // The last captured values must not stand for those of later events.
-    if (segment.to < trace.events.length) for (const field of shown.keys()) add(number, segment.to + 1, field, -1)
-  }
-  return { columns, parts, isWhole: true }
-}
-
-function fieldsOf(state: PlainData): { readonly [field: string]: PlainData } {
-  return isRecord(state) ? ({ ...state } as { readonly [field: string]: PlainData }) : { state }
-}
-
-function long(value: unknown): string {
-  const words = dataWords(value, 7, { items: MAX_ITEMS })
-  return words.length <= LONGEST_BODY ? words : `${words.slice(0, LONGEST_BODY)}…`
-}
-
-/** Interns strings, and rejects long ones once the size limit is reached. */
-class Texts {
-  isFull = false
-  private characters = 0
-  private readonly numbering = new Numbering()
-
-  get all(): readonly string[] {
-    return this.numbering.names
-  }
-
-  of(text: string): number {
-    const before = this.numbering.names.length
-    if (this.isFull && text.length > 100) return -1
-    const number = this.numbering.of(text)
-    if (number === before) this.characters += text.length
-    if (this.characters > MAX_CHARACTERS) this.isFull = true
-    return number
-  }
+function payloadWords(value: unknown): string {
+  const budget = { items: MAX_ITEMS }
+  const words = dataWords(value, MAX_DEPTH, budget)
+  const isCut = budget.items < 0 || words.length > MAX_VALUE_LENGTH
+  return isCut ? `${words.slice(0, MAX_VALUE_LENGTH)} … (the rest is cut)` : words
 }

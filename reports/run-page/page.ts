@@ -6,8 +6,9 @@ import { type ExportForm, EXPORTS } from '../exports/exports.ts'
 import { type Insight, type PageExport, runPageData } from './data.ts'
 import { runPageDocument } from './document.ts'
 import type { Scenario } from '../../explore/scenario/scenario.ts'
+import { recoveryOf } from '../failure/readable-story.ts'
 import type { Story } from '../failure/story.ts'
-import { activityOf } from '../activity/readable.ts'
+import { activityOf, redactorOf } from '../activity/readable.ts'
 import { isTcp } from '../../sim/events/trace.ts'
 
 /** Above these sizes, the page offers the export command instead of embedding the file. */
@@ -39,7 +40,9 @@ export function pageOf(original: ExportedRun, insight: Insight): Iterable<string
     : captureEnd({ scenario, plan, wire, length: run.trace.events.length }, end, MAX_CAPTURED_EVENTS)
   const view = run.story?.findingView
   const findingHtml = run.story && view?.html(run.story.violation)
-  return runPageDocument(runPageData(run, insight, segment, exportsOf(run, segment)), findingHtml, view?.style)
+  const unmasked = (original.story && recoveryOf(original.story)?.trace) ?? original.trace
+  const data = runPageData(run, insight, segment, exportsOf(run, segment), redactorOf(unmasked))
+  return runPageDocument(data, findingHtml, view?.style)
 }
 
 function exportsOf(run: ExportedRun, segment: Segment | undefined): readonly PageExport[] {

@@ -19,22 +19,49 @@ export function foldSlice(
   violation: Violation,
   explanation: HistoryExplanation | undefined,
 ): FoldedSlice {
-  const evidence = explanation?.missed
-    ? [explanation.missed]
-    : (explanation?.supported ?? []).map((one) => one.evidence)
-  const named = evidence.flatMap(listDecidingEvents)
-  const carriers = listValueCarriers(trace, violation).map(({ number }) => number)
-  const slice = sliceOf(trace, violation, undefined, [...named, ...carriers])
+  const required = requiredEvents(trace, violation, explanation)
+  const slice = sliceOf(trace, violation, undefined, required)
+  const causes = causeEventsOf(explanation)
   const hasCause = explanation?.supported.length === 1
-  const related = new Set([...named, ...carriers, ...(explanation?.related ?? [])])
+  const related = new Set([...required, ...(explanation?.related ?? [])])
   const quietUntil = violation.operations.length === 0 ? 0 : (trace.events.find(endsQuietStart)?.number ?? 0)
   const isUnrelated = ({ number }: TraceEvent): boolean => (hasCause ? !related.has(number) : number < quietUntil)
   const isFolded = ({ events, violated }: SliceRow): boolean =>
     !violated && events.every((event) => isPlainTraffic(event) && isUnrelated(event))
   const rows = slice.rows
     .filter((row) => !isFolded(row))
-    .map((row) => ({ ...row, isCause: hasCause && row.events.some(({ number }) => named.includes(number)) }))
+    .map((row) => ({ ...row, isCause: row.events.some(({ number }) => causes.includes(number)) }))
   return { ...slice, rows, isExplained: explanation !== undefined, foldedRows: slice.rows.length - rows.length }
+}
+
+/** The slice before folding. It has the events that the explanation cites. */
+export function sliceWithEvidence(
+  trace: Trace,
+  violation: Violation,
+  explanation: HistoryExplanation | undefined,
+): Slice {
+  return sliceOf(trace, violation, undefined, requiredEvents(trace, violation, explanation))
+}
+
+/** The events that are marked as the cause. There are none unless the trace supports exactly one. */
+export function causeEventsOf(explanation: HistoryExplanation | undefined): readonly number[] {
+  return explanation?.supported.length === 1 ? citedEvents(explanation) : []
+}
+
+function citedEvents(explanation: HistoryExplanation | undefined): readonly number[] {
+  const evidence = explanation?.missed
+    ? [explanation.missed]
+    : (explanation?.supported ?? []).map((one) => one.evidence)
+  return evidence.flatMap(listDecidingEvents)
+}
+
+function requiredEvents(
+  trace: Trace,
+  violation: Violation,
+  explanation: HistoryExplanation | undefined,
+): readonly number[] {
+  const carriers = listValueCarriers(trace, violation).map(({ number }) => number)
+  return [...citedEvents(explanation), ...carriers]
 }
 
 function endsQuietStart({ kind }: TraceEvent): boolean {

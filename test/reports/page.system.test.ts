@@ -54,7 +54,7 @@ describe.skipIf(!hasBrowser)('the HTML report', () => {
     await page.type('#filter', 'get /CHARGES')
     expect(await onScreen(page, '.text')).toBe('GET /charges')
     await page.click('#show-events')
-    await expect.poll(() => onScreen(page, '.line[aria-selected=true]')).toContain('POST /charges')
+    await expect.poll(() => onScreen(page, '.line[aria-selected=true]')).toContain('GET /charges')
     expect(await page.evaluate('document.images.length')).toBe(0)
     expect(page.problems).toEqual([])
   })

@@ -66,8 +66,9 @@ export class ActivityView {
     }
     page.element('steps').setAttribute('style', `--lanes: ${this.lanes.length}`)
     page.element('steps').replaceChildren(...lines)
-    page.element('shown').textContent = `${shown.size} of ${rows.length} steps`
-    this.select(this.selected)
+    page.element('shown').textContent = `${shown.size} of ${rows.length + page.model.data.activity!.omitted} steps`
+    // A filter may hide the selected step, whose details must not stay beside other rows.
+    this.select(shown.has(this.selected!) ? this.selected : [...shown][0])
   }
 
   /** Callers are placed to the left of what they call, and replicas next to each other. */
@@ -164,9 +165,20 @@ export class ActivityView {
     this.select(shown[Math.max(0, Math.min(shown.length - 1, shown.indexOf(this.selected!) + by))])
   }
 
+  /** Selects the step of an event, and unfolds it if necessary. Returns false if the event has no step. */
+  selectEvent(event: number): boolean {
+    const own = this.rows.filter((row) => row.event === event)
+    const row = own.find(({ kind }) => kind === 'fault' || kind === 'operation') ?? own[0]
+    if (row === undefined) return false
+    this.selected = row
+    if (!this.elements.has(row)) this.expanded.add(row)
+    this.draw()
+    return true
+  }
+
   select(row: PageRow | undefined): void {
     const { page } = this
-    if (row === undefined) return
+    if (row === undefined) return page.element('details').replaceChildren()
     this.selected = row
     const group = this.rows.filter((other) => other === row || (row.group !== undefined && other.group === row.group))
     for (const [other, element] of this.elements) {
@@ -195,7 +207,8 @@ export class ActivityView {
     }
     for (const [name, text] of row.details ?? [])
       block(name, page.make('pre', name === 'Bytes' ? text : indent(text, 44)))
-    if (row.details === undefined && row.result !== undefined) block('Result', page.make('pre', indent(row.result, 44)))
+    const hasOwnResult = row.details === undefined || row.isWhole === true
+    if (hasOwnResult && row.result !== undefined) block('Result', page.make('pre', indent(row.result, 44)))
     const stack = (row.stack ?? []).map(({ name, file, line }) => `${name} ${file}:${line}`.trim())
     if (stack.length > 1) block('Stack', page.make('pre', stack.join('\n')))
     if (row.source === undefined) return section

@@ -1,6 +1,7 @@
 import type { PageElement } from '../../timeline/dom.ts'
 import type { RunView } from './run-view.ts'
 import { indent } from './indent.ts'
+import { sentence } from './why.ts'
 
 /** The details of the selected event: its payload, its delivery and the messages that it caused. */
 export function eventCard(page: RunView): readonly PageElement[] {
@@ -28,7 +29,7 @@ function oddsOf(page: RunView): readonly PageElement[] {
   if (last < 0) return []
   const [event, failing] = instants[last]!
   const words = `${failing} of ${futures} re-runs from #${event} with new randomness fail the same way.`
-  return [page.make('p', words, 'odds')]
+  return [Object.assign(sentence(page, words, 'p'), { className: 'odds' })]
 }
 
 function sentLabel({ model }: RunView, event: number): string {

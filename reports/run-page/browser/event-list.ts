@@ -9,6 +9,7 @@ export class EventList {
   readonly surface: Surface
   readonly rowHeight = 18
   readonly timeWidth = 52
+  readonly minWordsWidth = 170
   /** The line under the pointer; −1 for none. */
   hovered = -1
   /** The x coordinate of each node in the diagram. */
@@ -75,9 +76,10 @@ export class EventList {
   layOut(): void {
     const { page } = this
     const nodes = page.columns
-    const room = Math.max(120, this.box.clientWidth * 0.46 - this.timeWidth)
+    const room = Math.max(120, page.element('chart').clientWidth * 0.46 - this.timeWidth)
     this.columnWidth = Math.max(26, Math.min(68, room / Math.max(1, nodes.length)))
     this.places = new Map(nodes.map((node, index) => [node, (index + 0.5) * this.columnWidth]))
+    page.element('chart').setAttribute('style', `--width: ${this.timeWidth + this.width + this.minWordsWidth}px`)
     page.element('tall').style['height'] = `${this.tallHeight}px`
   }
 
@@ -103,7 +105,7 @@ export class EventList {
   line(index: number, top: number, hasCone: boolean): PageElement {
     const { page, timeWidth, width } = this
     const { rows, model } = page
-    const { events, words, violated } = rows.at(index)
+    const { events, words, violated, exception } = rows.at(index)
     const line = page.make('div', '', 'line')
     line.id = `line-${index}`
     line.setAttribute('role', 'option')
@@ -116,14 +118,13 @@ export class EventList {
     line.style['top'] = `${top}px`
     const time = page.make('span', (model.atMs(events[0]!) / 1000).toFixed(3), 'time')
     time.style['width'] = `${timeWidth}px`
-    const said = page.make(
-      'span',
-      violated && model.data.shape !== '' ? `${words}  ⇐ ${model.data.shape}` : words,
-      'words',
-    )
+    const said = page.make('span', words, 'words')
     said.style['marginLeft'] = `${width}px`
     said.title = words
+    const isCause = events.some((event) => model.data.causeEvents.includes(event))
+    const marks = [isCause && '⇐ cause', violated && '⇐ violation', exception && `(${exception})`].filter(Boolean)
     line.append(time, said)
+    if (marks.length > 0) line.append(page.make('b', marks.join(' '), isCause || violated ? 'flag' : 'flag exception'))
     return line
   }
 
@@ -148,6 +149,8 @@ export class EventList {
     const { page, surface, rowHeight, width, places, columnWidth, box } = this
     const height = box.clientHeight
     const pen = page.penOf(surface, width, height)
+    surface.style['width'] = `${width}px`
+    surface.style['height'] = `${height}px`
     surface.style['left'] = `${this.timeWidth}px`
     const { rows, model, row: selected, colour } = page
     if (rows.length === 0) return

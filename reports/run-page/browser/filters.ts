@@ -38,6 +38,15 @@ export class Filters {
     this.columns = [...shown.filter((node) => !this.hidden.has(node)), ...added]
   }
 
+  /** Says in the titles of the menus what the diagram and the list leave out. */
+  tellHidden(): void {
+    const { page, columns, hiddenTypes } = this
+    const nodeCount = page.model.data.nodes.length
+    page.element('nodes-title').textContent =
+      columns.length === nodeCount ? 'Nodes' : `Nodes (${columns.length} of ${nodeCount})`
+    page.element('types-title').textContent = hiddenTypes.size === 0 ? 'Types' : `Types (${hiddenTypes.size} hidden)`
+  }
+
   choice(name: string, isOn: boolean, choose: (isOn: boolean) => void): PageElement {
     const { page } = this
     const label = page.make('label', '')

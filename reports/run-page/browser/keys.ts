@@ -1,4 +1,4 @@
-import type { PageEvent } from '../../timeline/dom.ts'
+import type { PageElement, PageEvent } from '../../timeline/dom.ts'
 import { before } from './halving.ts'
 import type { RunPage } from './run-page.ts'
 
@@ -9,7 +9,16 @@ export class Keys {
   constructor(page: RunPage) {
     this.page = page
     page.page.addEventListener('keydown', (event) => this.pressed(event))
-    page.element('keys').addEventListener('click', () => this.help())
+    page.page.addEventListener('click', ({ target }) => this.closeMenus(target))
+    for (const id of ['keys', 'activity-keys']) page.element(id).addEventListener('click', () => this.help())
+  }
+
+  /** Closes the menus, except the one that contains `target`. */
+  closeMenus(target: PageElement | null): void {
+    for (const id of ['save', 'nodes', 'types']) {
+      const menu = this.page.element(id)
+      if (!menu.contains(target)) menu.open = false
+    }
   }
 
   help(): void {
@@ -20,28 +29,29 @@ export class Keys {
 
   pressed(event: PageEvent): void {
     if (event.ctrlKey || event.metaKey || event.altKey) return
-    const tag = event.target?.tagName ?? ''
     const { page } = this
+    if (page.element('help').open && event.key !== '?') return
+    const isTyping = event.target === page.element('search') || event.target === page.element('filter')
     if (event.key === 'Escape') {
-      if (tag === 'INPUT') page.element(page.showsActivity ? 'steps' : 'events').focus()
+      this.closeMenus(null)
+      if (event.target?.tagName === 'INPUT') page.element(page.showsActivity ? 'steps' : 'events').focus()
       return
     }
-    if (tag === 'INPUT') {
+    if (isTyping) {
       if (event.key === 'Enter' && !page.showsActivity) page.goToNext(event.shiftKey ? -1 : 1)
       return
     }
-    const move = this.moves(tag === 'SUMMARY' || tag === 'BUTTON')[event.key]
+    const move = this.moves()[event.key]
     if (move === undefined) return
     event.preventDefault()
     move()
   }
 
-  /** @param isControl whether the focused element handles navigation keys itself. */
-  moves(isControl: boolean): { readonly [key: string]: (() => void) | undefined } {
+  moves(): { readonly [key: string]: (() => void) | undefined } {
     const { page } = this
     if (page.showsActivity) {
       const [j, k] = [1, -1].map((by) => () => page.activity!.move(by))
-      return { j, k, ArrowDown: j, ArrowUp: k, '/': () => page.element('filter').focus() }
+      return { j, k, ArrowDown: j, ArrowUp: k, '/': () => page.element('filter').focus(), '?': () => this.help() }
     }
     const { rows, row, model } = page
     const inSight = Math.max(1, Math.floor(page.list.box.clientHeight / page.list.rowHeight) - 2)
@@ -76,6 +86,6 @@ export class Keys {
       Home: letters.g,
       End: letters.G,
     }
-    return isControl ? letters : { ...letters, ...arrows }
+    return { ...letters, ...arrows }
   }
 }

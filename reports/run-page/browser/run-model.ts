@@ -7,12 +7,18 @@ export interface Row {
   readonly events: readonly number[]
   readonly words: string
   readonly violated: boolean
+  /** Why the row would not be listed if it were not selected. */
+  readonly exception?: string | undefined
 }
 
 /** A field of a node at some event. */
 export interface Field {
   readonly name: string
+  /** The text, which may be cut. */
   readonly value: string
+  readonly isCut: boolean
+  /** Equal exactly for equal whole values. */
+  readonly identity: number | string
   /** The event that last changed it. */
   readonly since: number
 }
@@ -65,6 +71,10 @@ export class RunModel {
 
   text(column: string, event: number): string {
     return this.texts[this.of(column, event)] ?? ''
+  }
+
+  rowOf(event: number): Row {
+    return { events: [event], words: `#${event} ${this.text('words', event)}`, violated: event === this.violatedAt }
   }
 
   kind(event: number): string {
@@ -148,12 +158,16 @@ export class RunModel {
   /** A node's state after an event. */
   fieldsAt(node: number, event: number): ReadonlyMap<string, Field> {
     const fields = new Map<string, Field>()
-    const { stateEvent, stateField, stateValue } = this.columns
+    const { stateEvent, stateField, stateValue, stateIdentity, stateIsCut } = this.columns
     for (let row = this.stateFrom[node]!; row < this.stateFrom[node + 1]! && stateEvent![row]! <= event; row++) {
       const name = this.texts[stateField![row]!]!
       const value = this.texts[stateValue![row]!]
-      if (value === undefined) fields.delete(name)
-      else fields.set(name, { name, value, since: stateEvent![row]! })
+      if (value === undefined) {
+        fields.delete(name)
+        continue
+      }
+      const identity = stateIdentity![row] || value
+      fields.set(name, { name, value, identity, isCut: stateIsCut![row] === 1, since: stateEvent![row]! })
     }
     return fields
   }

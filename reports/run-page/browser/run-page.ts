@@ -37,6 +37,8 @@ export class RunPage implements RunView {
   isStory: boolean
   showsCone = false
   search: Search
+  /** Whether the user has gone to a match of the current search. */
+  hasJumped = false
   isWaiting = false
   readonly colours = new Map<string, string>()
   readonly colour: (name: string) => string
@@ -50,7 +52,7 @@ export class RunPage implements RunView {
     this.colour = (name) => this.colourOf(name)
     this.search = new Search(model, '')
     this.filters = new Filters(this)
-    this.rows = new StoryRows(model, () => true)
+    this.rows = new StoryRows(model, () => true, this.cursor)
     tellWhy(this)
     this.list = new EventList(this)
     this.strip = new Strip(this)
@@ -60,6 +62,8 @@ export class RunPage implements RunView {
     this.controls()
     this.listRows()
     this.showActivity(this.activity !== undefined && !window.location.hash.includes('ev='))
+    // Selecting a step scrolls a narrow page past the cause.
+    window.scrollTo(0, 0)
   }
 
   /** Switches between what programs did and the simulator's events. */
@@ -78,6 +82,10 @@ export class RunPage implements RunView {
     return this.filters.columns
   }
 
+  isHidden(node: number): boolean {
+    return this.filters.hidden.has(node)
+  }
+
   element(id: string): PageElement {
     return this.page.getElementById(id)!
   }
@@ -92,7 +100,7 @@ export class RunPage implements RunView {
   /** A button that jumps to an event. */
   link(event: number, words: string): PageElement {
     const link = this.make('button', words, 'link')
-    link.addEventListener('click', () => this.seek(event))
+    link.addEventListener('click', () => this.jumpTo(event))
     return link
   }
 
@@ -115,11 +123,14 @@ export class RunPage implements RunView {
       this.writeAddress()
       this.draw()
     })
-    window.addEventListener('resize', () => this.draw())
+    window.addEventListener('resize', () => {
+      if (!this.showsActivity) this.table.draw()
+      this.draw()
+    })
     window.addEventListener('hashchange', () => {
       this.readAddress()
       this.listRows()
-      this.seek(this.cursor)
+      this.showActivity(this.showsActivity && !window.location.hash.includes('ev='))
     })
     window.matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => {
       this.colours.clear()
@@ -136,9 +147,10 @@ export class RunPage implements RunView {
 
   /** Rebuilds the rows after a filter has changed. */
   listRows(): void {
-    const { model, filters } = this
+    const { model, filters, cursor } = this
     const isShown = (event: number): boolean => filters.isShown(event)
-    this.rows = this.isStory ? new StoryRows(model, isShown) : new EventRows(model, isShown)
+    this.rows = this.isStory ? new StoryRows(model, isShown, cursor) : new EventRows(model, isShown, cursor)
+    filters.tellHidden()
     this.element('story').setAttribute('aria-pressed', String(this.isStory))
     this.element('all').setAttribute('aria-pressed', String(!this.isStory))
     this.element('story').textContent = `Causal chain (${model.data.story.length})`
@@ -158,6 +170,7 @@ export class RunPage implements RunView {
 
   find(query: string): void {
     this.search = new Search(this.model, query)
+    this.hasJumped = false
     this.element('search').value = query
     const found = this.search.isEmpty ? '' : `${this.search.count().toLocaleString('en')} found`
     this.element('matches').textContent = found
@@ -172,6 +185,9 @@ export class RunPage implements RunView {
       if (next !== undefined) this.seek(next)
       return
     }
+    const first = this.hasJumped ? 0 : search.namedEvent
+    this.hasJumped = true
+    if (first > 0) return this.seek(first)
     // Wrap around at the end.
     for (let steps = 1; steps <= model.length; steps++) {
       const event = 1 + ((cursor - 1 + by * steps + model.length) % model.length)
@@ -188,11 +204,19 @@ export class RunPage implements RunView {
     this.seek(row.events.at(-1)!)
   }
 
+  jumpTo(event: number): void {
+    this.seek(event)
+    if (!this.showsActivity) this.element('events').scrollIntoView({ block: 'nearest' })
+  }
+
   /** Selects an event and updates all panels. */
   seek(event: number): void {
-    if (this.showsActivity) return this.activity!.select(this.activity!.rows.find((row) => row.event >= event))
+    if (this.showsActivity && this.activity!.selectEvent(event)) return
     this.cursor = Math.max(1, Math.min(this.model.length, event))
+    if (this.showsActivity) return this.showActivity(false)
     this.row = this.rows.indexOf(this.cursor)
+    const isListed = this.rows.length > 0 && this.rows.at(this.row).events.includes(this.cursor)
+    if (!isListed || this.rows.extra > 0) this.listRows()
     this.list.layOut()
     this.list.bring(this.row)
     this.element('card').replaceChildren(...eventCard(this))
@@ -254,13 +278,11 @@ export class RunPage implements RunView {
     return colour
   }
 
-  /** Sizes a canvas for the screen's pixel density and returns its context. */
+  /** Sets the resolution of a canvas for the screen's pixel density and returns its context. */
   penOf(surface: Surface, width: number, height: number): Pen {
     const ratio = this.window.devicePixelRatio
     surface.width = Math.round(width * ratio)
     surface.height = Math.round(height * ratio)
-    surface.style['width'] = `${width}px`
-    surface.style['height'] = `${height}px`
     const pen = surface.getContext('2d')
     pen.setTransform(ratio, 0, 0, ratio, 0, 0)
     return pen

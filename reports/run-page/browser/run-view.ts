@@ -15,12 +15,15 @@ export interface RunView {
   readonly search: Search
   /** Nodes that have a column, in their order. */
   readonly columns: readonly number[]
+  isHidden(node: number): boolean
   readonly colour: (name: string) => string
   element(id: string): PageElement
   make(tag: string, text: string, className?: string): PageElement
   /** A button that jumps to an event. */
   link(event: number, words: string): PageElement
   seek(event: number): void
+  /** Like `seek`, but also scrolls a narrow page to the list. */
+  jumpTo(event: number): void
   goToRow(index: number): void
   hideNode(node: number, isHidden: boolean): void
   /** Rebuilds the list after a filter has changed. */

@@ -1,5 +1,6 @@
 import type { PageElement, PageEvent, Pen, Surface } from '../../timeline/dom.ts'
 import { lanesOf } from '../../timeline/lanes.ts'
+import type { Lanes } from '../../timeline/lanes.ts'
 import { paint, pixelOf } from '../../timeline/painting.ts'
 import type { Scene } from '../../timeline/painting.ts'
 import { Viewport } from '../../timeline/viewport.ts'
@@ -12,6 +13,9 @@ export class Strip {
   readonly below: Surface
   readonly viewport: Viewport
   readonly labels: ReadonlyMap<number, string>
+  /** More lanes would leave the event list too little room. */
+  readonly maxLanes = 5
+  readonly maxConflictLanes = 8
   isDragged = false
 
   constructor(page: RunView) {
@@ -22,7 +26,12 @@ export class Strip {
     const core = data.timeline.violations[0]?.core ?? []
     this.labels = new Map(core.map((row, index) => [row, `T${index + 1}`]))
     const endMs = Math.max(0.001, page.model.atMs(page.model.length))
-    this.viewport = new Viewport(this.surface, { ...lanesOf(data.timeline, -1, true, core), first: 0, last: endMs })
+    const conflictLaneCount = new Set(core.map((row) => data.timeline.operations.process[row])).size
+    const lanes = this.shareLastLane(lanesOf(data.timeline, -1, true, core), conflictLaneCount)
+    this.viewport = new Viewport(this.surface, { ...lanes, first: 0, last: endMs }, 20)
+    const { scaleHeight, laneHeight } = this.viewport
+    this.surface.style['height'] = `${scaleHeight + lanes.lanes.length * laneHeight}px`
+    this.below.className = data.odds.instants.length === 0 ? '' : 'with-odds'
     this.fit()
     const box = page.element('strip')
     box.addEventListener('pointerdown', (event) => {
@@ -31,8 +40,19 @@ export class Strip {
       this.seek(event)
     })
     box.addEventListener('pointermove', (event) => this.isDragged && this.seek(event))
-    box.addEventListener('pointerup', () => (this.isDragged = false))
+    for (const type of ['pointerup', 'pointercancel']) box.addEventListener(type, () => (this.isDragged = false))
     box.addEventListener('wheel', (event) => this.wheel(event), { passive: false })
+  }
+
+  /** Draws the clients that do not fit in one lane, so that no operation is missing. Those in conflict come first. */
+  shareLastLane(all: Lanes, conflictLaneCount: number): Lanes {
+    const ownCount = Math.max(this.maxLanes - 1, Math.min(conflictLaneCount, this.maxConflictLanes))
+    const others = all.lanes.slice(ownCount)
+    if (others.length <= 1) return all
+    const rows = others.flatMap((lane) => lane.rows).sort((a, b) => all.from[a]! - all.from[b]!)
+    const shared = { name: `${others.length} others`, rows, isShared: true }
+    const laneOf = all.laneOf.map((lane) => Math.min(lane, ownCount))
+    return { ...all, laneOf, lanes: [...all.lanes.slice(0, ownCount), shared] }
   }
 
   /** Zooms to the events that led to the failure, with a small margin. */
@@ -65,7 +85,7 @@ export class Strip {
   wheel(event: PageEvent): void {
     event.preventDefault()
     const { deltaX, deltaY, shiftKey } = event
-    if (shiftKey) this.viewport.pan(0, deltaY + deltaX)
+    if (shiftKey) this.viewport.pan(deltaY + deltaX, 0)
     else if (Math.abs(deltaX) > Math.abs(deltaY)) this.viewport.pan(deltaX, 0)
     else this.viewport.zoom(Math.exp(deltaY / 400), this.viewport.shareAt(event))
     this.page.draw()
@@ -90,7 +110,7 @@ export class Strip {
     const file = page.model.data.timeline
     const { lanes, from, to, scroll, nameWidth, scaleHeight, laneHeight } = viewport
     const points = new Float64Array(file.operations.from.length).fill(Number.NaN)
-    const look = { labels, stuck: -1, found: undefined, selected: -1, points, colour: page.colour, byTime: true }
+    const look = { labels, stuck: -1, found: undefined, selected: -1, points, colour: page.colour }
     return { file, lanes, from, to, scroll, width, height, nameWidth, scaleHeight, laneHeight, ...look }
   }
 

@@ -17,49 +17,53 @@ export function tellWhy(page: RunView): void {
   if (data.source !== undefined) page.element('summary').append(page.make('small', ` at ${data.source}`))
   page.element('figures').textContent = data.figures.join(' · ')
   page.element('replay').textContent = data.replay
+  page.element('missing').textContent = data.missing
+  fill('cause', data.cause === '' ? [] : [sentence(page, asSentence(data.cause), 'p')])
   fill('comparison', comparison(page))
   fill(
     'conflict',
     data.conflict.map(({ name, words, about, event }) => {
-      const card = page.make('button', '', 'card')
-      card.append(page.make('b', name), page.make('span', words), page.make('small', about))
-      card.addEventListener('click', () => page.seek(event))
+      const card = page.make('div', '', 'card')
+      card.append(page.link(event, name), page.make('span', words), sentence(page, about, 'small'))
+      card.addEventListener('click', ({ target }) => target?.tagName !== 'BUTTON' && page.jumpTo(event))
       return card
     }),
   )
   fill(
     'because',
-    data.because.map((text) => sentence(page, text)),
+    data.because.map((text) => sentence(page, text, 'li')),
   )
   fill(
     'sections',
     (data.activity?.sections ?? []).map(({ name, about, lines }) => {
       const box = page.make('details', '')
-      box.open = name === 'WAITING'
-      box.append(
-        page.make('summary', `${name[0]}${name.slice(1).toLowerCase()} ${about}`),
-        page.make('pre', lines.join('\n')),
-      )
+      box.open = name === 'WAITING' || name === 'ACTIONS'
+      const title = page.make('summary', `${name[0]}${name.slice(1).toLowerCase()} `)
+      title.append(page.make('span', about, 'note'))
+      box.append(title, page.make('pre', lines.join('\n')))
       return box
     }),
   )
   fill(
     'faults',
     data.faults.map((fault) => {
-      const card = page.make('button', '', 'card')
+      const card = page.make(fault.event > 0 ? 'button' : 'div', '', 'card')
       card.append(page.make('b', fault.time), page.make('span', fault.words), page.make('small', fault.proof))
-      card.addEventListener('click', () => fault.event > 0 && page.seek(fault.event))
+      card.addEventListener('click', () => fault.event > 0 && page.jumpTo(fault.event))
       return card
     }),
   )
   page.element('faults-about').textContent = data.faultsAbout
-  page.element('cause').textContent =
-    data.cause === '' ? '' : `${data.cause.charAt(0).toUpperCase()}${data.cause.slice(1)}.`
+  page.element('needs').textContent = data.needs === '' ? '' : asSentence(data.needs)
   fill(
     'left',
     data.left.map((text) => page.make('p', text)),
   )
   tellExports(page)
+}
+
+export function asSentence(text: string): string {
+  return text.endsWith('.') ? text : `${text.charAt(0).toUpperCase()}${text.slice(1)}.`
 }
 
 /** The expected and the actual value. In values of several lines, the lines that the other lacks are marked. */
@@ -76,17 +80,17 @@ export function comparison(page: RunView): readonly PageElement[] {
 }
 
 /** Renders a sentence with references such as T1 and #412 as links to their events. */
-export function sentence(page: RunView, text: string): PageElement {
-  const line = page.make('li', '', text.endsWith('\n') ? 'verbatim' : '')
+export function sentence(page: RunView, text: string, tag: string): PageElement {
+  const line = page.make(tag, '', text.endsWith('\n') ? 'verbatim' : '')
   if (text.endsWith('\n')) {
     line.append(page.make('pre', text))
     return line
   }
-  for (const part of text.split(/\b(T\d+)\b|(#\d+)/)) {
+  for (const part of text.split(/\b(T\d+)\b|(?<!\w)(#\d+)\b/)) {
     if (part === undefined || part === '') continue
     const card = page.model.data.conflict.find(({ name }) => name === part)
     const event = card?.event ?? (/^#\d+$/.test(part) ? Number(part.slice(1)) : 0)
-    line.append(event > 0 ? page.link(event, part) : page.make('span', part))
+    line.append(event > 0 && event <= page.model.length ? page.link(event, part) : page.make('span', part))
   }
   return line
 }
@@ -108,4 +112,4 @@ export function tellExports(page: RunView): void {
 }
 
 /** The functions whose source is embedded in the page. */
-export const WHY_FUNCTIONS = [tellWhy, comparison, sentence, tellExports]
+export const WHY_FUNCTIONS = [tellWhy, asSentence, comparison, sentence, tellExports]
