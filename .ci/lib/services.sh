@@ -38,6 +38,7 @@ wait_for_server() { # wait_for_server NAME PORT
 browser() {
   [ -n "${PETREL_TEST_BROWSER:-}" ] || command -v chromium chromium-browser google-chrome >/dev/null ||
     from_debian chromium || true
+  [ -n "${PETREL_TEST_FIREFOX:-}" ] || command -v firefox-esr firefox >/dev/null || from_debian firefox-esr || true
 }
 
 # The Maelstrom tests build a Go program. Debian 12's Go is too old for that.
