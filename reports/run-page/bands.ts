@@ -38,7 +38,7 @@ export function bandsOf({ events }: Trace, numberOf: (node: NodeId) => number): 
     open.delete(event.fault)
   }
   for (const [node, from] of down) bands.push({ words: `${node} is down`, from, to: events.length, nodes: [] })
-  for (const event of open.values()) if (lasts(event.body as Fault | undefined)) end(event, events.length)
+  for (const event of open.values()) end(event, lasts(event.body as Fault | undefined) ? events.length : event.number)
   return bands.sort((a, b) => a.from - b.from).slice(0, MAX_BANDS)
 }
 

@@ -156,6 +156,9 @@ export function runPageData(
   const bands = bandsOf(trace, (node) => nodes.of(node))
   const telling = tellingOf(trace, story?.violation)
   const roles = trace.events.flatMap((event) => rolesOf(event, nodes))
+  // The values of async nodes may go wrong after the action that caused it has returned.
+  const violatedRow = trace.asyncNodes === undefined ? slice?.rows.find(({ violated }) => violated) : undefined
+  const marked = violatedRow?.events.at(-1)?.number ?? end
   const left = [
     ...(activity === undefined || activity.omitted === 0
       ? []
@@ -173,7 +176,7 @@ export function runPageData(
     causeEvents: causeEventsOf(explanation),
     summary: summaryOf(run),
     because: [...reasonsOf(story), ...severalLeaders(roles, end, nodes.names)],
-    end: slice?.rows.find(({ violated }) => violated)?.events.at(-1)?.number ?? end,
+    end: marked,
     expected: story?.violation.expected,
     actual: story?.violation.actual,
     source: story?.violation.source?.replace(/^.*[\\/]/, ''),
@@ -185,7 +188,7 @@ export function runPageData(
     story: (slice?.rows ?? []).map((row) => ({
       events: row.events.map(({ number }) => number),
       words: rowWords(row, telling),
-      violated: row.violated,
+      violated: row.events.some(({ number }) => number === marked),
     })),
     bands,
     roles,

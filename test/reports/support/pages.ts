@@ -49,7 +49,7 @@ export function idleNodes(states: readonly object[]): string {
   return htmlOf(scenario, planRun(scenario, 1, scenario.defaults, { nemesis: [] }))
 }
 
-/** A customer who repeats an order whose response is lost. */
+/** A customer who repeats an order whose response is lost, after the action has returned. */
 export function ordersScenario(): Scenario {
   const shop = role({
     start(node) {
@@ -64,7 +64,7 @@ export function ordersScenario(): Scenario {
   })
   const post = (body: string) =>
     fetch('http://shop/orders', { method: 'POST', body, signal: AbortSignal.timeout(5000) })
-  const order = async (id: string) => void (await post(id).catch(() => post(id)))
+  const order = async (id: string) => void (await post(id).catch(() => setTimeout(order, 1000, id)))
   const customer = role({ start: () => ({}), actions: { order: (_, draw) => order(draw.unique()) } })
   return defineAsyncScenario({ name: 'orders', roles: { shop, customer }, exactlyOnce: (orders) => orders })
 }
