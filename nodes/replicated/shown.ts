@@ -1,5 +1,6 @@
 /** What the HTTP API and `petrel client` say about the servers, and about a request without an answer. */
 import type { AskedOutcome, ServerStatus } from '../raft/messages/asking.ts'
+import { NO_SESSION } from '../raft/messages/refusal.ts'
 import type { ShownAnswer } from './definition.ts'
 
 export interface ShownFailure extends Omit<ShownAnswer, 'outcome'> {
@@ -7,7 +8,11 @@ export interface ShownFailure extends Omit<ShownAnswer, 'outcome'> {
 }
 
 export function showFailure(result: AskedOutcome): ShownFailure {
-  if (result.outcome === 'failed') return { outcome: 'failed', text: `not done: ${result.reason}`, document: result }
+  if (result.outcome === 'failed') {
+    // A session is internal, and opening one is only the first step that needs a quorum.
+    const explanation = result.reason === NO_SESSION ? 'no majority of the servers answered in time' : result.reason
+    return { outcome: 'failed', text: `not done: ${explanation}`, document: result }
+  }
   const reason = result.outcome === 'unknown' ? result.reason : 'another answer came'
   return {
     outcome: 'unknown',

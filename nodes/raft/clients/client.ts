@@ -2,7 +2,7 @@ import type { Address, ClientContext, ClientMachine, Millis, NodeId, PlainData }
 import { type ClusterChange, isClusterChange } from '../messages/cluster-change.ts'
 import type { ClientReply, RaftMessage } from '../messages/messages.ts'
 import type { Command, StateMachine } from '../messages/state-machine.ts'
-import { STORE_IS_FULL } from '../messages/refusal.ts'
+import { NO_SESSION, STORE_IS_FULL } from '../messages/refusal.ts'
 
 /** One operation of a client's workload. */
 export interface ClientOperation {
@@ -314,7 +314,7 @@ function giveUp(client: Configuration, state: RaftClientState, ctx: Ctx): void {
   const { current } = state
   if (current === null) return
   if (isRead(client, current)) ctx.history.fail(current.id, 'no answer in time')
-  else if (sessionFor(client, state) === null) ctx.history.fail(current.id, 'no session in time')
+  else if (sessionFor(client, state) === null) ctx.history.fail(current.id, NO_SESSION)
   else ctx.history.info(current.id, 'no answer in time')
   state.leader = null
   finish(client, state, ctx)

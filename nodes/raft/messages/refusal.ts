@@ -20,3 +20,6 @@ export function requestRefusal(stateMachine: StateMachine, { session, command }:
 
 /** Begins the reason of a command that has failed because the store has no room for it. */
 export const STORE_IS_FULL = 'the store is full'
+
+/** The reason of a command that failed because its client could not open a session before the timeout. */
+export const NO_SESSION = 'no session in time'

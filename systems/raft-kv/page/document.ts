@@ -14,7 +14,7 @@ h1 { font-size: 1.3rem; margin: 0 } h2 { font-size: 1rem; margin: 1.4rem 0 .3rem
 table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums }
 th, td { text-align: left; padding: .15rem .6rem .15rem 0; border-bottom: 1px solid var(--line); font-weight: normal }
 tr.leader > * { font-weight: bold } tr.silent { color: var(--failed) } thead { color: var(--muted) }
-.scrolls { overflow-x: auto } tbody th { overflow-wrap: anywhere }
+#state { overflow-wrap: anywhere } .scrolls { overflow-x: auto } tbody th { overflow-wrap: anywhere }
 @media (max-width: 30rem) { body { padding: 1rem .8rem } table { font-size: .85rem } th, td { padding-right: .35rem }
   input { font-size: 16px } input, button { min-height: 44px } button { margin-bottom: .3rem } }
 .fields { display: grid; grid-template-columns: repeat(auto-fit, minmax(12rem, 1fr)); gap: .5rem; margin: .3rem 0 .6rem }

@@ -18,6 +18,8 @@ interface ApiDocument {
   readonly outcome?: 'yes' | 'no' | 'failed' | 'unknown'
   readonly error?: string
   readonly value?: string | null
+  /** The value that a write has found. */
+  readonly previous?: string | null
   readonly servers?: readonly ServerRow[]
 }
 
@@ -28,6 +30,7 @@ export class DictionaryPage {
   readonly path: string
   /** The local time of the last successful poll. */
   heardAt = ''
+  servers: readonly ServerRow[] = []
   asked = 0
 
   constructor(page: Page, window: PageWindow, path: string) {
@@ -78,17 +81,24 @@ export class DictionaryPage {
     try {
       const response = await this.window.fetch('/api/status', { signal: AbortSignal.timeout(5000) })
       const { servers, error } = (await response.json()) as ApiDocument
-      if (servers === undefined) throw new Error(error)
-      this.show(servers)
+      if (servers !== undefined) this.show(servers)
+      else this.showStale(`${response.status >= 500 ? 'answers, but cannot serve' : 'refuses'} the request: ${error}`)
     } catch {
-      const since = this.heardAt === '' ? '' : ` The data below is from ${this.heardAt}.`
-      this.tellState('unknown', `This page's own server does not answer.${since}`)
+      this.showStale('does not answer')
     }
     this.window.setTimeout(() => void this.look(), 1000)
   }
 
+  /** Keeps the last numbers, but no longer claims to know the roles. */
+  showStale(failure: string): void {
+    const since = this.heardAt === '' ? '' : ` The data below is from ${this.heardAt}.`
+    this.tellState('unknown', `This page's own server ${failure}.${since}`)
+    this.element('servers').replaceChildren(...this.servers.map((server) => this.rowOf(server, false)))
+  }
+
   show(servers: readonly ServerRow[]): void {
     this.heardAt = new Date().toLocaleTimeString()
+    this.servers = servers
     const leaders = servers.filter(({ status }) => status?.['role'] === 'leader')
     const leader = leaders.sort((a, b) => Number(b.status!['term']) - Number(a.status!['term']))[0]
     const heard = servers.filter(({ status }) => status !== null).length
@@ -96,15 +106,17 @@ export class DictionaryPage {
       this.tellState('failed', `Only ${heard} of ${servers.length} servers respond, which is not a quorum.`)
     else if (leader === undefined) this.tellState('unknown', 'There is currently no leader.')
     else this.tellState('yes', `${leader.server} leads in term ${leader.status!['term']}.`)
-    this.element('servers').replaceChildren(
-      ...servers.map(({ server, status }) => {
-        const row = this.make('tr', '', status === null ? 'silent' : String(status['role']))
-        const cells = ['role', 'term', 'lastIndex', 'commitIndex', 'lastApplied']
-        const words = status === null ? ['does not answer', '', '', '', ''] : cells.map((name) => String(status[name]))
-        row.append(this.make('th', server), ...words.map((word) => this.make('td', word)))
-        return row
-      }),
-    )
+    this.element('servers').replaceChildren(...servers.map((server) => this.rowOf(server, true)))
+  }
+
+  rowOf({ server, status }: ServerRow, isCurrent: boolean): PageElement {
+    const className = status === null ? 'silent' : String(status['role'])
+    const role = status === null ? 'does not answer' : String(status['role'])
+    const numbers = ['term', 'lastIndex', 'commitIndex', 'lastApplied'].map((name) => String(status?.[name] ?? ''))
+    const words = [isCurrent ? role : 'unknown', ...numbers]
+    const row = this.make('tr', '', isCurrent ? className : 'waiting')
+    row.append(this.make('th', server), ...words.map((word) => this.make('td', word)))
+    return row
   }
 
   tellState(outcome: string, sentence: string): void {
@@ -117,10 +129,15 @@ export class DictionaryPage {
 
   async ask(word: string, method: string, body: object | undefined): Promise<void> {
     const key = this.input('key')
-    const told = body === undefined ? '' : ` ${Object.values(body).map(String).reverse().join(' ')}`
+    const texts = [
+      key,
+      ...(word === 'cas' ? [this.input('expected')] : []),
+      ...(method === 'PUT' ? [this.input('value')] : []),
+    ]
+    const command = [word, ...texts.map((text) => this.quoted(text))].join(' ')
     const row = this.make('li', '')
     const answer = this.make('output', 'asked…', 'waiting')
-    row.append(this.make('code', `${word} ${key}${word === 'add' ? ` ${this.input('value')}` : told}`), answer)
+    row.append(this.make('code', command), answer)
     ;(this.element('asked') as PageElement & { prepend(child: PageElement): void }).prepend(row)
     this.element('none').hidden = true
     const { outcome, sentence } = await this.answerTo(method, key, body)
@@ -129,11 +146,18 @@ export class DictionaryPage {
     this.element('latest').textContent = sentence
   }
 
+  /** Quotes a text that could not otherwise be seen, or told from the next one. */
+  quoted(text: string): string {
+    return /^[^\s"]+$/.test(text) ? text : JSON.stringify(text)
+  }
+
   async answerTo(
     method: string,
     key: string,
     body: object | undefined,
   ): Promise<{ outcome: string; sentence: string }> {
+    // The store allows the empty key, so the page can still read and delete it. In a form, it is a forgotten field.
+    if (key === '' && method === 'PUT') return { outcome: 'failed', sentence: 'not sent: enter a key first' }
     const query = encodeURIComponent(key)
     const options = body === undefined ? { method } : { method, body: JSON.stringify(body) }
     try {
@@ -146,7 +170,9 @@ export class DictionaryPage {
   }
 
   read(method: string, status: number, document: ApiDocument): { outcome: string; sentence: string } {
-    const { outcome, error = '', value } = document
+    const { outcome, error = '', value, previous } = document
+    if (method === 'DELETE' && previous === null) return { outcome: 'no', sentence: 'there was nothing to delete' }
+    if (value === '') return { outcome: 'yes', sentence: '(the value is empty)' }
     if (outcome === 'yes') return { outcome, sentence: method === 'GET' ? String(value) : 'ok' }
     if (outcome !== undefined) return { outcome, sentence: error }
     // The error comes from the HTTP layer, not from the dictionary.

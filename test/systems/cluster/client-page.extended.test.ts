@@ -203,7 +203,7 @@ describe.skipIf(!hasBrowser)(`the client's web page in ${browser}`, { timeout: 1
     await page.click('#get')
     await shows(page, '#asked li:first-child output.failed', /^not done: /)
     await page.click('#delete')
-    await shows(page, '#asked li:first-child output.failed', /^not done: no session in time$/)
+    await shows(page, '#asked li:first-child output.failed', /^not done: no majority of the servers answered in time$/)
     server.signal('SIGTERM')
     await server.closed
     await page.click('#set')
@@ -211,6 +211,6 @@ describe.skipIf(!hasBrowser)(`the client's web page in ${browser}`, { timeout: 1
     await page.click('#get')
     await shows(page, '#asked li:first-child output.failed', /^not read: no answer came$/)
     await shows(page, '#state', /^This page's own server does not answer\. The data below is from .+\.$/)
-    expect(await text(page, '#servers tr')).toBe('n1does not answer')
+    expect(await text(page, '#servers tr')).toBe('n1unknown')
   })
 })
