@@ -55,6 +55,7 @@ export function dhtKvOptions(input: RingNodeInput<DhtParameters>): DhtOptions {
     ...MIGRATION_BATCHES,
     seeds,
     tokens,
+    displayName: input.name,
     insistsOn,
     replicas: parameters.REPLICAS,
     writeQuorum: parameters.WRITE_QUORUM,

@@ -13,6 +13,8 @@ export const DEFAULT_TOKENS = 2
 export interface RingNodeInput<Parameters> {
   readonly seeds: readonly NodeId[]
   readonly tokens: number
+  /** The node's name in the cluster directory. A standalone node has none. */
+  readonly name?: string | undefined
   readonly parameters: Parameters
   readonly insistsOn?: 'all' | 'replicas' | 'nothing'
   /** The heap limit of the node's process. A simulated node has none. */

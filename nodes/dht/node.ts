@@ -161,7 +161,8 @@ function recordedUri({ history, identity }: DhtState): NodeId | undefined {
 }
 
 function newState({ options, rules }: DhtSetup, ctx: DhtContext, recovered: Recovered | undefined): DhtState {
-  const identity = recovered?.identity ?? drawIdentity(ctx.random.named('identity'), options.tokens)
+  const identity =
+    recovered?.identity ?? drawIdentity(ctx.random.named('identity'), options.tokens, options.displayName)
   return {
     identity,
     generation: (recovered?.generation ?? 0) + 1,

@@ -81,6 +81,7 @@ export function restoredRing(
     warn(
       `${backup.file} does not record the ring's tokens per node, so each gets ${DEFAULT_TOKENS}. Use --tokens to change that.`,
     )
-  const disks = files.disks(urls, backup.entries, tokens ?? DEFAULT_TOKENS, system.replicasOf(backup.parameters))
+  const nodes = servers.map((name, index) => ({ name, url: urls[index]! }))
+  const disks = files.disks(nodes, backup.entries, tokens ?? DEFAULT_TOKENS, system.replicasOf(backup.parameters))
   return { tokens, disks: new Map(servers.map((id, index) => [id, disks.get(urls[index]!)!])) }
 }

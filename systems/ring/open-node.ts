@@ -56,7 +56,7 @@ export function openNodeOptions(system: OpenSystem, node: OpenNode, options: Ser
     ...(voters === undefined ? {} : { voters }),
     ...(role === undefined ? {} : { role }),
     ...(system.electorate === undefined ? {} : { computer: hostname().split('.')[0] || 'node' }),
-    ...(node.node !== undefined && system.names?.isConfigurable(dataDirectory) === true ? { name: node.node } : {}),
+    ...(node.node !== undefined && system.names?.isConfigurable(dataDirectory) !== false ? { name: node.node } : {}),
   }
   const member = new SystemNode(system.definition, configuration, url)
   const surroundings = { folder, dataDirectory, role: role ?? 'hybrid', log, url, keyFile }

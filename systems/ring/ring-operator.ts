@@ -82,7 +82,7 @@ export class RingOperator {
       const names = await this.fetchNames(responding)
       const namesOf = ({ uri, name }: ShownMember): readonly string[] => {
         const configured = this.nameOf(uri)
-        if (names === undefined) return [configured ?? '-', name]
+        if (names === undefined) return configured === name ? [name] : [configured ?? '-', name]
         const own = names.get(uri) ?? configured ?? '-'
         return configured === undefined || configured === own ? [own] : [configured, own]
       }

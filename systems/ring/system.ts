@@ -30,7 +30,7 @@ export interface OpenNodeConfiguration<Parameters> {
   readonly voters?: readonly NodeId[] | undefined
   /** The host name, for systems that name nodes after it. */
   readonly computer?: string | undefined
-  /** The node's name in the cluster directory, for systems that show it. */
+  /** The node's name in the cluster directory. */
   readonly name?: NodeId | undefined
   readonly role?: NodeRole | undefined
   /** The heap limit of the process, from which the node takes its quota. */
@@ -126,7 +126,7 @@ export interface RingBackupFiles {
   readonly entries: (ring: RingAccess, urls: readonly string[]) => AsyncIterable<BackupEntry>
   /** The disks of a new ring that holds these entries, by URL. */
   readonly disks: (
-    urls: readonly string[],
+    nodes: readonly { readonly name: NodeId; readonly url: string }[],
     entries: readonly BackupEntry[],
     tokens: number,
     replicas: number,

@@ -7,10 +7,10 @@ import type { DhtContext, Identity } from '../state/state.ts'
 export const POSITION_DIGITS = 40
 
 /** Generates a random identity for a node with an empty disk. */
-export function drawIdentity(random: Random, tokens: number): Identity {
+export function drawIdentity(random: Random, tokens: number, name?: string): Identity {
   return {
     id: drawUuid(random),
-    name: drawName(random),
+    name: name ?? drawName(random),
     tokens: Array.from({ length: tokens }, () => drawPosition(random, POSITION_DIGITS)),
   }
 }

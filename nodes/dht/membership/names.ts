@@ -49,9 +49,10 @@ export function drawName(random: Random): string {
   return random.pick(NAMES)
 }
 
-/** Returns the next unused name. If all are taken it returns `name`, and `namesOf` appends a number. */
+/** Returns the next unused name. If all are taken, or `name` is a configured one, it stays, and `namesOf` appends a number. */
 export function freeName(name: string, taken: ReadonlySet<string>): string {
   const first = NAMES.findIndex((other) => other === name)
+  if (first === -1) return name
   const following = [...NAMES.slice(first), ...NAMES.slice(0, first)]
   return following.find((other) => !taken.has(other)) ?? name
 }

@@ -11,6 +11,8 @@ import type { AnyItem, DhtContext, DhtState, Identity, Preparation, RingInForce 
 export interface DhtOptions extends Quorums {
   /** The address that other nodes use. Default: the node's name. */
   readonly uri: NodeId | undefined
+  /** The display name that a node with an empty disk takes. Default: a random one. */
+  readonly displayName?: string | undefined
   /** Well-known nodes through which members find each other. A node with no other seeds founds a ring. */
   readonly seeds: readonly NodeId[]
   /** Join the ring automatically at startup. */
