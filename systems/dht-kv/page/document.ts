@@ -13,10 +13,10 @@ body { margin: 0 auto; max-width: 80rem; padding: .8rem 1.2rem; background: var(
 h1 { font-size: 1.2rem; margin: 0 } h2 { font-size: 1rem; margin: .8rem 0 .2rem }
 header { display: flex; flex-wrap: wrap; gap: .2rem 1.2rem; align-items: baseline }
 #state { margin: 0; flex: 1 1 16rem } .well { color: var(--well) } .silent { color: var(--silent) }
-.top { display: grid; grid-template: auto auto / 21rem minmax(0, 1fr); gap: 0 1.5rem }
+.top { display: grid; grid-template: auto 1fr / 21rem minmax(0, 1fr); gap: 0 1.5rem }
 figure { grid-row: 1 / 3; margin: .8rem 0 0 } figcaption { color: var(--muted); font-size: .85em }
 svg { display: block; width: 100% } td svg { width: .8rem }
-.box { overflow: auto; max-height: 9.5rem } #held .box { max-height: max(18rem, calc(100vh - 31rem)) }
+.box { overflow: auto } #history .box { max-height: 12rem } #held .box { max-height: max(18rem, calc(100vh - 31rem)) }
 @media (max-width: 52rem) { .top { grid-template: none / minmax(0, 1fr) } figure { grid-row: auto; max-width: 17rem; margin: .5rem auto 0 } }
 table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums }
 th, td { text-align: left; vertical-align: top; padding: .12rem .6rem .12rem 0; border-bottom: 1px solid var(--line);
@@ -30,23 +30,28 @@ code { font-size: .85em; overflow-wrap: anywhere } #copies td > * { white-space:
 a { color: inherit } button, input { font: inherit; color: inherit; background: var(--panel); border: 1px solid var(--line);
   border-radius: 5px; padding: .2rem .6rem; margin: .3rem .3rem 0 0 } input { width: 14rem; max-width: 60vw }
 :focus-visible { outline: 2px solid #3f74c4; outline-offset: 1px }
+tr.silent td:not(:has(a, span)) { font-weight: bold } tr.silent svg { opacity: .35 } .stale .top, .stale #held, #found.stale table { opacity: .6 }
+#place code { white-space: pre-wrap } #looked { margin: .3rem 0 0; font-size: .85em } #looked:not(.silent) { color: var(--muted) }
+#state { overflow-wrap: anywhere } #copies td:last-child { min-width: 5.5rem } #copies td > div { max-height: 12rem; overflow: auto }
+@media (max-width: 36rem) { body { padding: .8rem } table { font-size: .85rem } th, td { padding-right: .4rem; white-space: normal }
+  td a, td span { overflow-wrap: anywhere } #items td:nth-child(-n + 2) { min-width: 5.5rem } input { font-size: 16px } }
 #none { color: var(--muted) } [hidden] { display: none }
 `
 
 const BODY = `
 <header><h1>Ring</h1><p id="state" role="status">…</p>
 <form id="search"><input id="key" aria-label="Key" placeholder="Key" autocomplete="off"><button>Find</button></form></header>
-<main>
-<section id="found" aria-live="polite" hidden><p id="place"></p>
-<div class="box"><table><thead><tr><th>name</th><th>address</th><th>role</th><th>values</th></tr></thead><tbody id="copies"></tbody></table></div>
-<button id="close" type="button">Close</button></section>
+<main id="main">
+<section id="found" hidden><p id="place" role="status"></p>
+<div id="copies-box" class="box"><table><thead><tr><th>name</th><th>address</th><th>role</th><th>values</th></tr></thead><tbody id="copies"></tbody></table></div>
+<p id="looked"></p><button id="close" type="button">Close</button></section>
 <div class="top">
 <figure><svg id="ring" viewBox="-92 -92 184 184" role="img" aria-label="The ring"></svg>
 <figcaption>Each arc is a range of keys in its node's colour, and ends at a token. The ticks inside show where this node stores items.</figcaption></figure>
 <section><h2>Nodes</h2>
-<div class="box" tabindex="0"><table><thead><tr><th></th><th>name</th><th>address</th><th>tokens</th><th>share</th><th>status</th></tr></thead>
+<div class="box" tabindex="0"><table><thead><tr><th></th><th>name</th><th>status</th><th>address</th><th>share</th><th>tokens</th></tr></thead>
 <tbody id="members"></tbody></table></div></section>
-<section><h2>Membership changes</h2>
+<section id="history"><h2 id="changes">Membership changes</h2>
 <div class="box" tabindex="0"><table><thead><tr><th>time</th><th>change</th><th>name</th><th>address</th><th>tokens</th></tr></thead>
 <tbody id="events"></tbody></table></div></section>
 </div>
@@ -66,6 +71,6 @@ export const ringPage = embeddedPage({
   body: BODY,
   script: `'use strict'
 ${[...DRAWING_FUNCTIONS, RingPage].map(String).join('\n')}
-new RingPage(document, window, { sharesOf, colourOf, drawRing })
+new RingPage(document, window, { sharesOf, coloursOf, drawRing })
 `,
 })

@@ -1,4 +1,4 @@
-import type { PageElement, RingDocument, ShownMember } from './dom.ts'
+import type { PageElement, RingDocument, ShownEvent, ShownMember } from './dom.ts'
 
 /*
  * These functions run in the browser. Their source is embedded in the page, so they can only use each other and their
@@ -35,9 +35,14 @@ export function sharesOf(members: readonly ShownMember[]): readonly number[] {
   return shares
 }
 
-/** Starts at the blue of the HTML report and steps the hue by the golden angle, so that consecutive members get distinct colours. */
-export function colourOf(member: number): string {
-  return `hsl(${(215 + member * 137.5) % 360} 42% 68%)`
+/**
+ * Returns each member's colour. The colour follows from the member's place among all nodes that have ever joined, so it
+ * stays when another one leaves. The hue starts at the blue of the HTML report, and steps by the golden angle.
+ */
+export function coloursOf(members: readonly ShownMember[], events: readonly ShownEvent[]): readonly string[] {
+  // A member is missing from the events if it joined between the two requests.
+  const everJoined = [...new Set([...events, ...members].map(({ nodeId }) => nodeId))]
+  return members.map(({ nodeId }) => `hsl(${(215 + everJoined.indexOf(nodeId) * 137.5) % 360} 42% 68%)`)
 }
 
 export function pointAt(fraction: number, radius: number): readonly [x: number, y: number] {
@@ -49,6 +54,7 @@ export function pointAt(fraction: number, radius: number): readonly [x: number, 
 export function drawRing(
   page: RingDocument,
   members: readonly ShownMember[],
+  colours: readonly string[],
   held: readonly number[],
   sought: string,
 ): readonly PageElement[] {
@@ -69,7 +75,7 @@ export function drawRing(
         ? 'M 0 -80 A 80 80 0 1 1 -0.01 -80'
         : `M ${x1} ${y1} A 80 80 0 ${to - from > 0.5 ? 1 : 0} 1 ${x2} ${y2}`
     const { name, isSuspected } = members[member]!
-    const style = { fill: 'none', stroke: colourOf(member), 'stroke-width': 12, opacity: isSuspected ? 0.35 : 1 }
+    const style = { fill: 'none', stroke: colours[member]!, 'stroke-width': 12, opacity: isSuspected ? 0.35 : 1 }
     return make('path', { d: path, ...style }, name)
   })
   const tokens = members.flatMap(({ name, tokens: own }) =>
@@ -97,8 +103,8 @@ export function drawRing(
 /** The drawing functions that are passed to the page. */
 export interface Drawing {
   readonly sharesOf: typeof sharesOf
-  readonly colourOf: typeof colourOf
+  readonly coloursOf: typeof coloursOf
   readonly drawRing: typeof drawRing
 }
 
-export const DRAWING_FUNCTIONS = [fractionOf, arcsOf, sharesOf, colourOf, pointAt, drawRing]
+export const DRAWING_FUNCTIONS = [fractionOf, arcsOf, sharesOf, coloursOf, pointAt, drawRing]

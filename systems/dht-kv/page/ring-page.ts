@@ -13,6 +13,14 @@ interface Items {
   readonly next: string | null
 }
 
+interface Copies {
+  readonly position: string
+  readonly copies: readonly ShownCopy[]
+}
+
+/** The body of a response, or what the node did instead of sending it, worded to follow "This node". */
+type Reply<Body> = { readonly body: Body } | { readonly failure: string }
+
 /** Polls a node and shows its view of the ring, its items and the membership history. */
 export class RingPage {
   readonly page: RingDocument
@@ -26,6 +34,12 @@ export class RingPage {
   heardAt = ''
   /** The ring position of the searched key, or ''. */
   sought = ''
+  /** Numbers the searches, so that a search ends when another begins or its panel is closed. */
+  searches = 0
+  readonly lookUpEveryMs = 2000
+  /** The members and their colours at the last successful poll. */
+  members: readonly ShownMember[] = []
+  colours: readonly string[] = []
   /** The JSON last rendered in each element. Unchanged data is not redrawn, which preserves the user's selection. */
   readonly shown = new Map<string, string>()
 
@@ -76,75 +90,125 @@ export class RingPage {
   }
 
   async look(): Promise<void> {
+    const from = this.after.at(-1)!
+    const [ring, items, events] = await Promise.all([
+      this.ask<Ring>('ring'),
+      this.ask<Items>(`items?limit=100&cut=120${from === '' ? '' : `&after=${from}`}`),
+      this.ask<readonly ShownEvent[]>('events'),
+    ])
+    if ('failure' in ring) this.showStale(ring.failure)
+    else if ('failure' in items) this.showStale(items.failure)
+    else if ('failure' in events) this.showStale(events.failure)
+    else this.show(ring.body, items.body, events.body)
+  }
+
+  /** Sends a request, and tells a node that refuses it from one that cannot be reached. */
+  async ask<Body>(path: string, posted: object = {}): Promise<Reply<Body>> {
     try {
-      const from = this.after.at(-1)!
-      const [ring, items, events] = await Promise.all([
-        this.ask('ring'),
-        this.ask(`items?limit=100&cut=120${from === '' ? '' : `&after=${from}`}`),
-        this.ask('events'),
-      ])
-      this.heardAt = new Date().toLocaleTimeString()
-      this.show(ring as Ring, items as Items, events as ShownEvent[])
+      const response = await this.window.fetch(`/${path}`, { signal: AbortSignal.timeout(10_000), ...posted })
+      const body = await response.json()
+      if (response.status === 200) return { body: body as Body }
+      const { error = `status ${response.status}` } = body as { readonly error?: string }
+      return { failure: `${response.status >= 500 ? 'answers, but cannot serve' : 'refuses'} the request: ${error}` }
     } catch {
-      const since = this.heardAt === '' ? '' : ` The data below is from ${this.heardAt}.`
-      this.tell('silent', `This node does not answer.${since}`)
+      return { failure: 'does not answer' }
     }
   }
 
-  async ask(path: string, posted: object = {}): Promise<unknown> {
-    const response = await this.window.fetch(`/${path}`, { signal: AbortSignal.timeout(10_000), ...posted })
-    if (response.status !== 200) throw new Error(`status ${response.status}`)
-    return response.json()
-  }
+  // Finding a key
 
-  /** Shows a key's ring position and each node's copy of it. Polling does not refresh the result. */
+  /** Shows a key's ring position and each node's copy of it, and keeps them up to date until the search ends. */
   async find(key: string): Promise<void> {
+    this.forget()
+    const search = this.searches
+    const called = key === '' ? this.make('span', 'The empty key') : this.make('code', key)
     this.element('found').hidden = false
-    try {
-      const answer = await this.ask('copies', { method: 'POST', body: JSON.stringify({ key }) })
-      const { position, copies } = answer as { readonly position: string; readonly copies: readonly ShownCopy[] }
-      this.sought = position
-      this.element('place').replaceChildren(
-        this.make('code', key),
-        this.make('span', ' is at position '),
-        this.make('code', position),
-      )
-      this.element('copies').replaceChildren(...copies.map((copy) => this.copyRow(copy)))
-    } catch {
-      this.sought = ''
-      this.element('place').textContent = 'The lookup failed on this node. Try again.'
-      this.element('copies').replaceChildren()
+    this.element('copies-box').hidden = true
+    this.element('place').replaceChildren(called)
+    this.tellLookup('', 'Asking the nodes…')
+    let foundAt = ''
+    while (search === this.searches) {
+      const reply = await this.ask<Copies>('copies', { method: 'POST', body: JSON.stringify({ key }) })
+      if (search !== this.searches) return
+      if ('body' in reply) {
+        foundAt = new Date().toLocaleTimeString()
+        this.showCopies(called, reply.body)
+        this.tellLookup('', `As of ${foundAt}.`)
+      } else {
+        const since = foundAt === '' ? '' : ` The copies above are from ${foundAt}.`
+        this.tellLookup('silent', `This node ${reply.failure}.${since}`)
+      }
+      await this.nextLookup()
     }
-    await this.look()
+  }
+
+  /** A hidden tab makes no requests. */
+  async nextLookup(): Promise<void> {
+    do await new Promise<void>((resolve) => void this.window.setTimeout(resolve, this.lookUpEveryMs))
+    while (this.page.hidden)
+  }
+
+  showCopies(called: PageElement, { position, copies }: Copies): void {
+    this.element('copies-box').hidden = false
+    this.draw('copies', copies, () => copies.map((copy, place) => this.copyRow(copy, place === 0)))
+    if (this.sought === position) return
+    this.sought = position
+    this.element('place').replaceChildren(called, this.make('span', ' is at position '), this.make('code', position))
+    void this.look()
+  }
+
+  tellLookup(how: '' | 'silent', sentence: string): void {
+    this.element('looked').textContent = sentence
+    this.element('looked').className = how
+    this.element('found').className = how === 'silent' ? 'stale' : ''
   }
 
   forget(): void {
+    this.searches++
     this.sought = ''
     this.element('found').hidden = true
   }
 
-  copyRow({ name, uri, isReplica, values }: ShownCopy): PageElement {
+  /** The owner of a key is the first of its replicas. */
+  copyRow({ name, uri, isReplica, values }: ShownCopy, isFirst: boolean): PageElement {
     const has = values === null ? 'no answer' : values.length === 0 ? 'nothing' : ''
     const shown = (values ?? []).map((value) => this.make('div', value))
-    return this.row(name, this.link(uri), isReplica ? 'replica' : 'fallback', this.make('div', has, ...shown))
+    const role = isFirst ? 'owner' : isReplica ? 'replica' : 'fallback'
+    const row = this.row(name, this.link(uri), role, this.make('div', has, ...shown))
+    if (values === null) row.className = 'silent'
+    return row
   }
 
   // Rendering
 
+  /** Keeps the last data, but no longer claims to know which nodes are up. */
+  showStale(failure: string): void {
+    const since = this.heardAt === '' ? '' : ` The data below is from ${this.heardAt}.`
+    this.tell('silent', `This node ${failure}.${since}`)
+    this.element('main').className = 'stale'
+    this.drawMembers(false)
+  }
+
   show({ members, held }: Ring, items: Items, events: readonly ShownEvent[]): void {
+    this.heardAt = new Date().toLocaleTimeString()
+    this.element('main').className = ''
+    this.members = members
+    this.colours = this.drawing.coloursOf(members, events)
     const self = members.find(({ isSelf }) => isSelf)
     const silent = members.filter(({ isSuspected }) => isSuspected).length
     const silence = silent === 0 ? '' : ` ${silent} of them ${silent === 1 ? 'is' : 'are'} not responding.`
     if (self === undefined) this.tell('silent', `This node is not a member of a ring.${silence}`)
     else this.tell(silent === 0 ? 'well' : 'silent', `${self.name} at ${self.uri}. Nodes: ${members.length}.${silence}`)
     if (self !== undefined) this.page.title = `${self.name} · ring`
-    this.draw('ring', [members, held, this.sought], () => this.drawing.drawRing(this.page, members, held, this.sought))
+    const drawn = [members, this.colours, held, this.sought] as const
+    this.draw('ring', drawn, () => this.drawing.drawRing(this.page, ...drawn))
     const count = held.reduce((sum, one) => sum + one, 0)
     this.element('count').textContent =
       `Stored on this node: ${count.toLocaleString()} ${count === 1 ? 'item' : 'items'}`
-    this.draw('members', members, () => this.memberRows(members))
+    this.drawMembers(true)
     this.draw('items', items, () => items.items.map((item) => this.itemRow(item)))
     this.draw('events', events, () => [...events].reverse().map((event) => this.eventRow(event)))
+    this.element('changes').textContent = `Membership changes: ${events.length.toLocaleString()}, newest first`
     this.next = items.next
     this.element('next').hidden = items.next === null
     this.element('first').hidden = this.after.length === 1
@@ -158,7 +222,11 @@ export class RingPage {
     this.element(id).replaceChildren(...children())
   }
 
-  memberRows(members: readonly ShownMember[]): readonly PageElement[] {
+  drawMembers(isCurrent: boolean): void {
+    this.draw('members', [this.members, this.colours, isCurrent], () => this.memberRows(this.members, isCurrent))
+  }
+
+  memberRows(members: readonly ShownMember[], isCurrent: boolean): readonly PageElement[] {
     const shares = this.drawing.sharesOf(members)
     const spell = (url: string): string => url.replace('//localhost', '//127.0.0.1').replace(/:80$/, '')
     this.isDirect = members.some(({ uri }) => spell(uri) === spell(this.window.location.origin))
@@ -170,13 +238,15 @@ export class RingPage {
         ['cx', '5'],
         ['cy', '5'],
         ['r', '5'],
-        ['fill', this.drawing.colourOf(place)],
+        ['fill', this.colours[place]!],
       ] as const)
         circle.setAttribute(attribute, value)
       dot.append(circle)
-      const share = `${(100 * shares[place]!).toFixed(1)} %`
+      const share = `${(100 * shares[place]!).toFixed(1)}\u00a0%`
       const how = isSelf ? 'this node' : isSuspected ? 'not responding' : 'up'
-      return this.row(dot, name, this.link(uri), String(tokens.length), share, how)
+      const row = this.row(dot, name, isCurrent ? how : 'unknown', this.link(uri), share, String(tokens.length))
+      if (isCurrent && isSuspected) row.className = 'silent'
+      return row
     })
   }
 
@@ -195,7 +265,7 @@ export class RingPage {
   }
 
   eventRow({ timestamp, type, name, uri, tokens }: ShownEvent): PageElement {
-    return this.row(new Date(timestamp).toLocaleString(), type, name, uri, String(tokens.length))
+    return this.row(new Date(timestamp).toLocaleString(), type, name, this.make('span', uri), String(tokens.length))
   }
 
   tell(how: string, sentence: string): void {

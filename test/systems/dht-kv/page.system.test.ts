@@ -18,6 +18,12 @@ async function has(page: BrowserPage, selector: string, number: number): Promise
   await expect.poll(() => count(page, selector), { timeout: 20_000 }).toBe(number)
 }
 
+async function coloursByName(page: BrowserPage): Promise<Record<string, string>> {
+  const entries = `[...document.querySelectorAll('#members tr')]
+    .map((row) => [row.cells[1].textContent, row.querySelector('circle').getAttribute('fill')])`
+  return Object.fromEntries((await page.evaluate(entries)) as readonly [string, string][])
+}
+
 async function put(node: RingNode, key: string, value: string): Promise<void> {
   expect(await node.post({ type: 'PUT', key, value })).toEqual([200, {}])
 }
@@ -52,7 +58,7 @@ describe.skipIf(!hasBrowser)(`the web page of a node in ${browser}`, { timeout: 
     await page.evaluate("document.getElementById('key').value = 'bird'")
     await page.click('#search button')
     await shows(page, '#place', /^bird is at position [0-9a-f]{40}$/)
-    await shows(page, '#copies', /replica.*gull/)
+    await shows(page, '#copies', /ownergull.*replicagull/)
     await has(page, '#ring line', 2)
     await page.click('#close')
 
@@ -72,6 +78,50 @@ describe.skipIf(!hasBrowser)(`the web page of a node in ${browser}`, { timeout: 
     await one!.node.stop()
     await shows(page, '#state', /^This node does not answer\. The data below is from .+\.$/)
     expect(await text(page, '#items tr')).toMatch(/^birdgull/)
+    expect(await text(page, '#members td:nth-child(3)')).toBe('unknown')
+  })
+
+  test('shows every node and copy at any width, keeps colours, and keeps a lookup up to date', async () => {
+    const nodes = await ring(6, { isNamed: true })
+    const own = nodes[0]!
+    const page = await openPage(`${own.url}/ui`)
+    await has(page, '#members tr', 6)
+    const colours = await coloursByName(page)
+    expect(Object.keys(colours).sort()).toEqual(['n1', 'n2', 'n3', 'n4', 'n5', 'n6'])
+    await put(own, 'bird', 'petrel')
+    await page.type('#key', 'bird')
+    await page.press('Enter')
+    await shows(page, '#copies tr', /owner/)
+    await put(own, 'bird', 'gull')
+    await shows(page, '#copies', /gull/)
+
+    const leaving = nodes[1]!
+    expect(await leaving.post(undefined, '/shutdown')).toEqual([200, {}])
+    await has(page, '#members tr', 5)
+    expect(colours).toMatchObject(await coloursByName(page))
+    // With five nodes, each is a replica or a fallback of every key.
+    await nodes[5]!.node.kill()
+    await shows(page, '#copies tr.silent', /no answer$/)
+    await expect.poll(() => text(page, '#members'), { timeout: 20_000 }).toContain('n6not responding')
+    const colourOf = (row: string) => page.evaluate(`getComputedStyle(document.querySelector('${row}')).color`)
+    expect(await colourOf('#members .silent')).not.toBe(await colourOf('#members tr:not(.silent)'))
+    for (const width of [390, 1280, 1920]) {
+      await page.resize(width, 800)
+      const cutBoxes = `[...document.querySelectorAll('.box:has(#members, #copies)')]
+        .filter((box) => box.scrollWidth > box.clientWidth || box.scrollHeight > box.clientHeight).length`
+      expect([width, await page.evaluate(cutBoxes)]).toEqual([width, 0])
+      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width)
+    }
+
+    const whileWaiting = await page.evaluate(`{
+      document.getElementById('key').value = 'fish'
+      document.getElementById('search').requestSubmit()
+      document.getElementById('found').innerText
+    }`)
+    expect(whileWaiting).toMatch(/^fish\s+Asking the nodes…\s+Close$/)
+    await shows(page, '#looked', /^As of /)
+    await own.node.kill()
+    await shows(page, '#looked', /^This node does not answer\. The copies above are from /)
   })
 
   test('pages through items 100 at a time and marks an unresponsive node', async () => {

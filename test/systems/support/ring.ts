@@ -23,6 +23,8 @@ export interface RingNode {
 export interface RingOptions {
   readonly tokens?: number
   readonly replicas?: number
+  /** Whether the nodes are called n1, n2 and so on, as in a cluster directory. */
+  readonly isNamed?: boolean
   readonly parameters?: Readonly<Record<string, unknown>>
 }
 
@@ -32,8 +34,9 @@ export async function ring(count: number, options: RingOptions = {}): Promise<re
   const seed = `http://127.0.0.1:${ports[0]}`
   const folder = temporaryFolder()
   const nodes: RingNode[] = []
-  for (const port of ports) {
-    nodes.push(await start(`http://127.0.0.1:${port}`, [seed], join(folder, String(port)), options))
+  for (const [place, port] of ports.entries()) {
+    const name = options.isNamed === true ? `n${place + 1}` : undefined
+    nodes.push(await start(`http://127.0.0.1:${port}`, [seed], join(folder, String(port)), options, name))
   }
   await settled(nodes)
   return nodes
@@ -61,6 +64,7 @@ async function start(
   seeds: readonly string[],
   dataDirectory: string,
   options: RingOptions,
+  name?: string,
 ): Promise<RingNode> {
   const { tokens = 4, replicas = 3, parameters = {} } = options
   const written = {
@@ -73,7 +77,7 @@ async function start(
   const parsed = dhtKvSystem.definition.parameters.safeParse(written)
   if (!parsed.success) throw new Error(parsed.error.message)
   const listen = [{ host: '127.0.0.1', port: Number(new URL(url).port) }]
-  const made = { url, listen, seeds, tokens, parameters: parsed.data, dataDirectory }
+  const made = { url, listen, seeds, tokens, parameters: parsed.data, dataDirectory, ...(name && { node: name }) }
   const node = await hostMachine(openNodeOptions(dhtKvSystem, made, {}))
   onTestFinished(async () => {
     await node.kill()
@@ -91,6 +95,6 @@ async function start(
     },
     look: async (path) => (await fetch(`${url}${path}`)).json(),
     state: () => node.state() as DhtState,
-    again: () => start(url, seeds, dataDirectory, options),
+    again: () => start(url, seeds, dataDirectory, options, name),
   }
 }
