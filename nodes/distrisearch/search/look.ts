@@ -159,11 +159,16 @@ function cachedFileId(version: IndexedVersion): string {
   return fileIds.get(version)!
 }
 
+/** The filter ignores case, like the words of a search, and spaces around a name. */
+function comparedNames(path: string): readonly string[] {
+  return path.split('/').map((name) => name.trim().toLowerCase())
+}
+
 function isBelow({ node, path }: FileName, folder: string, alias = folder): boolean {
-  const [names, aliases, parents] = [folder.split('/'), alias.split('/'), path.split('/').slice(0, -1)]
+  const [names, aliases, parents] = [comparedNames(folder), comparedNames(alias), comparedNames(path).slice(0, -1)]
   const matches = (parts: readonly string[]): boolean =>
     names.every((name, depth) => parts[depth] === name || parts[depth] === aliases[depth])
-  return folder === '' || matches(parents) || matches([node, ...parents])
+  return folder === '' || matches(parents) || matches([...comparedNames(node), ...parents])
 }
 
 function ofUploads(

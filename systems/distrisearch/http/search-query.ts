@@ -46,12 +46,15 @@ export function searchOf(query: Query): Search | string {
     isThorough: consistency !== 'eventual',
     ...(consistency === 'strong' && { needsAllReplicas: true }),
     ...(type === undefined ? {} : { types: type.split(',').map((one) => one.trim().replace(/^\./, '').toLowerCase()) }),
-    ...(folder === undefined ? {} : folderFilter(folder.replace(/\/+$/, ''))),
+    ...(folder === undefined ? {} : folderFilter(folder)),
     ...bounds,
   }
 }
 
-function folderFilter(path: string): Pick<Search, 'folder' | 'folderAlias'> {
+/** Accepts a folder as people write it, such as `/birds/`, and as the page shows it, such as `n1 / birds`. */
+function folderFilter(written: string): Pick<Search, 'folder' | 'folderAlias'> {
+  const names = written.split('/').map((name) => name.trim())
+  const path = names.filter((name) => name !== '' && name !== '.').join('/')
   const [folder, folderAlias] = [path.normalize('NFC'), path.normalize('NFD')]
   return folder === folderAlias ? { folder: path } : { folder, folderAlias }
 }
@@ -88,6 +91,11 @@ function timeOf(text: string, isEnd: boolean): number | undefined {
   if (!/^\d{4}-\d\d-\d\d(?:T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d)?)?$/.test(text)) return undefined
   const isDay = !text.includes('T')
   const time = Date.parse(isDay || /(?:Z|[+-]\d\d:\d\d)$/.test(text) ? text : `${text}Z`)
-  if (Number.isNaN(time)) return undefined
+  if (Number.isNaN(time) || !isInCalendar(text.slice(0, 'YYYY-MM-DD'.length))) return undefined
   return isDay && isEnd ? time + DAY_MS - 1 : time
+}
+
+/** `Date` reads 31 February as a day in March. */
+function isInCalendar(day: string): boolean {
+  return new Date(day).toISOString().startsWith(day)
 }
