@@ -88,15 +88,21 @@ export function accountRoutes({ sessions, accounts, folders, audit }: AccountSer
 
 const LOGGED_OUT: HttpAnswer = { status: 200, body: {}, headers: { 'set-cookie': NO_SESSION_COOKIE } }
 
-function describeCaller({ name, roles, may }: HttpExchange['caller']): HttpAnswer {
-  return found({ name, roles, isGuest: !may('read:private') })
+/** The name does not tell, because an earlier release may have stored an account named `guest`. */
+function isGuest({ may }: HttpExchange['caller']): boolean {
+  return !may('read:private')
+}
+
+function describeCaller(caller: HttpExchange['caller']): HttpAnswer {
+  const { name, roles } = caller
+  return found({ name, roles, isGuest: isGuest(caller) })
 }
 
 /** Describes the session. Clears an expired cookie, which would otherwise get the browser's requests rejected. */
 function describeSession({ caller, request }: HttpExchange): HttpAnswer {
   const hasPassword = caller.may('write:password') && caller.id !== OPERATOR.sub
   const answer = found({ ...(describeCaller(caller).body as object), hasPassword })
-  const hasEnded = caller.name === 'guest' && request.headers.cookie !== undefined
+  const hasEnded = isGuest(caller) && request.headers.cookie !== undefined
   return hasEnded ? { ...answer, headers: { ...answer.headers, 'set-cookie': NO_SESSION_COOKIE } } : answer
 }
 
@@ -136,7 +142,11 @@ async function putAccount(
   const problem = accountNameProblem(name) ?? passwordProblem(password)
   if (problem !== undefined) return refused(400, problem)
   const mustExist = headers['if-none-match'] === '*' ? false : headers['if-match'] === '*' ? true : undefined
-  auditAs(response, `/api/accounts/${name} (role: ${role ?? (await accounts.find(name))?.value.role ?? 'user'})`)
+  const known = await accounts.find(name)
+  auditAs(response, `/api/accounts/${name} (role: ${role ?? known?.value.role ?? 'user'})`)
+  const isNew = known === undefined && mustExist !== true
+  const conflict = isNew ? await accounts.newNameConflict(name) : undefined
+  if (conflict !== undefined) return refused(409, conflict)
   if (await accounts.put(name, password, role, mustExist)) return found({ name })
   return refused(412, `the account ${name} ${mustExist === true ? 'does not exist' : 'already exists'}`)
 }
