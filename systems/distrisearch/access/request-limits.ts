@@ -4,6 +4,7 @@ import type { RateLimit } from '../auth/token-bucket.ts'
 import type { Claims } from '../auth/tokens.ts'
 import type { AnyRoute } from '../../../runtime/http/routes.ts'
 import type { Millis } from '../../../sim/machine/machine.ts'
+import { AnnouncedDownloads } from './announced-downloads.ts'
 import { networkOf } from './network-of.ts'
 import { OPERATOR } from './operator.ts'
 import type { Records } from './records.ts'
@@ -20,10 +21,13 @@ const UNCOUNTED: ReadonlySet<string> = new Set([
   'GET /health/ready',
 ])
 
+const DOWNLOAD_PATH = '/api/files/:id/download'
+
 /** Limits the request rate per user, and per address for guests. */
 export class RequestLimits {
   private readonly ofGuests: DistributedLimit
   private readonly ofUsers: DistributedLimit
+  private readonly announced = new AnnouncedDownloads()
 
   constructor(records: Records) {
     this.ofGuests = new DistributedLimit(new SharedBuckets(records, 'requests/guests', FOR_GUESTS), FOR_GUESTS)
@@ -31,12 +35,18 @@ export class RequestLimits {
   }
 
   /** Returns how long the caller must wait, or 0 if the request is allowed. Operators are never limited. */
-  take(claims: Claims | undefined, { socket }: IncomingMessage, { method, path }: AnyRoute): Millis {
+  take(claims: Claims | undefined, request: IncomingMessage, { method, path }: AnyRoute): Millis {
     if (UNCOUNTED.has(`${method} ${path}`) || claims?.sub === OPERATOR.sub) return 0
-    if (claims !== undefined) return this.ofUsers.take(claims.sub)
     // Clients use this route to find a responsive node.
-    if (path === '/api/auth/session') return 0
-    return this.ofGuests.take(networkOf(socket.remoteAddress ?? ''))
+    if (claims === undefined && path === '/api/auth/session') return 0
+    const limit = claims === undefined ? this.ofGuests : this.ofUsers
+    const caller = claims?.sub ?? networkOf(request.socket.remoteAddress ?? '')
+    if (path !== DOWNLOAD_PATH) return limit.take(caller)
+    const download = JSON.stringify([claims === undefined, caller, request.url])
+    if (request.method === 'GET' && this.announced.take(download)) return 0
+    const waitMs = limit.take(caller)
+    if (request.method === 'HEAD' && waitMs === 0) this.announced.add(download)
+    return waitMs
   }
 }
 

@@ -60,9 +60,10 @@ export function fileRoutes(services: FileServices): readonly ServedRoute[] {
     getFile('/api/files/:id', (wanted, exchange) => describe(desk, wanted, exchange)),
     getFile('/api/files/:id/download', async (wanted, exchange) => {
       const { node, path } = wanted.name
-      if (exchange.caller.may('read:private')) auditAs(exchange.response, `${node}/${path}`)
+      const isDownload = exchange.request.method === 'GET'
+      if (isDownload && exchange.caller.may('read:private')) auditAs(exchange.response, `${node}/${path}`)
       const answer = await download(desk, wanted, exchange)
-      if (answer === undefined && exchange.request.method === 'GET') metrics.count('downloads')
+      if (answer === undefined && isDownload) metrics.count('downloads')
       return answer
     }),
     get('/api/problems', 'list:problems', async () =>

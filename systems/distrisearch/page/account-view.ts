@@ -11,7 +11,8 @@ export class AccountView {
     this.tools = tools
     // Tells a password manager whose password changes.
     tools.element('own-name').setAttribute('value', name)
-    if (hasPassword) this.offer('password', 'The password was not changed', () => this.changePassword(name))
+    const changePassword = (): Promise<string> => tools.withLoginLock(() => this.changePassword(name))
+    if (hasPassword) this.offer('password', 'The password was not changed', changePassword)
     if (roles.includes('admin')) this.offer('user', 'The user was not added', () => this.addUser())
   }
 
@@ -46,8 +47,7 @@ export class AccountView {
       tools.element('account-news').className = 'well'
       tools.tell('account-news', sentence)
     } catch (error) {
-      const { status, message } = error as Refusal
-      const mayHaveEffect = status === 0 || status >= 500
+      const { mayHaveEffect, message } = error as Refusal
       problem.textContent = `${mayHaveEffect ? 'The change may not have been saved' : failure}: ${message}.`
     }
     button.disabled = false

@@ -21,8 +21,8 @@ function dialogEnd(form: string, action: string): string {
 }
 
 export const BODY = `
-<header><h1><a href="/">DistriSearch</a></h1><a id="state" class="for-users" href="#ring">…</a>
-<div id="session"><span id="who" class="muted"></span><button id="open-password" class="quiet" type="button" hidden>Change password</button><button id="open-user" class="quiet" type="button" hidden>Add a user</button><button id="log-out" class="quiet" type="button" hidden>Log out</button></div></header>
+<header><h1><a href="/">DistriSearch</a></h1><a id="state" href="#ring">…</a>
+<div id="session"><span id="who" class="muted"></span><button id="open-password" class="quiet for-users" type="button" hidden>Change password</button><button id="open-user" class="quiet for-users" type="button" hidden>Add a user</button><button id="log-out" class="quiet" type="button" hidden>Log out</button></div></header>
 <p id="account-news" role="status" hidden></p>
 <form id="login" hidden><label>Name <input id="login-name" autocomplete="username" autocapitalize="off" spellcheck="false" maxlength="64"></label>
 <label>Password <input id="login-password" type="password" autocomplete="current-password"></label><button>Log in</button>
@@ -55,11 +55,13 @@ export const BODY = `
 <div id="nothing" hidden><h2 id="headline"></h2><p id="advice"></p><button id="clear" type="button">Clear the filters</button></div>
 </section>
 <section id="ring" class="for-users" aria-labelledby="ring-title"><h2 id="ring-title">Nodes</h2>
+<p id="stale" class="note" hidden></p>
 <table><thead><tr><th scope="col">Name</th><th scope="col">State</th><th scope="col" class="number">Files</th>
 <th scope="col" class="number">Size</th></tr></thead><tbody id="nodes"></tbody></table>
 <ol id="news" role="log" aria-label="Node events"></ol></section>
 </main>
 <p id="announced" class="unseen" role="status"></p>
+<div id="notice" class="line" hidden><p id="notice-text" role="alert"></p><button id="notice-close" class="quiet" type="button">Close</button></div>
 <div id="veil" hidden><p>Drop files or folders to upload them</p></div>
 <dialog id="question" aria-labelledby="question-title" aria-describedby="warning"><h2 id="question-title">Delete <span id="doomed"></span>?</h2>
 <p id="warning"></p><p id="undeleted" class="failed" role="alert"></p>

@@ -37,6 +37,7 @@ export interface PageEvent {
   readonly key: string
   readonly ctrlKey: boolean
   readonly metaKey: boolean
+  readonly shiftKey: boolean
   readonly altKey: boolean
   readonly isComposing: boolean
   readonly target: PageElement | null
@@ -122,6 +123,10 @@ export interface PageWindow {
   readonly localStorage: { getItem(name: string): string | null; setItem(name: string, value: string): void }
   /** `subtle` exists only on secure pages. */
   readonly crypto: { readonly subtle?: { digest(algorithm: string, bytes: ArrayBuffer): Promise<ArrayBuffer> } }
+  /** `locks` exists only on secure pages. */
+  readonly navigator: {
+    readonly locks?: { request<Result>(name: string, work: () => Promise<Result>): Promise<Result> }
+  }
   readonly EventSource: new (path: string) => EventSource
   readonly XMLHttpRequest: new () => SendingRequest
   fetch(path: string, options: object): Promise<PageResponse>

@@ -1,5 +1,6 @@
 import type { PageElement, PageEvent } from './dom.ts'
-import type { PageTools } from './tools.ts'
+import type { Downloads } from './downloads.ts'
+import type { PageTools, Refusal } from './tools.ts'
 
 export interface ShownHit {
   readonly id: string
@@ -15,7 +16,8 @@ export interface ShownHit {
 }
 
 interface Described {
-  readonly copies: readonly string[]
+  /** Guests are not told which nodes have a file. */
+  readonly copies?: readonly string[]
   readonly hash: string
   readonly revision: number
 }
@@ -29,18 +31,22 @@ interface Item {
   readonly link: PageElement
   readonly opener: PageElement
   readonly details: PageElement
+  /** The part of the details that is loaded from the node. */
+  readonly facts: PageElement
 }
 
 /** The list of search results. Each has a download link and expands to show its replicas. */
 export class HitList {
   readonly tools: PageTools
+  readonly downloads: Downloads
   readonly list: PageElement
   items: readonly Item[] = []
   /** The file that the delete dialog refers to. */
   doomed: Item | undefined = undefined
 
-  constructor(tools: PageTools) {
+  constructor(tools: PageTools, downloads: Downloads) {
     this.tools = tools
+    this.downloads = downloads
     this.list = tools.element('hits')
     this.list.addEventListener('keydown', (event) => this.move(event))
     tools.element('keep').addEventListener('click', () => tools.element('question').close())
@@ -103,10 +109,18 @@ export class HitList {
     const names = hit.path.split('/')
     const name = names.pop()!
     const link = tools.make('a', 'name', tools.name(name))
-    link.setAttribute('href', `/api/files/${hit.id}/download`)
+    const address = `/api/files/${hit.id}/download`
+    link.setAttribute('href', address)
     link.setAttribute('download', '')
+    link.addEventListener('click', (event) => {
+      if (event.ctrlKey || event.metaKey || event.altKey || event.shiftKey) return
+      event.preventDefault()
+      void this.downloads.start(address, name)
+    })
     link.title = `Download ${tools.isolated(name)}`
-    const details = tools.make('div', 'details')
+    const facts = tools.make('div', 'facts')
+    const deleter = tools.button('danger', 'Delete…', () => this.question(item))
+    const details = tools.make('div', 'details', facts, deleter)
     details.hidden = true
     const opener = tools.button('quiet', 'Details', () => (details.hidden ? void this.open(item) : this.close(item)))
     opener.setAttribute('aria-expanded', 'false')
@@ -123,7 +137,7 @@ export class HitList {
     const row = tools.make('li', '', tools.make('div', 'line', link, opener), about)
     if (hit.snippet !== '') row.append(this.snippetOf(hit))
     row.append(details)
-    const item: Item = { hit, text, row, link, opener, details }
+    const item: Item = { hit, text, row, link, opener, details, facts }
     return item
   }
 
@@ -144,37 +158,32 @@ export class HitList {
     opener.setAttribute('aria-expanded', 'false')
   }
 
-  async open(item: Item): Promise<void> {
+  async open({ hit, details, facts, opener }: Item): Promise<void> {
     const { tools } = this
-    const { hit, details, opener } = item
-    const isNew = details.hidden
+    if (details.hidden) facts.replaceChildren(tools.make('p', 'muted', 'Loading the details…'))
     details.hidden = false
     opener.setAttribute('aria-expanded', 'true')
-    if (isNew) details.replaceChildren(tools.make('p', 'muted', 'Looking up replicas…'))
     try {
-      const { copies, hash, revision } = (await tools.ask(`/api/files/${hit.id}`)) as Described
+      const described = (await tools.ask(`/api/files/${hit.id}`)) as Described
+      facts.replaceChildren(this.factsOf(described))
+    } catch (error) {
+      facts.replaceChildren(tools.make('p', 'failed', `Details are unavailable: ${(error as Error).message}.`))
+    }
+  }
+
+  factsOf({ copies, hash, revision }: Described): PageElement {
+    const { tools } = this
+    const list = tools.make('dl', '')
+    if (copies !== undefined) {
       const nodes = copies.flatMap((node, place) => [...(place === 0 ? [] : [', ']), tools.name(node)])
-      const facts = tools.make(
-        'dl',
-        '',
+      list.append(
         tools.make('dt', '', tools.count(copies.length, 'copy').replace('copys', 'copies')),
         tools.make('dd', 'copies', ...(nodes.length === 0 ? ['no replica is reachable'] : nodes)),
-        tools.make('dt', '', 'Version'),
-        tools.make('dd', '', String(revision)),
-        tools.make('dt', '', 'SHA-256'),
-        tools.make('dd', 'hash', hash),
       )
-      // On a refresh, keep the button, which may have the focus.
-      if (isNew)
-        details.replaceChildren(
-          facts,
-          tools.button('danger', 'Delete…', () => this.question(item)),
-        )
-      else (details as PageElement & { readonly firstChild: PageElement & Replaceable }).firstChild.replaceWith(facts)
-    } catch (error) {
-      if (isNew)
-        details.replaceChildren(tools.make('p', 'failed', `Details are unavailable: ${(error as Error).message}.`))
     }
+    list.append(tools.make('dt', '', 'Version'), tools.make('dd', '', String(revision)))
+    list.append(tools.make('dt', '', 'SHA-256'), tools.make('dd', 'hash', hash))
+    return list
   }
 
   /** Reloads the replica lists of expanded hits after a membership change. */
@@ -203,26 +212,37 @@ export class HitList {
     const button = this.tools.element('delete')
     button.disabled = true
     try {
-      await this.tools.ask(`/api/files/${hit.id}`, { method: 'DELETE' })
+      const wasThere = await this.deleteFile(hit.id)
       this.tools.element('question').close()
       this.forget(hit.id)
       // If the deletion event arrived first, the element to which the dialog returns the focus is gone.
       if (!this.list.contains(this.tools.page.activeElement)) this.focusAt(Math.max(0, place))
-      this.tools.announce(`${this.tools.isolated(hit.path)} is deleted.`)
+      const called = this.tools.isolated(hit.path)
+      if (wasThere) this.tools.announce(`${called} is deleted.`)
+      else this.tools.notify('', `${called} had already been deleted.`)
     } catch (error) {
-      this.tools.element('undeleted').textContent = `Not deleted: ${(error as Error).message}.`
+      const { mayHaveEffect, message } = error as Refusal
+      const outcome = mayHaveEffect ? 'The file may or may not have been deleted' : 'Not deleted'
+      this.tools.element('undeleted').textContent = `${outcome}: ${message}.`
       // A button loses the focus when it is disabled.
       this.tools.element('keep').focus()
     }
     button.disabled = false
   }
 
+  /** Returns false if the file was already gone. */
+  async deleteFile(id: string): Promise<boolean> {
+    try {
+      await this.tools.ask(`/api/files/${id}`, { method: 'DELETE' })
+      return true
+    } catch (error) {
+      if ((error as Refusal).status !== 404) throw error
+      return false
+    }
+  }
+
   /** Removes a deleted file from the list. */
   forget(id: string): void {
     this.place(this.items.filter(({ hit }) => hit.id !== id))
   }
-}
-
-interface Replaceable {
-  replaceWith(other: PageElement): void
 }

@@ -53,7 +53,6 @@ export class SearchView {
     })
     this.readAddress()
     tools.element('filters').open = this.filters().length > 0 || tools.window.matchMedia('(min-width: 52rem)').matches
-    this.ask(0)
   }
 
   goDown(event: PageEvent): void {
@@ -243,7 +242,11 @@ export class SearchView {
   /** Shows an error, keeping the previous results. */
   fail({ message, status }: Refusal): void {
     this.hasFailed = true
-    this.tools.tell('reason', status === 400 ? `Invalid search: ${message}.` : `Search is unavailable: ${message}.`)
+    const reason = status === 400 ? `Invalid search: ${message}.` : `Search is unavailable: ${message}.`
+    const staleness = this.hits.items.length === 0 ? '' : ' The files below are from an earlier search.'
+    this.tools.tell('reason', reason + staleness)
+    this.tools.tell('count', '')
+    this.tools.tell('unanswered', '')
     this.tools.show('problem', true)
     this.tools.show('nothing', false)
   }

@@ -13,7 +13,7 @@ header { display: flex; flex-wrap: wrap; justify-content: space-between; gap: 0 
 #login p { flex-basis: 100% } #login p:empty { margin-top: -.5rem } #account-news { margin-bottom: .6rem; overflow-wrap: anywhere } code { color: var(--ink); font-size: .93em; display: inline-block }
 @media (max-width: 40rem) { #login label { flex-basis: 100% } #session { font-size: .9em } #session button { padding: .3rem .35rem } }
  #login:not([hidden]) { display: flex; flex-wrap: wrap; align-items: end; gap: .5rem; margin-bottom: 1rem }
-.guest .for-users, .guest #state, .guest #hits .danger { display: none }
+.guest .for-users, .guest #state, .guest #hits .danger, .unidentified .for-users { display: none }
 a { color: var(--link) } .muted { color: var(--muted) } .well, #state.well { color: var(--well) } .failed, #state.failed { color: var(--silent) }
 main { display: grid; gap: 1rem 2.5rem; grid-template-columns: minmax(0, 1fr) }
 @media (min-width: 64rem) { main { grid-template: auto auto 1fr / minmax(0, 1fr) 23rem } #search { grid-column: 1 / -1 }
@@ -38,7 +38,7 @@ label { display: block; color: var(--muted); font-size: .9em } label > * { color
 .about { display: flex; flex-wrap: wrap; gap: 0 1rem; color: var(--muted); font-size: .93em } .place { min-width: 0 }
 .snippet { overflow-wrap: anywhere; margin-top: .15rem; max-width: 46rem } mark { background: var(--mark); color: inherit; border-radius: 2px }
 .details { background: var(--panel); border-radius: 6px; padding: .6rem .8rem; margin-top: .5rem }
-dl { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: .1rem 1rem; margin-bottom: .5rem } dt { color: var(--muted) }
+dl { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: .1rem 1rem } .details button { margin-top: .5rem } dt { color: var(--muted) }
 .hash { font: .85em/1.75 ui-monospace, monospace; overflow-wrap: anywhere }
 .note { background: var(--panel); border-left: 3px solid var(--silent); padding: .5rem .8rem; margin: .3rem 0 .6rem; border-radius: 3px; overflow-wrap: anywhere }
 .note button { margin-top: .4rem } #nothing { text-align: center; padding: 3rem 1rem; color: var(--muted) } #nothing h2 { color: var(--ink); font-size: 1.2rem }
@@ -52,6 +52,8 @@ th, td { text-align: left; vertical-align: baseline; padding: .3rem .6rem .3rem 
 thead { color: var(--muted); font-size: .9em } .number { text-align: right; white-space: nowrap } tr > :last-child { padding-right: 0 }
 th a { display: inline-flex; align-items: center; min-height: 44px } .badge { color: var(--muted); font-size: .85em; display: block }
 #news { margin-top: .6rem; font-size: .93em; overflow-wrap: anywhere }
+#notice { position: fixed; inset: auto 1rem 1rem; margin: 0 auto; max-width: 40rem; padding: .3rem .4rem .3rem .8rem; background: var(--panel);
+  border: 1px solid var(--edge); border-radius: 6px; overflow-wrap: anywhere } #notice p { max-height: 40vh; overflow: auto }
 #veil { position: fixed; inset: 0; display: grid; place-items: center; background: var(--paper); opacity: .94; border: 3px dashed var(--link);
   font-size: 1.3rem; pointer-events: none; text-align: center }
 dialog { background: var(--paper); color: var(--ink); border: 1px solid var(--edge); border-radius: 8px; padding: 1.2rem; max-width: min(28rem, calc(100vw - 2rem)) }

@@ -5,15 +5,32 @@ import type { PageDocument, PageElement, PageWindow } from './dom.ts'
  * values.
  */
 
+/**
+ * Why a request failed. `unavailable` means that the node answered, but that it or its cluster could not do the work.
+ * `refused` means that the request itself was at fault, and `slow` that its answer is still awaited.
+ */
+export type FailureKind = 'login ended' | 'refused' | 'slow' | 'unavailable' | 'unreachable'
+
 /** A failed request, with the node's error message. The status is 0 if there was no response. */
 export interface Refusal extends Error {
   readonly status: number
+  readonly kind: FailureKind
+  /** Whether a write may have been carried out despite the failure. */
+  readonly mayHaveEffect: boolean
+}
+
+interface RequestOptions {
+  readonly method?: string
+  readonly headers?: Readonly<Record<string, string>>
+  readonly body?: string
 }
 
 /** Helpers for building elements, formatting text and calling the node's API. */
 export class PageTools {
   readonly page: PageDocument
   readonly window: PageWindow
+  /** Called whenever a node does not accept the login of a request. */
+  onLoginRejected: () => void = () => undefined
 
   constructor(page: PageDocument, window: PageWindow) {
     this.page = page
@@ -93,15 +110,23 @@ export class PageTools {
     return true
   }
 
+  /** Shows a message at the bottom of the window, where it is seen however far the page is scrolled. */
+  notify(className: string, sentence: string): void {
+    this.element('notice-text').className = className
+    this.tell('notice-text', sentence)
+    this.show('notice', sentence !== '')
+  }
+
   // Requests
 
   /** Returns the parsed response. Throws a {@link Refusal} on failure. */
-  async ask(path: string, options: object = {}): Promise<unknown> {
+  async ask(path: string, options: RequestOptions = {}): Promise<unknown> {
     let answer: { readonly status: number; readonly body: unknown; readonly waitSeconds: number }
     try {
       const response = await this.window.fetch(path, { signal: AbortSignal.timeout(40_000), ...options })
       const waitSeconds = Number(response.headers.get('retry-after') ?? '0')
-      answer = { status: response.status, body: await response.json(), waitSeconds }
+      const body = options.method === 'HEAD' ? {} : await response.json()
+      answer = { status: response.status, body, waitSeconds }
     } catch {
       throw this.refusal(0, 'this node is not responding')
     }
@@ -110,16 +135,50 @@ export class PageTools {
       await this.pause(1_000 * answer.waitSeconds)
       return this.ask(path, options)
     }
-    return this.taken(answer.status, answer.body)
+    return this.taken(path, answer.status, answer.body)
   }
 
-  taken(status: number, body: unknown): unknown {
+  /** Returns the body of a successful response, and throws a {@link Refusal} for any other. */
+  taken(path: string, status: number, body: unknown): unknown {
     if (status >= 200 && status < 300) return body
-    throw this.refusal(status, (body as { readonly error?: string }).error ?? `the node answered with ${status}`)
+    const { error = `the node answered with ${status}` } = body as { readonly error?: string }
+    // A login attempt gets 401 for a wrong password or link, which says nothing about the current login.
+    if (status !== 401 || path === '/api/auth/login') throw this.refusal(status, error)
+    this.onLoginRejected()
+    throw this.refusal(status, 'your login has ended', 'login ended')
   }
 
-  refusal(status: number, sentence: string): Refusal {
-    return Object.assign(new Error(sentence), { status })
+  refusal(status: number, sentence: string, kind: FailureKind = this.kindOf(status)): Refusal {
+    const mayHaveEffect = [0, 500, 502, 504].includes(status)
+    return Object.assign(new Error(sentence), { status, kind, mayHaveEffect })
+  }
+
+  kindOf(status: number): FailureKind {
+    // Only a proxy sends 502, when it cannot reach the node.
+    if (status === 0 || status === 502) return 'unreachable'
+    return status >= 500 ? 'unavailable' : 'refused'
+  }
+
+  /** Says in the header why the page cannot be kept up to date. `node` is the name of the page's own node. */
+  showOutage({ kind, message }: Refusal, node = 'This node'): void {
+    const sentences: Record<FailureKind, string> = {
+      'login ended': 'Checking your login…',
+      refused: `${node} refuses this page's requests: ${message}. Retrying…`,
+      slow: `${node} is slow to answer. Waiting…`,
+      unavailable: `${node} responds, but cannot serve requests: ${message}. Retrying…`,
+      unreachable: `${node} is not responding. Retrying…`,
+    }
+    if (this.tell('state', sentences[kind])) this.announce(sentences[kind])
+    this.element('state').className = 'failed'
+  }
+
+  /**
+   * Runs work that reads or replaces the login, one tab at a time. A look at the login during a change of password would
+   * otherwise find the old cookie, and delete the new one.
+   */
+  withLoginLock<Result>(work: () => Promise<Result>): Promise<Result> {
+    const { locks } = this.window.navigator
+    return locks === undefined ? work() : locks.request('login', work)
   }
 
   pause(delayMs: number): Promise<void> {

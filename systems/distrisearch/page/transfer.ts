@@ -75,8 +75,8 @@ export class Transfer {
       try {
         return await this.attempt()
       } catch (error) {
-        const { status } = error as Refusal
-        this.mayBeStored ||= this.isSendingLastPart && [0, 502, 504].includes(status)
+        const { status, mayHaveEffect } = error as Refusal
+        this.mayBeStored ||= this.isSendingLastPart && mayHaveEffect
         this.isSendingLastPart = false
         if (this.isStopped && this.mayBeStored) return { kind: 'unknown' }
         if (this.isStopped) throw this.tools.refusal(-1, 'stopped')
@@ -179,7 +179,7 @@ export class Transfer {
       request.addEventListener('abort', lost)
       request.addEventListener('load', () => {
         try {
-          resolve(this.tools.taken(request.status, JSON.parse(request.responseText)) as Progress)
+          resolve(this.tools.taken(address, request.status, JSON.parse(request.responseText)) as Progress)
         } catch (error) {
           reject(error as Error)
         }

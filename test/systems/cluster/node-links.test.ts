@@ -14,7 +14,8 @@ const CASES = [
 test.each(CASES)('DistriSearch at %s links to the healthy node %s: %s', (origin, own, isLinked) => {
   const url = `https:${own}`
   const tools = { window: { location: { origin: `https:${origin}` } }, make: element, name: String, size: String }
-  const view = Object.assign(Object.create(NodesView.prototype), { tools, nodes: new Map([[url, {}]]) })
+  const fields = { tools, nodes: new Map([[url, {}]]), names: new Map(), isHeard: true }
+  const view = Object.assign(Object.create(NodesView.prototype), fields)
   const row = JSON.stringify(view.rowOf({ name: 'n1', url, role: 'HYBRID', status: 'HEALTHY', files: 0, bytes: 0 }))
   expect(row.includes('"tag":"a"')).toBe(isLinked)
   expect(row).toContain('"healthy"')
@@ -24,10 +25,11 @@ test.each(CASES)('the DHT at %s links to the node %s: %s', (origin, own, isLinke
   const page = Object.assign(Object.create(RingPage.prototype), {
     window: { location: { origin: `http:${origin}` } },
     page: { createElementNS: element },
-    drawing: { sharesOf: () => [1], colourOf: String },
+    drawing: { sharesOf: () => [1] },
+    colours: ['blue'],
     make: element,
     row: element,
   })
-  const rows = JSON.stringify(page.memberRows([{ name: 'n1', uri: `http:${own}`, tokens: [] }]))
+  const rows = JSON.stringify(page.memberRows([{ name: 'n1', uri: `http:${own}`, tokens: [] }], true))
   expect(rows.includes('"tag":"a"')).toBe(isLinked)
 })
