@@ -106,10 +106,11 @@ function describeSession({ caller, request }: HttpExchange): HttpAnswer {
   return hasEnded ? { ...answer, headers: { ...answer.headers, 'set-cookie': NO_SESSION_COOKIE } } : answer
 }
 
+/** Trims the name, because phones add a space after a completed word. No account's name contains one. */
 async function logIn(sessions: Sessions, credentials: Login): Promise<HttpAnswer> {
   const session = await ('link' in credentials
     ? sessions.logInByLink(credentials.link)
-    : sessions.logIn(credentials.name, credentials.password))
+    : sessions.logIn(credentials.name.trim(), credentials.password))
   if (session === undefined) {
     return refused(
       401,

@@ -27,6 +27,5 @@ export const loginBody: z.ZodType<Login, unknown> = z
     if (account === undefined) return refuse('name', 'is required')
     if (username !== undefined && username !== account) return refuse('username', 'differs from "name"')
     if (password === undefined) return refuse('password', 'is required')
-    // No account's name contains a space, but phones add one after a completed word.
-    return { name: account.trim(), password, isBrowser }
+    return { name: account, password, isBrowser }
   })
