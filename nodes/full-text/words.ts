@@ -60,6 +60,15 @@ export function wordsOf(text: string): string[] {
   return split(composed(text)).map((word) => word.slice(0, LONGEST_WORD))
 }
 
+/** A name without accents and in lower case. Unlike its words, it keeps its punctuation and symbols. */
+export function plainName(name: string): string {
+  return name.replace(/[^a-z0-9/]/g, (character) => {
+    const code = READ_AS[character.charCodeAt(0)]!
+    if (code === BLANK) return character
+    return code === MARK ? '' : String.fromCharCode(code)
+  })
+}
+
 export function isUnspaced(word: string): boolean {
   return word.charCodeAt(0) >= 0x0e00 && HAS_UNSPACED.test(word)
 }

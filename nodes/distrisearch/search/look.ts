@@ -17,6 +17,7 @@ import { valuesOf, NOTHING } from '../../versions/siblings.ts'
 import { hasHandedOver } from './catch-up.ts'
 import { countHere } from './counting.ts'
 import type { Statistics } from '../../full-text/statistics.ts'
+import { plainName } from '../../full-text/words.ts'
 
 /** Handles another node's sub-request. If the views differ, starts a gossip exchange instead of replying. */
 export function onLook(node: SearchNode, from: NodeId, request: SubRequest): void {
@@ -159,9 +160,11 @@ function cachedFileId(version: IndexedVersion): string {
   return fileIds.get(version)!
 }
 
-/** The filter ignores case, like the words of a search, and spaces around a name. */
+/** The filter ignores case and accents, like the words of a search, and spaces around a name. */
 function comparedNames(path: string): readonly string[] {
-  return path.split('/').map((name) => name.trim().toLowerCase())
+  return plainName(path)
+    .split('/')
+    .map((name) => name.trim())
 }
 
 function isBelow({ node, path }: FileName, folder: string, alias = folder): boolean {

@@ -25,11 +25,13 @@ describe.skipIf(!hasBrowser)(`results on the DistriSearch page in ${browser}`, {
     expect(await visibleText(page, '.details button')).toBe('')
 
     const search = (query: string) => request(`GET /api/search?${query}`)
-    for (const folder of ['/Sea birds', 'sea BIRDS/', ' UPLOADS// sea birds ']) {
+    for (const folder of ['/Sea birds', 'SÉA BIRDS/', ' UPLOADS// sea birds ']) {
       const found = await (await search(`folder=${encodeURIComponent(folder)}`)).json()
       expect(found).toMatchObject({ hits: [{ path: 'Sea birds/gull.txt' }] })
     }
-    expect(await (await search('folder=Sea')).json()).toMatchObject({ hits: [] })
+    for (const folder of ['Sea', 'Sea-birds']) {
+      expect(await (await search(`folder=${folder}`)).json()).toMatchObject({ hits: [] })
+    }
     for (const day of ['2026-02-31', '2026-02-29', '2026-04-31T12:00:00Z', '2026-13-01', '2026-01-00']) {
       for (const bound of ['From', 'Until']) expect((await search(`modified${bound}=${day}`)).status).toBe(400)
     }
