@@ -10,7 +10,7 @@ export interface ShownFailure extends Omit<ShownAnswer, 'outcome'> {
 export function showFailure(result: AskedOutcome): ShownFailure {
   if (result.outcome === 'failed') {
     // A session is internal, and opening one is only the first step that needs a quorum.
-    const explanation = result.reason === NO_SESSION ? 'no majority of the servers answered in time' : result.reason
+    const explanation = result.reason === NO_SESSION ? 'no leader with a quorum answered in time' : result.reason
     return { outcome: 'failed', text: `not done: ${explanation}`, document: result }
   }
   const reason = result.outcome === 'unknown' ? result.reason : 'another answer came'

@@ -68,16 +68,13 @@ describe('the HTTP API of the client', { timeout: 120_000 }, () => {
       const [status, document] = await ask(...request)
       return [status, (document as { readonly error: string }).error]
     }
-    expect(await refusal('GET', 'value')).toEqual([400, 'Name the key: /api/value?key=bird.'])
+    expect(await refusal('GET', 'value')).toEqual([400, 'invalid query: "key": Name the key: /api/value?key=bird'])
     expect(await refusal('GET', 'value?key=%ff')).toEqual([400, 'the query is not valid percent-encoded UTF-8'])
     expect(await refusal('GET', 'value?key=a&key=b')).toEqual([400, 'the query parameter key is given twice'])
-    expect(await refusal('GET', `value?key=${'x'.repeat(257)}`)).toEqual([
-      400,
-      'A key may have at most 256 characters.',
-    ])
+    expect(await refusal('GET', `value?key=${'x'.repeat(257)}`)).toEqual([400, 'a key may have at most 256 characters'])
     expect(await refusal('PUT', 'value?key=x', { value: 'x'.repeat(8_193) })).toEqual([
       400,
-      'A value may have at most 8192 characters.',
+      'a value may have at most 8192 characters',
     ])
     expect(await refusal('PUT', 'value?key=x', { value: 1 })).toEqual([
       400,
@@ -203,7 +200,7 @@ describe.skipIf(!hasBrowser)(`the client's web page in ${browser}`, { timeout: 1
     await page.click('#get')
     await shows(page, '#asked li:first-child output.failed', /^not done: /)
     await page.click('#delete')
-    await shows(page, '#asked li:first-child output.failed', /^not done: no majority of the servers answered in time$/)
+    await shows(page, '#asked li:first-child output.failed', /^not done: no leader with a quorum answered in time$/)
     server.signal('SIGTERM')
     await server.closed
     await page.click('#set')

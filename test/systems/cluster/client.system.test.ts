@@ -56,7 +56,7 @@ test('a request fails definitely when no server responds, because no session was
   expect(await ask('get', 'x')).toMatchObject({ status: 69, stderr: `${waiting}not done: no answer in time\n` })
   expect(await ask('set', 'x', '1')).toMatchObject({
     status: 69,
-    stderr: `${waiting}not done: no majority of the servers answered in time\n`,
+    stderr: `${waiting}not done: no leader with a quorum answered in time\n`,
   })
   expect(await ask('set', 'x')).toMatchObject({ status: 64, stderr: expect.stringContaining('Write set KEY VALUE') })
   expect(await ask('status')).toMatchObject({ status: 1, stdout: 'n1  does not answer\n' })
