@@ -32,7 +32,11 @@ function createHttp() {
     node.serve(async (request) => Response.json(items.add(await request.text()).size))
     return items
   }
-  const add = async (_, draw) => (await fetch('http://api/', { method: 'POST', body: draw.unique() })).json()
+  const add = async (_, draw) => {
+    const response = await fetch('http://api/', { method: 'POST', body: draw.unique() })
+    if (!response.ok) throw new Error(`status ${response.status}`)
+    return response.json()
+  }
   return {
     api: role({ start, read: (items) => [...items] }),
     app: role({ count, start: () => ({}), actions: { add } }),
