@@ -26,7 +26,7 @@ export interface RingOperatorOptions {
   readonly fetch?: Fetch
   /** The URL of the node through which to reach the ring, instead of the configured nodes. */
   readonly contact?: string | undefined
-  /** False if the ring of `contact` is not that of the directory, whose files are then neither read nor changed. */
+  /** False if the ring of `contact` is not that of the directory, whose files then neither describe it nor are changed. */
   readonly isOfDirectory?: boolean
   /** Updates the files after a removal. Default: deletes the node's configuration, if it has one here. */
   readonly forget?: (file: OpenNodeFile | undefined) => void
@@ -283,11 +283,21 @@ export class RingOperator {
 
   /** Finds a member by its configured name, or by its ring name, URL or id. */
   private find(name: string, members: readonly Named[]): Named {
+    this.refuseNameOfOtherRing(name)
     const url = this.files.find(({ node }) => node === name)?.url
     const found = members.find((one) => isNamed(one, url ?? name))
     if (found !== undefined) return found
     const there = members.map(({ uri }) => this.nameOf(uri) ?? uri)
     throw new NotDone(`${name} is not a member of the ring. Members: ${there.join(', ')}`)
+  }
+
+  /** Every ring has an `n2`, so a mistaken address would otherwise remove a node of the wrong one. */
+  private refuseNameOfOtherRing(name: string): void {
+    const { layout, system, contact, isOfDirectory = true } = this.options
+    if (isOfDirectory || nodesHere(layout, system).every(({ node }) => node !== name)) return
+    throw new NotDone(
+      `this directory's ${name} is not a member of the ring at ${contact}. Name a member of that ring by its URL`,
+    )
   }
 
   private async removeFromRing({ uri, nodeId }: Named): Promise<void> {
