@@ -31,7 +31,7 @@ const OPTIONS_OF: Record<string, (setup: NodeSetup<never>) => object> = {
 }
 
 /** These options name nodes and hosts, which have other names in simulation. */
-const NAMES = new Set(['servers', 'known', 'seeds', 'voters', 'computer', 'name'])
+const NAMES = new Set(['servers', 'known', 'seeds', 'voters', 'computer', 'name', 'displayName'])
 /** These options are measured on the host, so no deployment has a fixed value for them. */
 const MEASURED = new Set(['heapBytes', 'serversOnDisk'])
 
