@@ -38,6 +38,7 @@ const LONGEST = [
   /\/test\/(?:docs\/docs|(?:released|examples)\/[\w-]+)\.slow\.test\.ts$/,
   /\/test\/async-nodes\/(?:recoveries|twins)\.slow\.test\.ts$/,
   /\/test\/runner\/deployed\/[\w-]+\.heavy\.test\.ts$/,
+  /\/test\/async-nodes\/tabs\/served\/probes\.heavy\.test\.ts$/,
 ]
 
 function isLong({ moduleId }: TestSpecification): boolean {
