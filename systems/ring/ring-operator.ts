@@ -6,6 +6,7 @@ import type { OpenSystem } from './system.ts'
 import type { Shown } from '../cluster/system/shown.ts'
 import { attempt, markAsUnknown, NotDone } from '../cluster/attempt.ts'
 import { type NewNode, type OpenNodeFile, nodesHere, removeNode, writeNode } from './node-files.ts'
+import { namesHere } from '../cluster/configuration.ts'
 import type { Layout } from '../cluster/layout.ts'
 import { ask, REQUEST_TIMEOUT_MS } from '../cluster/http-request.ts'
 import { membersAt, reasonIn, membersAndLeaversAt, operatorFetch } from './ring-nodes.ts'
@@ -293,8 +294,8 @@ export class RingOperator {
 
   /** Every ring has an `n2`, so a mistaken address would otherwise remove a node of the wrong one. */
   private refuseNameOfOtherRing(name: string): void {
-    const { layout, system, contact, isOfDirectory = true } = this.options
-    if (isOfDirectory || nodesHere(layout, system).every(({ node }) => node !== name)) return
+    const { layout, contact, isOfDirectory = true } = this.options
+    if (isOfDirectory || !namesHere(layout).servers.includes(name)) return
     throw new NotDone(
       `this directory's ${name} is not a member of the ring at ${contact}. Name a member of that ring by its URL`,
     )
