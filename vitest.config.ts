@@ -33,7 +33,7 @@ const TIERS = {
   extended: { maxWorkers: 1 },
 }
 
-/** These files are short, but take minutes. */
+/** The test files that take minutes although they have few lines. */
 const LONGEST = [
   /\/test\/(?:docs\/docs|(?:released|examples)\/[\w-]+)\.slow\.test\.ts$/,
   /\/test\/async-nodes\/(?:recoveries|twins)\.slow\.test\.ts$/,

@@ -47,7 +47,7 @@ export function knossosRemarks({ format, subject, history, verdict }: CheckedFil
   return [{ title: 'note', text }]
 }
 
-/** For transactions: the anomalies found and the isolation levels that they rule out. */
+/** The anomalies in a history of transactions, and the isolation levels that they rule out. */
 export function standingRemarks({ verdict }: CheckedFile): readonly Remark[] {
   if (!('anomalies' in verdict)) return []
   const { anomalies, not, alsoNot, mayHold } = verdict as TransactionVerdict

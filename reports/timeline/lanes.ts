@@ -22,7 +22,7 @@ export interface Lanes {
   readonly laneOf: Int32Array
   readonly first: number
   readonly last: number
-  /** With positions by order: the time of each position. */
+  /** The time of each position, if the positions are evenly spaced instead of to scale. */
   readonly timesMs?: readonly number[]
 }
 
