@@ -62,14 +62,16 @@ export class ClosureReader implements Disposable {
     return this.unwrap(this.fetch(internalProperties!.find(({ name }) => name === '[[Target]]')!.value!))
   }
 
-  /** Only the debugger lists the scripts, and starting it takes about 0.2 seconds. */
+  /** Only the debugger lists the scripts. Starting it visits the whole heap, which takes from 0.2 to several seconds. */
   findUrl(scriptId: string): string {
     if (!scriptUrls.has(scriptId)) {
+      // The debugger never lists V8's own scripts.
+      scriptUrls.set(scriptId, '')
       this.session.on('Debugger.scriptParsed', ({ params }) => scriptUrls.set(params.scriptId, params.url))
       this.post('Debugger.enable')
       this.post('Debugger.disable')
     }
-    return scriptUrls.get(scriptId) ?? ''
+    return scriptUrls.get(scriptId)!
   }
 
   private readProperties(object: object): Properties {

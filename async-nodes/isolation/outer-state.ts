@@ -26,7 +26,9 @@ export function readOuterState(
   ignored: readonly object[],
 ): OuterState {
   const state = new Map<object, Holder>()
-  const seen = new Set<unknown>([globalThis, process, ...ignored.map((one) => reader.unwrap(one))])
+  // Every function leads to Function.prototype, and looking for its script would start the debugger.
+  const builtIn = [globalThis, process, Function.prototype]
+  const seen = new Set<unknown>([...builtIn, ...ignored.map((one) => reader.unwrap(one))])
   const rootScripts = new Set(roots.map((root) => reader.readClosure(root)?.scriptId))
   const isOfProject = (scriptId: string): boolean => rootScripts.has(scriptId) || isProjectUrl(reader.findUrl(scriptId))
   const queue = roots.map((value): readonly [variable: string, value: unknown] => ['', value])
