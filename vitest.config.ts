@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { TEST_TIMEOUT_MS } from './test/support/timeouts.ts'
 import { useBuild } from './test/support/use-build.ts'
 
 /** These flags lower the CPU time of many short tests in one process. Long searches gain nothing from them. */
@@ -53,10 +54,6 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-/** Only ends a test that hangs. A full-size sweep can take minutes on a busy machine. */
-const BASE_TIMEOUT_MS = process.env['PETREL_TEST_EXTENDED'] === '1' ? 900_000 : 180_000
-const TIMEOUT_MS = BASE_TIMEOUT_MS * Number(process.env['PETREL_CI_TIMEOUT_FACTOR'] || 1)
-
 function selectFiles(tier: string): { include: string[]; exclude?: string[] } {
   if (tier !== 'unit') return { include: [`test/**/*.${tier}.test.ts`] }
   const otherTiers = Object.keys(TIERS).slice(1)
@@ -73,8 +70,8 @@ export default defineConfig({
         name,
         ...selectFiles(name),
         sequence: { groupOrder: index + 1 },
-        testTimeout: TIMEOUT_MS,
-        hookTimeout: TIMEOUT_MS,
+        testTimeout: TEST_TIMEOUT_MS,
+        hookTimeout: TEST_TIMEOUT_MS,
         expect: { poll: { timeout: 30_000 } },
         restoreMocks: true,
         globalSetup: ['test/build.ts', 'test/sample-seed.ts'],

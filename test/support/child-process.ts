@@ -1,11 +1,11 @@
 /** `node:child_process` with a default timeout. A test's own timeout cannot interrupt a synchronous child. */
 import * as node from 'node:child_process'
-import { sized } from './extended.ts'
+import { TEST_TIMEOUT_MS } from './timeouts.ts'
 
 export type { ChildProcess } from 'node:child_process'
 
-/** The timeout is at least that of a test in vitest.config.ts, so that it ends only a child that hangs. */
-const DEFAULTS = { timeout: sized(300_000, 900_000), killSignal: 'SIGKILL' }
+/** The timeout is above that of a test, so that it ends only a child that hangs. */
+const DEFAULTS = { timeout: 2 * TEST_TIMEOUT_MS, killSignal: 'SIGKILL' }
 
 function withTimeout<Start>(start: Start): Start {
   return ((command: string, args: readonly string[] = [], options: object = {}) =>
