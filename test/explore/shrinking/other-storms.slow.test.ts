@@ -35,6 +35,7 @@ test.runIf(EXTENDED)(
     const fingerprint = fingerprintOf(raftKv.name, violation)
     const { plan: shrunk, result } = shrinkFailure(raftKv, plan, fingerprint)
     expect(shrunk.faults.length).toBeLessThanOrEqual(6)
+    expect(plan.operations).not.toContainEqual(shrunk.operations[0])
     const { traceHash } = result
     const content = {
       scenario: raftKv.name,
