@@ -45,9 +45,15 @@ export class Children {
     }
   }
 
-  /** Ends the process after this write, and before its next one. */
+  /**
+   * Ends the process after this write, and before its next one. A kill and a power loss take turns, because only the
+   * first is sure to keep the write.
+   */
   crashAfter(write: SeenStep): Child {
-    return (_turn, random) => this.aimAt(this.parent.cutAfter(write.atMs), write, PURPOSES.crash, random)
+    return (turn, random) => {
+      const move = PURPOSES.crash[turn % PURPOSES.crash.length]!
+      return this.aimAt(this.parent.cutAfter(write.atMs), write, [move], random)
+    }
   }
 
   /** Makes the parent's outage outlast the waits that it has started. */
