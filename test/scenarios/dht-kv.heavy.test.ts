@@ -10,13 +10,16 @@ const SEEDS = Array.from({ length: sized(4, 15) }, (_, seed) => seed + 1)
 
 describe('dht-kv', () => {
   test('satisfies its properties while nodes join, leave and fail, and most operations succeed', () => {
-    const results = SEEDS.map((seed) => executeRun(dhtKv, planRun(dhtKv, seed, dhtKv.defaults)))
+    const plans = SEEDS.map((seed) => planRun(dhtKv, seed, dhtKv.defaults))
+    const results = plans.map((plan) => executeRun(dhtKv, plan))
     expect(
       results
         .filter(({ verdict }) => verdict !== 'ok')
         .map(({ seed, violations, reason }) => ({ seed, violations, reason })),
     ).toEqual([])
-    const ok = results.map(({ operations }) => operations.ok).sort((one, other) => one - other)
+    // A run with values at the limit plans only a few operations.
+    const usual = results.filter((_, index) => plans[index]!.operations.length >= dhtKv.defaults.operations)
+    const ok = usual.map(({ operations }) => operations.ok).sort((one, other) => one - other)
     expect(ok[ok.length >> 1]).toBeGreaterThanOrEqual(180)
     const seen = new Set(results.flatMap(({ sometimes }) => Object.keys(sometimes)))
     for (const name of [
