@@ -108,8 +108,9 @@ describe.each(sample(POSTGRES_BINS, 1))('PostgreSQL in %s', { timeout: 600_000 }
 
   test.runIf(EXTENDED)('a later read may be stale', async () => {
     const both = { feature: { run: post('/rename'), deriveArguments: false }, list: { run: post('/list'), read: true } }
-    const known = ['race: feature || replica lag']
-    expect(await reportOf(checkOperations({ services: withApi(), operations: both, known, onSummary }))).toBe(
+    // The route that writes also answers with a stale title, alone and beside the other request.
+    const accepted = { known: ['race: feature || replica lag'], ignore: ['response/feature.(outcome)'] }
+    expect(await reportOf(checkOperations({ services: withApi(), operations: both, ...accepted, onSummary }))).toBe(
       'it passed',
     )
   })
