@@ -21,7 +21,8 @@ function pieceOf(folder: string, text: string): string {
 
 test('another cluster cannot overwrite a backup, and keeps its own files when it restores that backup', async () => {
   const [old, fresh, folder] = [await operatedNode(), await operatedNode(), join(temporaryFolder(), 'saved')]
-  for (const text of ['draft', 'old plan']) await old.put('plan.txt', text)
+  await old.put('plan.txt', 'draft')
+  await old.put('plan.txt', 'old plan', { 'if-match': '*' })
   for (const name of ['a', 'b']) await old.put(name, `${name}\u2028`)
   await old.run('checkpoint', folder)
   expect(statSync(folder).mode & 0o777).toBe(0o700)
@@ -81,7 +82,8 @@ test.runIf(EXTENDED)('five generations are kept, and a single file can be restor
   const folder = temporaryFolder()
   await put('other', 'other')
   for (let version = 1; version <= 6; version++) {
-    await put('a/plan', `v${version}`)
+    const condition = version === 1 ? {} : { 'if-match': '*' }
+    expect((await put('a/plan', `v${version}`, condition)).ok).toBe(true)
     await run('checkpoint', folder)
   }
   expect(['v1', 'v2'].map((text) => existsSync(pieceOf(folder, text)))).toEqual([false, true])
