@@ -88,6 +88,7 @@ test.runIf(EXTENDED)(
       'an owner holds what others count on',
       'dead members are suspected and live members are trusted',
       'a member is suspected exactly when it is silent or disconnected',
+      'bounded',
     ])
   },
   90_000,
