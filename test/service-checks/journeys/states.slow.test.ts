@@ -47,6 +47,7 @@ interface Case {
   readonly exclude: readonly string[]
   /** What the report says about the requests. */
   readonly says: string
+  readonly severity?: 'error' | 'warning'
 }
 
 const CASES: readonly Case[] = [
@@ -110,6 +111,8 @@ const CASES: readonly Case[] = [
     requests: [post('/transfers', { from: 'ann', to: 'bob' })],
     exclude: [],
     says: 'with its two rows swapped',
+    // The deadlock leaves the data right.
+    severity: 'warning',
   },
   {
     name: 'two users of the fixture',
@@ -152,15 +155,16 @@ useVerboseReports()
 
 describe.runIf(POSTGRES_BINS.length > 0)('checkJourneys', { timeout: 600_000 }, () => {
   test.each(EXTENDED ? CASES : CASES.slice(0, 4))('finds the race of $name', async (one) => {
-    const { route, exclude, says } = one
-    const { report, findings, operations } = await check(one, { exclude })
+    const { route, exclude, says, severity = 'error' } = one
+    const options = { exclude, failOn: severity }
+    const { report, findings, operations } = await check(one, options)
     expect(findings!.map(({ id }) => id)).toEqual([`race: ${route} || ${route}`])
     expect(report).toContain(says)
     expect(operations!.resetCosts.map(({ kind }) => kind)).not.toContain('expiry')
     if (!EXTENDED && one !== CASES[1]) return
-    expect((await check(one, { exclude }, { FIXED: '1' })).report).toBe('it passed')
+    expect((await check(one, options, { FIXED: '1' })).report).toBe('it passed')
     vi.stubEnv('PETREL_REPLAY', findings![0]!.token)
-    expect((await check(one, { exclude })).report).toContain(says)
+    expect((await check(one, options)).report).toContain(says)
   })
 
   test.runIf(EXTENDED)('builds a second user although a store cannot be reset', async () => {
