@@ -27,6 +27,11 @@ test('a stage forgets a session whose last notice has reached the delivery limit
   expect(merge.totals().failures).toEqual([])
 })
 
+test('a DHT node that restarts does not take a tombstone that it has handed over for a collected one', async () => {
+  const scenario = await OVERLAPS.find(({ name }) => name === 'dht-kv-overlaps')!.load()
+  expect(executeRun(scenario, planRun(scenario, 70, scenario.defaults)).violations).toEqual([])
+})
+
 test('a node that answers searches right after a long partition is caught', async () => {
   const scenario = await OVERLAPS.find(({ name }) => name === 'distrisearch-overlaps')!.load()
   const failuresWith = (bug?: string) => {

@@ -47,7 +47,7 @@ const growingContexts: DhtBug = {
   about: 'A node becomes a new writer whenever it collects a tombstone, and no clock is ever shortened',
   violates: 'bounded',
   rarity: 'rare',
-  rules: { dropTombstone: drop },
+  rules: { dropTombstone: (dht, position) => drop(dht, position, 'drop') },
   options: { maxOldWriters: Infinity },
 }
 

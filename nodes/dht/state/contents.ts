@@ -6,7 +6,7 @@ import type { Dht } from './dht.ts'
 import { replicaCount } from './item-index.ts'
 import { itemOf, positionOf } from './items.ts'
 import type { KeptSiblings } from './kept-value.ts'
-import { recordDrop, recordItem } from './persistence.ts'
+import { recordItem, recordRemoval, type Removal } from './persistence.ts'
 import type { DhtState } from './state.ts'
 import { mended, putAway, releaseFiles } from './long-values.ts'
 import { withoutDeleted } from './collected.ts'
@@ -81,23 +81,23 @@ function put(dht: Dht, position: Position, key: string, siblings: KeptSiblings):
  * Removes an item that lives on elsewhere. If this node wrote to it, it takes a new writer name, because its next dot
  * for the key would claim to have seen those versions.
  */
-export function drop(dht: Dht, position: Position): void {
+export function drop(dht: Dht, position: Position, removal: Removal = 'gone'): void {
   const { state, ctx } = dht
   if (siblingsAt(state, position).clock.has(state.actor)) state.actor = dht.rules.actor(state.identity, ctx)
-  remove(dht, position)
+  remove(dht, position, removal)
 }
 
 /** Removes a tombstone that all members have agreed on. The writer name stays, so the clocks of other keys do not grow. */
 export function dropTombstone(dht: Dht, position: Position): void {
   spendCounts(dht, siblingsAt(dht.state, position).clock)
-  remove(dht, position)
+  remove(dht, position, 'drop')
 }
 
-function remove(dht: Dht, position: Position): void {
+function remove(dht: Dht, position: Position, removal: Removal): void {
   const { state, ctx } = dht
   releaseFiles(state, state.items.get(position))
   setItem(dht, position, undefined)
   state.strays.delete(position)
   state.changed?.add(position)
-  recordDrop(state, ctx.disk, position)
+  recordRemoval(state, ctx.disk, position, removal)
 }

@@ -32,7 +32,8 @@ import { isTombstone } from '../../versions/siblings.ts'
  *     ['events', event, …]             membership events, in arrival order
  *     ['item', key, siblings]          replaces the key's versions
  *     ['filed item', key, siblings]    the same, with values in files (see `long-values.ts`)
- *     ['drop', position, clock]        removes a key; compaction adds the clock of a collected tombstone
+ *     ['drop', position, clock]        collects a key's tombstone; only compaction adds its clock
+ *     ['gone', position]               removes a key that other members may still have
  *     ['old writers', position, clock] the members have agreed to forget these entries of a key's clock
  *     ['in force', view, member, …]    adds a ring to `inForce`
  *     ['settled', view, member, …]     makes this the only ring in force
@@ -68,8 +69,11 @@ function itemRecord({ key, siblings }: Omit<StoredItem, 'digest' | 'isLost'>): P
   return [filesOf(siblings).length > 0 ? 'filed item' : 'item', key, siblings as unknown as PlainData]
 }
 
-export function recordDrop({ journal }: DhtState, disk: Disk, position: Position): void {
-  appendRecord(journal, disk, ['drop', position])
+/** Only a `drop` has the agreement of all members, which a node needs before it may cut the key's clock. */
+export type Removal = 'drop' | 'gone'
+
+export function recordRemoval({ journal }: DhtState, disk: Disk, position: Position, removal: Removal): void {
+  appendRecord(journal, disk, [removal, position])
 }
 
 export function recordOldWriters({ journal }: DhtState, disk: Disk, position: Position, writers: Clock): void {
@@ -104,7 +108,7 @@ export interface Recovered {
   readonly items: Map<Position, StoredItem>
   /** Keys with a record that was skipped because its file never became durable. */
   readonly undone: ReadonlySet<Position>
-  /** The clocks of dropped tombstones and the entries cut from long clocks, oldest first. */
+  /** The clocks of collected tombstones and the entries cut from long clocks, oldest first. */
   readonly dropped: readonly (readonly [Position, Clock])[]
   readonly inForce: readonly RingInForce[]
   readonly synced: string
@@ -132,7 +136,7 @@ export function createJournal(disk: Disk, identity: Identity): Journal {
 export function recordStart({ journal, generation, items }: DhtState, disk: Disk, undone: Iterable<Position>): void {
   for (const position of undone) {
     const item = items.get(position)
-    appendRecord(journal, disk, item === undefined ? ['drop', position] : itemRecord(item))
+    appendRecord(journal, disk, item === undefined ? ['gone', position] : itemRecord(item))
   }
   appendRecord(journal, disk, ['start', generation])
   syncJournal(journal, disk)
@@ -210,6 +214,9 @@ function replay(
         items.delete(position)
         break
       }
+      case 'gone':
+        items.delete(fields[0] as Position)
+        break
       case 'old writers':
         dropped.push([fields[0] as Position, fields[1] as unknown as Clock])
         break
@@ -251,7 +258,7 @@ export function recordsAt({ items, collected }: DhtState, position: Position): P
   const clock = collected.get(position) as PlainData
   // The clock comes first, because a deleted key may have been written again.
   if (clock !== undefined) return [['drop', position, clock], ...(item === undefined ? [] : [itemRecord(item)])]
-  return [item === undefined ? ['drop', position] : itemRecord(item)]
+  return [item === undefined ? ['gone', position] : itemRecord(item)]
 }
 
 /** The records with which a compacted journal ends. They repeat the identity, which may have changed since it began. */
