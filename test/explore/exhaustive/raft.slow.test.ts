@@ -87,8 +87,8 @@ describe('model checking Raft elections', () => {
       } as const
       const { violation, path } = exploreAll(raft(3, 'R02'), bounds)
       expect(violation?.property).toBe('a leader keeps its own vote')
-      expect(stepsOf(path)).toHaveLength(6)
-      expect(stepsOf(path)).toEqual(expect.arrayContaining(['power loss n1', 'restart n1']))
+      const election = ['timeout n1', 'synced n1', 'deliver n2', 'synced n2', 'synced n2', 'deliver n1']
+      expect(stepsOf(path)).toEqual([...election, 'power loss n1', 'restart n1'])
     },
   )
 
