@@ -62,7 +62,7 @@ export class ClosureReader implements Disposable {
     return this.unwrap(this.fetch(internalProperties!.find(({ name }) => name === '[[Target]]')!.value!))
   }
 
-  /** Only the debugger lists the scripts. Starting it visits the whole heap, which takes from 0.2 to several seconds. */
+  /** Only the debugger lists the scripts. Starting it takes 0.2 seconds or more, so each id is looked up once. */
   findUrl(scriptId: string): string {
     if (!scriptUrls.has(scriptId)) {
       // The debugger never lists V8's own scripts.
